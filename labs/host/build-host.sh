@@ -36,7 +36,7 @@ sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
 # DWARF 4: in 5, addr2line 2.40 takes a header's function to be the .c file's.
 # A plain char is signed where submissions are graded, and would not be on Arm.
 flags="-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -gdwarf-4 -O0 -Wall -Wextra -Wpedantic -fno-omit-frame-pointer -fno-common $sanitize"
-link=$sanitize
+link="$sanitize -Wl,--build-id=none" # a checksum that nobody reads
 own=$(echo "$kit/obj/$lab"-*)
 if [ ! -d "$own" ]; then
     echo "build-host.sh: the kit has no lab '$lab'; run make kit" >&2
@@ -103,6 +103,8 @@ refuse_header() {
 take_from_beside() {
     for list in "$BESIDE"/*/compiled/"${object##*/}.from"; do
         read -r from 2>/dev/null <"$list" || continue
+        # Its ring.o may be the reference's, from a time when the student had no ring.c.
+        case "$from " in *" $file "*) ;; *) continue ;; esac
         theirs=${list%.from}
         for end in '' .d .said .broken; do
             cp "$theirs$end" "$object$end" 2>/dev/null || continue 2

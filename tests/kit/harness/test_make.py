@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 from bad_ring import ROOT
+from labs.lab import lab_of
 from labs.whole import whole
 
 
@@ -34,3 +35,27 @@ def test_a_file_that_is_copied_back_is_built(judge_built: None, tmp_path: Path) 
         assert built_from(whole("ring.c")) == second, "nothing had changed"
     finally:
         shutil.rmtree(host.parent.parent, ignore_errors=True)
+
+
+def test_no_lab_takes_the_object_of_another_file(
+    judge_built: None, tmp_path: Path
+) -> None:
+    """Lab 2 is built with the reference's ring.c before the folder has its own."""
+    hosts = ROOT / "build/hosts" / str(tmp_path).replace("/", "_")
+
+    def ring_of(lab: str) -> bytes:
+        host = (hosts / lab / "host").relative_to(ROOT)
+        command = ["make", "-C", ROOT, f"SRC={tmp_path}", host]
+        subprocess.run(command, check=True, capture_output=True)
+        return (hosts / lab / "ring.o").read_bytes()
+
+    own = bytes(tmp_path / "ring.c")
+    try:
+        for name in lab_of("lab2").files:
+            shutil.copy(ROOT / "starter" / name, tmp_path)
+        assert own not in ring_of("lab2")
+        shutil.copy(ROOT / "starter/ring.c", tmp_path)
+        assert own in ring_of("lab1")
+        assert own in ring_of("lab2")
+    finally:
+        shutil.rmtree(hosts, ignore_errors=True)
