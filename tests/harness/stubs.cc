@@ -3,8 +3,8 @@
 #include "harness/match.h"
 #include "harness/options.h"
 
+#include <cctype>
 #include <fstream>
-#include <regex>
 #include <set>
 #include <vector>
 
@@ -13,7 +13,7 @@ namespace judge
 namespace
 {
 
-// Longer lines are no code that a person wrote, and std::regex needs a stack for them.
+// Longer lines are no code that a person wrote.
 constexpr size_t kLineMost = 1000;
 
 struct Function {
@@ -23,12 +23,27 @@ struct Function {
     std::vector<std::string> calls;
 };
 
+// Each name that is followed by "(".
+void AddCalls(const std::string &line, std::vector<std::string> *calls)
+{
+    std::string name;
+
+    for (const char letter : line) {
+        if (std::isalnum(static_cast<unsigned char>(letter)) || letter == '_') {
+            name += letter;
+            continue;
+        }
+        if (letter == '(' && !name.empty())
+            calls->push_back(name);
+        name.clear();
+    }
+}
+
 // The functions in the files that the host was built from, which build-host.sh lists. A stub
 // returns DYN_ETODO somewhere. Labels, declarations and comments are not told apart from code
 // with certainty: at worst, a student is sent to another unwritten function.
 std::vector<Function> ReadFunctions()
 {
-    static const std::regex call(R"((\w+)\()");
     std::ifstream sources = NextToHost("sources");
     std::vector<Function> functions;
 
@@ -50,9 +65,7 @@ std::vector<Function> ReadFunctions()
             Function &function = functions.back();
             function.is_stub |=
                 line.find(" return DYN_ETODO;") != std::string::npos;
-            for (std::sregex_iterator at(line.begin(), line.end(), call), end;
-                 at != end; ++at)
-                function.calls.push_back((*at)[1]);
+            AddCalls(line, &function.calls);
         }
     }
     return functions;
