@@ -8,6 +8,7 @@ how the next is graded.
 from __future__ import annotations
 
 import ctypes
+import gc
 import os
 import pickle
 import signal
@@ -15,6 +16,7 @@ import subprocess
 import sys
 import threading
 from pathlib import Path
+from typing import NoReturn
 
 from grader.job import Job
 from labs.lab import ROOT
@@ -104,11 +106,12 @@ def next_job(parent: int) -> bytes:
     SIGTERM on to it, and tells how it ended."""
     _die_with(parent)
     before = signal.pthread_sigmask(signal.SIG_BLOCK, WAITED_FOR)
+    gc.freeze()  # otherwise each job's garbage collector copies all imported modules
     while True:
         try:
             log, job = pickle.load(sys.stdin.buffer)
         except EOFError:
-            sys.exit()
+            os._exit(0)
         this = os.getpid()
         child = os.fork()
         if not child:
@@ -121,6 +124,13 @@ def next_job(parent: int) -> bytes:
             os.kill(child, signal.SIGTERM)
         _, status = os.waitpid(child, 0)
         os.write(1, b"%d\n" % os.waitstatus_to_exitcode(status))
+
+
+def end_job(status: int) -> NoReturn:
+    """Ends a job's process without freeing its objects, which takes Python long."""
+    sys.stdout.flush()
+    sys.stderr.flush()
+    os._exit(status)
 
 
 def _die_with(parent: int) -> None:

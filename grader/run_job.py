@@ -11,12 +11,17 @@ import sys
 
 import pytest
 
-from grader.forks import next_job
+from grader import pytest_plugin
+from grader.forks import end_job, next_job
 from grader.job import Job, unpacked
-from grader.pytest_plugin import JOB
 from labs.lab import ROOT
 
 SPREAD = ("-n", "--numprocesses", "--dist", "--tx")  # arguments for several processes
+# Plugins of pytest that only an instructor's own arguments can need. With them, pytest
+# takes twice the time.
+OPTIONAL = """capture debugging doctest faulthandler freeze_support junitxml legacypath
+logging monkeypatch nose pastebin python_path recwarn setuponly setupplan skipping
+threadexception tmpdir unittest unraisableexception""".split()
 
 
 class Handover:
@@ -26,18 +31,24 @@ class Handover:
         self.job = job
 
     def pytest_configure(self, config: pytest.Config) -> None:
-        JOB[config] = self.job
+        pytest_plugin.JOB[config] = self.job
 
 
 def main() -> int:
     job = unpacked(next_job(parent=int(sys.argv[1])))
     words = ["-c", os.devnull, f"--rootdir={ROOT}", "--noconftest", "-q"]
-    words += ["--assert=plain", "-p", "no:cacheprovider", "-p", "grader.pytest_plugin"]
+    words += ["--assert=plain", "-p", "no:cacheprovider"]
+    plugins: list[object] = [Handover(job)]
+    if job.pytest_args:
+        words += ["-p", pytest_plugin.__name__]  # xdist's workers need the name
+    else:
+        plugins.append(pytest_plugin)
+        words += [f"-pno:{name}" for name in OPTIONAL]
     if any(word.startswith(SPREAD) for word in job.pytest_args):
         words += ["-p", "xdist"]
     words += [str(job.lab.path), *job.pytest_args]
-    return int(pytest.main(words, [Handover(job)]))
+    return int(pytest.main(words, plugins))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    end_job(main())
