@@ -123,7 +123,7 @@ class Lab:
         """All files that a host is built from."""
         return self.files + self.needs
 
-    @property
+    @cached_property
     def suites(self) -> dict[str, str]:
         """The suite of each graded test."""
         return {test.name: test.suite for test in self.tests}
@@ -360,7 +360,11 @@ def all_labs(root: Path = ROOT) -> list[Lab]:
     return [load_lab(path) for path in sorted(root.glob("labs/*/lab.toml"))]
 
 
-@cache
 def lab_of(name: str) -> Lab:
     """The lab that a name begins with: "lab1" of "lab1-close-leaks"."""
-    return load_lab(find_lab(name.split("-")[0]))
+    return _lab_with_id(name.split("-")[0])
+
+
+@cache
+def _lab_with_id(lab_id: str) -> Lab:
+    return load_lab(find_lab(lab_id))
