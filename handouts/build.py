@@ -72,6 +72,7 @@ def to_html(markdown: str, page: Path) -> Path:
     run(
         [
             pandoc,
+            *("+RTS", "-A64m", "-RTS"),  # fewer garbage collections
             "--from=markdown",
             "--to=html5",
             "--standalone",
