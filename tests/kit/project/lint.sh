@@ -25,9 +25,9 @@ mypy || status=1
 for file in $(git ls-files -co --exclude-standard '*.sh' .ci/run); do
     sh -n "$file" || status=1
 done
-# The C of students' side, by clang's analyzer and checks. `make test-more` has it look
-# twice as long.
-shallow='-Xclang -analyzer-config -Xclang mode=shallow -Xclang -analyzer-config -Xclang max-inlinable-size=100'
+# The C of students' side, by clang's analyzer and checks. The analyzer gets 10,000 steps
+# for each function, which reach 94 % of all blocks. `make test-more` gives it 225,000.
+shallow='-Xclang -analyzer-config -Xclang mode=shallow,max-inlinable-size=100,max-nodes=10000'
 [ "${THOROUGH:-}" = 1 ] && shallow=
 git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/confine/*.c' |
     xargs -P "$(nproc)" -n 4 sh -c 'clang-tidy --quiet "$@" -- -std=c11 -D_GNU_SOURCE \

@@ -176,7 +176,8 @@ PARTS = [(lab, part.id) for lab in LABS for part in lab.parts]
 
 @pytest.mark.parametrize("lab, part", PARTS, ids=[f"{lab.id}-{p}" for lab, p in PARTS])
 def test_a_part_needs_only_what_it_names(lab: Lab, part: str) -> None:
-    """A student who has written no other parts gets all points of this one."""
+    """A student who has written no other parts gets all points of this one. Only
+    `make test-more` has time for the hidden tests."""
     written = builds_on(lab, part)
     texts = {}
     for file in lab.files:
@@ -186,7 +187,8 @@ def test_a_part_needs_only_what_it_names(lab: Lab, part: str) -> None:
             found, lambda piece: syllabus.part_of(lab, piece) not in written, folder
         )
     out = built(lab, texts, f"{lab.id}-only-{part}")
-    results = workbench.judge(lab, out, [test.name for test in lab.of(part=part)])
+    tests = lab.of(None if THOROUGH else "public", part)
+    results = workbench.judge(lab, out, [test.name for test in tests])
     failed = [r for r in results.values() if r.verdict != "passed"]
     assert not failed, "\n".join(
         f"{r.test} needs more than {', '.join(sorted(written))}:\n{r.message}"
