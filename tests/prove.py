@@ -110,10 +110,11 @@ def by_gtest(log: Path, status: int) -> Counts:
 def pytest(name: str, folder: str, jobs: int, cores: int | None = None) -> Step:
     """A folder of pytest tests, spread over the cores; those that share what takes
     long to make say so (xdist_group)."""
+    spread = ["-n", str(jobs), "--dist=loadgroup"] if jobs > 1 else []
     return Step(
         name,
-        [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-n"]
-        + [str(jobs), "--dist=loadgroup", f"--junitxml={LOGS / name}.xml", folder],
+        [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", *spread]
+        + [f"--junitxml={LOGS / name}.xml", folder],
         by_junit,
         jobs if cores is None else cores,
     )
@@ -171,7 +172,8 @@ def mechanical(jobs: int) -> Step:
 
 
 def steps(jobs: int) -> list[Step]:
-    """Everything, the quickest first."""
+    """Everything, with `jobs` workers for each step that can use several. Quick steps
+    come first, then the longest, and short ones fill the cores at the end."""
     return [
         *map(reference, LABS),
         Step("points", [PYTHON, "-m", "grader", "check"], by_status),
@@ -184,22 +186,22 @@ def steps(jobs: int) -> list[Step]:
         pytest("judge", "tests/kit/harness", jobs, cores=0),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang: the others fill that time.
-        pytest("grader", "grader/tests", jobs, cores=0),
+        pytest("grader", "grader/tests", max(2, jobs), cores=jobs),
         pytest("traces", "tests/kit/conformance", jobs),
         pytest("mutants", "tests/solutions/mutants", jobs),
-        mechanical(jobs),
+        Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
+        pytest("handouts", "handouts/tests", jobs),
         pytest("alternatives", "tests/solutions/alternatives", jobs),
-        pytest("optimised", "tests/solutions/optimised", jobs),
         pytest("courses", "tests/solutions/courses", jobs),
         pytest("trace", "tests/kit/trace", jobs),
-        pytest("handouts", "handouts/tests", jobs),
+        pytest("optimised", "tests/solutions/optimised", jobs),
+        mechanical(jobs),
         *map(figures, filter(lambda lab: lab.has_figures, LABS)),
         Step(
             "fuzz",
             [PYTHON, "tests/kit/fuzz/run.py", "--programs=build/fuzz"],
             by_status,
         ),
-        Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
         Step(
             "soak",
             ["build/judge/break-nodes", "--node=build/dynamo-node"]
@@ -283,7 +285,9 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--steps", help="only these, with commas; figures: all figures")
     options = parser.parse_args()
-    chosen = steps(options.jobs)
+    # Each worker prepares its own fixtures. So a complete run is quicker with two steps
+    # at a time, each on half of the cores.
+    chosen = steps(options.jobs if options.steps else max(1, options.jobs // 2))
     if options.steps:
         wanted = MORE if options.steps == "more" else options.steps
         names = {OLDER.get(name, name) for name in wanted.split(",")}
