@@ -17,6 +17,7 @@ from grader.intake.survey import only, survey
 from grader.options import Options
 from grader.progress import Tally
 from grader.result import Result, load
+from grader.tests.kept_forks import KeptForks
 from labs.lab import ROOT, Lab, load_lab
 
 HERE = Path(__file__).parent
@@ -196,7 +197,13 @@ def confine() -> Iterator[Path]:
         yield program
 
 
+def pytest_sessionfinish() -> None:
+    for kept in KeptForks.idle:
+        kept.end()
+
+
 @pytest.fixture
-def course(tmp_path: Path, confine: Path) -> Course:
+def course(tmp_path: Path, confine: Path, monkeypatch: pytest.MonkeyPatch) -> Course:
+    monkeypatch.setattr(run, "Forks", KeptForks.take)
     (tmp_path / "confine").symlink_to(confine)
     return Course(tmp_path, write_lab(tmp_path))

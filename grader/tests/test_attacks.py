@@ -175,10 +175,12 @@ def kit(folder: Path) -> Path:
     for lab in LABS.values():
         for source in (ROOT / "starter", ROOT / "solution"):
             out = folder / "built" / f"{lab.id}-{source.name}"
-            files = [source / name for name in lab.files]
+            files = [Path(source.name, name) for name in lab.files]
             files += [(REFERENCE / name).with_suffix(".o") for name in lab.needs]
             subprocess.run(
                 ["sh", KIT / "build-host.sh", KIT, out, lab.id, *files],
+                cwd=ROOT,
+                env={**os.environ, "BESIDE": "build/hosts/solution"},
                 check=True,
                 capture_output=True,
             )
@@ -380,6 +382,7 @@ def test_the_reference_after_each_attack_has_all_points(
         assert result.score == result.max > 0
 
 
+@cache
 def secrets() -> list[str]:
     """Lines that stand only in the solution or in the hidden tests."""
     public = "".join(

@@ -46,6 +46,14 @@ def unpacked(
     return home
 
 
+def with_common_objects(home: Path) -> Path:
+    """Lab 1's test compiles the files that all packages share. The others copy them."""
+    assert make(home, "help")[0] == 0  # the first make in a package empties build/
+    of_labs = shutil.ignore_patterns("lab*")
+    shutil.copytree(ROOT / "build/kit/obj", home / "build/kit/obj", ignore=of_labs)
+    return home
+
+
 def make(home: Path, *words: str) -> tuple[int, str]:
     done = subprocess.run(
         ["make", *words],
@@ -78,7 +86,7 @@ def test_the_core_course_has_a_package(tmp_path: Path) -> None:
     lab = chosen(lab_of("lab3"), parse("core", None))
     objects = [f"build/reference/{Path(name).stem}.o" for name in lab.needs]
     subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
-    home = unpacked("lab3", tmp_path, track="core")
+    home = with_common_objects(unpacked("lab3", tmp_path, track="core"))
     status, said = make(home, "test")
     assert status == 0, said
     assert f"{len(lab.of('public'))} passed, 0 failed" in said
@@ -89,7 +97,7 @@ def test_the_core_course_has_a_package(tmp_path: Path) -> None:
 
 
 def test_a_cluster_is_explored_without_one(tmp_path: Path) -> None:
-    home = unpacked("lab2", tmp_path)
+    home = with_common_objects(unpacked("lab2", tmp_path))
     test = next(t.name for t in lab_of("lab2").of("public") if t.part == "D")
     status, said = make(home, "test", f"T={test}")
     assert (status, CALLED in said) == (0, False), said
@@ -97,7 +105,7 @@ def test_a_cluster_is_explored_without_one(tmp_path: Path) -> None:
 
 
 def test_another_machine_builds_its_own(tmp_path: Path) -> None:
-    home = unpacked("lab1", tmp_path, "sparc64")
+    home = with_common_objects(unpacked("lab1", tmp_path, "sparc64"))
     status, said = make(home, "test")
     assert status != 0
     assert CALLED in said

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -14,6 +15,7 @@ sys.path[:0] = [str(HANDOUTS), str(ROOT)]
 
 import build  # noqa: E402
 import package  # noqa: E402
+import source  # noqa: E402
 from labs.lab import Lab, all_labs  # noqa: E402
 from labs.syllabus import chosen, parse  # noqa: E402
 
@@ -32,10 +34,20 @@ def test_nothing_leaks(name: str) -> None:
     package.check_nothing_leaks(lab, content | package.starters(lab))
 
 
+@pytest.fixture(scope="module")
+def page_of(tmp_path_factory):
+    """Converts each text once, as courses have the same guide."""
+    return cache(
+        lambda text: build.to_html(text, tmp_path_factory.mktemp("page") / "page.html")
+    )
+
+
 @pytest.mark.parametrize("name", CHOICES)
-def test_the_handout_has_the_parts_of_the_course(name: str, tmp_path: Path) -> None:
+def test_the_handout_has_the_parts_of_the_course(name: str, page_of) -> None:
     lab: Lab = CHOICES[name]
-    page = build.build_html(lab, tmp_path).read_text("utf-8")
+    handout = page_of(source.expand(lab))
+    build.check_links(lab, handout, page_of(source.expand_guide(lab)))
+    page = handout.read_text("utf-8")
     shown = re.findall(r'id="(part-\w)"', page)
     assert shown == [part.anchor for part in lab.parts]
     assert "<!-- if" not in page and "<!-- end" not in page

@@ -26,23 +26,30 @@ REFERENCE = ROOT / "build/reference"
 FIGURES = ROOT / "build/hosts/solution/lab2-figures"
 
 
-@pytest.fixture(params=LABS)
+@pytest.fixture(
+    scope="module",
+    params=[pytest.param(lab, marks=pytest.mark.xdist_group(lab)) for lab in LABS],
+)
 def lab(request: pytest.FixtureRequest) -> Lab:
     return lab_of(request.param)
 
 
-@pytest.fixture
-def packed(lab: Lab, tmp_path: Path) -> dict[str, bytes]:
-    """The package's files, by path, but for the HTML and PDF."""
+@pytest.fixture(scope="module")
+def tarball(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The package, with Markdown in place of the HTML, and without the PDF."""
     pages = {
         f"handouts/{lab.id}.html": source.expand(lab).encode(),
         "handouts/guide.html": source.expand_guide(lab).encode(),
     }
-    path = package.write(
-        lab, pages | package.reference_objects(lab, REFERENCE), tmp_path
-    )
+    made = pages | package.reference_objects(lab, REFERENCE)
+    return package.write(lab, made, tmp_path_factory.mktemp(lab.id))
+
+
+@pytest.fixture(scope="module")
+def packed(lab: Lab, tarball: Path) -> dict[str, bytes]:
+    """The package's files, by path."""
     found = {}
-    with tarfile.open(path) as tar:
+    with tarfile.open(tarball) as tar:
         for entry in tar:
             file = tar.extractfile(entry)
             assert file is not None
@@ -127,10 +134,10 @@ def test_the_readme_is_the_labs(lab: Lab, packed: dict[str, bytes]) -> None:
 
 
 def test_help_lists_what_the_readme_names(
-    lab: Lab, packed: dict[str, bytes], tmp_path: Path
+    lab: Lab, packed: dict[str, bytes], tarball: Path, tmp_path: Path
 ) -> None:
     folder = tmp_path / f"dynamo-{lab.id}"
-    with tarfile.open(f"{folder}.tar.gz") as tar:
+    with tarfile.open(tarball) as tar:
         tar.extractall(tmp_path)
     command = ["make", "-C", str(folder), "help"]
     told = subprocess.run(command, check=True, capture_output=True, text=True).stdout

@@ -32,6 +32,7 @@ reason = "the Debian package python3-selenium is missing"
 webdriver = pytest.importorskip("selenium.webdriver", reason=reason)
 
 DRIVER = Path("/usr/bin/chromedriver")
+BROWSER = Path("/usr/lib/chromium/chromium-headless-shell")
 TRACE_TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 TRACE = ROOT / "tests/kit/trace/stale-get.jsonl"
 LOOKS = Path(__file__).with_name("looks.js").read_text(encoding="utf-8")
@@ -44,10 +45,11 @@ pytestmark = pytest.mark.xdist_group("browser")
 @pytest.fixture(scope="module")
 def browser() -> Iterator[webdriver.Chrome]:
     """One for all pages, without a window."""
-    if not DRIVER.exists():
-        pytest.skip("the Debian packages chromium and chromium-driver are missing")
+    if not (DRIVER.exists() and BROWSER.exists()):
+        pytest.skip("apt-get install chromium-headless-shell chromium-driver")
     options = webdriver.ChromeOptions()
-    for argument in ("--headless=new", "--disable-gpu", "--disable-dev-shm-usage"):
+    options.binary_location = str(BROWSER)
+    for argument in ("--disable-gpu", "--disable-dev-shm-usage"):
         options.add_argument(argument)
     if os.geteuid() == 0:
         options.add_argument("--no-sandbox")  # which chromium refuses root

@@ -107,6 +107,9 @@ def test_the_tests_of_a_dead_worker_are_not_lost(
             time.sleep(0.01)
             workers = children(judge.pid)
         for worker in workers:
+            os.kill(worker, signal.SIGSTOP)
+        bad_ring.committing(program, 1, host)  # the remaining tests need not hang
+        for worker in workers:
             os.kill(worker, signal.SIGKILL)
         assert judge.wait() == 2
     every = subprocess.run([JUDGE, "--gtest_list_tests"], stdout=subprocess.PIPE)

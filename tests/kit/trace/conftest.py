@@ -18,6 +18,8 @@ ROOT = Path(__file__).resolve().parents[3]
 HERE = ROOT / "tests/kit/trace"
 TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 DRIVER = Path("/usr/bin/chromedriver")
+# Not the script in /usr/bin: the driver would end only that, not the browser.
+BROWSER = Path("/usr/lib/chromium/chromium-headless-shell")
 
 
 def run_tool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
@@ -70,10 +72,10 @@ def make_page(tmp_path: Path) -> MakePage:
 @pytest.fixture(scope="module")
 def chromium() -> Iterator[webdriver.Chrome]:
     """One browser for all tests of a file, without a window."""
-    if not DRIVER.exists():
-        pytest.fail("apt-get install chromium chromium-driver python3-selenium")
+    if not (DRIVER.exists() and BROWSER.exists()):
+        pytest.fail("apt-get install chromium-headless-shell chromium-driver")
     options = Options()
-    options.add_argument("--headless=new")
+    options.binary_location = str(BROWSER)
     options.add_argument("--window-size=1500,1000")
     options.add_argument("--disable-gpu")
     options.add_argument("--disable-dev-shm-usage")

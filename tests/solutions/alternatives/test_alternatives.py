@@ -62,7 +62,7 @@ def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None
 def test_right_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
     workbench.must_be_made(lab)
     out = ROOT / "build" / "alternatives" / f"{lab.id}-{folder.name}-{suite}"
-    code, said = workbench.build(lab, folder, out)
+    code, said = workbench.build(lab, folder, out, beside=out.parent)
     assert code == 0, said
     assert not said, f"It builds with warnings:\n{said}"
     tests = [test for test, of in lab.suites.items() if of == suite]
@@ -93,13 +93,10 @@ def test_edited_reference_passes(path: Path) -> None:
 @pytest.mark.parametrize("folder", MIXED, ids=[folder.name for folder in MIXED])
 def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
     lab = lab_of(folder.name)
-    hosts = []
-    for name, source in (("own", folder), ("peers", ROOT / "solution")):
-        out = ROOT / "build" / "alternatives" / f"mixed-{folder.name}-{suite}-{name}"
-        code, said = workbench.build(lab, source, out)
-        assert code == 0, said
-        hosts.append(out)
+    out = ROOT / "build" / "alternatives" / f"mixed-{folder.name}-{suite}"
+    code, said = workbench.build(lab, folder, out, beside=out.parent)
+    assert code == 0, said
     tests = list(world_tests(lab, suite))
     assert len(tests) > 3
-    results = workbench.judge(lab, hosts[0], tests, peers=hosts[1] / "host")
+    results = workbench.judge(lab, out, tests, peers=workbench.HOSTS / lab.id / "host")
     check_passed(results, tests)

@@ -31,9 +31,7 @@ from typing import Any
 
 import workbench
 from labs.lab import Lab, lab_of
-from labs.whole import whole
-from workbench import THOROUGH
-from workbench import WORK, Result, only_one
+from workbench import THOROUGH, WORK, Result, only_one, reference_text
 
 HERE = Path(__file__).resolve().parent
 NAMES = sorted(f"{path.parent.name}-{path.stem}" for path in HERE.glob("*/*.toml"))
@@ -71,6 +69,7 @@ class Judged:
     again: str = ""
 
 
+@cache
 def load(name: str) -> Mutant:
     """The mutant lab1-close-leaks is lab1/close-leaks.toml."""
     data = tomllib.loads((HERE / f"{name.replace('-', '/', 1)}.toml").read_text())
@@ -96,7 +95,7 @@ def edited(mutant: Mutant) -> dict[str, str]:
             f"{mutant.name}.toml: edit {number} is of {file}, which is none of the "
             f"files that {mutant.lab.id} is built from: {', '.join(mutant.lab.sources)}"
         )
-        text = texts.get(file) or whole(file)
+        text = texts.get(file) or reference_text(file)
         times = text.count(edit["find"])
         assert times == 1, (
             f"{mutant.name}.toml: what edit {number} finds occurs {times} times "
@@ -152,7 +151,7 @@ class Wish:
         """Of what was kept of an earlier look: all that it depends on."""
         digest = hashlib.sha256(fingerprint(self.lab.id).encode())
         for file in self.lab.sources:
-            text = self.texts.get(file) or whole(file)
+            text = self.texts.get(file) or reference_text(file)
             digest.update(f"{file} {len(text)}\n{text}".encode())
         shrink_s = workbench.shrinking_s(self.lab)
         digest.update(repr((self.tests, self.explored, self.again, shrink_s)).encode())

@@ -25,6 +25,7 @@ from schedule import events_of
 
 KIT = ROOT / "build" / "kit"
 JUDGES = ROOT / "build" / "judge"
+HOSTS = ROOT / "build" / "hosts" / "solution"  # as `make ready` builds them
 # As `make test-more` says: also what `make test` leaves out for the time it takes.
 THOROUGH = os.environ.get("THOROUGH") == "1"
 WORK = ROOT / "build" / "mutants"
@@ -102,9 +103,14 @@ def fingerprint(lab: Lab) -> str:
 
 
 @cache
+def reference_text(name: str) -> str:
+    return whole(name)
+
+
+@cache
 def reference(name: str) -> Path:
     """The reference's file of this name."""
-    path, text = REFERENCE / name, whole(name)
+    path, text = REFERENCE / name, reference_text(name)
     if not path.exists() or path.read_text("utf-8") != text:
         path.parent.mkdir(parents=True, exist_ok=True)
         part = path.with_suffix(f".{os.getpid()}")  # others may read the file
@@ -132,11 +138,18 @@ def only_one(path: Path) -> Iterator[None]:
 
 
 def built(
-    lab: Lab, files: Iterable[Path], out: Path, kit: Path = KIT
+    lab: Lab,
+    files: Iterable[Path],
+    out: Path,
+    kit: Path = KIT,
+    beside: Path | None = None,
 ) -> tuple[int, str]:
-    """build-host.sh's exit code, and what it said."""
+    """build-host.sh's exit code, and what it said. It reuses the objects that hosts in
+    the folder `beside` have of the same files."""
     done = subprocess.run(
         ["sh", kit / "build-host.sh", kit, out, lab.id, *files],
+        cwd=ROOT,
+        env={**os.environ, "BESIDE": str(beside or "")},
         capture_output=True,
         text=True,
         errors="replace",
@@ -149,14 +162,16 @@ def reference_objects(lab_id: str) -> Path:
     """Where the reference has been built; build-host.sh sees whether it is up to
     date."""
     lab = lab_of(lab_id)
-    out = WORK / f"{lab_id}-reference"
+    out = WORK / "references" / lab_id
     with only_one(out / "lock"):
-        code, said = built(lab, sources(lab, out / "nothing"), out)
+        code, said = built(lab, sources(lab, out / "nothing"), out, beside=out.parent)
     assert code == 0, said
     return out
 
 
-def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
+def build(
+    lab: Lab, folder: Path, out: Path, beside: Path | None = None
+) -> tuple[int, str]:
     """Builds a host as a student's is built: the exit code, and what was said.
 
     Most of its files are the reference's. Those are compiled once for all, and
@@ -177,7 +192,7 @@ def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
         # And what it links, which is newer than that.
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
-    return built(lab, sources(lab, folder), out)
+    return built(lab, sources(lab, folder), out, beside=beside)
 
 
 def link_explorer(lab: Lab, out: Path) -> Path:

@@ -149,9 +149,10 @@ def build(layer: Layer, lab: str, text: str, name: str) -> Path:
         kit_with(text, lab, common / "kit")
         code, said = workbench.built(
             lab_of(lab),
-            [ROOT / "solution" / file for file in files],
+            [Path("solution", file) for file in files],
             common,
             common / "kit",
+            beside=workbench.HOSTS,
         )
         assert code == 0, said
         shutil.copy2(common / "host", out / "host")

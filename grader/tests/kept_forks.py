@@ -1,0 +1,49 @@
+"""Lets the gradings of many tests share the process that imports pytest.
+
+That process runs no job itself (forks.py), so one test cannot affect the next. Tests
+that run the grader as a command, and the attacks, start processes of their own.
+"""
+
+import os
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from grader.forks import Forks
+from grader.job import Job
+
+
+class KeptForks:
+    """Takes the place of Forks, but close() keeps the process for a later grading."""
+
+    idle: list["KeptForks"] = []
+
+    def __init__(self) -> None:
+        self.forks = Forks()
+        self.environment = environment()
+        self.thread = ThreadPoolExecutor(1)  # the process ends with its parent thread
+
+    @classmethod
+    def take(cls) -> "KeptForks":
+        while cls.idle:
+            kept = cls.idle.pop()
+            if kept.environment == environment() and not kept.forks.stopping:
+                return kept
+            kept.end()
+        return cls()
+
+    def run(self, job: Job, log: Path, limit: float) -> int:
+        return self.thread.submit(self.forks.run, job, log, limit).result()
+
+    def stop(self) -> None:
+        self.forks.stop()
+
+    def close(self) -> None:
+        self.idle.append(self)
+
+    def end(self) -> None:
+        self.forks.close()
+        self.thread.shutdown()
+
+
+def environment() -> dict[str, str]:
+    return {**os.environ, "PYTEST_CURRENT_TEST": ""}
