@@ -175,6 +175,7 @@ static inline int split(struct subtree *leaf, uint32_t depth)
 
         if (*at == NULL)
             *at = calloc(1, sizeof **at);
+        /* `below` keeps them all. NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
         if (*at == NULL) {
             for (size_t j = 0; j < FAN; j++)
                 free(below[j]);
