@@ -186,7 +186,7 @@ def steps(jobs: int) -> list[Step]:
         pytest("judge", "tests/kit/harness", jobs, cores=0),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang: the others fill that time.
-        pytest("grader", "grader/tests", max(2, jobs), cores=jobs),
+        pytest("grader", "grader/tests", max(2, jobs), cores=0 if THOROUGH else jobs),
         pytest("traces", "tests/kit/conformance", jobs),
         pytest("mutants", "tests/solutions/mutants", jobs),
         Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
