@@ -23,11 +23,14 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <utility>
 
 namespace judge
 {
 namespace
 {
+
+constexpr long kQuickMs = 100;
 
 struct Planned {
     TrialInfo info;
@@ -36,6 +39,16 @@ struct Planned {
     std::string Name() const
     {
         return std::string(info.suite) + "." + info.name;
+    }
+
+    long LastMs() const
+    {
+        return LastRun::Ms(Name());
+    }
+
+    bool IsSlow() const
+    {
+        return LastMs() > kQuickMs;
     }
 };
 
@@ -88,19 +101,24 @@ void Say(int to, const std::string &line)
 // Which tests a worker has taken, in memory that all share.
 using Taken = std::atomic<bool>;
 
-// All take the tests in their order, but one begins with the longest, so that none is left
-// to the end.
+// Quick tests come first, in their order, since they find most mistakes. Slow ones follow
+// from the shortest on. One worker begins with the longest, so that none is left to the end.
+// The first `urgent` tests stay before all others.
 std::vector<size_t> Order(bool longest_first, size_t urgent)
 {
     std::vector<size_t> order(plan.size());
 
     std::iota(order.begin(), order.end(), size_t{0});
+    const auto others = order.begin() + static_cast<long>(urgent);
+    const auto is_slow = [](size_t at) { return plan[at].IsSlow(); };
+    const auto sooner = [&](size_t a, size_t b) {
+        return is_slow(b) && plan[a].LastMs() < plan[b].LastMs();
+    };
+
+    std::stable_sort(order.begin(), others, sooner);
+    std::stable_sort(others, order.end(), sooner);
     if (longest_first)
-        std::stable_sort(order.begin() + static_cast<long>(urgent), order.end(),
-                         [](size_t a, size_t b) {
-                             return LastRun::Ms(plan[a].Name()) >
-                                    LastRun::Ms(plan[b].Name());
-                         });
+        std::reverse(std::find_if(others, order.end(), is_slow), order.end());
     return order;
 }
 
@@ -140,6 +158,7 @@ Worker Start(Taken *taken, const std::vector<size_t> &order)
 }
 
 // Prints verdicts in the order of tests, but those of the first `urgent` tests as they come.
+// The first failure does not wait for slow tests.
 class Printer
 {
   public:
@@ -153,15 +172,15 @@ class Printer
     {
         const bool is_new = LastRun::Note(verdict);
 
-        waiting_.emplace(at, std::pair(verdict, is_new));
+        ended_.emplace(at, Ended{verdict, is_new});
         if (at < urgent_) {
             Print(at);
             if (++told_ == urgent_ && next_ < plan.size() && !shortly_)
                 std::printf("%s  The others:\n",
                             verdict.verdict == "passed" ? "\n" : "");
         }
-        while (told_ == urgent_ && waiting_.count(next_) > 0)
-            Print(next_++);
+        if (told_ == urgent_)
+            PrintOthers();
         std::fflush(stdout);
     }
 
@@ -173,22 +192,49 @@ class Printer
     }
 
   private:
+    static bool IsFailure(const Verdict &verdict)
+    {
+        return verdict.verdict != "passed" && !SeesTodo(verdict.message);
+    }
+
+    void PrintOthers()
+    {
+        while (ended_.count(next_) > 0)
+            Print(next_++);
+        for (size_t at = next_; at < plan.size() && !failure_shown_; at++) {
+            const bool ended = ended_.count(at) > 0;
+
+            if (!ended && !plan[at].IsSlow())
+                return;
+            if (ended && IsFailure(ended_.at(at).verdict))
+                Print(at);
+        }
+    }
+
     void Print(size_t at)
     {
-        const auto &[verdict, is_new] = waiting_.at(at);
+        auto &[verdict, is_new, printed] = ended_.at(at);
         const bool shown = is_new || !TheOptions().changes;
 
+        if (std::exchange(printed, true))
+            return;
         Record(verdict, shown);
-        left_ +=
-            !shown && verdict.verdict != "passed" && !SeesTodo(verdict.message);
-        waiting_.erase(at);
+        left_ += !shown && IsFailure(verdict);
+        failure_shown_ |= shown && IsFailure(verdict);
     }
+
+    struct Ended {
+        Verdict verdict;
+        bool is_new;
+        bool printed = false;
+    };
 
     const bool shortly_ = TheOptions().quiet || TheOptions().changes;
     const size_t urgent_;
     size_t next_, told_ = 0;
     int left_ = 0;
-    std::map<size_t, std::pair<Verdict, bool>> waiting_;
+    bool failure_shown_ = false;
+    std::map<size_t, Ended> ended_;
 };
 
 // Reads what a worker has said. False: it is over.

@@ -2,7 +2,8 @@
 //
 // GoogleTest only says which tests are to run. Then each worker takes the next one that
 // none has taken, and its verdict comes to the judge, which prints them in order. Tests
-// that failed last time run first, and their verdicts are printed at once.
+// that failed last time run first, and their verdicts are printed at once. Tests that were
+// slow last time run last, and the first failure is printed without waiting for them.
 #pragma once
 
 #include "harness/trial.h"

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import bad_ring
 import pytest
-from bad_ring import JUDGE, LEAVE
+from bad_ring import EFFICIENCY, JUDGE, LEAVE
 
 MISDEEDS = {
     "none": "",
@@ -22,6 +22,8 @@ MISDEEDS = {
         continue;""",
 }
 WRITTEN = "RingLeave.*:LoadEfficiency.*"
+# It comes after these in the order of work, and fails.
+IMBALANCE = "LoadImbalance.IsTheFractionOfNodesOffTheMean"
 
 
 @pytest.fixture(scope="session")
@@ -76,6 +78,38 @@ def test_what_failed_runs_first_next_time(run) -> None:
     told = second.stdout
     assert told.index("failed last time") < told.index(LEAVE) < told.index("The others")
     assert sorted(lines(second)) == sorted(lines(run("refuses")))
+
+
+def write_last_run(folder: Path, how: str) -> None:
+    """Two slow tests, and a quick one after them."""
+    (folder / "failures").mkdir()
+    times = {LEAVE: 5000, EFFICIENCY: 5000, IMBALANCE: 1}
+    text = "".join(f"{test} {how} {ms}\n" for test, ms in times.items())
+    (folder / "failures/last-run").write_text(text)
+
+
+@pytest.mark.parametrize("last_time", ["passed", "failed"])
+def test_the_first_failure_waits_for_no_slow_test(
+    last_time: str, program: bytes, tmp_path: Path
+) -> None:
+    """The two slow tests hang, and would occupy both workers."""
+    write_last_run(tmp_path, last_time)
+    host = bad_ring.committing(program, 3, tmp_path / "host")
+    command = [str(JUDGE), f"--host={host}", f"--lab={bad_ring.LAB}", "--jobs=2"]
+    command += [f"--steps={tmp_path}/failures"]
+    command += [f"--gtest_filter={WRITTEN}:{IMBALANCE}:MovedKeys.*"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as judge:
+        first = next(line for line in judge.stdout if line.startswith("  FAIL"))
+        judge.kill()
+    assert IMBALANCE in first
+
+
+def test_a_failure_that_is_printed_early_counts_once(run, tmp_path: Path) -> None:
+    write_last_run(tmp_path, "passed")
+    judged = run("none", f"{WRITTEN}:{IMBALANCE}", "--jobs=2")
+    expected = [f"FAIL {IMBALANCE}", f"ok {EFFICIENCY}", f"todo {LEAVE}"]
+    assert sorted(lines(judged)) == expected
+    assert "1 passed, 1 failed, 1 not written yet" in judged.stdout
 
 
 def test_only_changes_are_shown(run) -> None:
