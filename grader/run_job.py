@@ -17,8 +17,8 @@ from grader.job import Job, unpacked
 from labs.lab import ROOT
 
 SPREAD = ("-n", "--numprocesses", "--dist", "--tx")  # arguments for several processes
-# Plugins of pytest that only an instructor's own arguments can need. With them, pytest
-# takes twice the time.
+# Plugins of pytest that only an instructor's own arguments can need. They would be
+# loaded for each submission, and called for each test.
 OPTIONAL = """capture debugging doctest faulthandler freeze_support junitxml legacypath
 logging monkeypatch nose pastebin python_path recwarn setuponly setupplan skipping
 threadexception tmpdir unittest unraisableexception""".split()
