@@ -14,6 +14,7 @@ it. A sentence and exit status 1 when it cannot.
 from __future__ import annotations
 
 import argparse
+import base64
 import os
 import re
 import shutil
@@ -32,6 +33,8 @@ from labs.syllabus import parse as parse_syllabus
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
 GUIDE = "guide.html"
+# The path of a drawing, in Markdown's ![text](path) or in HTML's <img src="path">.
+DRAWING = re.compile(r'(?:(?<=\]\()|(?<=\bsrc="))[\w./-]+\.svg(?=[)" ])')
 
 
 def tool(name: str, debian_package: str) -> str:
@@ -87,9 +90,23 @@ def to_html(markdown: str, page: Path) -> Path:
             f"--resource-path={HANDOUTS}",
             f"--output={page}",
         ],
-        stdin=markdown,
+        stdin=DRAWING.sub(lambda path: data_url(path[0]), markdown),
     )
     return page
+
+
+def data_url(drawing: str) -> str:
+    """The drawing as an address, so that it stays an <img>. Debian 13's pandoc turns
+    an SVG file into an <svg> element, which has no text alternative, and no light
+    background on a dark page."""
+    try:
+        content = (HANDOUTS / drawing).read_bytes()
+    except OSError as error:
+        raise HandoutError(
+            f"cannot read the picture handouts/{drawing} ({error.strerror}): add it, "
+            "or correct its name in the text"
+        ) from None
+    return f"data:image/svg+xml;base64,{base64.b64encode(content).decode()}"
 
 
 def check_links(lab: Lab, page: Path, guide: Path) -> None:

@@ -15,24 +15,22 @@ from pathlib import Path
 from string import Template
 
 import pytest
+from selenium import webdriver
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
 sys.path[:0] = [str(HANDOUTS), str(HANDOUTS / "figures"), str(ROOT)]
+sys.path.append(str(ROOT / "tests/kit"))
 
 import build  # noqa: E402
 import drawing  # noqa: E402
 import source  # noqa: E402
+from browser import headless_chromium  # noqa: E402
 from grader.grades import leaderboard, overview, report  # noqa: E402
 from grader.grades.course import row  # noqa: E402
 from grader.tests.test_outputs import book, graded, raced  # noqa: E402
 from labs.lab import Lab, all_labs  # noqa: E402
 
-reason = "the Debian package python3-selenium is missing"
-webdriver = pytest.importorskip("selenium.webdriver", reason=reason)
-
-DRIVER = Path("/usr/bin/chromedriver")
-BROWSER = Path("/usr/lib/chromium/chromium-headless-shell")
 TRACE_TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 TRACE = ROOT / "tests/kit/trace/stale-get.jsonl"
 LOOKS = Path(__file__).with_name("looks.js").read_text(encoding="utf-8")
@@ -45,18 +43,8 @@ pytestmark = pytest.mark.xdist_group("browser")
 @pytest.fixture(scope="module")
 def browser() -> Iterator[webdriver.Chrome]:
     """One for all pages, without a window."""
-    if not (DRIVER.exists() and BROWSER.exists()):
-        pytest.skip("apt-get install chromium-headless-shell chromium-driver")
-    options = webdriver.ChromeOptions()
-    options.binary_location = str(BROWSER)
-    for argument in ("--disable-gpu", "--disable-dev-shm-usage"):
-        options.add_argument(argument)
-    if os.geteuid() == 0:
-        options.add_argument("--no-sandbox")  # which chromium refuses root
-    service = webdriver.chrome.service.Service(str(DRIVER))
-    chrome = webdriver.Chrome(service=service, options=options)
-    yield chrome
-    chrome.quit()
+    with headless_chromium() as chrome:
+        yield chrome
 
 
 def wrong_with(browser: webdriver.Chrome, page: Path) -> list[str]:
@@ -98,6 +86,25 @@ def test_buttons_copy_commands_alone(browser: webdriver.Chrome, tmp_path: Path) 
     browser.get(build.to_html(SESSION, tmp_path / "page.html").as_uri())
     copied = browser.execute_script(COPY)
     assert copied == ["make test-lab1 'T=Ring*'", "make test-lab1"]
+
+
+PICTURES = ["![A ring](figures/{}.svg)", '<img alt="A ring" src="figures/{}.svg">']
+
+
+@pytest.mark.parametrize("text", PICTURES)
+def test_a_drawing_is_an_image_inside_the_page(
+    browser: webdriver.Chrome, tmp_path: Path, text: str
+) -> None:
+    page = build.to_html(text.format("tiny-ring"), tmp_path / "page.html")
+    browser.get(page.as_uri())
+    shown = "return [...document.images].map(one => [one.alt, one.naturalWidth > 0])"
+    assert browser.execute_script(shown) == [["A ring", True]]
+
+
+@pytest.mark.parametrize("text", PICTURES)
+def test_a_missing_drawing_stops_the_build(tmp_path: Path, text: str) -> None:
+    with pytest.raises(source.HandoutError, match="handouts/figures/lost.svg"):
+        build.to_html(text.format("lost"), tmp_path / "page.html")
 
 
 @pytest.mark.parametrize("lab", LABS, ids=lambda lab: lab.id)

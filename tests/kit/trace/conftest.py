@@ -11,15 +11,14 @@ from pathlib import Path
 
 import pytest
 from selenium import webdriver
-from selenium.webdriver.chrome.options import Options
-from selenium.webdriver.chrome.service import Service
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from browser import headless_chromium  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[3]
 HERE = ROOT / "tests/kit/trace"
 TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
-DRIVER = Path("/usr/bin/chromedriver")
-# Not the script in /usr/bin: the driver would end only that, not the browser.
-BROWSER = Path("/usr/lib/chromium/chromium-headless-shell")
 
 
 def run_tool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
@@ -72,17 +71,5 @@ def make_page(tmp_path: Path) -> MakePage:
 @pytest.fixture(scope="module")
 def chromium() -> Iterator[webdriver.Chrome]:
     """One browser for all tests of a file, without a window."""
-    if not (DRIVER.exists() and BROWSER.exists()):
-        pytest.fail("apt-get install chromium-headless-shell chromium-driver")
-    options = Options()
-    options.binary_location = str(BROWSER)
-    options.add_argument("--window-size=1500,1000")
-    options.add_argument("--disable-gpu")
-    options.add_argument("--disable-dev-shm-usage")
-    if os.geteuid() == 0:
-        options.add_argument("--no-sandbox")  # which chromium refuses root
-    options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-    browser = webdriver.Chrome(service=Service(str(DRIVER)), options=options)
-    browser.set_script_timeout(300)
-    yield browser
-    browser.quit()
+    with headless_chromium() as browser:
+        yield browser
