@@ -103,6 +103,7 @@ def chosen(given: Mapping[str, Any]) -> Options:
     for name in BUILT + ("confine",):
         if name in known:
             known[name] = known[name].resolve()
-    return Options(
-        **{k: tuple(v) if isinstance(v, list) else v for k, v in known.items()}
-    )
+    for name, value in known.items():
+        if isinstance(value, list):
+            known[name] = tuple(value)
+    return Options(**known)

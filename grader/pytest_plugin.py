@@ -102,7 +102,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         raise pytest.UsageError(str(error)) from None
 
 
-@pytest.hookimpl(optionalhook=True)  # type: ignore[misc]
+@pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """xdist's workers get the job from their controller."""
     job = JOB.get(node.config)
@@ -320,7 +320,7 @@ class GradedItem(LabItem):
         return self.bench.bench.verdict(self.test)
 
 
-@pytest.hookimpl(hookwrapper=True)  # type: ignore[misc]
+@pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     outcome = yield
     if isinstance(item, LabItem) and item.outcome is not None and not item.noted:

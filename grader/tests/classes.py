@@ -16,9 +16,10 @@ import zipfile
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Literal
+
 from labs.lab import ROOT
 from labs.whole import whole
-
 
 # A pupil's upload: names and contents of files, in the order in which they came.
 Upload = list[tuple[str, bytes]]
@@ -81,9 +82,9 @@ def zipped(files: Upload) -> bytes:
     return data.getvalue()
 
 
-def tarred(files: Upload, how: str) -> bytes:
+def tarred(files: Upload, mode: Literal["w:gz", "w:xz"]) -> bytes:
     data = io.BytesIO()
-    with tarfile.open(fileobj=data, mode=f"w:{how}") as archive:
+    with tarfile.open(fileobj=data, mode=mode) as archive:
         for name, text in files:
             member = tarfile.TarInfo(name)
             member.size = len(text)
@@ -127,11 +128,11 @@ WAYS: dict[str, Callable[[bytes], Upload]] = {
     "marked": lambda text: [("ring.c", b"\xef\xbb\xbf" + text)],
     "zip": lambda text: [("lab1.zip", zipped([("ring.c", text)]))],
     "package": lambda text: [("dynamo-lab1.zip", zipped(package(text)))],
-    "tar.gz": lambda text: [("lab1.tar.gz", tarred([("ring.c", text)], "gz"))],
-    "tar.xz": lambda text: [("lab1.tar.xz", tarred(package(text), "xz"))],
+    "tar.gz": lambda text: [("lab1.tar.gz", tarred([("ring.c", text)], "w:gz"))],
+    "tar.xz": lambda text: [("lab1.tar.xz", tarred(package(text), "w:xz"))],
     "7z": lambda text: [("lab1.7z", seven_zip([("lab1/ring.c", text)]))],
     "nested": lambda text: [
-        ("all.zip", zipped([("lab1.tgz", tarred([("ring.c", text)], "gz"))]))
+        ("all.zip", zipped([("lab1.tgz", tarred([("ring.c", text)], "w:gz"))]))
     ],
     "beside notes": lambda text: [
         ("notes.txt", b"I did it by myself.\n"),

@@ -6,17 +6,31 @@ c_files=$(git ls-files -co --exclude-standard '*.c' '*.h' '*.cc' | grep -v '^tes
 py_folders='grader handouts labs tests'
 status=0
 
+# Versions of the formatters disagree on a few lines, so Debian 12's define the format.
+formatters='clang-format 14 and black 23'
+defining=
+case $(clang-format --version; black --version) in *'version 14.'*'black, 23.'*) defining=yes ;; esac
+
 if [ "$mode" = format ]; then
-    # shellcheck disable=SC2086
-    clang-format -i $c_files
-    # shellcheck disable=SC2086
-    black -q -l 88 $py_folders
-    exit 0
+    py_files=$py_folders
+    if [ -z "$defining" ]; then
+        echo "Only changed files are formatted, since $formatters define the format."
+        changed=$(git diff --name-only --diff-filter=d HEAD && git ls-files -o --exclude-standard)
+        c_files=$(echo "$changed" | grep -Fx "$c_files")
+        py_files=$(echo "$changed" | grep '[.]py$')
+    fi
+    echo "$c_files" | xargs -r clang-format -i || status=1
+    echo "$py_files" | xargs -r black -q -l 88 || status=1
+    exit $status
 fi
-# shellcheck disable=SC2086
-clang-format --dry-run --Werror $c_files || status=1
-# shellcheck disable=SC2086
-black -q -l 88 --check --diff $py_folders || status=1
+if [ -n "$defining" ]; then
+    # shellcheck disable=SC2086
+    clang-format --dry-run --Werror $c_files || status=1
+    # shellcheck disable=SC2086
+    black -q -l 88 --check --diff $py_folders || status=1
+else
+    echo "The format is not checked: that needs $formatters, as in Debian 12."
+fi
 # shellcheck disable=SC2086
 flake8 $py_folders || status=1
 mypy || status=1
