@@ -2,7 +2,7 @@
 # install-packages.sh: installs the Debian packages of some sections of
 # packages.txt that are missing.
 #
-#     sh labs/install-packages.sh [--check|--list] student|debug|figures|judges|instructor|maintainer|routing ...
+#     sh labs/install-packages.sh [--check|--list] student|debug|figures|judges|instructor|maintainer|routing|fresh ...
 #
 # Does nothing when all are there. Where it cannot install (not Debian, neither
 # root nor sudo), it names what is missing and ends with status 1. --check never

@@ -81,7 +81,8 @@ def test_work_is_preferred_to_the_starter(course: Course, roomy: Lab) -> None:
     starter = (STARTER / RING).read_bytes()
     saved = b"\xef\xbb\xbf// mine\r\n" + starter.replace(b"\n", b"\r\n\r\n")
     older = re.sub(rb'#include "dynamo/.*\n', b"", starter, count=1)  # another kit's
-    fewer = re.sub(rb"^int ring_\w+\([^)]*\)\n{.*?^}\n", b"", starter, 1, re.M | re.S)
+    function = re.compile(rb"^int ring_\w+\([^)]*\)\n{.*?^}\n", re.M | re.S)
+    fewer = function.sub(b"", starter, count=1)
     assert older != starter and fewer != starter
     for untouched in (starter, saved, older, fewer):
         for files in (

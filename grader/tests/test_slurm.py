@@ -55,11 +55,11 @@ def free_ports(number: int) -> list[int]:
 
 
 @contextmanager
-def started(log: Path, *words: str) -> Iterator[None]:
+def started(log: Path, *words: str) -> Iterator[subprocess.Popen[bytes]]:
     with open(log, "wb") as file:
         process = subprocess.Popen(words, stdout=file, stderr=file)
     try:
-        yield
+        yield process
     finally:
         process.terminate()
         process.wait()
@@ -88,6 +88,10 @@ def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
         )
     )
     environment = {**os.environ, "PATH": PATH, "SLURM_CONF": str(conf)}
+    # Newer versions use cgroups unless this is set, and containers have none to give.
+    if int(said(environment, "sinfo", "--version").split()[1].split(".")[0]) >= 24:
+        (home / "cgroup.conf").write_text("CgroupPlugin=disabled\n")
+    daemons = []
     with ExitStack() as stack:
         for name, *more in (
             [
@@ -103,10 +107,12 @@ def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
             ["slurmd", "-D", "-f", str(conf)],
         ):
             program = str(shutil.which(name, path=PATH))
-            stack.enter_context(started(home / f"{name}.log", program, *more))
+            log = home / f"{name}.log"
+            daemons.append(stack.enter_context(started(log, program, *more)))
         deadline = time.monotonic() + 120
         while "idle" not in said(environment, "sinfo", "-h", "-o", "%T"):
-            if time.monotonic() > deadline:
+            ended = any(daemon.poll() is not None for daemon in daemons)
+            if ended or time.monotonic() > deadline:
                 logs = [path.read_text() for path in home.glob("*.log")]
                 pytest.fail("Slurm does not start:\n" + "\n".join(logs))
             time.sleep(0.1)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# fresh.sh: proves that a fresh minimal Debian 12 needs only git and make.
+# fresh.sh: proves that a fresh minimal Debian needs only git and make.
 #
 #     sh tests/kit/fresh.sh [FOLDER]      (as root; about 3 GB; build/fresh otherwise)
 #
@@ -10,19 +10,17 @@
 # (so that namespaces work, as on a real machine), `chroot` by chroot (where they do
 # not: the sandbox's reduced level).
 #
-# SUITE=bullseye or trixie takes another Debian. There the target is packages.sh beside
-# this file, for a user with sudo: it tests the students' packages that `make handout` made.
+# SUITE=bullseye or trixie takes Debian 11 or 13 instead of 12. There the first target is
+# packages.sh beside this file: it tests the students' packages that `make handout`
+# made. Debian 11 has no other target, as it is too old for the whole kit.
 set -eu
 suite=${SUITE:-bookworm}
-if [ "$suite" = bookworm ]; then
-    folder=build/fresh
-    users='root student'
-    targets='grade test installs'
-else
-    folder=build/fresh-$suite
-    users=student
-    targets=packages
-fi
+folder=build/fresh-$suite
+case $suite in
+bookworm) folder=build/fresh users='root student' targets='grade test installs' ;;
+bullseye) users=student targets=packages ;;
+*) users='student root' targets='packages grade test installs' ;;
+esac
 folder=$(realpath -m "${1:-$folder}")
 modes=${MODES:-pivot}
 users=${USERS:-$users}
@@ -33,7 +31,7 @@ here=$(cd "$(dirname "$0")/../.." && pwd)
     echo "fresh.sh: debootstrap needs root" >&2
     exit 1
 }
-command -v debootstrap >/dev/null || apt-get install -y -qq debootstrap
+command -v debootstrap >/dev/null || sh "$here/labs/install-packages.sh" fresh
 
 if [ ! -f "$folder/ready" ]; then
     mirror=$(sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) bookworm main.*/\2/p;s/^URIs: //p' \
@@ -97,6 +95,7 @@ for mode in $modes; do
             elif [ "$target" = packages ]; then
                 mkdir -p "$folder$clone/build/handout"
                 cp build/handout/dynamo-*.tar.gz "$folder$clone/build/handout"
+                chroot "$folder" chown -R "$user:" "$clone/build"
                 command='sh tests/kit/packages.sh'
             fi
             echo "==== $mode, $user: $command"

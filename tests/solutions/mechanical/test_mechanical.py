@@ -1,6 +1,6 @@
 """The tool finds the right changes, and a sample of them is caught.
 
-`python3 tests/solutions/mechanical` judges hundreds, which `make thorough` does.
+`python3 tests/solutions/mechanical` judges hundreds, which `make test-more` does.
 """
 
 from __future__ import annotations

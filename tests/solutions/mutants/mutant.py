@@ -12,7 +12,7 @@
                 another one that fails the same tests
     [[edit]]    file (any of the lab's), find (occurs exactly once), replace
 
-`make test` judges for every graded test the mutant that is for it, `make thorough` all.
+`make test` judges one mutant for each graded test, `make test-more` all mutants.
 What was built and judged is kept in build/mutants until the kit, a judge, the lab, the
 reference or the mutant changes.
 """

@@ -67,7 +67,7 @@ def test_every_graded_test_is_needed(lab: str) -> None:
     assert not idle, "No mutant fails " + ", ".join(idle)
 
 
-@pytest.mark.skipif(not THOROUGH, reason="make thorough has all of them")
+@pytest.mark.skipif(not THOROUGH, reason="make test-more has all of them")
 @pytest.mark.parametrize("lab", EVENTS_FEW_IN)
 def test_failures_of_clusters_are_short(lab: str) -> None:
     """What is left of a failure when it has been made simple can be read."""

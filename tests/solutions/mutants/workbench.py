@@ -207,7 +207,9 @@ def link_explorer(lab: Lab, out: Path) -> Path:
     objects += sorted(path for path in ours if not path.name.startswith("calls"))
     libraries = ["-lgmock", "-lgtest", "-lcrypto", "-lmsgpuck", "-lpthread"]
     command: list[str | Path] = ["g++", "-fsanitize=address,undefined"]
-    command += ["-Wl,--strip-debug", "-fuse-ld=gold"]
+    command += ["-Wl,--strip-debug"]
+    if shutil.which("ld.gold"):  # faster, but not a part of Debian 13's binutils
+        command += ["-fuse-ld=gold"]
     subprocess.run([*command, "-o", out / "direct", *objects, *libraries], check=True)
     return out / "direct"
 
