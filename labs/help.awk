@@ -85,6 +85,7 @@ function options() {
     print "  T=Suite.Test SEED=0x1 CASE=7   run one test, with one seed, as one case"
     print "  PART=C                         run the tests of one part"
     print "  SRC=folder                     test the files in this folder (now: " ENVIRON["SHOWN"] ")"
+    print "  JOBS=1                         use this many cores instead of all"
     if (nodes != "")
         print "  NEMESIS=file                   run a script of faults in the cluster (tests/nemesis)"
 }

@@ -68,7 +68,7 @@ int main(int argc, char **argv)
     const judge::Options &options = judge::TheOptions();
     // What is traced is one run.
     const bool alone =
-        options.jobs < 2 || options.explore || !options.trace.empty();
+        options.jobs == 0 || options.explore || !options.trace.empty();
     if (alone)
         judge::StayOnOneCore();
     try {

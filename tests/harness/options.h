@@ -34,7 +34,7 @@ struct Options {
     // The first failure may be simplified for so long, the second for half of that, the third
     // for a third, so that ten failures do not take ten times as long.
     uint64_t shrink_s = 20;
-    uint64_t jobs = 1;    // processes that run tests
+    uint64_t jobs = 0; // workers that run tests; 0: the judge runs them itself
     bool changes = false; // print only what went otherwise than last time
     bool quiet = false;
 };

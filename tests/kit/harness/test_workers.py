@@ -70,10 +70,11 @@ def test_they_run_in_the_order_of_work(run) -> None:
     assert tests == [name for name in order if name in tests] and len(tests) > 30
 
 
-def test_what_failed_runs_first_next_time(run) -> None:
-    first = lines(run("refuses", WRITTEN, "--jobs=2"))
+@pytest.mark.parametrize("jobs", ["--jobs=1", "--jobs=2"])
+def test_what_failed_runs_first_next_time(run, jobs: str) -> None:
+    first = lines(run("refuses", WRITTEN, jobs))
     assert len(first) == 2 and f"FAIL {LEAVE}" in first
-    second = run("refuses", "*", "--jobs=2")
+    second = run("refuses", "*", jobs)
     assert lines(second)[0] == f"FAIL {LEAVE}"
     told = second.stdout
     assert told.index("failed last time") < told.index(LEAVE) < told.index("The others")
@@ -112,12 +113,13 @@ def test_a_failure_that_is_printed_early_counts_once(run, tmp_path: Path) -> Non
     assert "1 passed, 1 failed, 1 not written yet" in judged.stdout
 
 
-def test_only_changes_are_shown(run) -> None:
-    run("none", "*", "--jobs=2")
-    broken = run("refuses", "*", "--jobs=2", "--changes")
+@pytest.mark.parametrize("jobs", ["--jobs=1", "--jobs=2"])
+def test_only_changes_are_shown(run, jobs: str) -> None:
+    run("none", "*", jobs)
+    broken = run("refuses", "*", jobs, "--changes")
     assert f"FAIL {LEAVE}" in lines(broken) and "  Expected" in broken.stdout
     assert not any(line.startswith("ok") for line in lines(broken))
-    again = run("refuses", "*", "--jobs=2", "--changes")
+    again = run("refuses", "*", jobs, "--changes")
     assert lines(again) == [] and "fail as before" in again.stdout
     assert "  todo  " not in again.stdout and "\nNext: " in again.stdout
     assert again.stdout.splitlines()[-1] == broken.stdout.splitlines()[-1]
