@@ -5,6 +5,7 @@
 
 #include <cctype>
 #include <fstream>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -18,9 +19,14 @@ constexpr size_t kLineMost = 1000;
 
 struct Function {
     Place place;
-    bool is_stub = false;
+    bool is_static = false, is_stub = false;
     // In the order of the text, those in the C library too.
     std::vector<std::string> calls;
+};
+
+struct Code {
+    std::vector<Function> functions;
+    std::map<std::string, Place> opens; // of each program, by its name
 };
 
 // Each name that is followed by "(".
@@ -42,56 +48,80 @@ void AddCalls(const std::string &line, std::vector<std::string> *calls)
 // The functions in the files that the host was built from, which build-host.sh lists. A stub
 // returns DYN_ETODO somewhere. Labels, declarations and comments are not told apart from code
 // with certainty: at worst, a student is sent to another unwritten function.
-std::vector<Function> ReadFunctions()
+Code ReadCode()
 {
     std::ifstream sources = NextToHost("sources");
-    std::vector<Function> functions;
+    Code code;
+    std::vector<Function> &functions = code.functions;
 
     for (std::string path; std::getline(sources, path);) {
         std::ifstream source(path);
         const std::string file = path.substr(path.rfind('/') + 1);
+        std::string program;
 
         functions.push_back(
-            {{"", file}, false, {}}); // whatever comes before the first
+            {{"", file}, false, false, {}}); // whatever comes before the first
         for (std::string line; std::getline(source, line);) {
             if (line.size() > kLineMost)
                 continue;
             const auto head = Match(line, R"(^[A-Za-z_].*[ *](\w+)\()");
 
             if (!head.empty()) {
-                functions.push_back({{head[1], file}, false, {}});
+                const bool is_static = line.rfind("static ", 0) == 0;
+
+                functions.push_back({{head[1], file}, is_static, false, {}});
                 continue;
             }
+            const auto member = Match(line, R"(^\s*\.(name|open) = "?(\w+))");
+
+            if (!member.empty() && member[1] == "name")
+                program = member[2];
+            else if (!member.empty())
+                code.opens[program] = {member[2], file};
             Function &function = functions.back();
             function.is_stub |=
                 line.find(" return DYN_ETODO;") != std::string::npos;
             AddCalls(line, &function.calls);
         }
     }
-    return functions;
+    return code;
 }
 
 // Read once: many tests can wait for a function.
-const std::vector<Function> &Functions()
+const Code &TheCode()
 {
-    static const std::vector<Function> functions = ReadFunctions();
+    static const Code code = ReadCode();
 
-    return functions;
+    return code;
+}
+
+// The declarations and definitions of a name. Several files may each have a static function
+// of that name, so those in the place's file hide the others.
+std::vector<const Function *> Named(const Place &place)
+{
+    std::vector<const Function *> all, here;
+
+    for (const Function &function : TheCode().functions) {
+        if (function.place.function != place.function)
+            continue;
+        all.push_back(&function);
+        if (function.is_static && function.place.file == place.file)
+            here.push_back(&function);
+    }
+    return here.empty() ? all : here;
 }
 
 // Depth first, so that it is the stub which the student's code meets first.
-const Function *FindStub(const std::vector<Function> &functions,
-                         const std::string &name, std::set<std::string> *seen)
+const Function *FindStub(const Place &place, std::set<const Function *> *seen)
 {
-    if (!seen->insert(name).second)
-        return nullptr;
-    for (const Function &function : functions) {
-        if (function.place.function != name)
+    for (const Function *function : Named(place)) {
+        if (!seen->insert(function).second)
             continue;
-        if (function.is_stub)
-            return &function;
-        for (const std::string &called : function.calls)
-            if (const Function *stub = FindStub(functions, called, seen))
+        if (function->is_stub)
+            return function;
+        for (const std::string &called : function->calls)
+            if (const Function *stub =
+                    FindStub({called, function->place.file}, seen))
                 return stub;
     }
     return nullptr;
@@ -108,15 +138,23 @@ std::ifstream NextToHost(const char *name)
 
 Place StubBehind(const Place &function)
 {
-    std::set<std::string> seen;
-    const Function *stub = FindStub(Functions(), function.function, &seen);
+    std::set<const Function *> seen;
+    const Function *stub = FindStub(function, &seen);
 
     return stub != nullptr ? stub->place : function;
 }
 
+Place StubOfProgram(const std::string &name)
+{
+    const auto open = TheCode().opens.find(name);
+
+    return open != TheCode().opens.end() ? StubBehind(open->second)
+                                         : FirstStub();
+}
+
 Place FirstStub()
 {
-    for (const Function &function : Functions())
+    for (const Function &function : TheCode().functions)
         if (function.is_stub && !function.place.function.empty())
             return function.place;
     return {};

@@ -18,6 +18,9 @@ struct Place {
 // calls, directly or through others of the student's functions. `function` if none is found.
 Place StubBehind(const Place &function);
 
+// The function to write so that the program of this name can open.
+Place StubOfProgram(const std::string &name);
+
 // The first stub in the lab's files. Without one, a Place of empty strings.
 Place FirstStub();
 

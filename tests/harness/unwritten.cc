@@ -45,8 +45,17 @@ std::string FileOf(const std::string &function)
 Place NextOf(const Verdict &verdict)
 {
     const std::string &story = verdict.message;
+    const std::string seen = LineOf(story, "Seen");
+    const auto program = Match(seen, R"-(program "(\w+)" does not open$)-");
+
+    if (!program.empty()) {
+        const Place stub = StubOfProgram(program[1]);
+
+        if (!stub.function.empty())
+            return stub;
+    }
     // "... notes: read of dvv.c fails", "ring_open of strategy 1 gives DYN_OK", or a step.
-    auto match = Match(LineOf(story, "Seen"), R"((\w+)( of (\w+\.c))? fails$)");
+    auto match = Match(seen, R"((\w+)( of (\w+\.c))? fails$)");
 
     if (match.empty())
         match = Match(LineOf(story, "Expected"), R"(^(\w+_\w+).* gives )");

@@ -109,14 +109,14 @@ inline std::string LastNote(const Effects &effects)
     return "";
 }
 
-// After "open gives ...": what the program noted, or which file has no open yet.
+// After "open gives ...": what the program noted, or which program has no open yet.
 inline std::string WhyNotOpen(const NodeSetup &setup, int code,
                               const Effects &effects)
 {
     const std::string note = LastNote(effects);
 
     return note.empty() && code == DYN_ETODO
-               ? ": open of " + setup.program + ".c fails"
+               ? ": the program \"" + setup.program + "\" does not open"
                : note;
 }
 

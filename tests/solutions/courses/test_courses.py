@@ -81,9 +81,15 @@ def test_what_is_given_earns_nothing(name: str) -> None:
     assert not crashed, crashed[0].message
 
 
-@pytest.mark.parametrize("name", [name for name in CHOICES if name.endswith("-core")])
+# All of lab 2 has two programs, whose callbacks have the same names.
+STARTERS = {name: lab for name, lab in CHOICES.items() if name.endswith("-core")} | {
+    f"{lab.id}-all": lab for lab in LABS if THOROUGH or lab.id == "lab2"
+}
+
+
+@pytest.mark.parametrize("name", STARTERS)
 def test_the_end_of_a_run_names_functions_that_students_write(name: str) -> None:
-    lab = CHOICES[name]
+    lab = STARTERS[name]
     given = {file: syllabus.starter_of(lab, file) for file in lab.files}
     out = built(lab, given, name)
     tests = ":".join(test.name for test in lab.of("public"))
@@ -98,7 +104,8 @@ def test_the_end_of_a_run_names_functions_that_students_write(name: str) -> None
     todos = re.findall(r"(?m)^  todo  (\w+) \((\w+\.c)\): \S", said)
     assert len(todos) == said.count("\n  todo  ") > 0, said
     for function, file in todos:
-        assert function in given[file], f"{file} has no {function}"
+        body = re.search(rf"(?ms)^\w[^\n]*[ *]{function}\([^;]*?^{{.*?^}}", given[file])
+        assert body and "DYN_ETODO" in body[0], f"{file} has no stub {function}"
     function, file = todos[0]
     assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", said)
 
