@@ -11,8 +11,10 @@ shift 2
 if [ -n "$part" ]; then
     found=$(awk -F'"' -v part="$part" '
         /^name/ { name = $2 }
-        /^part/ && $2 == part { printf "%s%s", colon, name; colon = ":" }' "$@")
-    [ -n "$found" ] || found="There is no part '$part' in $*"
+        /^part/ && toupper($2) == toupper(part) { printf "%s%s", colon, name; colon = ":" }' "$@")
+    [ -n "$found" ] || found="There is no part '$part'. Choose one of: $(
+        awk -F'"' '/^part/ { print $2 }' "$@" | sort -u | paste -s -d ' '
+    )"
     case $found in There*) echo "$found" ;; *) echo "there $found" ;; esac
     exit
 fi

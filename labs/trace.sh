@@ -12,15 +12,17 @@ fi
 out=$hosts/traces/$test
 mkdir -p "$hosts/traces"
 rm -f "$out.jsonl"
+why="there is no test '$test'. The names are in $toml"
 for judge in "$judges/$lab"-*; do
     case $judge in *.o | *-stress | *-direct*) continue ;; esac
-    [ -f "$judge" ] && "$judge" --gtest_list_tests --gtest_filter="$test" | grep -q . || continue
+    [ -f "$judge" ] && "$judge" --gtest_list_tests --gtest_filter="$test" | grep -q '^  ' || continue
+    why="$test runs no cluster, or needs a function that is not written yet. make test-$lab T=$test names that function"
     "$judge" --quiet --lab="$toml" --host="$hosts/$lab/host" --steps= \
         --seed="${seed:-1}" --case="${case:-0}" --gtest_filter="$test" --trace="$out.jsonl" \
         --nemesis="$nemesis"
 done
 if [ ! -s "$out.jsonl" ]; then
-    echo "There is no run to draw: $test runs no cluster, does not exist, or needs a function that is not written yet." >&2
+    echo "There is no run to draw: $why." >&2
     exit 1
 fi
 "$judges/trace-tool" page "$out.jsonl" "$out.html" || exit 1

@@ -25,4 +25,5 @@ find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf labs/p
         [ -d older-package ] || echo 'Files that only the older package had are in older-package/ now.'
         mkdir -p "older-package/${file%/*}" && mv "$file" "older-package/$file"
     done
-mkdir -p "$build" && cp labs/packed "$build/packed"
+# Git ignores this folder, and a student's own .gitignore is not overwritten.
+mkdir -p "$build" && echo '*' >"$build/.gitignore" && cp labs/packed "$build/packed"

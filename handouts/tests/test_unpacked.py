@@ -70,3 +70,24 @@ def test_a_newer_package_keeps_work_and_builds_anew(
     product.touch()
     make(unpack(packed, tmp_path), "help")
     assert product.exists()
+
+
+def test_git_leaves_out_what_make_builds(packed: Path, tmp_path: Path) -> None:
+    home = unpack(packed, tmp_path)
+    make(home, "help")
+    subprocess.run(["git", "init", "-q"], cwd=home, check=True)
+    untracked = ["git", "ls-files", "--others", "--exclude-standard"]
+    files = subprocess.check_output(untracked, cwd=home, text=True).split()
+    assert (home / "build/labs.mk").exists() and "starter/ring.c" in files
+    assert not [name for name in files if name.startswith("build/")]
+
+
+def test_a_part_is_chosen_in_either_case(packed: Path, tmp_path: Path) -> None:
+    home = unpack(packed, tmp_path)
+
+    def chosen(part: str) -> str:
+        words = ["sh", "labs/choose-tests.sh", part, "", "labs/lab1-ring/lab.toml"]
+        return subprocess.check_output(words, cwd=home, text=True)
+
+    assert chosen("b") == chosen("B") and "Strategy3." in chosen("b")
+    assert chosen("Z") == "There is no part 'Z'. Choose one of: A B C\n"
