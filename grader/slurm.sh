@@ -7,7 +7,7 @@
 #
 #     sbatch --array=1-40 grader/slurm.sh --lab lab3 /shared/submissions
 #
-# Run it in the project's folder, which all machines must share, after 'make ready'.
+# Run it in the project's folder, which all machines must share, after 'make grading'.
 # What follows the script's name goes to 'grader grade'. Submit the same line again after
 # an interruption: graded submissions are found and skipped.
 set -eu
