@@ -32,7 +32,8 @@ from labs.lab import SUITES, Lab, all_labs  # noqa: E402
 LABS = all_labs()
 THOROUGH = os.environ.get("THOROUGH") == "1"  # `make test-more`
 MORE = (
-    "mutants,mechanical,courses,alternatives,optimised,traces,figures,grader,lint,soak"
+    "mutants,mechanical,courses,alternatives,optimised,traces,figures,grader,"
+    "handouts,lint,soak"
 )
 # Names that steps had before.
 OLDER = {

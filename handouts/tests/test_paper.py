@@ -1,0 +1,54 @@
+"""On paper, no word of a table runs into the next column.
+
+There the dashes below a long table's head give the widths of its columns.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from pathlib import Path
+
+import pytest
+
+if os.environ.get("THOROUGH") != "1":
+    pytest.skip("make test-more lays out the tables", allow_module_level=True)
+
+HANDOUTS = Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(HANDOUTS), str(HANDOUTS.parent)]
+
+import build  # noqa: E402
+import source  # noqa: E402
+from labs.lab import all_labs  # noqa: E402
+from weasyprint import HTML  # noqa: E402
+from weasyprint.formatting_structure.boxes import TableCellBox, TextBox  # noqa: E402
+
+TABLE = re.compile(r"(?m)(?:^\|.*\n)+")
+
+
+def overflowing(markdown: str, folder: Path) -> list[str]:
+    """The words that are wider than their column. Only tables are laid out, as whole
+    handouts take a minute."""
+    tables = "\n".join(TABLE.findall(markdown))
+    text = build.to_html(tables, folder / "page.html").read_text(encoding="utf-8")
+    text = re.sub(r"(?s)<table>\s*<thead>.*?</table>", "", text)  # no fixed widths
+    return [
+        box.text
+        for page in HTML(string=text).render().pages
+        for cell in page._page_box.descendants()
+        if isinstance(cell, TableCellBox)
+        for box in cell.descendants()
+        if isinstance(box, TextBox)
+        and box.position_x + box.width > cell.border_box_x() + cell.border_width()
+    ]
+
+
+def test_a_narrow_column_is_found(tmp_path: Path) -> None:
+    table = f"| a | b |\n|:-|:{'-' * 40}|\n| consistency | {'word ' * 20}|\n"
+    assert overflowing(table, tmp_path) == ["consistency"]
+
+
+@pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+def test_words_fit_their_columns(lab, tmp_path: Path) -> None:
+    assert overflowing(source.expand(lab), tmp_path) == [], "give it more dashes"
