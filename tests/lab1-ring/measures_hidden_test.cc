@@ -70,9 +70,27 @@ GRADED_TEST(
          [&] { return twin.ring.PreferenceList(at, 3, &list); });
     fail("ring_successors",
          [&] { return twin.ring.Successors(at, 1, 3, &list); });
+    // A call may also do without the memory. Then it must give the same result.
     fail("ring_shares", [&] { return twin.ring.Shares(2, 3, &shares); });
+    std::vector<double> due_shares;
+    t.ExpectCode(DYN_OK, twin.ring.Shares(2, 3, &due_shares), "ring_shares");
+    t.Expect(
+        std::equal(shares.begin(), shares.end(), due_shares.begin(),
+                   due_shares.end(),
+                   [](double a, double b) { return std::abs(a - b) <= 2e-6; }),
+        "DYN_ENOMEM, or the shares " + ShowDoubles(due_shares),
+        "DYN_OK, and " + ShowDoubles(shares));
+    Twin others(t, Tokens(2));
+    for (const node_id member : {5, 6})
+        others.Join(member, 1);
     fail("ring_moved",
-         [&] { return twin.ring.Moved(twin.ring, 2, {at}, &moved); });
+         [&] { return twin.ring.Moved(others.ring, 2, {at}, &moved); });
+    struct ring_moved due;
+    t.ExpectCode(DYN_OK, twin.ring.Moved(others.ring, 2, {at}, &due),
+                 "ring_moved");
+    t.Expect(moved.keys == due.keys && moved.copies == due.copies,
+             "DYN_ENOMEM, or " + std::to_string(due.copies) + " copies",
+             "DYN_OK, and " + std::to_string(moved.copies) + " copies");
     fail("ring_join_at", [&] { return twin.ring.JoinAt(4, {{7, 7}, {9, 9}}); });
     twin.model.JoinAt(4, {{7, 7}, {9, 9}});
     twin.CompareWalks({{7, 7}, {8, 0}}, 4);

@@ -149,15 +149,27 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
             "A function that runs out of memory returns DYN_ENOMEM and leaves "
             "the table of owners as it was.")
 {
-    StudentRing table(t, Partitions(5));
+    // A call may also do without the memory. Then it must give the same table as `calm`.
+    StudentRing table(t, Partitions(5)), calm(t, Partitions(5));
     node_id node;
     Nodes list;
+    const auto same_as_calm = [&](int code, const std::string &what) {
+        t.ExpectCode(DYN_OK, code, what);
+        const Nodes due = calm.Owners(), seen = table.Owners();
+
+        t.Expect(seen == due,
+                 "DYN_ENOMEM, or the owners that " + what +
+                     " gives with enough memory: " + Show(due),
+                 "DYN_OK, and " + Show(seen));
+    };
 
     FailEach(
         t, "ring_join", [&] { return table.Join(1, 1); },
         [&] { table.ExpectMembers({}); });
+    same_as_calm(calm.Join(1, 1), "ring_join");
     for (const node_id member : {2, 3})
-        t.ExpectCode(DYN_OK, table.Join(member, 1), "ring_join");
+        for (StudentRing *ring : {&table, &calm})
+            t.ExpectCode(DYN_OK, ring->Join(member, 1), "ring_join");
     const std::string bytes = table.Encode();
     const auto fail = [&](const std::string &what,
                           const std::function<int()> &call) {
@@ -177,6 +189,7 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
     fail("ring_successors", [&] { return table.Successors(at, 1, 3, &list); });
     fail("ring_join", [&] { return table.Join(4, 1); });
     table.ExpectMembers({1, 2, 3, 4});
+    same_as_calm(calm.Join(4, 1), "ring_join");
     const std::string four = table.Encode();
     FailEach(
         t, "ring_leave", [&] { return table.Leave(2); },
@@ -185,6 +198,7 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
                      "ring_encode gives other bytes");
         });
     table.ExpectMembers({1, 3, 4});
+    same_as_calm(calm.Leave(2), "ring_leave");
 }
 
 // A table that some other node made, with its digest right.
