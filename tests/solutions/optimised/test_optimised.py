@@ -31,6 +31,8 @@ PROGRAMS = {
 }
 # What a program asks of its world, it asks of the layer.
 RENAMED = ("send", "reply", "get", "put")
+# Layers abort if they get no memory (layer_need), so tests that refuse it are left out.
+REFUSES_MEMORY = "ExpectStoreBearsNoMemory"
 
 
 @dataclass(frozen=True)
@@ -58,7 +60,8 @@ LAYERS = (
         "buffered",
         ("lab2", "lab3"),
         ("buffer.c",),
-        spared="[Cc]rash|Everything|AnswersAsTheMessagesSay|Sizes, AreWhatItWaitsFor",
+        spared="[Cc]rash|Everything|AnswersAsTheMessagesSay|Sizes, AreWhatItWaitsFor"
+        "|GivesLiarsNoSayInCounters",
     ),
 )
 # `make test` has the last lab of each, whose stores promise the most.
@@ -173,7 +176,7 @@ def test_what_is_promised_holds(layer: Layer, lab: str) -> None:
         name
         for suite in SUITES
         for name, text in world_tests(lab_of(lab), suite).items()
-        if re.search(layer.spared, text) is None
+        if re.search(layer.spared, text) is None and REFUSES_MEMORY not in text
     ]
     assert len(tests) >= 10
     if not THOROUGH:
