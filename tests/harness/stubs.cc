@@ -45,6 +45,14 @@ void AddCalls(const std::string &line, std::vector<std::string> *calls)
     }
 }
 
+// The word after ".member = " in an initialiser, without quotes.
+std::string Assigned(const std::string &line, const std::string &member)
+{
+    const auto word = Match(line, ("[.]" + member + R"( = "?(\w+))").c_str());
+
+    return word.empty() ? "" : word[1];
+}
+
 // The functions in the files that the host was built from, which build-host.sh lists. A stub
 // returns DYN_ETODO somewhere. Labels, declarations and comments are not told apart from code
 // with certainty: at worst, a student is sent to another unwritten function.
@@ -72,12 +80,10 @@ Code ReadCode()
                 functions.push_back({{head[1], file}, is_static, false, {}});
                 continue;
             }
-            const auto member = Match(line, R"(^\s*\.(name|open) = "?(\w+))");
-
-            if (!member.empty() && member[1] == "name")
-                program = member[2];
-            else if (!member.empty())
-                code.opens[program] = {member[2], file};
+            if (line.find(".name = ") != std::string::npos)
+                program = Assigned(line, "name");
+            if (line.find(".open = ") != std::string::npos)
+                code.opens[program] = {Assigned(line, "open"), file};
             Function &function = functions.back();
             function.is_stub |=
                 line.find(" return DYN_ETODO;") != std::string::npos;
@@ -148,8 +154,9 @@ Place StubOfProgram(const std::string &name)
 {
     const auto open = TheCode().opens.find(name);
 
-    return open != TheCode().opens.end() ? StubBehind(open->second)
-                                         : FirstStub();
+    if (open == TheCode().opens.end() || open->second.function.empty())
+        return FirstStub();
+    return StubBehind(open->second);
 }
 
 Place FirstStub()
