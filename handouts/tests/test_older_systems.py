@@ -1,7 +1,8 @@
 """A package made here links on Debian 11, the oldest system that students may have.
 
-Judges are static programs, but explorers are linked on a student's machine. Their objects
-may use only what its libraries have; tests/harness/older_libraries.cc adds the rest.
+Judges are static programs, but explorers are linked on a student's machine. Their
+objects may use only what its libraries have. tests/harness/older_libraries.cc adds
+the rest.
 """
 
 from __future__ import annotations
