@@ -10,16 +10,16 @@
 # (so that namespaces work, as on a real machine), `chroot` by chroot (where they do
 # not: the sandbox's reduced level).
 #
-# SUITE=bullseye or trixie takes Debian 11 or 13 instead of 12. There the first target is
-# packages.sh beside this file: it tests the students' packages that `make handout`
-# made. Debian 11 has no other target, as it is too old for the whole kit.
+# SUITE=bullseye or trixie takes another Debian. There the first target is packages.sh
+# beside this file: it tests the students' packages that `make handout` made. Only trixie
+# has the other targets too, since the whole kit needs Debian 12 or 13.
 set -eu
 suite=${SUITE:-bookworm}
 folder=build/fresh-$suite
 case $suite in
 bookworm) folder=build/fresh users='root student' targets='grade test installs' ;;
-bullseye) users=student targets=packages ;;
-*) users='student root' targets='packages grade test installs' ;;
+trixie) users='student root' targets='packages grade test installs' ;;
+*) users=student targets=packages ;;
 esac
 folder=$(realpath -m "${1:-$folder}")
 modes=${MODES:-pivot}
