@@ -1,6 +1,6 @@
 """On paper, no word of a table runs into the next column.
 
-There the dashes below a long table's head give the widths of its columns.
+In a PDF, the dashes below a wide table's head give the widths of its columns.
 """
 
 from __future__ import annotations

@@ -81,7 +81,7 @@ def test_what_is_given_earns_nothing(name: str) -> None:
     assert not crashed, crashed[0].message
 
 
-# All of lab 2 has two programs, whose callbacks have the same names.
+# The complete lab 2 has two programs, whose callbacks have the same names.
 STARTERS = {name: lab for name, lab in CHOICES.items() if name.endswith("-core")} | {
     f"{lab.id}-all": lab for lab in LABS if THOROUGH or lab.id == "lab2"
 }
