@@ -14,6 +14,7 @@ import os
 import re
 from dataclasses import asdict, dataclass, field, fields, replace
 from datetime import datetime, timezone
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +25,7 @@ from labs.lab import Lab
 
 SCHEMA = 1
 HISTORY_MAX = 50
+ATTEMPT = ".next.json"
 # A remark for the student.
 STARTER = (
     "This is the starter as it was handed out. If that was a mistake, hand in the file "
@@ -238,6 +240,12 @@ def parse_test(table: dict[str, Any]) -> TestResult:
     return test
 
 
+@lru_cache(100_000)
+def _student(*members: tuple[str, str]) -> Student:
+    """One object for a student's results of all labs, which compares quickly."""
+    return Student(**dict(members))
+
+
 def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
     try:
         if table["schema"] != SCHEMA:
@@ -245,33 +253,28 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
                 f"{where} is a result of schema {table['schema']!r}, "
                 f"not {SCHEMA}; grade into another folder"
             )
-        plain = {
-            key: table[key]
-            for key in (
-                "lab",
-                "submission",
-                "grader",
-                "lab_version",
-                "seed",
-                "max",
-                "status",
-                "note",
-                "spent_ms",
-                "graded_at",
-                "history",
-            )
-        }
         return (kind or Result)(
-            **plain,
-            student=Student(**table["student"]),
-            **table["sandbox"],
+            lab=table["lab"],
+            submission=table["submission"],
+            grader=table["grader"],
+            lab_version=table["lab_version"],
+            seed=table["seed"],
+            max=table["max"],
+            status=table["status"],
+            note=table["note"],
+            spent_ms=table["spent_ms"],
+            graded_at=table["graded_at"],
+            history=table["history"],
+            student=_student(*table["student"].items()),
+            level=table["sandbox"].get("level", ""),
+            reason=table["sandbox"].get("reason", ""),
             build=Build(**table["build"]) if table["build"] else None,
             needs=[Need(**need) for need in table.get("needs", [])],
-            files=[str(name) for name in table.get("files", [])],
-            remarks=[str(remark) for remark in table.get("remarks", [])],
+            files=list(map(str, table.get("files", []))),
+            remarks=list(map(str, table.get("remarks", []))),
             folder=str(table.get("folder", "")),
             grading_seed=str(table.get("grading_seed", "")),
-            tests=[parse_test(test) for test in table["tests"]],
+            tests=list(map(parse_test, table["tests"])),
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise GraderError(
@@ -282,7 +285,8 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
 def read_bytes(path: Path) -> bytes | None:
     """A file of results; None when there is none."""
     try:
-        return path.read_bytes()
+        with open(path, "rb", buffering=0) as file:
+            return file.readall()
     except FileNotFoundError:
         return None
     except OSError as error:
@@ -336,7 +340,7 @@ def write_whole(path: Path, data: bytes, last: bool = True, wait: bool = True) -
 
 
 def next_path(path: Path) -> Path:
-    return path.with_suffix(".next.json")
+    return path.with_suffix(ATTEMPT)
 
 
 def graded(path: Path, fresh: Result) -> Result | None:

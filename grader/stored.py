@@ -6,12 +6,14 @@ Tests are most of a file, so the gradebook of thousands of students takes second
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Iterator
 from pathlib import Path
 
 from grader.caller import INSTALLED
 from grader.errors import GraderError, StoreError
 from grader.result import (
+    ATTEMPT,
     Result,
     TestResult,
     load,
@@ -81,7 +83,7 @@ def brief(path: Path) -> Result | None:
     if not end:
         return load(path)
     try:
-        table = json.loads(data[:begin] + b"[]," + data[end:])
+        table = json.loads((data[:begin] + b"[]," + data[end:]).decode())
         points = float(table["score"])
     except (ValueError, KeyError, TypeError, RecursionError):
         return load(path)  # which says what is wrong
@@ -92,10 +94,20 @@ def brief(path: Path) -> Result | None:
     return result
 
 
+def _names(folder: Path) -> list[str]:
+    """The files of results in a folder, which need not exist."""
+    try:
+        names = os.listdir(folder)
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+    except OSError as error:
+        raise StoreError(f"cannot read {folder}: {error.strerror}") from None
+    return sorted(name for name in names if name.endswith(".json") and name[0] != ".")
+
+
 def grades_in(folder: Path) -> list[Path]:
     """The files of students' grades, without newer attempts and files being written."""
-    names = sorted(path.name for path in folder.glob("[!.]*.json"))
-    return [folder / name for name in names if not name.endswith(".next.json")]
+    return [folder / name for name in _names(folder) if not name.endswith(ATTEMPT)]
 
 
 def results_in(out: Path) -> Iterator[Result]:
@@ -113,10 +125,10 @@ def everything(out: Path) -> list[tuple[Result, Result | None]]:
             "dynamo-labs grade folder" if INSTALLED else "make grade SUBMISSIONS=folder"
         )
         raise GraderError(f"{out} holds no results; make them with '{grade}'")
-    attempts = set(folder.glob("*.next.json"))
+    attempts = {n.removesuffix(ATTEMPT) for n in _names(folder) if n.endswith(ATTEMPT)}
     pairs: list[tuple[Result, Result | None]] = []
     for path in grades_in(folder):
-        result, newer = brief(path), next_path(path)
-        if result is not None:
-            pairs.append((result, load(newer) if newer in attempts else None))
+        if result := brief(path):
+            has_newer = path.name.removesuffix(".json") in attempts
+            pairs.append((result, load(next_path(path)) if has_newer else None))
     return pairs

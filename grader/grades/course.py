@@ -154,6 +154,8 @@ def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:
     came by different ways; then it is the best, so that none depends on their order."""
     if not pairs:
         return Entry(lab, None)
+    if len(pairs) == 1:
+        return Entry(lab, *pairs[0])
     ranked = sorted(
         pairs, key=lambda pair: (pair[0].counts, pair[0].score, pair[0].graded_at)
     )
@@ -163,7 +165,7 @@ def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:
 
 def student(known: Iterable[Student]) -> Student:
     """All that several places know of a student, in one."""
-    people = list(known)
+    people = list(dict.fromkeys(known))
     whole = [s for s in people if " " in s.name]  # not as Canvas names files
     more = {
         kind: next((v for s in people if (v := getattr(s, kind))), "")

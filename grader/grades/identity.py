@@ -14,10 +14,12 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections import Counter
 from dataclasses import dataclass
 from functools import cache
 from itertools import chain
-from typing import Callable, Iterable, Iterator, Sequence
+from operator import attrgetter
+from typing import Callable, Collection, Iterable, Iterator, Sequence
 
 from grader.students import Student
 
@@ -26,6 +28,8 @@ Tokens = Callable[[Student], set[str]]
 _PLAIN = str.maketrans(
     {"ø": "o", "ł": "l", "đ": "d", "ð": "d", "ı": "i", "æ": "ae", "œ": "oe", "þ": "th"}
 )
+_DECIMALS = re.compile(r"(?<=\d)[.,]0{1,2}$")
+_THOUSANDS = re.compile(r"\d{1,3}([.,'\u2019]\d{3})+")
 
 
 @dataclass(frozen=True)
@@ -63,8 +67,8 @@ def loose(text: str) -> str:
 def digits(text: str) -> str:
     """A number as it was before a spreadsheet wrote it as one: without the zeros in
     front, a decimal point or separators of thousands."""
-    text = re.sub(r"(?<=\d)[.,]0{1,2}$", "", loose(text))
-    if re.fullmatch(r"\d{1,3}([.,'\u2019]\d{3})+", text):
+    text = _DECIMALS.sub("", loose(text))
+    if _THOUSANDS.fullmatch(text):
         text = re.sub(r"\D", "", text)
     return text.lstrip("0") or text
 
@@ -97,7 +101,7 @@ def _flat(student: Student) -> set[str]:
 
 
 def _some(*values: str) -> set[str]:
-    return {value for value in values if value}
+    return set(filter(None, values))
 
 
 def _mails(student: Student) -> set[str]:
@@ -191,9 +195,11 @@ def _fillers(students: Sequence[Student]) -> set[tuple[str, str]]:
     """Values such as 'n/a': several students have them, but differ in other values."""
     found = set()
     for kind in KINDS:
+        values = list(map(digits, map(attrgetter(kind), students)))
+        shared = {value for value, times in Counter(values).items() if times > 1} - {""}
         owners: dict[str, list[Student]] = {}
-        for student in students:
-            for value in _values([student], kind):
+        for value, student in zip(values, students):
+            if value in shared:
                 owners.setdefault(value, []).append(student)
         others = [each for each in KINDS if each != kind]
         found |= {
@@ -261,17 +267,18 @@ class _Joining:
         known = dict.fromkeys(_students(group))
         return tuple(known), tuple(dict.fromkeys(named)) or tuple(known)
 
-    def tokens(self, key: int, step: Step, of: Tokens) -> set[str]:
-        """What is known of a student. The roster's name has priority."""
-        found = set().union(*map(of, self.known[key][step.name == "name"]))
-        if step.name not in KINDS:
-            return found
-        return {v for v in found if (step.name, digits(v)) not in self.fillers}
-
     def all_tokens(self, step: Step, of: Tokens) -> dict[int, set[str]]:
-        """Those of all groups that have any."""
-        found = ((key, self.tokens(key, step, of)) for key in self.groups)
-        return {key: values for key, values in found if values}
+        """The values of each group that has any. The roster's name has priority."""
+        fillers = {value for kind, value in self.fillers if kind == step.name}
+        by_name, found = step.name == "name", {}
+        for key in self.groups:
+            known = self.known[key][by_name]
+            values = of(known[0]) if len(known) == 1 else set().union(*map(of, known))
+            if fillers:
+                values = {value for value in values if digits(value) not in fillers}
+            if values:
+                found[key] = values
+        return found
 
     def differ(self, one: Group, other: Group, step: Step) -> bool:
         """Whether their numbers are different. University numbers can be of two kinds
@@ -290,6 +297,8 @@ class _Joining:
         if not left:
             return
         right = left if step.right is step.left else self.all_tokens(step, step.right)
+        if right is left and _all_differ(left.values()):
+            return
         by_value: dict[str, set[int]] = {}
         for key, values in right.items():
             for value in values:
@@ -322,6 +331,10 @@ class _Joining:
         while key in self.became:
             key = self.became[key]
         return key
+
+
+def _all_differ(several: Collection[set[str]]) -> bool:
+    return len(set().union(*several)) == sum(map(len, several))
 
 
 def _bunches(links: dict[int, set[int]]) -> Iterable[list[int]]:

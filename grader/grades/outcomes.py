@@ -10,7 +10,9 @@ from __future__ import annotations
 import json
 from dataclasses import asdict, dataclass
 from functools import cache, lru_cache
-from typing import Any, NamedTuple
+from itertools import compress, count
+from operator import ne
+from typing import Any, NamedTuple, Sequence
 
 from grader.result import Measure, Result, TestResult, parse_test
 from grader.stored import Stored
@@ -45,7 +47,7 @@ def outcomes(result: Result, lab: Lab) -> Outcomes:
     if not isinstance(result, Stored) or "tests" in vars(result):
         return _from_tests(result.tests, lab)
     try:
-        return _from_file(result.read(), lab)
+        return _comparer(lab).outcomes(result.read())
     except (ValueError, TypeError):  # made with other tests, or written by others
         return _from_tests(result.parsed(), lab)
 
@@ -72,57 +74,63 @@ def _from_tests(tests: list[TestResult], lab: Lab) -> Outcomes:
     return Outcomes(others, ms)
 
 
-def _split(data: bytes) -> list[bytes]:
-    """What the file of a result has between the ms of one test and the next."""
+def _split(data: bytes) -> tuple[Sequence[bytes], Sequence[bytes]]:
+    """The ms of each test in the file of a result, and the texts around these numbers:
+    text N ends with the members of test N that come before its ms."""
     pieces = data.split(MS)
+    pieces[0] = b"," + BEGIN + pieces[0].rpartition(BEGIN)[2]
     pieces[-1] = pieces[-1].partition(b"\n ]")[0] + b"," + BEGIN
-    return pieces
+    ms, _, texts = zip(*[piece.partition(b",") for piece in pieces])
+    return ms[1:], texts
 
 
-@cache
-def _passed(lab: Lab) -> list[bytes]:
-    """These texts, without the ms, if all tests were passed."""
-    tests = [
-        asdict(TestResult(t.name, t.part, t.suite, t.points, t.points, "passed"))
-        for t in lab.tests
-    ]
-    first, *others = _split(json.dumps({"tests": tests}, indent=1).encode("ascii"))
-    return [first.removeprefix(b"{"), *[other.removeprefix(b"0") for other in others]]
+class _Comparer:
+    """Compares files of results with that of a student who has passed all tests."""
 
+    def __init__(self, lab: Lab) -> None:
+        tests = [
+            asdict(TestResult(t.name, t.part, t.suite, t.points, t.points, "passed"))
+            for t in lab.tests
+        ]
+        self.tests = lab.tests
+        _, self.usual = _split(json.dumps({"tests": tests}, indent=1).encode("ascii"))
+        self.shared = lru_cache(5_000)(self.differences)
 
-def _from_file(data: bytes, lab: Lab) -> Outcomes:
-    pieces, passed = _split(data), _passed(lab)
-    if len(pieces) != len(passed):
-        raise ValueError("other tests")
-    ms = [int(piece[: piece.index(b",")]) for piece in pieces[1:]]
-    others: dict[int, Went | None] = {}
-    for place, (piece, usual) in enumerate(zip(pieces, passed)):
-        if piece.endswith(usual):
-            continue
-        before, _, members = piece.rpartition(BEGIN)
-        if place and not before.endswith(NO_MEASURES):  # of the test before
-            measures = before[before.index(b",") :].rpartition(END)[0]
-            measured = pieces[place - 1].rpartition(BEGIN)[2] + measures
-            others[place - 1] = _named(measured, lab.tests[place - 1].name)
-        if not usual.endswith(BEGIN + members):
-            went = _named(members, lab.tests[place].name)
-            if went != _plain(lab.tests[place]):  # it may have had other points
+    def outcomes(self, data: bytes) -> Outcomes:
+        ms, texts = _split(data)
+        if len(texts) != len(self.usual):
+            raise ValueError("other tests")
+        others: dict[int, Went | None] = {}
+        for place in compress(count(), map(ne, texts, self.usual)):
+            text = texts[place]
+            find = self.shared if len(text) < SHARED_MOST else self.differences
+            measures, went = find(place, text)
+            if measures:
+                members = texts[place - 1].rpartition(BEGIN)[2] + b"," + measures
+                others[place - 1] = self.parsed(place - 1, members)
+            if went is not None:
                 others[place] = went
-    return Outcomes(others, ms)
+        return Outcomes(others, list(map(int, ms)))
+
+    def differences(self, place: int, text: bytes) -> tuple[bytes, Went | None]:
+        """What an unusual text says: the measures of the test before, if it has any,
+        and how this test went, unless it was simply passed."""
+        before, _, members = text.rpartition(BEGIN)
+        measured = place > 0 and before != NO_MEASURES
+        measures = before.rpartition(END)[0] if measured else b""
+        if measured and not measures:
+            raise ValueError("another layout")
+        if self.usual[place].endswith(BEGIN + members):
+            return measures, None
+        went = self.parsed(place, members)  # it may only have had other points
+        return measures, None if went == _plain(self.tests[place]) else went
+
+    def parsed(self, place: int, members: bytes) -> Went:
+        """How a test went, by the text of its members."""
+        test = parse_test(json.loads(b'{%s, "ms": 0}' % members))
+        if place == len(self.tests) or test.name != self.tests[place].name:
+            raise ValueError("other tests")
+        return _went(test)
 
 
-def _named(members: bytes, name: str) -> Went:
-    short = len(members) < SHARED_MOST
-    found, went = _shared(members) if short else _parsed(members)
-    if found != name:
-        raise ValueError("other tests")
-    return went
-
-
-def _parsed(members: bytes) -> tuple[str, Went]:
-    """The name of a test, and how it went, by the text of its members."""
-    test = parse_test(json.loads(b'{%s, "ms": 0}' % members))
-    return test.name, _went(test)
-
-
-_shared = lru_cache(10_000)(_parsed)
+_comparer = cache(_Comparer)

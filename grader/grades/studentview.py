@@ -120,8 +120,8 @@ def view(result: Result, lab: Lab, known: Outcomes | None = None) -> View:
     return View(
         tests,
         others,
-        strike(cut(visible(log))),
-        strike(cut(visible(note))),
+        log and strike(cut(visible(log))),
+        note and strike(cut(visible(note))),
         [
             *built_from(result.files, lab),
             *(Said(strike(visible(remark)), "") for remark in result.remarks),

@@ -31,6 +31,7 @@ from grader.grades import (
 )
 from grader.grades.course import Book, Entry, Row, read, row
 from grader.grades.gradebook import cell
+from grader.grades.student_page import student_page
 from grader.grades.studentview import view
 from grader.judges import check_judges
 from grader.progress import remark
@@ -130,7 +131,7 @@ def test_golden_files(course: Course) -> None:
 
 def student_outputs(result: Result, lab: Lab) -> list[str]:
     return [
-        report.student_page(row(lab, result)),
+        student_page(row(lab, result)),
         gradescope_results.dump(
             gradescope_results.results_json(row(lab, result))
         ).decode(),
@@ -180,9 +181,7 @@ def test_pages_are_inert_and_self_contained(course: Course) -> None:
     result.note = EVIL
     refused = replace(result, status="refused", note=EVIL, tests=[])
     trouble = replace(result, status="infra-error", note=EVIL)
-    pages = [
-        report.student_page(row(course.lab, r)) for r in (result, refused, trouble)
-    ]
+    pages = [student_page(row(course.lab, r)) for r in (result, refused, trouble)]
     pages.append(
         overview.overview_page(
             [
@@ -335,7 +334,7 @@ def test_measures_reach_gradescope_and_the_student(course: Course) -> None:
         {"name": "99.9th percentile (ms)", "value": 8.5, "order": "asc"},
         {"name": "Throughput (gets/s)", "value": 7000, "order": "desc"},
     ]
-    assert "99.9th percentile: 8.50 ms" in report.student_page(row(course.lab, result))
+    assert "99.9th percentile: 8.50 ms" in student_page(row(course.lab, result))
     plain = gradescope_results.results_json(row(course.lab, graded(course.lab)))
     assert "leaderboard" not in plain
 
@@ -439,15 +438,15 @@ def test_the_rule_that_was_broken_is_told(course: Course) -> None:
     rule = "breaks a rule: ring.c:95: the attribute 'constructor' changes how the code"
     assert facts.attention(Entry(course.lab, result))[0].startswith(rule)
     assert remark(result).strip().startswith(rule)
-    assert "Your code breaks a rule" in report.student_page(row(course.lab, result))
+    assert "Your code breaks a rule" in student_page(row(course.lab, result))
 
 
 def test_a_students_page_begins_with_what_failed(course: Course) -> None:
     """And not with dozens of tests that passed."""
     result = graded(course.lab, FAILS)
-    page = " ".join(report.student_page(row(course.lab, result)).split())
+    page = " ".join(student_page(row(course.lab, result)).split())
     assert "Failed: Ring.Finds, Hidden test 2 (part B).</p>" in page
-    assert "Failed: " not in report.student_page(row(course.lab, graded(course.lab)))
+    assert "Failed: " not in student_page(row(course.lab, graded(course.lab)))
 
 
 def test_the_overview_begins_with_what_to_know(course: Course) -> None:

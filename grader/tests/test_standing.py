@@ -13,8 +13,9 @@ import pytest
 
 from grader import result as results
 from grader.cli import main
-from grader.grades import diff, gradescope_results, outdated, overview, report
+from grader.grades import diff, gradescope_results, outdated, overview
 from grader.grades import course as courses
+from grader.grades.student_page import student_page
 from grader.options import Options
 from grader.result import STARTER, load, next_path
 from grader.students import Student
@@ -74,7 +75,7 @@ def test_a_refused_submission_replaces_no_grade(
     assert newer and newer.note
     for page in (
         overview.overview_page(books),
-        report.student_page(*courses.rows(books)),
+        student_page(*courses.rows(books)),
     ):
         assert newer.note in page
     # The one that was graded is there again.
@@ -108,7 +109,7 @@ def test_the_starter_is_a_grade_with_a_remark(course: Course) -> None:
     books = courses.read([course.lab], course.out)
     assert "handed in the starter" in overview.overview_page(books)
     (row,) = courses.rows(books)
-    assert STARTER in report.student_page(row)
+    assert STARTER in student_page(row)
     assert gradescope_results.results_json(row)["output"] == STARTER
 
 

@@ -26,8 +26,9 @@ import build  # noqa: E402
 import drawing  # noqa: E402
 import source  # noqa: E402
 from browser import headless_chromium  # noqa: E402
-from grader.grades import leaderboard, overview, report  # noqa: E402
+from grader.grades import leaderboard, overview  # noqa: E402
 from grader.grades.course import row  # noqa: E402
+from grader.grades.student_page import student_page  # noqa: E402
 from grader.tests.test_outputs import book, graded, raced  # noqa: E402
 from labs.lab import Lab, all_labs  # noqa: E402
 
@@ -159,8 +160,8 @@ def grader_pages() -> dict[str, str]:
     boards = leaderboard.of([row(lab, result) for result in raceds])
     return {
         "overview": overview.overview_page([book(lab, failed, refused)], ["Run make."]),
-        "report": report.student_page(row(lab, failed)),
-        "refused": report.student_page(row(lab, refused)),
+        "report": student_page(row(lab, failed)),
+        "refused": student_page(row(lab, refused)),
         "leaderboard": leaderboard.page(boards, "Lab 5"),
     }
 

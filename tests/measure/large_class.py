@@ -170,6 +170,7 @@ def export(out: Path, number: int, lab: Lab) -> Path:
 
 def timed(out: Path, *words: str) -> float:
     command = [sys.executable, "-m", "grader", *words, "--out", str(out)]
+    os.sync()  # or it waits for the disk, which still takes what was written before
     start = time.monotonic()
     subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
     return time.monotonic() - start
