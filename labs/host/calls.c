@@ -22,10 +22,9 @@ bool room_is_marked(const void *room, size_t size)
 {
     const uint8_t *byte = room;
 
-    for (size_t i = 0; i < size; i++)
-        if (byte[i] != MARK)
-            return false;
-    return true;
+    /* All are the first if each is the next. */
+    return size == 0 ||
+           (*byte == MARK && memcmp(byte, byte + 1, size - 1) == 0);
 }
 
 /* heap_fail_at(n): the nth allocation from now fails. */

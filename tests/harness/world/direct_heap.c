@@ -4,8 +4,6 @@
 #define _POSIX_C_SOURCE 200809L
 #include "direct_heap.h"
 
-#include "dynamo/hash.h"
-
 #include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -20,7 +18,8 @@ struct link {
 };
 
 enum {
-    LINK_ROOM = 48, /* keeps what follows aligned to 16 */
+    LINK_ROOM = 48,  /* keeps what follows aligned to 16 */
+    NEW_BYTE = 0xa5, /* what new memory holds */
     SMALL = 1024,
     CHUNK_SIZE = 64 * 1024,
     CHUNKS_MOST = 64 /* of a heap: the rest comes from malloc */
@@ -39,7 +38,7 @@ struct direct_heap {
     size_t chunk_count;
 };
 
-static struct chunk *spare; /* poisoned, and empty */
+static struct chunk *spare; /* poisoned, and full of NEW_BYTE */
 
 /* The sanitizer's, in a program that is built with it. */
 __attribute__((weak)) void
@@ -70,7 +69,6 @@ int host_posix_memalign(void **out, size_t alignment, size_t size);
 char *host_strdup(const char *text);
 char *host_strndup(const char *text, size_t size);
 void host_free(void *address);
-struct digest host_md5(struct slice bytes);
 
 struct direct_heap *direct_heap_open(void)
 {
@@ -92,6 +90,15 @@ static void take_out(struct link *link)
     link->after->before = link->before;
 }
 
+/* Makes the first bytes of a chunk new: all at once is quicker than by block. */
+static void renew(struct chunk *chunk, size_t size)
+{
+    unpoison(chunk->bytes, size);
+    memset(chunk->bytes, NEW_BYTE, size);
+    poison(chunk->bytes, size);
+    chunk->used = 0;
+}
+
 void direct_heap_close(struct direct_heap *heap)
 {
     struct chunk *chunk;
@@ -105,8 +112,7 @@ void direct_heap_close(struct direct_heap *heap)
         free(link->start);
     }
     while ((chunk = heap->chunks) != NULL) {
-        poison(chunk->bytes, chunk->used);
-        chunk->used = 0;
+        renew(chunk, chunk->used);
         heap->chunks = chunk->next;
         chunk->next = spare;
         spare = chunk;
@@ -139,7 +145,7 @@ static int add_chunk(struct direct_heap *heap)
         chunk = calloc(1, sizeof *chunk);
         if (chunk == NULL)
             return 0;
-        poison(chunk->bytes, sizeof chunk->bytes);
+        renew(chunk, sizeof chunk->bytes);
     }
     chunk->next = heap->chunks;
     heap->chunks = chunk;
@@ -183,7 +189,7 @@ static char *take_large(struct direct_heap *heap, size_t alignment, size_t size)
     *link = (struct link){&heap->ring, heap->ring.after, heap, start, size};
     link->after->before = link;
     heap->ring.after = link;
-    return start + before;
+    return memset(start + before, NEW_BYTE, size);
 }
 
 static void *take(size_t alignment, size_t size)
@@ -201,7 +207,6 @@ static void *take(size_t alignment, size_t size)
         return NULL;
     }
     current->held++;
-    memset(address, 0xa5, size);
     return address;
 }
 
@@ -302,10 +307,4 @@ char *host_strndup(const char *text, size_t size)
 char *host_strdup(const char *text)
 {
     return host_strndup(text, SIZE_MAX);
-}
-
-/* Renamed with them (labs/host/md5_count.h); nobody counts here. */
-struct digest host_md5(struct slice bytes)
-{
-    return md5(bytes);
 }

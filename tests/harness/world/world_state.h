@@ -144,7 +144,7 @@ struct World::State {
     std::vector<Node> nodes;
     std::vector<ClientState> clients;
     std::priority_queue<Event> queue;
-    std::vector<Event> ready; // Order::Chosen: what may come next, in order
+    std::deque<Event> ready; // Order::Chosen: what may come next, in order
     std::unordered_map<uint64_t, InFlight> in_flight;
     std::vector<bool> cut; // from * nodes + to
     History history;
@@ -222,9 +222,7 @@ struct World::State {
     }
     void Mix(slice bytes)
     {
-        for (size_t i = 0; i < bytes.size; i++)
-            Mix(bytes.data[i]);
-        Mix(bytes.size);
+        Mix(std::hash<std::string_view>()(View(bytes)));
     }
 
     // ---- Time ----

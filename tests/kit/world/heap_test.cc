@@ -4,6 +4,7 @@
 
 #include <cstring>
 #include <set>
+#include <string>
 
 extern "C" {
 #include "harness/world/direct_heap.h"
@@ -114,6 +115,23 @@ TEST_F(DirectHeap, KeepsWhatABlockHoldsAsItGrows)
     EXPECT_EQ(direct_heap_held(heap_), 1u);
     host_free(block);
     EXPECT_EQ(direct_heap_held(heap_), 0u);
+}
+
+TEST_F(DirectHeap, FillsNewBlocksAlikeWhateverEarlierRunsWrote)
+{
+    // Else a run that reads new memory is not found again.
+    watched = false;
+    for (int run = 0; run < 3; run++) {
+        for (size_t size = 1; size < 3000; size += 7) {
+            char *const block = static_cast<char *>(host_malloc(size));
+
+            ASSERT_EQ(std::string(block, size), std::string(size, '\xa5'));
+            std::memset(block, run, size);
+        }
+        direct_heap_close(heap_);
+        heap_ = direct_heap_open();
+        direct_heap_enter(heap_);
+    }
 }
 
 TEST_F(DirectHeap, HasRoomForManyBlocks)

@@ -5,6 +5,7 @@
 #include "disk_test.cc"
 #include "heap_test.cc"
 #include "liars_test.cc"
+#include "md5_test.cc"
 #include "nemesis_parser_test.cc"
 #include "nemesis_test.cc"
 #include "network_test.cc"

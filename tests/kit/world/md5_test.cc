@@ -1,0 +1,33 @@
+// md5_test.cc: the md5 of student code in a program that explores.
+#include <gtest/gtest.h>
+
+#include <cstring>
+#include <string>
+
+extern "C" {
+#include "dynamo/hash.h"
+
+struct digest host_md5(struct slice bytes);
+}
+
+namespace judge
+{
+namespace
+{
+
+TEST(DirectMd5, IsMd5WhateverItRemembers)
+{
+    // More texts than it has room for, each twice, and of each size.
+    for (unsigned i = 0; i < 40 * 1000; i++) {
+        std::string text = std::to_string(i / 2 % 500);
+
+        text.resize(i / 1000);
+        const slice bytes = {reinterpret_cast<const uint8_t *>(text.data()),
+                             text.size()};
+        const digest got = host_md5(bytes), right = md5(bytes);
+        ASSERT_EQ(std::memcmp(&got, &right, sizeof got), 0) << i;
+    }
+}
+
+} // namespace
+} // namespace judge
