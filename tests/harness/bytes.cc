@@ -12,17 +12,30 @@
 namespace judge
 {
 
+constexpr size_t kShownMost = 64; // bytes
+
 std::string ShowBytes(const std::string &bytes)
 {
     std::string text = std::to_string(bytes.size()) + " bytes";
     char hex[4];
 
-    for (size_t i = 0; i < bytes.size() && i < 64; i++) {
+    for (size_t i = 0; i < bytes.size() && i < kShownMost; i++) {
         std::snprintf(hex, sizeof hex, "%02x",
                       static_cast<unsigned char>(bytes[i]));
         text += (i % 4 == 0 ? " " : "") + std::string(hex);
     }
-    return text + (bytes.size() > 64 ? " ..." : "");
+    return text + (bytes.size() > kShownMost ? " ..." : "");
+}
+
+std::string ShowExactly(const std::string &bytes)
+{
+    const Digest digest = Md5(bytes);
+
+    return ShowBytes(bytes) +
+           (bytes.size() > kShownMost
+                ? ", whose MD5 is the " +
+                      ShowBytes({digest.begin(), digest.end()})
+                : "");
 }
 
 std::string ShowValue(const std::string &value)

@@ -10,6 +10,8 @@ namespace judge
 {
 
 std::string ShowBytes(const std::string &bytes); // "4 bytes 00000000"
+// The same, and their MD5 if not all are shown: other bytes give another text.
+std::string ShowExactly(const std::string &bytes);
 // 'tea', or how many bytes if it is long, or their digits if they are no text.
 std::string ShowValue(const std::string &value);
 std::string Hex(uint64_t number); // "0x2a"

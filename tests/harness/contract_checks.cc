@@ -153,4 +153,19 @@ void FailEach(Trial &t, const std::string &what,
            "it has asked for memory " + std::to_string(kMost) + " times");
 }
 
+void FailEachOfQuestion(Trial &t, const std::string &what,
+                        const std::function<int()> &call,
+                        const std::function<void()> &unchanged,
+                        const std::function<std::string()> &result)
+{
+    FailEach(t, what, call, unchanged);
+    const std::string seen = result();
+    t.ExpectCode(DYN_OK, call(), what);
+    const std::string due = result();
+    t.Expect(seen == due,
+             "DYN_ENOMEM, or what " + what +
+                 " gives with enough memory: " + due,
+             "DYN_OK, and " + seen);
+}
+
 } // namespace judge

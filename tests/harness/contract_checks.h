@@ -66,4 +66,12 @@ void FailEach(Trial &t, const std::string &what,
               const std::function<int()> &call,
               const std::function<void()> &unchanged);
 
+// The same for a call that only asks; `result` says in words what the last one gave. A call
+// may do without the memory. Then it must give what it gives with enough memory, so that
+// other mistakes cost no points here.
+void FailEachOfQuestion(Trial &t, const std::string &what,
+                        const std::function<int()> &call,
+                        const std::function<void()> &unchanged,
+                        const std::function<std::string()> &result);
+
 } // namespace judge

@@ -55,21 +55,16 @@ GRADED_TEST(
     const Position at = {1, 1};
     struct ring_moved moved;
     std::vector<double> shares;
-    node_id node;
-    Nodes list;
 
     for (const node_id member : {1, 2, 3})
         twin.Join(member, 1);
+    const auto unchanged = [&] { twin.ring.ExpectMembers({1, 2, 3}); };
     const auto fail = [&](const std::string &what,
                           const std::function<int()> &call) {
-        FailEach(t, what, call, [&] { twin.ring.ExpectMembers({1, 2, 3}); });
+        FailEach(t, what, call, unchanged);
     };
     fail("ring_open", [&] { return StudentOpen(t, Tokens(2)); });
-    fail("ring_lookup", [&] { return twin.ring.Lookup(at, &node); });
-    fail("ring_preference_list",
-         [&] { return twin.ring.PreferenceList(at, 3, &list); });
-    fail("ring_successors",
-         [&] { return twin.ring.Successors(at, 1, 3, &list); });
+    FailEachOfWalks(t, twin.ring, unchanged);
     // A call may also do without the memory. Then it must give the same result.
     fail("ring_shares", [&] { return twin.ring.Shares(2, 3, &shares); });
     std::vector<double> due_shares;

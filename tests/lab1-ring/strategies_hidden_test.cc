@@ -151,8 +151,6 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
 {
     // A call may also do without the memory. Then it must give the same table as `calm`.
     StudentRing table(t, Partitions(5)), calm(t, Partitions(5));
-    node_id node;
-    Nodes list;
     const auto same_as_calm = [&](int code, const std::string &what) {
         t.ExpectCode(DYN_OK, code, what);
         const Nodes due = calm.Owners(), seen = table.Owners();
@@ -171,22 +169,27 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
         for (StudentRing *ring : {&table, &calm})
             t.ExpectCode(DYN_OK, ring->Join(member, 1), "ring_join");
     const std::string bytes = table.Encode();
+    const auto unchanged = [&] {
+        t.Expect(table.Encode() == bytes, "the table is as it was",
+                 "ring_encode gives other bytes");
+    };
     const auto fail = [&](const std::string &what,
                           const std::function<int()> &call) {
-        FailEach(t, what, call, [&] {
-            const std::string seen = table.Encode();
-
-            t.Expect(seen == bytes, "the table is as it was",
-                     "ring_encode gives other bytes");
-        });
+        FailEach(t, what, call, unchanged);
     };
-    const Position at = {1, 1};
     fail("ring_open", [&] { return StudentOpen(t, Partitions(5)); });
-    fail("ring_decode", [&] { return StudentDecode(t, bytes, "sound"); });
-    fail("ring_lookup", [&] { return table.Lookup(at, &node); });
-    fail("ring_preference_list",
-         [&] { return table.PreferenceList(at, 3, &list); });
-    fail("ring_successors", [&] { return table.Successors(at, 1, 3, &list); });
+    std::optional<StudentRing> decoded;
+    FailEachOfQuestion(
+        t, "ring_decode",
+        [&] { return StudentRing::Decode(t, bytes, &decoded); }, unchanged,
+        [&] {
+            const std::string shown =
+                "a ring of " + ShowExactly(decoded->Encode());
+
+            decoded->Close();
+            return shown;
+        });
+    FailEachOfWalks(t, table, unchanged);
     fail("ring_join", [&] { return table.Join(4, 1); });
     table.ExpectMembers({1, 2, 3, 4});
     same_as_calm(calm.Join(4, 1), "ring_join");

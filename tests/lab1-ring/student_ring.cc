@@ -57,6 +57,28 @@ json OpenArguments(int handle, const ring_config &config)
                         config.partitions, config.seed});
 }
 
+constexpr int kAside =
+    63; // a handle of its own, so that many bytes can be tried
+
+// Leaves the ring open.
+int DecodeAside(Trial &t, const std::string &bytes, const std::string &what,
+                bool *only_results)
+{
+    const json &answer =
+        t.Host().Call("ring_decode(" + what + ": " + ShowDigits(bytes) + ")",
+                      "ring_decode", json::array({kAside, Binary(bytes)}));
+    const int code = AnswerCode(answer, 0);
+    const bool made = AnswerBool(answer, 1);
+
+    if (only_results != nullptr)
+        *only_results = AnswerBool(answer, 2);
+    t.Host().Answered(CodeText(code));
+    t.Expect(made == (code == DYN_OK),
+             "*ring is set when ring_decode returns DYN_OK, and only then",
+             CodeText(code) + (made ? ", *ring is set" : ", *ring is not set"));
+    return code;
+}
+
 } // namespace
 
 std::string Show(const Nodes &nodes)
@@ -121,6 +143,27 @@ StudentRing::StudentRing(Trial &t, const std::string &bytes)
     t.ExpectCode(DYN_OK, code, "ring_decode of what ring_encode wrote");
     t.Expect(AnswerBool(answer, 1), "ring_decode stores a ring in *ring",
              "DYN_OK, but *ring is still NULL");
+    Decoded(bytes);
+}
+
+StudentRing::StudentRing(Trial &t, const std::string &bytes, int handle)
+    : t_(&t), config_(), handle_(handle)
+{
+    Decoded(bytes);
+}
+
+int StudentRing::Decode(Trial &t, const std::string &bytes,
+                        std::optional<StudentRing> *ring)
+{
+    const int code = DecodeAside(t, bytes, "sound", nullptr);
+
+    if (code == DYN_OK)
+        *ring = StudentRing(t, bytes, kAside);
+    return code;
+}
+
+void StudentRing::Decoded(const std::string &bytes)
+{
     config_.strategy = RING_PARTITIONS;
     config_.partitions =
         static_cast<uint32_t>(FromBigEndian(bytes.substr(4, 4)));
@@ -515,24 +558,37 @@ int StudentOpen(Trial &t, const ring_config &config, bool *only_results)
 int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
                   bool *only_results)
 {
-    const int handle = 63; // its own, so that many can be tried
-    const json &answer =
-        t.Host().Call("ring_decode(" + what + ": " + ShowDigits(bytes) + ")",
-                      "ring_decode", json::array({handle, Binary(bytes)}));
-    const int code = AnswerCode(answer, 0);
-    const bool made = AnswerBool(answer, 1);
+    const int code = DecodeAside(t, bytes, what, only_results);
 
-    if (only_results != nullptr)
-        *only_results = AnswerBool(answer, 2);
-    t.Host().Answered(CodeText(code));
-    t.Expect(made == (code == DYN_OK),
-             "*ring is set when ring_decode returns DYN_OK, and only then",
-             CodeText(code) + (made ? ", *ring is set" : ", *ring is not set"));
     if (code == DYN_OK) {
-        t.Host().Call("ring_close()", "ring_close", json::array({handle}));
+        t.Host().Call("ring_close()", "ring_close", json::array({kAside}));
         t.Host().Answered("done");
     }
     return code;
+}
+
+void FailEachOfWalks(Trial &t, StudentRing &ring,
+                     const std::function<void()> &unchanged)
+{
+    // Whichever node a wrong result names, it is not the owner of them all.
+    for (uint64_t eighth = 0; eighth < 8; eighth++) {
+        const Position at = {eighth << 61, 1};
+        node_id node = 0;
+        Nodes list;
+        const auto listed = [&] { return Show(list); };
+
+        FailEachOfQuestion(
+            t, "ring_lookup", [&] { return ring.Lookup(at, &node); }, unchanged,
+            [&] { return "node " + std::to_string(node); });
+        FailEachOfQuestion(
+            t, "ring_preference_list",
+            [&] { return ring.PreferenceList(at, 3, &list); }, unchanged,
+            listed);
+        FailEachOfQuestion(
+            t, "ring_successors",
+            [&] { return ring.Successors(at, 1, 3, &list); }, unchanged,
+            listed);
+    }
 }
 
 double StudentEfficiency(Trial &t, const std::vector<double> &loads)

@@ -43,6 +43,10 @@ class StudentRing
     // ring_decode of bytes, which must succeed.
     StudentRing(Trial &t, const std::string &bytes);
 
+    // ring_decode of sound bytes, which may fail. One such ring is open at a time.
+    static int Decode(Trial &t, const std::string &bytes,
+                      std::optional<StudentRing> *ring);
+
     int Join(node_id node, uint32_t weight);
     int JoinAt(node_id node, const std::vector<Position> &tokens);
     int JoinAt(node_id node, const std::vector<Position> &tokens,
@@ -96,6 +100,9 @@ class StudentRing
     }
 
   private:
+    // Of a ring that has been decoded.
+    StudentRing(Trial &t, const std::string &bytes, int handle);
+    void Decoded(const std::string &bytes);
     void CloseAtEnd();
     void CheckStored(int code, bool untouched, const std::string &function);
 
@@ -105,6 +112,11 @@ class StudentRing
     bool only_results_ = true;
     std::shared_ptr<bool> open_;
 };
+
+// FailEachOfQuestion for ring_lookup, ring_preference_list and ring_successors of a ring
+// with three members.
+void FailEachOfWalks(Trial &t, StudentRing &ring,
+                     const std::function<void()> &unchanged);
 
 // Functions that need no ring, and calls with arguments that are wrong.
 Position StudentPosition(Trial &t, const std::string &key);

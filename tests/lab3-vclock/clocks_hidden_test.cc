@@ -158,6 +158,7 @@ GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
     FailEach(
         t, "vclock_decode",
         [&] { return StudentClock::Decode(t, BytesOf(b), &back); }, [] {});
+    ExpectClock(t, *back, b, "what was decoded");
     FailEach(
         t, "vclock_merge", [&] { return clock.Merge(from); }, same);
     ExpectClock(t, clock, Merged(a, b), "the merge");

@@ -137,6 +137,7 @@ GRADED_TEST(
     for (const uint64_t keys : {0, 1, 15, 16, 17, 40}) {
         MerkleTwin twin(t), other(t);
         MerkleDifference found;
+        Encoded said;
         Digest hash = {};
 
         if (keys > 0)
@@ -153,19 +154,22 @@ GRADED_TEST(
             [&] { return twin.tree.Put("new", "w"); }, unchanged);
         twin.model.Put("new", "w");
         unchanged();
-        FailEach(
+        FailEachOfQuestion(
             t, "merkle_hash", [&] { return twin.tree.Hash({}, &hash); },
-            unchanged);
-        FailEach(
+            unchanged, [&] { return Show(hash); });
+        FailEachOfQuestion(
             t, "merkle_describe",
-            [&] { return twin.tree.Describe({}, MERKLE_DESCRIPTION_MAX).code; },
-            unchanged);
-        FailEach(
+            [&] {
+                return (said = twin.tree.Describe({}, MERKLE_DESCRIPTION_MAX))
+                    .code;
+            },
+            unchanged, [&] { return ShowExactly(said.bytes); });
+        FailEachOfQuestion(
             t, "merkle_compare",
             [&] {
                 return twin.tree.Compare({}, other.model.Describe({}), &found);
             },
-            unchanged);
+            unchanged, [&] { return Show(found); });
         FailEach(
             t, "merkle_remove", [&] { return twin.tree.Remove("new"); },
             unchanged);

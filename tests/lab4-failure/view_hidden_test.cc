@@ -99,6 +99,7 @@ GRADED_TEST(
     for (const node_id members : {0, 1, 7, 8, 15, 16}) {
         ViewTwin view(t), other(t);
         std::string hash;
+        Encoded encoded;
         std::optional<StudentView> decoded;
 
         for (node_id node = 0; node < members; node++)
@@ -120,11 +121,13 @@ GRADED_TEST(
             unchanged);
         view.model.Merge(other.model);
         unchanged();
-        FailEach(
-            t, "view_encode", [&] { return view.view.Encode(4096).code; },
-            unchanged);
-        FailEach(
-            t, "view_hash", [&] { return view.view.Hash(&hash); }, unchanged);
+        FailEachOfQuestion(
+            t, "view_encode",
+            [&] { return (encoded = view.view.Encode(4096)).code; }, unchanged,
+            [&] { return ShowExactly(encoded.bytes); });
+        FailEachOfQuestion(
+            t, "view_hash", [&] { return view.view.Hash(&hash); }, unchanged,
+            [&] { return ShowExactly(hash); });
         const std::string bytes = view.model.Bytes();
         FailEach(
             t, "view_decode",

@@ -136,9 +136,12 @@ GRADED_TEST(
         t, "histogram_merge", [&] { return twin.seen.Merge(other.seen); },
         unchanged);
     twin.model.Merge(other.model);
-    FailEach(
-        t, "histogram_encode", [&] { return twin.seen.Encode(4096).code; },
-        unchanged);
+    unchanged();
+    Encoded encoded;
+    FailEachOfQuestion(
+        t, "histogram_encode",
+        [&] { return (encoded = twin.seen.Encode(4096)).code; }, unchanged,
+        [&] { return ShowExactly(encoded.bytes); });
     FailEach(
         t, "histogram_decode",
         [&] {
