@@ -103,8 +103,10 @@ class _Comparer:
         others: dict[int, Went | None] = {}
         for place in compress(count(), map(ne, texts, self.usual)):
             text = texts[place]
-            find = self.shared if len(text) < SHARED_MOST else self.differences
-            measures, went = find(place, text)
+            if len(text) < SHARED_MOST:
+                measures, went = self.shared(place, text)
+            else:
+                measures, went = self.differences(place, text)
             if measures:
                 members = texts[place - 1].rpartition(BEGIN)[2] + b"," + measures
                 others[place - 1] = self.parsed(place - 1, members)

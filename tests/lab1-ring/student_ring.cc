@@ -57,8 +57,8 @@ json OpenArguments(int handle, const ring_config &config)
                         config.partitions, config.seed});
 }
 
-constexpr int kAside =
-    63; // a handle of its own, so that many bytes can be tried
+// A handle of its own, so that many bytes can be tried.
+constexpr int kAside = 63;
 
 // Leaves the ring open.
 int DecodeAside(Trial &t, const std::string &bytes, const std::string &what,
