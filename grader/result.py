@@ -243,6 +243,9 @@ def parse_test(table: dict[str, Any]) -> TestResult:
 @lru_cache(100_000)
 def _student(*members: tuple[str, str]) -> Student:
     """One object for a student's results of all labs, which compares quickly."""
+    for name, value in members:
+        if not isinstance(value, str):
+            raise TypeError(f"the student's {name} is no text")
     return Student(**dict(members))
 
 

@@ -50,8 +50,10 @@ class Stored(Result):
             tests = json.loads(data[begin:end].rstrip(b", \n"))
             return [parse_test(table) for table in tests]
         except (ValueError, TypeError, AttributeError, RecursionError):
-            load(self.path)  # which says what is wrong
-            raise
+            whole = load(self.path)  # it says what is wrong, or reads another layout
+            if whole is None:
+                raise
+            return whole.tests
 
     def read(self) -> bytes:
         """The file, if it is still of this grading."""

@@ -91,6 +91,24 @@ def test_only_tests_that_were_not_passed_are_parsed(
     assert 0 < len(others) < 20 * len(course.lab.tests)
 
 
+def test_a_result_with_the_line_ends_of_windows_is_read(course: Course) -> None:
+    made = result(course.lab, Random(5), "ada")
+    store(course, [made])
+    path = course.out / "results/ada.json"
+    path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))  # as git does there
+    ((late, _),) = everything(course.out)
+    assert outcomes(late, course.lab) == outcomes(made, course.lab)
+    assert late.tests == made.tests
+
+
+def test_a_student_without_a_name_is_told(course: Course) -> None:
+    store(course, [result(course.lab, Random(3), "ada")])
+    path = course.out / "results/ada.json"
+    path.write_text(path.read_text().replace('"name": "ada"', '"name": null'))
+    with pytest.raises(GraderError, match="student's name is no text.*move it away"):
+        everything(course.out)
+
+
 def test_a_damaged_test_is_told(course: Course) -> None:
     store(course, [result(course.lab, Random(3), "ada")])
     path = course.out / "results/ada.json"
