@@ -38,6 +38,23 @@ void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
                                               : ", and one is not stored"));
 }
 
+int OneThing(Trial &t, const nlohmann::json &answer,
+             const std::string &function, const std::string &result,
+             bool *only_results)
+{
+    const int code = AnswerCode(answer, 0);
+    const bool made = AnswerBool(answer, 1);
+
+    if (only_results != nullptr)
+        *only_results = AnswerBool(answer, 2);
+    t.Host().Answered(CodeText(code));
+    t.Expect(
+        made == (code == DYN_OK),
+        result + " is set when " + function + " returns DYN_OK, and only then",
+        CodeText(code) + ", " + result + (made ? " is set" : " is not set"));
+    return code;
+}
+
 int OneNumber(Trial &t, const json &answer, const std::string &function,
               uint64_t *number, const Unit &unit)
 {

@@ -24,6 +24,12 @@ void ExpectUntouched(Trial &t, int code, bool untouched,
 void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
                          const std::string &function);
 
+// Reads the answer [code, made, only_results] of a function that makes something and
+// stores it in `result`, such as "*ring". Gives the code.
+int OneThing(Trial &t, const nlohmann::json &answer,
+             const std::string &function, const std::string &result,
+             bool *only_results);
+
 // Reads the answer [code, number, untouched] of a function with one result, and tells it
 // with its `unit`: {"node ", ""}, {"", " us"}. Gives the code; *number is 0 where
 // nothing was stored.

@@ -78,14 +78,14 @@ GRADED_TEST(
     Twin others(t, Tokens(2));
     for (const node_id member : {5, 6})
         others.Join(member, 1);
-    fail("ring_moved",
-         [&] { return twin.ring.Moved(others.ring, 2, {at}, &moved); });
-    struct ring_moved due;
-    t.ExpectCode(DYN_OK, twin.ring.Moved(others.ring, 2, {at}, &due),
-                 "ring_moved");
-    t.Expect(moved.keys == due.keys && moved.copies == due.copies,
-             "DYN_ENOMEM, or " + std::to_string(due.copies) + " copies",
-             "DYN_OK, and " + std::to_string(moved.copies) + " copies");
+    FailEachOfQuestion(
+        t, "ring_moved",
+        [&] { return twin.ring.Moved(others.ring, 2, {at}, &moved); },
+        unchanged,
+        [&] {
+            return std::to_string(moved.keys) + " keys and " +
+                   std::to_string(moved.copies) + " copies";
+        });
     fail("ring_join_at", [&] { return twin.ring.JoinAt(4, {{7, 7}, {9, 9}}); });
     twin.model.JoinAt(4, {{7, 7}, {9, 9}});
     twin.CompareWalks({{7, 7}, {8, 0}}, 4);

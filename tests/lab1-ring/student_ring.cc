@@ -67,16 +67,8 @@ int DecodeAside(Trial &t, const std::string &bytes, const std::string &what,
     const json &answer =
         t.Host().Call("ring_decode(" + what + ": " + ShowDigits(bytes) + ")",
                       "ring_decode", json::array({kAside, Binary(bytes)}));
-    const int code = AnswerCode(answer, 0);
-    const bool made = AnswerBool(answer, 1);
 
-    if (only_results != nullptr)
-        *only_results = AnswerBool(answer, 2);
-    t.Host().Answered(CodeText(code));
-    t.Expect(made == (code == DYN_OK),
-             "*ring is set when ring_decode returns DYN_OK, and only then",
-             CodeText(code) + (made ? ", *ring is set" : ", *ring is not set"));
-    return code;
+    return OneThing(t, answer, "ring_decode", "*ring", only_results);
 }
 
 } // namespace
@@ -538,15 +530,8 @@ int StudentOpen(Trial &t, const ring_config &config, bool *only_results)
                           std::to_string(config.tokens) + ", Q " +
                           std::to_string(config.partitions) + ")",
                       "ring_open", OpenArguments(handle, config));
-    const int code = AnswerCode(answer, 0);
-    const bool made = AnswerBool(answer, 1);
+    const int code = OneThing(t, answer, "ring_open", "*ring", only_results);
 
-    if (only_results != nullptr)
-        *only_results = AnswerBool(answer, 2);
-    t.Host().Answered(CodeText(code));
-    t.Expect(made == (code == DYN_OK),
-             "*ring is set when ring_open returns DYN_OK, and only then",
-             CodeText(code) + (made ? ", *ring is set" : ", *ring is not set"));
     if (code == DYN_OK) {
         t.Host().Call("ring_close(" + name + ")", "ring_close",
                       json::array({handle}));

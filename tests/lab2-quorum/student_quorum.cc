@@ -195,16 +195,9 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
     const json &answer =
         t.Host().Call(OpenText(name, voters, count, needed), "quorum_open",
                       OpenArguments(handle, voters, count, needed));
-    const int code = AnswerCode(answer, 0);
-    const bool made = AnswerBool(answer, 1);
+    const int code =
+        OneThing(t, answer, "quorum_open", "*quorum", only_results);
 
-    if (only_results != nullptr)
-        *only_results = AnswerBool(answer, 2);
-    t.Host().Answered(CodeText(code));
-    t.Expect(made == (code == DYN_OK),
-             "*quorum is set when quorum_open returns DYN_OK, and only then",
-             CodeText(code) +
-                 (made ? ", *quorum is set" : ", *quorum is not set"));
     if (code == DYN_OK) {
         t.Host().Call("quorum_close(" + name + ")", "quorum_close",
                       json::array({handle}));
