@@ -88,9 +88,13 @@ def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
         )
     )
     environment = {**os.environ, "PATH": PATH, "SLURM_CONF": str(conf)}
-    # Newer versions use cgroups unless this is set, and containers have none to give.
-    if int(said(environment, "sinfo", "--version").split()[1].split(".")[0]) >= 24:
-        (home / "cgroup.conf").write_text("CgroupPlugin=disabled\n")
+    # By default slurmd detects the cgroup version, and exits if no cgroup file system
+    # is mounted, or if it finds version 2 without systemd. This configuration needs no
+    # cgroups. Slurm before 24 cannot disable the plugin, but its version 1 plugin
+    # leaves the file system alone until another plugin asks for a controller.
+    version = int(said(environment, "sinfo", "--version").split()[1].split(".")[0])
+    plugin = "disabled" if version >= 24 else "cgroup/v1"
+    (home / "cgroup.conf").write_text(f"CgroupPlugin={plugin}\n")
     daemons = []
     with ExitStack() as stack:
         for name, *more in (
