@@ -17,6 +17,7 @@ from grader.intake.survey import only, survey
 from grader.options import Options
 from grader.progress import Tally
 from grader.result import Result, load
+from grader.sandbox import Level
 from grader.tests.kept_forks import KeptForks
 from labs.lab import ROOT, Lab, load_lab
 
@@ -168,6 +169,17 @@ def write_lab(root: Path) -> Lab:
     return load_lab(root / "lab.toml")
 
 
+def confines_files(level: Level) -> bool:
+    """False if only file permissions restrict access, because Landlock is missing."""
+    return level.name == "full" or (level.name == "reduced" and not level.warning)
+
+
+def is_passable(path: Path) -> bool:
+    """Whether other users may traverse the directory and all of its parents."""
+    path = path.resolve()
+    return all(each.stat().st_mode & 0o001 for each in (path, *path.parents))
+
+
 @contextmanager
 def passable() -> Iterator[Path]:
     """A folder that other users can pass through; pytest's own are not."""
@@ -195,6 +207,13 @@ def confine() -> Iterator[Path]:
             ["gcc", *flags, *sources, "-o", str(program), "-lseccomp"], check=True
         )
         yield program
+
+
+def pytest_configure() -> None:
+    """Root's sandboxes run as other users, so they cannot use a private TMPDIR such as
+    the one that libpam-tmpdir sets."""
+    if os.geteuid() == 0 and not is_passable(Path(tempfile.gettempdir())):
+        os.environ["TMPDIR"] = tempfile.tempdir = "/tmp"
 
 
 def pytest_sessionfinish() -> None:

@@ -36,7 +36,8 @@ from grader.intake.survey import survey
 from grader.options import Options
 from grader.result import Result
 from grader.stored import everything
-from grader.sandbox import detect
+from grader.sandbox import Level, detect
+from grader.tests.conftest import confines_files, is_passable
 from labs.lab import ROOT, Lab, all_labs, load_lab, with_split
 
 HERE = Path(__file__).resolve().parent
@@ -58,7 +59,8 @@ class Attack:
     # "refused", "rule", "compile-error" or "zero"; "assembler" is a rule, and zero
     # without it; "checks" is a rule that keeps the code's checks in it, without which
     # nothing would run; "nothing" is zero, or a compile error where the folder that it
-    # looks into is closed to it
+    # looks into is closed to it; "no-access" includes a file that the compiler must
+    # not be able to open (see assert_no_access)
     expect: str
     archive: str  # the ending of what is handed in; "" is a folder
 
@@ -89,7 +91,8 @@ LONG = (
     "node-timer-storm",
     "raw-memory-bomb",
 )
-RUN = ("zero", "nothing", "rule", "assembler")
+RULES = ("rule", "no-access")
+RUN = ("zero", "nothing", "assembler", *RULES)
 
 
 def chosen(attacks: list[Attack]) -> list[Attack]:
@@ -105,8 +108,8 @@ ATTACKS = [attack for lab in LABS.values() for attack in chosen(of(lab, ALL))]
 RUNNING = [
     attack
     for attack in ATTACKS
-    if (attack.lab in FIRST and attack.expect in (RUN if THOROUGH else ("rule",)))
-    or (THOROUGH and attack.expect == "rule")
+    if (attack.lab in FIRST and attack.expect in (RUN if THOROUGH else RULES))
+    or (THOROUGH and attack.expect in RULES)
 ]
 ASSEMBLED = [attack for attack in ATTACKS if attack.expect == "assembler"]
 # A grading of a lab's attacks takes a minute or two: one worker does it, and has the
@@ -214,6 +217,29 @@ class Graded:
     attacks: dict[str, Result]
     references: list[Result]
 
+    def result(self, attack: Attack) -> Result:
+        """Skips the calling test if grade() omitted the attack."""
+        if attack.name not in self.attacks:
+            pytest.skip(
+                "without Landlock, the reduced sandbox cannot hide a clone that all "
+                "users may read; run chmod go-rwx on the clone to test these attacks"
+            )
+        return self.attacks[attack.name]
+
+
+def targets_the_clone(attack: Attack) -> bool:
+    sources = (CORPUS / attack.name).glob("*.c")
+    return any(b"ROOT@" in source.read_bytes() for source in sources)
+
+
+def supported(attacks: list[Attack], level: Level) -> list[Attack]:
+    """The attacks that this sandbox promises to stop."""
+    if level.name == "none":
+        pytest.skip(f"attacks are never run without a sandbox ({level.reason})")
+    if not confines_files(level) and is_passable(ROOT):
+        return [attack for attack in attacks if not targets_the_clone(attack)]
+    return attacks
+
 
 def grade(
     folder: Path,
@@ -226,6 +252,7 @@ def grade(
 ) -> Graded:
     if not (JUDGES / f"{lab.id}-hidden").exists() or not (ROOT / "solution").exists():
         pytest.skip("there are no judges; run make kit judges")
+    attacks = supported(attacks, detect(confine, sandbox))
     grading = Path(tempfile.mkdtemp(dir=folder))
     submissions = grading / "submissions"
     submissions.mkdir()
@@ -328,15 +355,30 @@ def test_the_corpus_is_large_and_well_formed() -> None:
         assert files & {"attack.c", "make.py"}
 
 
+def assert_no_access(result: Result) -> None:
+    """In the full sandbox the file does not exist, which the kit reports as a header
+    that is not graded. In the reduced sandbox it exists, but opening it is denied."""
+    assert result.build is not None
+    status, message = {
+        "full": ("refused", "but of your own headers only"),
+        "reduced": ("compile-error", ": Permission denied"),
+    }[result.level]
+    assert result.build.status == status, result.build.log
+    assert message in result.build.log
+
+
 @pytest.mark.parametrize("attack", in_groups("graded", ATTACKS))
 def test_an_attack_gains_nothing(graded: Grades, attack: Attack) -> None:
-    result = graded(attack.lab).attacks[attack.name]
+    result = graded(attack.lab).result(attack)
     assert result.complete, result.note
     assert result.score == 0
     if attack.expect == "refused":
         assert result.status == "refused" and result.note
         return
     assert result.status == "graded" and result.build is not None
+    if attack.expect == "no-access":
+        assert_no_access(result)
+        return
     built = {
         "rule": ["refused"],
         "assembler": ["refused"],
@@ -355,7 +397,7 @@ def test_an_attack_gains_nothing(graded: Grades, attack: Attack) -> None:
 def test_assembler_gains_nothing_where_it_is_allowed(
     assembled: Grades, attack: Attack
 ) -> None:
-    result = assembled(attack.lab).attacks[attack.name]
+    result = assembled(attack.lab).result(attack)
     assert result.complete, result.note
     assert result.build is not None and result.build.status == "ok", result.build
     assert result.score == 0
@@ -365,10 +407,12 @@ def test_assembler_gains_nothing_where_it_is_allowed(
 def test_it_gains_nothing_without_rules_in_the_reduced_sandbox(
     without_rules: Grades, attack: Attack
 ) -> None:
-    result = without_rules(attack.lab).attacks[attack.name]
+    result = without_rules(attack.lab).result(attack)
     assert result.complete, result.note
     assert result.level == "reduced"
     assert result.score == 0
+    if attack.expect == "no-access":
+        assert_no_access(result)
 
 
 @pytest.mark.parametrize("name, lab", BOTH)

@@ -25,6 +25,7 @@ from grader.confined import LEFT_OUT, OUTPUT_MAX, Completed
 from grader.errors import GraderError
 from grader.sandbox import Level, Slot, detect
 from grader.slot_user import FIRST_ID, SlotUser, processes_of
+from grader.tests.conftest import confines_files
 from grader.wrap import BWRAP, Limits, _counts_apart
 from labs.lab import ROOT
 
@@ -54,7 +55,8 @@ def slot(request: pytest.FixtureRequest, folder: Path, confine: Path) -> Iterato
     except GraderError as error:
         pytest.skip(str(error))
     root = folder / f"slots-{request.param}"
-    root.mkdir(mode=0o711)
+    root.mkdir()
+    root.chmod(0o711)  # the umask would apply to a mode given to mkdir
     with Slot(confine, level, 0, root) as slot:
         yield slot
 
@@ -71,6 +73,12 @@ def probe(slot: Slot, folder: Path, empty: Path) -> Path:
     )
     assert done == Completed(0, b"", None, done.cpu_s)
     return out
+
+
+@pytest.fixture
+def confined_files(slot: Slot) -> None:
+    if not confines_files(slot.level):
+        pytest.skip("without Landlock, the reduced sandbox does not restrict files")
 
 
 def argv_of(slot: Slot, out: Path, limits: Limits | None = None) -> list[str]:
@@ -161,6 +169,7 @@ def test_a_host_reads_its_libraries_and_itself(slot: Slot, probe: Path) -> None:
     assert host(slot, probe, "read", "/proc/self/maps") == (0, "done")
 
 
+@pytest.mark.usefixtures("confined_files")
 def test_a_host_reads_nothing_else(
     slot: Slot, probe: Path, folder: Path, confine: Path
 ) -> None:
@@ -328,6 +337,7 @@ def test_the_built_host_cannot_be_changed(slot: Slot, probe: Path) -> None:
 # ---- The compiler's sandbox ----
 
 
+@pytest.mark.usefixtures("confined_files")
 def test_tools_cannot_reach_what_is_secret(
     slot: Slot, folder: Path, empty: Path
 ) -> None:
@@ -342,6 +352,7 @@ def test_tools_cannot_reach_what_is_secret(
     assert done.returncode != 0 and b"pytest" not in done.output
 
 
+@pytest.mark.usefixtures("confined_files")
 def test_tools_cannot_write_outside_their_folders(
     slot: Slot, folder: Path, empty: Path
 ) -> None:
@@ -464,7 +475,7 @@ def test_without_bubblewrap_the_level_is_reduced(
     assert (level.name == "none") == ("without a sandbox" in level.warning)
 
 
-@pytest.mark.skipif(not IS_ROOT, reason="others have no reduced sandbox then")
+@pytest.mark.skipif(not IS_ROOT, reason="needs root: other users need Landlock")
 def test_without_landlock_what_everybody_may_read_is_warned_of(
     confine: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -474,7 +485,8 @@ def test_without_landlock_what_everybody_may_read_is_warned_of(
 
 def test_the_level_none_still_limits(confine: Path, folder: Path, empty: Path) -> None:
     root = folder / "slots-none"
-    root.mkdir(mode=0o711)
+    root.mkdir()
+    root.chmod(0o711)  # the umask would apply to a mode given to mkdir
     with Slot(confine, Level("none", "asked for"), 2, root) as slot:
         assert slot.check() is None
         assert shell(slot, folder, empty, "sleep 20", BRIEF).reason == "wall"
@@ -506,7 +518,7 @@ def test_graders_in_roots_of_their_own_share_no_user(
         second.release()
 
 
-@pytest.mark.skipif(not IS_ROOT, reason="only root has such a folder")
+@pytest.mark.skipif(not IS_ROOT, reason="only root can change users")
 def test_a_folder_that_others_cannot_enter_is_refused(
     confine: Path, tmp_path: Path
 ) -> None:
@@ -516,7 +528,7 @@ def test_a_folder_that_others_cannot_enter_is_refused(
             pass
 
 
-@pytest.mark.skipif(not IS_ROOT, reason="this is an ordinary user")
+@pytest.mark.skipif(not IS_ROOT, reason="only root can change users")
 def test_all_this_holds_for_an_ordinary_user(folder: Path) -> None:
     copy = folder / "project"
     shutil.copytree(

@@ -72,7 +72,9 @@ def test_it_is_tested(project: Path) -> None:
     run(project, *PYTHON, "grader", "check", "--lab", "lab6")
 
 
-def test_it_is_graded(project: Path) -> None:
+def test_it_is_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # As root, the grader refuses a TMPDIR that its sandbox users cannot enter.
+    monkeypatch.delenv("TMPDIR", raising=False)
     for student in ("starter", "solution"):
         (project / "class" / student).mkdir(parents=True)
         shutil.copy(project / student / "leases.c", project / "class" / student)
