@@ -1,7 +1,8 @@
 """Runs everything that `make test` proves, as many steps at a time as there are cores.
 
 Each step's output goes to build/prove/STEP.log; the end of it is shown when the
-step fails. The last line is `N passed, N failed`, over all tests of all steps.
+step fails. Skipped tests are listed by reason below their step, and count neither as
+passed nor as failed. The last line is `N passed, N failed`, over all steps.
 
     python3 tests/prove.py [--jobs N] [--steps lint,mutants]
 """
@@ -9,15 +10,19 @@ step fails. The last line is `N passed, N failed`, over all tests of all steps.
 from __future__ import annotations
 
 import argparse
+import ast
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
+import textwrap
 import threading
 import time
 import xml.etree.ElementTree as ElementTree
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -68,7 +73,8 @@ def by_status(_log: Path, status: int) -> Counts:
 
 
 def by_junit(log: Path, status: int) -> Counts:
-    """pytest's own count; a run that ended before any test is one failure."""
+    """Counts from the JUnit report of pytest or GoogleTest. A missing report counts as
+    one failure."""
     report = log.with_suffix(".xml")
     if not report.exists():
         return 0, 1
@@ -96,16 +102,34 @@ def by_results(log: Path, status: int) -> Counts:
     return passed, failed
 
 
-def by_gtest(log: Path, status: int) -> Counts:
-    """GoogleTest's JSON report."""
-    report = log.with_suffix(".json")
+def skip_reason(skipped: ElementTree.Element) -> str:
+    """The reason in a <skipped> element of a JUnit report, on one line."""
+    reason = skipped.get("message", "")
+    if reason == "collection skipped":  # pytest skipped a whole module
+        with contextlib.suppress(ValueError, SyntaxError):
+            _file, _line, reason = ast.literal_eval(skipped.text or "")
+    # pytest may prefix the reason with "Skipped:", and GoogleTest with the location.
+    reason = re.sub(r"^(Skipped: |\S+:\d+\s)", "", reason)
+    return " ".join(reason.split()) or "no reason given"
+
+
+def skip_summary(log: Path) -> list[str]:
+    """Output lines with the number of tests that a step skipped for each reason."""
+    report = log.with_suffix(".xml")
     if not report.exists():
-        return 0, 1
-    data = json.loads(report.read_text(encoding="utf-8"))
-    bad = data["failures"] + data["errors"]
-    if status != 0 and bad == 0:
-        bad = 1
-    return max(0, data["tests"] - bad), bad
+        return []
+    reasons = Counter(map(skip_reason, ElementTree.parse(report).iter("skipped")))
+    return [
+        textwrap.fill(
+            reason,
+            width=100,
+            initial_indent=f"{count:21} skipped: ",
+            subsequent_indent=" " * 31,
+            break_long_words=False,
+            break_on_hyphens=False,
+        )
+        for reason, count in sorted(reasons.items())
+    ]
 
 
 def pytest(name: str, folder: str, jobs: int, cores: int | None = None) -> Step:
@@ -123,8 +147,8 @@ def pytest(name: str, folder: str, jobs: int, cores: int | None = None) -> Step:
 
 def gtest(name: str, command: list[str], cores: int = 1) -> Step:
     """A program of GoogleTest's."""
-    report = f"--gtest_output=json:{LOGS / name}.json"
-    return Step(name, command + [report], by_gtest, cores)
+    report = f"--gtest_output=xml:{LOGS / name}.xml"
+    return Step(name, command + [report], by_junit, cores)
 
 
 def reference(lab: Lab) -> Step:
@@ -249,6 +273,7 @@ def run(step: Step) -> Counts:
     told = f"  {step.name:<14}{passed:5} passed {failed:4} failed {took:7.1f} s"
     # Of all processes that somebody waited for: what there is to save.
     told += f"{used.ru_utime + used.ru_stime:8.1f} s of a core"
+    told = "\n".join([told, *skip_summary(log)])
     if failed:
         text = log.read_text(encoding="utf-8", errors="replace").splitlines()
         told += f"\n\n    the end of {log.relative_to(ROOT)}:\n"

@@ -129,7 +129,9 @@ def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
     assert judged.message.startswith(f"{outside.HOST}: signal 9 (Killed)")
 
 
-@pytest.mark.skipif(os.environ.get("THOROUGH") != "1", reason="takes 20 s")
+@pytest.mark.skipif(
+    os.environ.get("THOROUGH") != "1", reason="takes 20 s; make test-more runs it"
+)
 def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
     """Its nodes are all processes of one user, whose number is limited."""
     confine = ROOT / "build/confine"

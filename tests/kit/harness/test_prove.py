@@ -1,4 +1,4 @@
-"""What runs all proofs leaves none behind."""
+"""The runner of `make test` reports skipped tests and leaves no processes behind."""
 
 from __future__ import annotations
 
@@ -46,3 +46,59 @@ def test_a_signal_ends_every_step(number: signal.Signals, tmp_path: Path) -> Non
         for left in processes_of(str(tmp_path)):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(left, signal.SIGKILL)
+
+
+REPORTER = """
+import sys
+from pathlib import Path
+import prove
+prove.LOGS = Path(sys.argv[1])
+prove.steps = lambda jobs: [{step}]
+sys.argv[1:] = []
+sys.exit(prove.main())
+"""
+SKIPPING_TESTS = """
+import pytest
+def test_passes(): pass
+@pytest.mark.parametrize("number", [1, 2])
+def test_skips(number): pytest.skip("needs\\na feature")
+"""
+SKIPPING_MODULE = """
+import pytest
+pytest.skip("the module's reason", allow_module_level=True)
+"""
+SKIPPING_GTEST = """
+#include <gtest/gtest.h>
+TEST(Sample, Passes) {}
+TEST(Sample, Skips) { GTEST_SKIP() << "needs a feature"; }
+"""
+
+
+def report_of(step: str, logs: Path) -> list[str]:
+    """The output of a run of one step, without the step's own line."""
+    output = subprocess.check_output(
+        ["/usr/bin/python3", "-B", "-c", REPORTER.format(step=step), str(logs)],
+        cwd=ROOT / "tests",
+        text=True,
+    )
+    return [line.strip() for line in output.splitlines()[1:]]
+
+
+def test_skipped_pytest_tests_are_listed_by_reason(tmp_path: Path) -> None:
+    (tmp_path / "test_some.py").write_text(SKIPPING_TESTS)
+    (tmp_path / "test_module.py").write_text(SKIPPING_MODULE)
+    assert report_of("prove.pytest('sample', str(prove.LOGS), 1)", tmp_path) == [
+        "2 skipped: needs a feature",
+        "1 skipped: the module's reason",
+        "1 passed, 0 failed",
+    ]
+
+
+def test_a_skipped_gtest_is_listed_and_does_not_pass(tmp_path: Path) -> None:
+    (tmp_path / "sample.cc").write_text(SKIPPING_GTEST)
+    command = ["g++", "sample.cc", "-lgtest_main", "-lgtest", "-pthread"]
+    subprocess.run(command, cwd=tmp_path, check=True)
+    assert report_of("prove.gtest('sample', [f'{prove.LOGS}/a.out'])", tmp_path) == [
+        "1 skipped: needs a feature",
+        "1 passed, 0 failed",
+    ]

@@ -88,7 +88,7 @@ def test_a_program_that_is_not_written_yet_is_no_find(tmp_path: Path) -> None:
     assert "DYN_ETODO" in seen.message
 
 
-@pytest.mark.skipif(not THOROUGH, reason="twelve nodes take a minute")
+@pytest.mark.skipif(not THOROUGH, reason="takes a minute; make test-more runs it")
 def test_truncation_loses_a_write_only_with_its_own_pair(tmp_path: Path) -> None:
     seen = hunted(HUNTS[2], link(tmp_path), "--seed=0x1", "--cases=40")
     assert (seen.verdict, seen.kind) == ("failed", "not found"), seen.message
