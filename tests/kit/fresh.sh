@@ -8,7 +8,10 @@
 # in another clone as a user with sudo. The target `installs` is installs.sh beside
 # this file, for root only. `pivot` in MODES enters the folder with a root of its own
 # (so that namespaces work, as on a real machine), `chroot` by chroot (where they do
-# not: the sandbox's reduced level).
+# not: the sandbox's reduced level). Neither mode mounts a cgroup file system.
+#
+# Without MODES, everything runs in pivot mode. Then root repeats the make targets in a
+# chroot, with the clone in a /root of mode 700, as a newcomer in a container would.
 #
 # SUITE=bullseye or trixie takes another Debian. There the first target is packages.sh
 # beside this file: it tests the students' packages that `make handout` made. Only trixie
@@ -22,7 +25,7 @@ trixie) users='student root' targets='packages grade test installs' ;;
 *) users=student targets=packages ;;
 esac
 folder=$(realpath -m "${1:-$folder}")
-modes=${MODES:-pivot}
+modes=${MODES:-pivot chroot}
 users=${USERS:-$users}
 targets=${TARGETS:-$targets}
 here=$(cd "$(dirname "$0")/../.." && pwd)
@@ -48,6 +51,7 @@ if [ ! -f "$folder/ready" ]; then
     touch "$folder/ready"
 fi
 cp /etc/resolv.conf /etc/hosts "$folder/etc/"
+chmod 700 "$folder/root"
 
 # Runs a command in the folder. PATH, HOME and nothing else of ours.
 enter() {
@@ -78,19 +82,32 @@ enter() {
     ' sh "$folder" "$mode" "$@"
 }
 
+# Prints the targets that user $2 runs in mode $1.
+targets_for() {
+    for target in $targets; do
+        [ "$target" != installs ] || [ "$2" = root ] || continue
+        if [ "$1" = chroot ] && [ -z "${MODES:-}" ]; then
+            [ "$2" = root ] || continue
+            case $target in installs | packages) continue ;; esac
+        fi
+        echo "$target"
+    done
+}
+
 status=0
 for mode in $modes; do
     for user in $users; do
+        chosen=$(targets_for "$mode" "$user")
+        [ -n "$chosen" ] || continue
         home=/root
         [ "$user" = root ] || home=/home/$user
         clone=$home/dynamo-labs-$mode
         rm -rf "$folder$clone"
         git clone -q --no-local "$here" "$folder$clone"
         [ "$user" = root ] || chroot "$folder" chown -R "$user:" "$clone"
-        for target in $targets; do
+        for target in $chosen; do
             command="make $target"
             if [ "$target" = installs ]; then
-                [ "$user" = root ] || continue
                 command='sh tests/kit/installs.sh student'
             elif [ "$target" = packages ]; then
                 mkdir -p "$folder$clone/build/handout"
