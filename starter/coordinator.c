@@ -16,94 +16,6 @@ struct node {
     // The ring, and the operations that are under way: yours to add.
 };
 
-void coordinator_close(struct node *node)
-{
-    (void)node;
-}
-
-int coordinator_open(struct node **node, const struct config *config,
-                     struct env *env, const struct version_rules *rules)
-{
-    // dynamo/setup.h checks a configuration, opens the ring and marks the store.
-    (void)node;
-    (void)config;
-    (void)env;
-    (void)rules;
-    return DYN_ETODO;
-}
-
-void coordinator_on_request(struct node *node, struct env *env,
-                            request_id request, const struct request *asked)
-{
-    (void)node;
-    (void)env;
-    (void)request;
-    (void)asked;
-}
-
-void coordinator_on_message(struct node *node, struct env *env, node_id from,
-                            const struct message *message)
-{
-    (void)node;
-    (void)env;
-    (void)from;
-    (void)message;
-}
-
-void coordinator_on_timer(struct node *node, struct env *env, timer_id timer,
-                          int kind, uint64_t arg)
-{
-    (void)node;
-    (void)env;
-    (void)timer;
-    (void)kind;
-    (void)arg;
-}
-
-/* ---- Lab 4 (surroundings.h); in lab 3 these stay as they are ---- */
-
-void coordinator_surround(struct node *node, const struct surroundings *around)
-{
-    (void)node;
-    (void)around;
-}
-
-const struct version_rules *coordinator_rules(const struct node *node)
-{
-    (void)node;
-    return NULL;
-}
-
-int coordinator_next(struct node *node, struct env *env, struct slice after,
-                     struct slice *key, struct slice *set)
-{
-    (void)node;
-    (void)env;
-    (void)after;
-    (void)key;
-    (void)set;
-    return DYN_ETODO;
-}
-
-int coordinator_merge(struct node *node, struct env *env, struct slice key,
-                      struct slice set, struct slice *held)
-{
-    (void)node;
-    (void)env;
-    (void)key;
-    (void)set;
-    (void)held;
-    return DYN_ETODO;
-}
-
-int coordinator_drop(struct node *node, struct env *env, struct slice key)
-{
-    (void)node;
-    (void)env;
-    (void)key;
-    return DYN_ETODO;
-}
-
 /* ---- The rules of the paper's clocks ---- */
 
 static int put_version(struct slice set, const struct vclock *context,
@@ -160,3 +72,93 @@ const struct program vclock_program = {
     .on_timer = coordinator_on_timer,
     .close = coordinator_close,
 };
+
+/* ---- Handlers ---- */
+
+void coordinator_on_request(struct node *node, struct env *env,
+                            request_id request, const struct request *asked)
+{
+    (void)node;
+    (void)env;
+    (void)request;
+    (void)asked;
+}
+
+void coordinator_on_message(struct node *node, struct env *env, node_id from,
+                            const struct message *message)
+{
+    (void)node;
+    (void)env;
+    (void)from;
+    (void)message;
+}
+
+void coordinator_on_timer(struct node *node, struct env *env, timer_id timer,
+                          int kind, uint64_t arg)
+{
+    (void)node;
+    (void)env;
+    (void)timer;
+    (void)kind;
+    (void)arg;
+}
+
+void coordinator_close(struct node *node)
+{
+    (void)node;
+}
+
+int coordinator_open(struct node **node, const struct config *config,
+                     struct env *env, const struct version_rules *rules)
+{
+    // dynamo/setup.h checks a configuration, opens the ring and marks the store.
+    (void)node;
+    (void)config;
+    (void)env;
+    (void)rules;
+    return DYN_ETODO;
+}
+
+/* ---- Lab 4 (surroundings.h); in lab 3 these stay as they are ---- */
+
+void coordinator_surround(struct node *node, const struct surroundings *around)
+{
+    (void)node;
+    (void)around;
+}
+
+const struct version_rules *coordinator_rules(const struct node *node)
+{
+    (void)node;
+    return NULL;
+}
+
+int coordinator_next(struct node *node, struct env *env, struct slice after,
+                     struct slice *key, struct slice *set)
+{
+    (void)node;
+    (void)env;
+    (void)after;
+    (void)key;
+    (void)set;
+    return DYN_ETODO;
+}
+
+int coordinator_merge(struct node *node, struct env *env, struct slice key,
+                      struct slice set, struct slice *held)
+{
+    (void)node;
+    (void)env;
+    (void)key;
+    (void)set;
+    (void)held;
+    return DYN_ETODO;
+}
+
+int coordinator_drop(struct node *node, struct env *env, struct slice key)
+{
+    (void)node;
+    (void)env;
+    (void)key;
+    return DYN_ETODO;
+}
