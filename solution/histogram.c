@@ -49,7 +49,7 @@ size_t histogram_bucket(uint64_t us)
            (size_t)(us >> (bits - 6)) - HISTOGRAM_HALVES;
     /* @starter
     (void)us;
-    return 0;
+    return DYN_ETODO;
 @end */
 }
 

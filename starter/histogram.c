@@ -19,7 +19,7 @@ struct histogram {
 size_t histogram_bucket(uint64_t us)
 {
     (void)us;
-    return 0;
+    return DYN_ETODO;
 }
 
 int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
