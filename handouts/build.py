@@ -6,9 +6,10 @@
 
 The first makes lab1.html, one file with everything in it, lab1.pdf from that, and
 guide.html, the guide to all labs. The second makes also dynamo-lab1.tar.gz, the package
-that a student unpacks (package.py says what goes in), and the same of lab 2. Each
---compiled names a kind of machine and the folder with what `make handout` compiled for
-it. A sentence and exit status 1 when it cannot.
+that a student unpacks (package.py says what goes in), and the same of lab 2. A package
+has a guide of its own, with only its lab's commands. Each --compiled names a kind of
+machine and the folder with what `make handout` compiled for it. A sentence and exit
+status 1 when it cannot.
 """
 
 from __future__ import annotations
@@ -20,10 +21,12 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 import package
-from source import HandoutError, expand, expand_guide, text_of
+import source
+from source import HandoutError, expand, expand_common_guide, expand_guide, text_of
 
 from labs.errors import UserError
 from labs.lab import Lab, find_lab, load_lab
@@ -63,13 +66,26 @@ def run(argv: list[str], stdin: str | None = None) -> None:
 
 def build_html(lab: Lab, out: Path) -> Path:
     """The handout's page and, next to it, the guide's, which it links to."""
-    guide = to_html(expand_guide(lab), out / GUIDE)
-    page = to_html(expand(lab), out / f"{lab.id}.html")
+    guide = build_common_guide(lab, out)
+    page = to_html(expand(lab), out / f"{lab.id}.html", lab)
     check_links(lab, page, guide)
     return page
 
 
-def to_html(markdown: str, page: Path) -> Path:
+def build_common_guide(lab: Lab, out: Path) -> Path:
+    return to_html(expand_common_guide(lab.root), out / GUIDE)
+
+
+def package_guide(lab: Lab, page: Path) -> bytes:
+    """The guide in the lab's package. `page` is the handout, which links to it."""
+    with tempfile.TemporaryDirectory() as folder:
+        guide = to_html(expand_guide(lab), Path(folder, GUIDE), lab)
+        check_links(lab, page, guide)
+        return guide.read_bytes()
+
+
+def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
+    """Conditions in pictures are evaluated for `lab`."""
     pandoc = tool("pandoc", "pandoc")
     page.parent.mkdir(parents=True, exist_ok=True)
     run(
@@ -90,12 +106,12 @@ def to_html(markdown: str, page: Path) -> Path:
             f"--resource-path={HANDOUTS}",
             f"--output={page}",
         ],
-        stdin=DRAWING.sub(lambda path: data_url(path[0]), markdown),
+        stdin=DRAWING.sub(lambda path: data_url(path[0], lab), markdown),
     )
     return page
 
 
-def data_url(drawing: str) -> str:
+def data_url(drawing: str, lab: Lab | None) -> str:
     """The drawing as an address, so that it stays an <img>. Debian 13's pandoc turns
     an SVG file into an <svg> element, which has no text alternative, and no light
     background on a dark page."""
@@ -106,6 +122,8 @@ def data_url(drawing: str) -> str:
             f"cannot read the picture handouts/{drawing} ({error.strerror}): add it, "
             "or correct its name in the text"
         ) from None
+    if lab is not None:
+        content = source.select(content.decode(), source.true_names(lab)).encode()
     return f"data:image/svg+xml;base64,{base64.b64encode(content).decode()}"
 
 
@@ -178,8 +196,8 @@ def build(lab: Lab, options: argparse.Namespace) -> None:
     page = pdf.with_suffix(".html")
     print(page, pdf, sep="\n")
     if options.what == "tarball":
-        pages = (page, pdf, page.with_name(GUIDE))
-        made = {f"handouts/{path.name}": path.read_bytes() for path in pages}
+        made = {f"handouts/{path.name}": path.read_bytes() for path in (page, pdf)}
+        made[f"handouts/{GUIDE}"] = package_guide(lab, page)
         made |= package.reference_objects(lab, options.reference)
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")

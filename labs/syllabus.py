@@ -150,6 +150,15 @@ def _writes(lab: Lab, found: list[starter.Piece]) -> starter.Writes:
     return writes
 
 
+def has_provided_code(lab: Lab) -> bool:
+    """Whether any file that students write contains code that the course provides."""
+    files = [_pieces(lab.root / "solution" / name) for name in lab.files]
+    return any(
+        not all(map(_writes(lab, found), (piece for piece in found if piece.written)))
+        for found in files
+    )
+
+
 def starter_of(lab: Lab, name: str) -> str:
     """What students are given of one of the lab's files."""
     found = _pieces(lab.root / "solution" / name)

@@ -166,6 +166,28 @@ def test_a_handout_that_does_not_fit_its_sources_is_refused(
         source.expand(lab)
 
 
+@pytest.mark.parametrize(
+    ("text", "selected"),
+    [
+        ("a <!-- if: A -->b<!-- else -->c<!-- end --> d", "a b d"),
+        ("a <!-- if: not A -->b<!-- else -->c<!-- end -->\nd", "a c\nd"),
+        ("<!-- if: B or core and not C -->a<!-- end -->", "a"),
+        ("<!-- if: A and B -->a<!-- end -->", ""),
+        ("| a\n<!-- if: B -->\n| b\n<!-- else -->\n| c\n<!-- end -->\n", "| a\n| c\n"),
+        ("<!-- if: A -->\na<!-- if: B -->b<!-- end -->\n<!-- end -->\nc", "a\nc"),
+        ("<!-- if: B -->\n<!-- if: A -->\na\n<!-- end -->\nb\n<!-- end -->\n", ""),
+    ],
+)
+def test_conditions_select_text(text: str, selected: str) -> None:
+    assert source.select(text, {"A", "core"}) == selected
+
+
+@pytest.mark.parametrize("condition", ["cor", "A or ful", "B and lab", "A B"])
+def test_a_misspelled_condition_is_refused(condition: str) -> None:
+    with pytest.raises(HandoutError, match="unknown name"):
+        source.select(f"<!-- if: {condition} -->a<!-- end -->", {"A"})
+
+
 def test_the_package_holds_the_list_and_no_more(lab: Lab, tmp_path: Path) -> None:
     (tmp_path / "handouts/notes.txt").write_text("for instructors", encoding="utf-8")
     found = members(package.write(lab, {"handouts/lab1.html": b"<p>"}, tmp_path / "o"))
