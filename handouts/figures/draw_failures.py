@@ -8,8 +8,9 @@ Handouts are read on phones too, so a picture is 460 wide at most.
 
 from __future__ import annotations
 
+import re
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from html import escape
 from pathlib import Path
 
@@ -59,6 +60,22 @@ class File:
     height: float = 42
 
     def marks(self) -> list[str]:
+        """A file that a course provides is drawn grey and without its part. The
+        conditions are those of handouts/source.py. A viewer that ignores them shows
+        the full course, whose box is drawn last."""
+        part = re.match(r"part ([A-Z])", self.about)
+        if part is None and self.name != "coordinator.c":
+            return self.box()
+        about = self.about.replace(part[0], "provided") if part else self.about
+        return [
+            f"<!-- if: not {part[1] if part else 'full'} -->",
+            *replace(self, about=about, colours=KIT).box(),
+            "<!-- else -->",
+            *self.box(),
+            "<!-- end -->",
+        ]
+
+    def box(self) -> list[str]:
         fill, edge = self.colours
         middle, top = self.x + self.width / 2, self.y + self.height / 2
         return [
@@ -121,7 +138,7 @@ def files() -> str:
     x = 6.0
     for (fill, edge), text in [
         (YOURS, "you write it"),
-        (KIT, "the kit has it"),
+        (KIT, "provided"),
         (EARLIER, "of an earlier lab"),
     ]:
         marks.append(

@@ -18,7 +18,7 @@ import json
 import sys
 from pathlib import Path
 
-from drawing import Figures, inline_svg, percent, save, write_page
+from drawing import Figures, command_for, inline_svg, percent, save, write_page
 from lab2_curves import (
     CHECK_TRIALS,
     PAPER_999_MS,
@@ -105,7 +105,7 @@ def draw_freshness(data: Data, stem: Path) -> None:
         Line2D([], [], color="#777777", marker="o", markersize=5, linestyle="none"),
         Line2D([], [], **star),
     ]
-    labels += ["line: your prediction", "mark: your register", "PBS, R=1, W=1"]
+    labels += ["line: prediction", "mark: measurement", "PBS, R=1, W=1"]
     fresh.legend(handles, labels, loc="lower right", fontsize=9)
     save(figure, stem)
     pyplot.close(figure)
@@ -153,7 +153,7 @@ def draw_latency(data: Data, stem: Path) -> None:
     both[0].yaxis.set_major_formatter(FuncFormatter(lambda ms, _: f"{ms:g}"))
     handles = []
     for part, colour, marker in shown:
-        for filled, whose in ((True, "your register"), (False, "your prediction")):
+        for filled, whose in ((True, "measurement"), (False, "prediction")):
             handles.append(
                 Line2D(
                     [],
@@ -288,16 +288,16 @@ def verdict_of(data: Data) -> str:
     far = apart(data)
     if not far:
         return (
-            "<p class=verdict>What your register did agrees with what you "
-            "predicted, at every point, as well as chance allows.</p>"
+            "<p class=verdict>The measurements agree with the "
+            "prediction at every point, as well as chance allows.</p>"
         )
     sizes, worst = max(far, key=lambda pair: abs(pair[1].share - pair[1].predicted))
     return (
-        f"<p class='verdict off'>{len(far)} points are further from your "
+        f"<p class='verdict off'>{len(far)} points are further from the "
         f"prediction than chance explains. The farthest: {sizes.name} at "
         f"{worst.t_ms:g} ms, {worst.share:.1%} fresh instead of "
         f"{worst.predicted:.1%}. Either <code>staleness.c</code> is wrong, which "
-        "<code>make test-lab2 'T=Staleness*'</code> would know, or your register "
+        f"{command_for('lab2', 'Staleness*')} would show, or the register "
         "does something that the model does not: wait for more answers than R, "
         "write back in the background, ask again early. Which?</p>"
     )
@@ -335,7 +335,7 @@ def draw(data: Data, out: Path) -> Path:
 
 FIGURES = Figures(
     lab="lab2",
-    about="Draw what R and W cost and buy, from your own register.",
+    about="Draw what R and W cost and buy, from the lab's register.",
     program="lab2-figures, as make builds it",
     count="trials",
     count_help="puts and gets for each point",
@@ -344,7 +344,7 @@ FIGURES = Figures(
     complaints=complaints,
     praise="Lab 2: the register does what staleness.c predicts.",
     draw=draw,
-    runs=(("stale-get", "A stale get of your register"),),
+    runs=(("stale-get", "A stale get"),),
 )
 
 if __name__ == "__main__":

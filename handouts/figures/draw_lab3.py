@@ -17,7 +17,7 @@ import json
 import sys
 from pathlib import Path
 
-from drawing import Figures, inline_svg, percent, save, write_page
+from drawing import Figures, command_for, inline_svg, percent, save, write_page
 from lab3_curves import (
     CHECK_ROUNDS,
     PAPER_ONE_VERSION,
@@ -121,7 +121,7 @@ def draw_pauses(data: Data, stem: Path) -> None:
         color=COLOURS["dvv", True],
         marker="o",
         markersize=6,
-        label="your store, two clients",
+        label="this store, two clients",
     )
     axes.axhline(1 - PAPER_ONE_VERSION, color="#222222", linestyle="--", linewidth=1.2)
     axes.annotate(
@@ -151,13 +151,13 @@ def verdict_of(data: Data) -> str:
     puts = sum(c.puts for c in data.crowds if c.program == "dvv")
     if lost == 0:
         return (
-            f"<p class=verdict>Of {puts:,} acknowledged puts, your dots lost none. "
-            "</p>"
+            f"<p class=verdict>Of {puts:,} acknowledged puts, the store with dots "
+            "lost none.</p>"
         )
     return (
-        f"<p class='verdict off'>Of {puts:,} acknowledged puts, your dots lost "
-        f"{lost:,}. Nothing failed in these runs, so none may be lost: "
-        "<code>make test-lab3 'T=Dotted*'</code> will show how.</p>"
+        f"<p class='verdict off'>Of {puts:,} acknowledged puts, the store with dots "
+        f"lost {lost:,}. Nothing failed in these runs, so none may be lost: "
+        f"{command_for('lab3', 'Dotted*')} will show how.</p>"
     )
 
 

@@ -19,7 +19,7 @@ import math
 import sys
 from pathlib import Path
 
-from drawing import Figures, inline_svg, save, write_page
+from drawing import Figures, command_for, inline_svg, save, write_page
 from lab4_curves import CHECK_RUNS, Data, complaints, measure
 
 # Safe for colour-blind eyes.
@@ -192,7 +192,7 @@ def draw_gossip(data: Data, stem: Path) -> None:
         color="#0072b2",
         marker="o",
         linestyle="",
-        label="your nodes, each run",
+        label="each run",
     )
     left.plot(
         nodes,
@@ -237,7 +237,7 @@ def verdict_of(data: Data) -> str:
         )
     return (
         f"<p class='verdict off'>Of the strict store's gets {stale:,} were stale. "
-        "R + W &gt; N, so none may be: <code>make test-lab4 'T=StrictStore*'</code> "
+        f"R + W &gt; N, so none may be: {command_for('lab4', 'StrictStore*')} "
         "will show how.</p>"
     )
 
@@ -284,7 +284,7 @@ def lacks_gossip(data: Data) -> str:
         return ""
     return (
         "<p class='verdict off'>There is nothing to draw yet: "
-        f"{html.escape(data.lacks_gossip)}. <code>make test-lab4 'T=Views*'</code> "
+        f"{html.escape(data.lacks_gossip)}. {command_for('lab4', 'Views*')} "
         "tells more.</p>"
     )
 

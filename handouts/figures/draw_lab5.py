@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from drawing import Figures, inline_svg, percent, save, write_page
+from drawing import Figures, command_for, inline_svg, percent, save, write_page
 from lab5_curves import (
     CHECK_PAGES,
     NAMED,
@@ -90,12 +90,12 @@ def draw_stall(data: Data, stem: Path) -> None:
     for name, values, style in (
         ("clients met", [p.met for p in percentiles], {"color": MET, "lw": 7}),
         (
-            "your load_latency",
+            "load_latency",
             [p.latency for p in percentiles],
             {"color": LATENCY, "lw": 1.8},
         ),
         (
-            "your load_service",
+            "load_service",
             [p.service for p in percentiles],
             {"color": SERVICE, "lw": 1.8, "ls": "--"},
         ),
@@ -130,7 +130,7 @@ def draw_dots(data: Data, axes: Any) -> None:
             {"color": CLOSED, "marker": "D", "ms": 8, **hollow},
         ),
         (
-            "service of your load's requests",
+            "service of the generator's requests",
             "service_dots",
             {"color": SERVICE, "marker": "x", "ms": 4.5},
         ),
@@ -254,7 +254,7 @@ def draw_ways(data: Data, stem: Path) -> None:
         1, 2, figsize=(10, 4.4), sharey=True, layout="constrained"
     )
     for axes, (name, way) in zip(both, data.ways.items()):
-        draw_two(axes, way.percentiles, ("your client", "a load balancer"))
+        draw_two(axes, way.percentiles, ("client-driven", "a load balancer"))
         axes.set_title(name, fontsize=10)
     both[0].set_ylim(0.5, 200)
     both[0].set_ylabel("no longer than (ms, logarithmic)")
@@ -269,7 +269,7 @@ def draw_writes(data: Data, stem: Path) -> None:
         1, 2, figsize=(10, 4.4), layout="constrained"
     )
     writes = data.writes
-    draw_two(left, writes.percentiles, ("your buffer", "each waits for its disk"))
+    draw_two(left, writes.percentiles, ("with the buffer", "each waits for its disk"))
     left.set_ylim(0.5, 200)
     left.set_ylabel("puts took no longer than (ms, logarithmic)")
     right.plot(
@@ -296,7 +296,7 @@ def draw_repair(data: Data, stem: Path) -> None:
     period_s = repair.period_us / 1e6
     for name, run, style in (
         ("all at once", repair.all, HEDGE_STYLES[1000]),
-        ("as your admission allows", repair.admitted, HEDGE_STYLES[50]),
+        ("with admission control", repair.admitted, HEDGE_STYLES[50]),
     ):
         at = [period_s * (i + 1) for i in range(len(run.us))]
         left.plot(at, [us / 1000 for us in run.us], label=name, **style)
@@ -388,7 +388,7 @@ def verdict(found: list[str], praise: str, test: str) -> str:
     more = f" (and {len(found) - 1} more)" if len(found) > 1 else ""
     return (
         f"<p class='verdict off'>Not yet: {html.escape(found[0])}{more}. "
-        f"<code>make test-lab5 'T={test}'</code> tells more.</p>"
+        f"{command_for('lab5', test)} tells more.</p>"
     )
 
 
@@ -396,8 +396,9 @@ def load_verdict(data: Data) -> str:
     found = load_complaints(data)
     return verdict(
         ["; ".join(found)] if found else [],
-        "Your load says what clients met: at all percentiles drawn, "
-        f"<code>load_latency</code> is within {TOLERANCE:.0%} of what was counted.",
+        "The load generator reports what clients experience: at all percentiles "
+        f"drawn, <code>load_latency</code> is within {TOLERANCE:.0%} of what was "
+        "counted.",
         "Load*",
     )
 
@@ -405,7 +406,7 @@ def load_verdict(data: Data) -> str:
 def histogram_verdict(data: Data) -> str:
     return verdict(
         histogram_complaints(data),
-        f"Of {data.compared:,} percentiles of your histograms in these experiments, "
+        f"Of {data.compared:,} percentiles of the histograms in these experiments, "
         f"none was off by more than {data.error:.2%} of the exact one.",
         "Histogram*",
     )
@@ -481,7 +482,7 @@ def store_values(data: Data) -> dict[str, object]:
     return {
         "store_verdict": verdict(
             store_complaints(data),
-            "The percentile of your merged histograms is that of all requests.",
+            "The percentile of the merged histograms is that of all requests.",
             "HistogramMerge*",
         ),
         "asked_factor": f"{data.stores['asked'].factor:.1f}",
@@ -494,7 +495,7 @@ def way_values(data: Data) -> dict[str, object]:
     return {
         "way_verdict": verdict(
             way_complaints(data),
-            "By your <code>client.c</code> the 99.9th percentile of gets is "
+            "With <code>client.c</code>, the 99.9th percentile of gets is "
             f"{server / client:.1f} times shorter than through a load balancer; in the "
             "paper, 2.3 times.",
             "Client*",
@@ -508,7 +509,7 @@ def hedge_values(data: Data) -> dict[str, object]:
     return {
         "hedge_verdict": verdict(
             hedge_complaints(data),
-            f"For {hedges.tail(50).seconds / hedges.reads:.1%} more requests your "
+            f"For {hedges.tail(50).seconds / hedges.reads:.1%} more requests, "
             "<code>hedge.c</code> makes the 99.9th percentile "
             f"{hedges.gain:.1f} times shorter.",
             "Hedge*",
@@ -529,7 +530,7 @@ def write_values(data: Data) -> dict[str, object]:
     return {
         "write_verdict": verdict(
             write_complaints(data),
-            "With your <code>buffer.c</code> the 99.9th percentile of puts is "
+            "With <code>buffer.c</code>, the 99.9th percentile of puts is "
             f"{without_buffer / with_buffer:.0f} times shorter.",
             "Buffer*",
         ),
@@ -543,7 +544,7 @@ def repair_values(data: Data) -> dict[str, object]:
     return {
         "repair_verdict": verdict(
             repair_complaints(data),
-            "Your <code>admission.c</code> ends the repair in "
+            "With <code>admission.c</code>, the repair ends in "
             f"{(repair.admitted.done_us - repair.from_us) / 1e6:.1f} s, and in "
             f"{repair.kept(repair.admitted):.0%} of that time clients hardly "
             "notice it.",
@@ -560,8 +561,8 @@ def page_values(data: Data) -> dict[str, object]:
     return {
         "page_verdict": verdict(
             page_complaints(data),
-            "What your <code>fanout.c</code> predicts is what pages met, as far as "
-            "chance allows to see.",
+            "The predictions of <code>fanout.c</code> match the simulated pages, "
+            "within the sampling error.",
             "Fanout*",
         ),
         "page_table": page_table(data),

@@ -5,16 +5,18 @@ from __future__ import annotations
 import argparse
 import html
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from pathlib import Path
 from string import Template
 from typing import Any, Generic, TypeVar
 
 HERE = Path(__file__).resolve().parent
-TRACE_TOOL = HERE.parents[1] / "build/judge/trace-tool"
+ROOT = HERE.parents[1]
 Numbers = TypeVar("Numbers")
 
 
@@ -108,26 +110,60 @@ def without(text: str, figures: Collection[str]) -> str:
     return "<h2>".join([head, *sections])
 
 
+def template_of(lab: str) -> str:
+    """The lab's page template. A package has it with its directives replaced already
+    (handouts/source.py). In the project, they are replaced here for the whole lab."""
+    path = HERE / f"{lab}-page.html"
+    if not (HERE.parent / "source.py").exists():
+        return path.read_text(encoding="utf-8")
+    sys.path.insert(0, str(HERE.parent))
+    import source
+
+    from labs.lab import lab_of
+
+    return source.fill_file(lab_of(lab), path)
+
+
+def command_for(lab: str, tests: str) -> str:
+    """HTML for the command that runs the tests matching a pattern. If the course has no
+    such test, the command runs all tests."""
+    (description,) = ROOT.glob(f"labs/{lab}-*/lab.toml")
+    names = re.findall(r'(?m)^name = "(.*)"', description.read_text(encoding="utf-8"))
+    matching = any(fnmatchcase(name, tests) for name in names)
+    option = f" 'T={tests}'" if matching else ""
+    return f"<code>make test-{lab}{option}</code>"
+
+
 def write_page(
     lab: str, out: Path, missing: Collection[str] = (), **values: object
 ) -> Path:
     """out/index.html: the lab's page with the values in their places. `missing`:
     figures that could not be drawn."""
-    text = (HERE / f"{lab}-page.html").read_text(encoding="utf-8")
-    template = Template(without(text, missing))
+    template = Template(without(template_of(lab), missing))
     style = (HERE / "page.css").read_text(encoding="utf-8")
     page = out / "index.html"
     page.write_text(template.substitute(values, style=style), encoding="utf-8")
     return page
 
 
-def page_of_run(program: Path, run: str, out: Path) -> Path:
+def trace_tool(program: Path) -> Path:
+    """Finds the tool in the build folder of `program`, which is in BUILD/hosts/SRC/.
+    Make copies a package's compiled tool to judge-compiled/, and otherwise builds it
+    in judge/."""
+    for build in (*list(program.absolute().parents)[2:3], ROOT / "build"):
+        for folder in ("judge", "judge-compiled"):
+            if (build / folder / "trace-tool").exists():
+                return build / folder / "trace-tool"
+    raise FiguresError("trace-tool is not built: draw the figures with make")
+
+
+def page_of_run(lab: str, program: Path, run: str, out: Path) -> Path:
     """Has the program play a run, and makes a page of its trace."""
     trace, page = out / f"{run}.jsonl", out / f"{run}.html"
-    with trace.open("wb") as file:
-        subprocess.run([program, f"--run={run}"], stdout=file, check=True)
-    root = os.path.relpath(HERE.parents[1], out) + "/"
-    command = [TRACE_TOOL, "page", f"--root={root}", trace, page]
+    events = output_of(program, [f"--run={run}"], f"test-{lab}")
+    trace.write_text(events, encoding="utf-8")
+    root = os.path.relpath(ROOT, out) + "/"
+    command = [trace_tool(program), "page", f"--root={root}", trace, page]
     if subprocess.run(command, check=False).returncode != 0:
         raise ValueError(f"{trace} is no trace")
     return page
@@ -161,7 +197,8 @@ class Figures(Generic[Numbers]):
                 set_up_matplotlib()
                 options.out.mkdir(parents=True, exist_ok=True)
                 for run, what in self.runs:
-                    print(f"{what}: {page_of_run(options.program, run, options.out)}")
+                    page = page_of_run(self.lab, options.program, run, options.out)
+                    print(f"{what}: {page}")
             numbers = self.measure(options.program, count)
             if options.check:
                 return self._check(numbers)

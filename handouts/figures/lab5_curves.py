@@ -359,7 +359,7 @@ def way_complaints(data: Data) -> list[str]:
         client, server = way.at(999000)
         if client * 2 > server:
             found.append(
-                f"the 99.9th percentile of {name} is {ms_text(client)} by your client "
+                f"the 99.9th percentile of {name} is {ms_text(client)} by the client "
                 f"and {ms_text(server)} through a load balancer; it could be half"
             )
     return found
@@ -371,7 +371,7 @@ def write_complaints(data: Data) -> list[str]:
     buffered, waiting = data.writes.at(999000)
     if buffered * 5 > waiting:
         found.append(
-            f"the 99.9th percentile of puts is {ms_text(buffered)} with your buffer "
+            f"the 99.9th percentile of puts is {ms_text(buffered)} with the buffer "
             f"and {ms_text(waiting)} without; it could be a fifth"
         )
     if max(data.writes.at_risk) == 0:

@@ -135,7 +135,7 @@ def sample_values(page: str) -> dict[str, str]:
     "lab", [lab for lab in LABS if lab.has_figures], ids=lambda lab: lab.id
 )
 def test_figures(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
-    text = (drawing.HERE / f"{lab.id}-page.html").read_text(encoding="utf-8")
+    text = drawing.template_of(lab.id)
     values = sample_values(text)
     del values["style"]
     assert wrong_with(browser, drawing.write_page(lab.id, tmp_path, **values)) == []
