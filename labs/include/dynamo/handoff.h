@@ -91,8 +91,8 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
 
 /* ---- Names ----
  *
- * A node counts the puts that it coordinates, for each key, under its name (part E of lab
- * 3). A node that has forgotten how far it counted must not count under the same name
+ * A node counts the puts that it coordinates, for each key, under its name (the dots of
+ * dvv.h). A node that has forgotten how far it counted must not count under the same name
  * again, because then two versions would have one dot. A node forgets in two cases: it
  * loses its disk, or it drops a hint in whose clock its present name has a counter. From
  * then on it has a new name:

@@ -1,7 +1,7 @@
 /* quorum.h: counting votes, and what the sizes of quorums promise. You write
  * these functions in quorum.c (lab 2, part A).
  *
- * Both are plain data: no messages, no clock. Parts B and C are built on them.
+ * Both are plain data: no messages, no clock. The registers are built on them.
  *
  * Ownership: the caller that opened a quorum closes it. A function borrows the
  * pointers that it is given until it returns.

@@ -84,10 +84,10 @@
  * The nodes of a cluster may run different implementations. They share nothing but
  * the meaning of the messages. */
 
-/* ---- What parts B and C have in common ----
+/* ---- What the two registers have in common ----
  *
  * A masking register (masking.h) differs from this one only in the three functions
- * below. If register_open calls them through its rules, part C needs no coordinator
+ * below. If register_open calls them through its rules, masking.c needs no coordinator
  * of its own. Tests open only the two programs, so you need nothing of this section
  * but struct register_reply. */
 

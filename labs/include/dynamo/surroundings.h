@@ -88,7 +88,7 @@ void coordinator_surround(struct node *node, const struct surroundings *around);
 /* The rules with which the coordinator was opened. */
 const struct version_rules *coordinator_rules(const struct node *node);
 
-/* ---- What it grows by in parts E to G ----
+/* ---- New disks, and access to stored keys ----
  *
  * Disks. A node that has lost its store runs with a higher `disk` (program.h), and has
  * forgotten which operations it has begun. Their numbers must not come again: a node that
@@ -113,7 +113,7 @@ int coordinator_merge(struct node *node, struct env *env, struct slice key,
                       struct slice set, struct slice *held);
 
 /* Removes the set that this node holds of a key as an owner; DYN_OK also if there is none.
- * (Part F: when the node is no owner any more, and keeps the set for those that are.) */
+ * (After a change of membership, a former owner keeps the set as hints for the new ones.) */
 int coordinator_drop(struct node *node, struct env *env, struct slice key);
 
 #endif

@@ -1,5 +1,5 @@
 /* vclock.h: vector clocks. A clock records which writes a version has seen (section
- * 4.4). You write these functions in vclock.c (lab 3, parts A and D).
+ * 4.4). You write these functions in vclock.c (lab 3).
  *
  * They are plain functions on plain data: times come in as arguments.
  *
@@ -114,7 +114,7 @@ int vclock_truncate(struct vclock *clock, size_t most);
  * - raise the counter of its node to one more than any earlier write of the history
  *   through that node has got;
  * - truncate to `most` pairs by vclock_truncate. (That may drop the new pair too, which
- *   siblings_put of part B avoids.) */
+ *   siblings_put of siblings.h avoids.) */
 struct vclock_write {
     node_id node;     /* its coordinator */
     uint64_t time_ms; /* by the coordinator's clock, which need not agree with

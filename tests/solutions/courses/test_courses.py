@@ -17,8 +17,10 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
+sys.path.append(str(ROOT / "handouts"))
 
 import mutant  # noqa: E402
+import source as handout  # noqa: E402
 import workbench  # noqa: E402
 from labs import starter, syllabus  # noqa: E402
 from labs.lab import Lab, all_labs, lab_of  # noqa: E402
@@ -108,6 +110,14 @@ def test_the_end_of_a_run_names_functions_that_students_write(name: str) -> None
         assert body and "DYN_ETODO" in body[0], f"{file} has no stub {function}"
     function, file = todos[0]
     assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", said)
+
+    # The handout begins where the judge sends students, and announces any failure.
+    beginning = handout.expand(lab).partition("{#first}")[2].partition("\n# ")[0]
+    failures = re.findall(r"(?m)^  FAIL .* (\S+)$", said)
+    if failures:
+        assert re.findall(r"FAIL .* (\S+)", beginning)[:1] == failures[:1]
+    else:
+        assert re.findall(r"Next: (\w+)", beginning)[:1] == [function]
 
 
 @pytest.mark.parametrize("lab", LABS, ids=[lab.id for lab in LABS])
