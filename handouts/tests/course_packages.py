@@ -1,0 +1,123 @@
+"""Builds and unpacks the packages of the courses that grader/courses.md recommends."""
+
+from __future__ import annotations
+
+import gzip
+import os
+import platform
+import re
+import subprocess
+import sys
+import tarfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from unittest import mock
+
+HANDOUTS = Path(__file__).resolve().parents[1]
+ROOT = HANDOUTS.parent
+sys.path[:0] = [str(HANDOUTS), str(ROOT)]
+
+import build  # noqa: E402
+from labs import starter  # noqa: E402
+from labs.lab import Lab, all_labs, read_toml  # noqa: E402
+from labs.syllabus import chosen, parse  # noqa: E402
+
+THOROUGH = os.environ.get("THOROUGH") == "1"
+HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
+
+
+def recommended() -> dict[str, Lab]:
+    """Each distinct lab of the recommended courses, by a name like lab3-core-ABCD."""
+    text = (ROOT / "grader/courses.md").read_text("utf-8")
+    found = {}
+    for arguments in re.findall(r"^make handout\b(.*)$", text, re.MULTILINE):
+        given = dict(word.split("=") for word in arguments.split())
+        for lab in all_labs():
+            if lab.id in given.get("LAB", lab.id).split(","):
+                course = chosen(lab, parse(given.get("TRACK"), given.get("PARTS")))
+                parts = "".join(part.id for part in course.parts)
+                found[f"{lab.id}-{course.track}-{parts}"] = course
+    return found
+
+
+@dataclass(frozen=True)
+class Package:
+    """An unpacked package. Its properties are read from the unpacked files."""
+
+    lab: Lab
+    home: Path
+
+    @cached_property
+    def files(self) -> list[str]:
+        """The paths in the archive, and the starter files that make creates."""
+        packed = (self.home / "labs/packed").read_text("utf-8").splitlines()[:-1]
+        return packed + [f"starter/{name}" for name in self.lab.files]
+
+    @cached_property
+    def graded_tests(self) -> list[str]:
+        table = read_toml(self.home / f"labs/{self.lab.slug}/lab.toml")
+        return [test["name"] for test in table["test"]]
+
+    @cached_property
+    def searches(self) -> dict[str, str]:
+        """The tests of `make search-LAB`, each with the handout anchor it links to."""
+        return {
+            f"{suite}.{name}": anchor
+            for suite, name, anchor in HUNT.findall(self.test_sources)
+        }
+
+    @cached_property
+    def test_sources(self) -> str:
+        paths = sorted(self.home.glob(f"tests/{self.lab.slug}/*_test.cc"))
+        return "\n".join(path.read_text("utf-8") for path in paths)
+
+    def read(self, name: str) -> str:
+        return (self.home / name).read_text("utf-8")
+
+    def install_solution(self) -> None:
+        """Replaces the starter files by the reference solution."""
+        (self.home / "starter").mkdir(exist_ok=True)
+        for name in self.lab.files:
+            (self.home / "starter" / name).write_text(solution(name), "utf-8")
+
+
+def solution(name: str) -> str:
+    """A file of the reference solution, laid out like its starter file."""
+    folder = ROOT / "solution"
+    return starter.starter(starter.pieces(folder / name), lambda _: False, folder)
+
+
+@contextmanager
+def shortcuts() -> Iterator[None]:
+    """Skips the slowest steps of a build: PDF rendering, syntax highlighting and
+    compression. None of them affects what a package mentions."""
+    run, compress = build.run, gzip.compress
+
+    def quick_run(argv: list[str], stdin: str | None = None) -> None:
+        if argv[-1].endswith(".pdf"):
+            Path(argv[-1]).touch()
+        else:
+            run([*argv, "--no-highlight"], stdin)
+
+    with mock.patch.object(build, "run", quick_run), mock.patch(
+        "gzip.compress", lambda data, **_: compress(data, 0)
+    ):
+        yield
+
+
+def unpack(lab: Lab, folder: Path) -> Package:
+    """Builds the package as `make handout` does, for this machine only."""
+    objects = [f"build/reference/{Path(name).stem}.o" for name in lab.needs]
+    if missing := [name for name in objects if not (ROOT / name).exists()]:
+        subprocess.run(["make", "-s", *missing], cwd=ROOT, check=True)
+    compiled = f"--compiled={platform.machine()}={ROOT / 'build'}"
+    with shortcuts():
+        build.build(lab, build.parse(["tarball", compiled, f"--out={folder}"]))
+    archive = folder / f"dynamo-{lab.id}.tar.gz"
+    with tarfile.open(archive) as tar:
+        tar.extractall(folder)
+    archive.unlink()
+    return Package(lab, folder / f"dynamo-{lab.id}")

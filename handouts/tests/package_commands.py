@@ -1,0 +1,145 @@
+"""Extracts the make commands from a package's documents, and runs them.
+
+There is no list of targets here. A new command is covered if it follows two rules:
+
+- If it runs until it is interrupted, it prints a line with "Ctrl+C" once it is ready.
+  It is interrupted at that point, and must then exit.
+- If it needs an argument, its line in `make help` names it, such as SCENARIO=file. The
+  placeholder is replaced by a value that a document gives the same variable, or else
+  by a file of the package whose path contains the variable's name.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import signal
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+
+from course_packages import Package
+from documents import Document
+from mentions import PLACEHOLDER
+
+Command = tuple[str, ...]  # the arguments of make
+
+ARGUMENT = r"""(?:'[A-Z]+=[^']*'|[A-Z]+=(?:'[^']*'|"[^"]*"|[^\s),;]+))"""
+COMMAND = rf"make ([a-z][\w-]*(?: {ARGUMENT})*)"
+# In a code block, a command starts a line or a column, and only another column follows.
+IN_BLOCK = re.compile(rf"(?:^ *|\$ |  |\(){COMMAND}(?= *$|  | #|\))")
+READY = re.compile(r"Ctrl[+-]C")
+CRASH = re.compile(r"Traceback \(most recent|No rule to make target|: not found")
+# With correct code there is no failure to debug, and a search may find nothing.
+NOTHING_FOUND = re.compile(
+    r"has not failed, so there is nothing|Seen +none of the \d+ runs"
+)
+TIMEOUT_S = 1200
+EXIT_TIMEOUT_S = 30
+
+
+def mentioned(document: Document) -> Iterator[Command]:
+    found = [match[1] for code in document.code if (match := re.match(COMMAND, code))]
+    found += [text for line in document.lines for text in IN_BLOCK.findall(line)]
+    for text in found:
+        yield tuple(shlex.split(text))
+
+
+def test_for(package: Package, target: str) -> str:
+    """A test that the target accepts in place of Suite.Test."""
+    clusters = re.findall(r"(?m)^GRADED_WORLD\((\w+), (\w+),", package.test_sources)
+    names = {".".join(words) for words in clusters}
+    candidates = {
+        "search": [*package.searches],
+        "trace": [*filter(names.__contains__, package.graded_tests), *package.searches],
+    }
+    return (candidates.get(target.partition("-")[0]) or package.graded_tests)[0]
+
+
+def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
+    """Each distinct command, ready to run, with a document that mentions it."""
+    found = {
+        command: document.name
+        for document in documents
+        for command in mentioned(document)
+    }
+    examples = dict(
+        word.split("=", 1)
+        for command in found
+        for word in command[1:]
+        if not PLACEHOLDER.search(word.split("=", 1)[1]) and "=build/" not in word
+    )
+    usage = {
+        line.split()[1]: shlex.split(" ".join(re.findall(ARGUMENT, line)))
+        for document in documents
+        for line in document.lines
+        if document.name == "make help" and line.startswith("make ")
+    }
+
+    def concrete(target: str, word: str) -> str:
+        variable, value = word.split("=", 1)
+        if not PLACEHOLDER.search(value):
+            return word
+        if variable == "T":
+            return f"T={test_for(package, target)}"
+        files = [name for name in package.files if not name.endswith(".md")]
+        fitting = [name for name in files if f".{variable.lower()}" in name]
+        fitting += [name for name in files if f"/{variable.lower()}" in name]
+        return f"{variable}={examples.get(variable) or [*fitting, value][0]}"
+
+    return {
+        (target, *(concrete(target, w) for w in words or usage.get(target, []))): name
+        for (target, *words), name in found.items()
+    }
+
+
+def needs_a_failure(command: Command) -> bool:
+    """Whether it reads a file that only a failed test writes."""
+    return any("=build/" in word for word in command)
+
+
+def run(package: Package, *words: str) -> str | None:
+    """Runs make. Returns its output if it failed, and None otherwise."""
+    environment = {"PATH": os.environ["PATH"], "HOME": str(package.home.parent)}
+    with tempfile.NamedTemporaryFile("w+", errors="replace") as log:
+
+        def output() -> str:
+            with open(log.name, errors="replace") as file:
+                return file.read()
+
+        make = subprocess.Popen(
+            ["make", *words],
+            cwd=package.home,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
+            # A shell starts background jobs with SIGINT ignored.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+        )
+        deadline = time.monotonic() + TIMEOUT_S
+        before_interrupt = None
+        try:
+            while make.poll() is None and time.monotonic() < deadline:
+                time.sleep(0.01)
+                if before_interrupt is None and READY.search(text := output()):
+                    before_interrupt = text
+                    os.killpg(make.pid, signal.SIGINT)
+                    deadline = time.monotonic() + EXIT_TIMEOUT_S
+            status = make.poll()
+        finally:
+            with suppress(ProcessLookupError):
+                os.killpg(make.pid, signal.SIGKILL)
+            make.wait()
+        text = output()
+    if status is None:
+        return f"{text}\nIt did not exit. See package_commands.py for the rules."
+    if before_interrupt is not None:
+        succeeded = "make: ***" not in before_interrupt
+    else:
+        succeeded = status == 0 or bool(NOTHING_FOUND.search(text))
+    return None if succeeded and not CRASH.search(text) else text

@@ -1,0 +1,150 @@
+"""The packages of the recommended courses contain everything that they mention.
+
+`make test` checks all documents, passes every command to `make -n`, and runs a few
+commands. THOROUGH=1 runs every distinct command, with the reference solution.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import shutil
+import subprocess
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+
+import mentions
+import package_commands
+import pytest
+from course_packages import ROOT, THOROUGH, Package, recommended, unpack
+from documents import documents, from_html
+from package_commands import Command
+
+COURSES = recommended()
+# Figures and traces use the compiled tools, and watch runs until it is interrupted.
+QUICK_COURSE = "lab2-core-AB"
+QUICK_COMMANDS = [
+    ("watch-lab2", "PART=A"),
+    ("trace-lab2", "T=Register.GivesBackWhatWasPut"),
+    ("figures-lab2",),
+]
+
+documents_of = cache(documents)
+
+
+@pytest.fixture(
+    scope="module",
+    params=[
+        pytest.param(name, marks=pytest.mark.xdist_group(f"mentions-{lab.id}"))
+        for name, lab in COURSES.items()
+    ],
+)
+def package(request, tmp_path_factory) -> Iterator[Package]:
+    folder = tmp_path_factory.mktemp(request.param)
+    yield unpack(COURSES[request.param], folder)
+    shutil.rmtree(folder)
+
+
+def commands_of(package: Package) -> dict[Command, str]:
+    return package_commands.commands(package, documents_of(package))
+
+
+def report(problems: set[str]) -> None:
+    if problems:
+        pytest.fail("\n".join(sorted(problems)), pytrace=False)
+
+
+def test_everything_mentioned_exists(package: Package) -> None:
+    found = documents_of(package)
+    names = {"README.md", "handouts/guide.html", f"handouts/{package.lab.id}.html"}
+    assert names <= {document.name for document in found}
+    report({line for each in found for line in mentions.problems(package, each)})
+
+
+def test_make_accepts_every_command(package: Package) -> None:
+    commands = commands_of(package)
+    assert {(f"test-{package.lab.id}",), (f"watch-{package.lab.id}",)} <= {*commands}
+    problems = set()
+    for command, document in commands.items():
+        if output := package_commands.run(package, "-n", *command):
+            last_line = output.strip().splitlines()[-1][:120]
+            problems.add(f"{document}: make {shlex.join(command)}: {last_line}")
+    report(problems)
+
+
+def prepare(package: Package) -> None:
+    """Installs the solution, and reuses the project's objects of the host."""
+    package.install_solution()
+    objects = ROOT / "build/kit/obj"
+    others = [path.name for path in objects.glob("lab*")]
+    others.remove(package.lab.slug)
+    shutil.copytree(
+        objects,
+        package.home / "build/kit/obj",
+        ignore=shutil.ignore_patterns(*others),
+        copy_function=shutil.copy,
+        dirs_exist_ok=True,
+    )
+
+
+def check_figures(package: Package) -> set[str]:
+    """Checks the generated page, and the output files that documents mention."""
+    page = f"build/figures/{package.lab.id}/index.html"
+    problems = mentions.problems(package, from_html(page, package.read(page)))
+    for document in documents_of(package):
+        for name in document.code:
+            if name.startswith("build/figures/") and not (package.home / name).exists():
+                problems.add(f"{document.name} mentions {name}, which was not created")
+    return problems
+
+
+def fewer_trials(package: Package) -> str:
+    """An argument for make that makes lab 2's figures take seconds."""
+    python = package.home.parent / "python"
+    python.write_text('#!/bin/sh\nexec /usr/bin/python3 "$@" --trials=10\n')
+    python.chmod(0o755)
+    return f"PY={python}"
+
+
+already_run: set[tuple[str, Command]] = set()
+
+
+def test_commands_run(package: Package) -> None:
+    """A command that several courses share runs in the first one, which is the one
+    that depends most on provided code."""
+    lab = package.lab
+    if THOROUGH:
+        commands = [
+            command
+            for command in commands_of(package)
+            if (lab.id, command) not in already_run
+            and not package_commands.needs_a_failure(command)
+        ]
+        already_run.update((lab.id, command) for command in commands)
+    elif lab is COURSES[QUICK_COURSE]:
+        commands = QUICK_COMMANDS
+    else:
+        return
+    problems = set()
+    documents_of(package)  # the first make in a package empties build/
+    for command in commands:
+        prepare(package)  # again, in case the last command was `make clean`
+        is_figures = command[0].startswith("figures-")
+        extra = [fewer_trials(package)] if is_figures and not THOROUGH else []
+        if output := package_commands.run(package, *command, *extra):
+            problems.add(f"make {shlex.join(command)} failed:\n{output[-1500:]}")
+        elif is_figures:
+            problems |= check_figures(package)
+    report(problems)
+
+
+def test_editors_get_the_flags_of_the_build(package: Package) -> None:
+    """clangd reads compile_flags.txt, which has one compiler argument on each line."""
+    flags = package.read("compile_flags.txt").splitlines()
+    build_flags = re.findall(r"-(?:std|D)\S+", package.read("labs/host/build-host.sh"))
+    assert set(build_flags[:2]) <= set(flags)
+    documents_of(package)  # the first make creates starter/
+    sources = [str(Path("starter", name)) for name in package.lab.files]
+    command = ["gcc", "-fsyntax-only", "-Werror", *flags, *sources]
+    subprocess.run(command, cwd=package.home, check=True)
