@@ -12,14 +12,13 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
-from typing import Sequence
+from typing import NoReturn, Sequence
 
 from grader.caller import INSTALLED, PRODUCTS
 from grader.errors import GraderError
 from labs import compiled
 from labs.lab import ROOT, SUITES, Lab
 
-_NODE = "build/dynamo-node"
 _PASSED_ON = ("PATH", "HOME", "TMPDIR", "LANG", "LC_ALL")
 
 
@@ -77,13 +76,11 @@ def handout(
         print(target / path.name)
 
 
-def cluster(options: Sequence[str]) -> int:
-    from labs.runtime import cluster as store
+def cluster(options: Sequence[str]) -> NoReturn:
+    from labs.runtime import cluster as launcher
 
-    def prepare() -> None:
-        try:
-            _make(_NODE)
-        except GraderError as error:
-            raise store.Trouble(str(error)) from None
-
-    return store.main([f"--node={ROOT / _NODE}", *options], prepare)
+    try:
+        _make("cluster-programs")
+    except GraderError as error:
+        sys.exit(f"cluster: {error}.")
+    launcher.main([f"--data={Path('cluster').absolute()}", *options])

@@ -18,7 +18,8 @@ x86_64) debian=amd64 ;;
     exit 1
     ;;
 esac
-[ ! -f "$folder/tools" ] || exit 0
+[ ! "$folder/tools" -nt "$0" ] || exit 0
+rm -f "$folder/tools"
 
 fail() {
     echo "For $machine nothing can be compiled here: $1" >&2
@@ -38,7 +39,8 @@ apt() {
 log=$folder/apt/log
 # A source without packages for that machine is no harm.
 apt update >"$log" 2>&1 || true
-(cd "$folder/apt/archives" && apt download libgtest-dev libgmock-dev libssl-dev libmsgpuck-dev) >>"$log" 2>&1 || {
+(cd "$folder/apt/archives" && apt download libgtest-dev libgmock-dev libssl-dev libmsgpuck-dev \
+    libuv1-dev liblmdb-dev libhiredis-dev libedit-dev libncurses-dev libbsd-dev libmd-dev) >>"$log" 2>&1 || {
     cat "$log" >&2
     fail "apt cannot get its libraries (its words are above)"
 }

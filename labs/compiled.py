@@ -14,7 +14,10 @@ from labs.lab import Lab
 
 FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
-_IN_JUDGES = ("tests/", *(f"labs/{n}/" for n in "base env include store wire".split()))
+_IN_JUDGES = (
+    "tests/",
+    *(f"labs/{n}/" for n in "base env include runtime store wire".split()),
+)
 
 
 def judges(lab: Lab, suites: Iterable[str]) -> list[str]:
@@ -22,9 +25,9 @@ def judges(lab: Lab, suites: Iterable[str]) -> list[str]:
 
 
 def tools(lab: Lab) -> list[str]:
-    """What only students use. It draws pages of runs, or is linked with their nodes."""
+    """Programs and objects that students need, but grading does not."""
     tests = lab.root / "tests" / lab.slug
-    names = ["trace-tool"]
+    names = ["trace-tool", "dynamo-cluster"]
     if (tests / "hunts_test.cc").is_file():
         names.append(f"{lab.id}-hunts")
     if lab.has_nodes:

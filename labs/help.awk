@@ -61,9 +61,11 @@ END {
         if (project)
             print (i > 1 ? "\n" : "") title[group[i]]
         printf "%s", lines[group[i]]
-        if (i == 1 && "SHOWN" in ENVIRON)
+        if (i == 1 && project && "SHOWN" in ENVIRON)
             options()
     }
+    if (!project && "SHOWN" in ENVIRON)
+        options()
     if (project && !all)
         print "\nmake help ALL=1 lists also the commands that check, change and measure the kit."
 }
@@ -83,7 +85,7 @@ function wrapped(line, text,    count, word, i, made) {
 function options() {
     print ""
     print "  T=Suite.Test SEED=0x1 CASE=7   run one test, with one seed, as one case"
-    print "  PART=C                         run the tests of one part"
+    print "  PART=A                         run the tests of one part"
     print "  SRC=folder                     test the files in this folder (now: " ENVIRON["SHOWN"] ")"
     print "  JOBS=1                         use this many cores instead of all"
     if (nodes != "")

@@ -229,7 +229,7 @@ def steps(jobs: int) -> list[Step]:
         ),
         Step(
             "soak",
-            ["build/judge/break-nodes", "--node=build/dynamo-node"]
+            ["build/judge/dynamo-cluster", "break-nodes", "--node=build/dynamo-node"]
             + ["--program=dynamo", "--minutes=5"],
             by_status,
             cores=jobs,

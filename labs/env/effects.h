@@ -57,6 +57,10 @@ const struct effect *env_effects(const struct env *env, size_t *count);
  * or put from the error on. */
 int env_error(const struct env *env);
 
+/* Records a copy of an effect that a handler produced in another process. A put or delete
+ * also changes the store. Errors are reported by env_error. */
+void env_replay(struct env *env, const struct effect *effect);
+
 /* What a world does for an effect. */
 struct world_actions {
     /* What was put and deleted is to be durable when it returns. */

@@ -329,3 +329,20 @@ int env_next(struct env *env, struct slice after, struct slice *key,
     *value = found_value;
     return DYN_OK;
 }
+
+/* ---- Handlers in another process ---- */
+
+void env_replay(struct env *env, const struct effect *effect)
+{
+    struct effect *copied;
+
+    if (effect->kind == EFFECT_PUT) {
+        (void)env_put(env, effect->key, effect->bytes);
+    } else if (effect->kind == EFFECT_DELETE) {
+        (void)env_delete(env, effect->key);
+    } else if ((copied = prepare(env, effect->kind)) != NULL) {
+        *copied = *effect;
+        if (copy(env, &copied->bytes, effect->bytes))
+            record(env);
+    }
+}

@@ -206,6 +206,8 @@ END {
                 }
             } else if (!(name in lent) && name !~ allowed && (other = unlinked_home(name)) != "")
                 refuse(object, line_of(place_of(object, name)) "it uses '" name "', which is in " other ", but only " whole[object] "_*.c next to " whole[object] ".c are linked with it; rename " other " to " whole[object] "_" other)
+            else if (!(name in lent) && name ~ /^coordinator_(surround|rules|next|merge|drop)$/)
+                refuse(object, line_of(place_of(object, name)) "it uses '" name "', which your coordinator.c lacks: that file does not support lab 4 yet; extend it as surroundings.h describes, or remove it to use the reference's")
             else if (!(name in lent) && name !~ allowed)
                 refuse(object, line_of(place_of(object, name)) "it uses '" name "', which is in none of the lab's files, and which student code may not use; if a header in dynamo/ has it, include that header (the guide lists what else is allowed)" (name == "exit" ? " (if <uthash.h> is the cause, write `#define uthash_fatal(text) abort()` before it)" : ""))
         }

@@ -6,6 +6,7 @@
 #include "calls_node.h"
 #include "dynamo/ring.h"
 #include "nulls.h"
+#include "store.h"
 
 enum { LIST = 4096 /* nodes */ };
 
@@ -423,7 +424,7 @@ static void ring_null(struct reader *in, struct writer *out)
 }
 
 /* Rings need no node to live in. */
-const struct program *const lab_programs[] = {NULL};
+const struct program *const lab_programs[] = {&ring_program, NULL};
 
 static const struct call ring_calls[] = {
     {"ring_position", 1, call_position},

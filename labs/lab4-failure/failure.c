@@ -257,6 +257,10 @@ static void on_message(struct node *node, struct env *env, node_id from,
 {
     bool changed = false;
 
+    if (message->kind == MESSAGE_ASK_STATUS) {
+        failure_send_status(node, env, from, message->operation);
+        return;
+    }
     if (from != node->self)
         (void)detector_heard(node->detector, from, env_now_ms(env));
     if (message->kind == MESSAGE_PING)

@@ -1,5 +1,4 @@
-/* failure.h: the node of lab 4, whose parts are in failure.c, failure_owners.c,
- * failure_moves.c, failure_former.c and failure_reads.c. */
+/* failure.h: the node of lab 4, which failure.c and failure_*.c implement. */
 #ifndef LAB4_FAILURE_H
 #define LAB4_FAILURE_H
 
@@ -112,6 +111,16 @@ uint64_t failure_answer_ping(struct node *node, struct env *env, node_id from,
                              uint64_t view);
 void failure_take_pong(struct node *node, struct env *env, node_id from,
                        uint64_t view);
+
+/* ---- failure_status.c ---- */
+
+/* Replies to "status?" with lists of nodes, one list per line:
+ *     members: 1 2 3
+ *     suspects: 3
+ *     rebalancing:        this node, while it is applying a membership change
+ *     lab3-coordinator:   this node, if coordinator.c was not extended for lab 4 */
+void failure_send_status(struct node *node, struct env *env, node_id to,
+                         uint64_t operation);
 
 /* ---- failure_reads.c ---- */
 

@@ -139,9 +139,14 @@ static void ask(struct clients *clients, struct pending_answer *answer,
     answer->id = ++clients->next_id;
     HASH_ADD(hh, clients->asked, id, sizeof answer->id, answer);
     clients->setup.counts->requests++;
-    if (answer->form == ANSWER_HELD)
-        clients->setup.asked_held(clients->setup.owner, answer->id,
-                                  request->key);
+    if (answer->form == ANSWER_HELD || answer->form == ANSWER_STATUS)
+        clients->setup.asked_as_peer(
+            clients->setup.owner,
+            &(struct message){.kind = answer->form == ANSWER_HELD
+                                          ? MESSAGE_ASK_VERSIONS
+                                          : MESSAGE_ASK_STATUS,
+                              .operation = answer->id,
+                              .key = request->key});
     else
         clients->setup.asked(clients->setup.owner, answer->id, request, &call);
 }

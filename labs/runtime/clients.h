@@ -29,10 +29,10 @@ typedef void (*clients_asked)(void *owner, request_id id,
                               const struct request *request,
                               const struct call *call);
 
-/* The same for what this node itself holds of a key: the reply has one value, the set
- * as replicas tell it each other. */
-typedef void (*clients_asked_held)(void *owner, request_id id,
-                                   struct slice key);
+/* The same for a command that the program receives as a message from a peer: DYN.HELD or
+ * DYN.STATUS. The message's operation is the request ID. The reply has one value. */
+typedef void (*clients_asked_as_peer)(void *owner,
+                                      const struct message *message);
 
 /* `about` and what it points to are borrowed. */
 struct clients_setup {
@@ -41,7 +41,7 @@ struct clients_setup {
     struct counts *counts;
     struct latency *gets, *puts; /* how long they took is added to these */
     clients_asked asked;
-    clients_asked_held asked_held;
+    clients_asked_as_peer asked_as_peer;
     void *owner;
 };
 

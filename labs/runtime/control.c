@@ -46,14 +46,27 @@ static void take_peer(struct control *control, const char *line)
         complain(line, "no other member has this number");
 }
 
+static void take_clock(struct control *control, const char *line)
+{
+    uint64_t now_ms;
+    char rest;
+
+    if (sscanf(line, "clock %" SCNu64 " %c", &now_ms, &rest) == 1)
+        control->setup.clock(control->setup.owner, now_ms);
+    else
+        complain(line, "expected a time in milliseconds, as in 'clock 1500'");
+}
+
 static void take_line(struct control *control, const char *line)
 {
     if (strncmp(line, "peer ", 5) == 0)
         take_peer(control, line);
+    else if (strncmp(line, "clock ", 6) == 0)
+        take_clock(control, line);
     else if (strcmp(line, "stop") == 0)
         control->setup.stop(control->setup.owner);
     else if (line[0] != '\0')
-        complain(line, "there are 'peer' and 'stop'");
+        complain(line, "there are 'peer', 'clock' and 'stop'");
 }
 
 static void take_lines(struct control *control)

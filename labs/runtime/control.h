@@ -2,6 +2,7 @@
  *
  * The parent writes lines:
  *     peer 2 127.0.0.1 40011     where node 2 listens, from now on
+ *     clock 1500                 advance a stepped clock (--clock-ms) to this time
  *     stop                       end in good order
  * When the channel ends, the node ends at once: no node outlives its parent.
  * The node writes one line:
@@ -21,6 +22,7 @@ struct control_setup {
     int fd; /* for both ways; -1: standard input and output */
     /* DYN_OK, or DYN_ENOENT when there is no such peer. */
     int (*peer)(void *owner, node_id peer, const struct sockaddr_in *address);
+    void (*clock)(void *owner, uint64_t now_ms);
     void (*stop)(void *owner); /* end in good order */
     void (*gone)(void *owner); /* the parent is gone */
     void *owner;

@@ -32,6 +32,8 @@ enum key {
     KEY_PORT,
     KEY_CLIENT_PORT,
     KEY_TRACE,
+    KEY_TRACE_MB,
+    KEY_CLOCK_MS,
     KEY_RANDOM_SEED,
     KEY_CONTROL_FD,
     KEY_DISK,
@@ -63,7 +65,8 @@ static const struct argp_option other_options[] = {
     {"members", KEY_MEMBERS, "1,2,3", 0, "all nodes, this one among them",
      CLUSTER},
     {"program", KEY_PROGRAM, "NAME", 0,
-     "what the nodes run: register, masking, vclock, dvv or dynamo", CLUSTER},
+     "what the nodes run: ring, register, masking, vclock, dvv or dynamo",
+     CLUSTER},
     {"strategy", KEY_STRATEGY, "1|2|3", 0, "of the ring (1)", CLUSTER},
     {"tokens", KEY_TOKENS, "T", 0, "a node, strategies 1 and 2 (8)", CLUSTER},
     {"partitions", KEY_PARTITIONS, "Q", 0, "strategies 2 and 3 (64)", CLUSTER},
@@ -81,6 +84,12 @@ static const struct argp_option other_options[] = {
     {"client-port", KEY_CLIENT_PORT, "PORT", 0,
      "for clients, which speak the Redis protocol (a free one)", NODE},
     {"trace", KEY_TRACE, "FILE", 0, "write there what happens, as JSON lines",
+     NODE},
+    {"trace-mb", KEY_TRACE_MB, "MB", 0,
+     "stop tracing at this file size (no limit)", NODE},
+    {"clock-ms", KEY_CLOCK_MS, "MS", 0,
+     "use a stepped clock: it starts at this time, and advances only when the "
+     "parent sends a line such as \"clock 1500\"",
      NODE},
     {"random-seed", KEY_RANDOM_SEED, "N", 0, "of the program's draws", NODE},
     {"control-fd", KEY_CONTROL_FD, "FD", 0,
@@ -314,6 +323,15 @@ static error_t read_option(int key, char *text, struct argp_state *state)
         return 0;
     case KEY_TRACE:
         options->trace = text;
+        return 0;
+    case KEY_TRACE_MB:
+        options->trace_bytes =
+            (size_t)number_option(state, "trace-mb", text, 1, STORE_MB_MAX)
+            << 20;
+        return 0;
+    case KEY_CLOCK_MS:
+        options->clock_ms =
+            number_option(state, "clock-ms", text, 1, UINT32_MAX);
         return 0;
     case KEY_RANDOM_SEED:
         options->random_seed =

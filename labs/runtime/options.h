@@ -17,8 +17,10 @@ struct node_options {
     size_t store_bytes;
     uint16_t port, client_port; /* 0: a free one */
     const char *trace;          /* NULL: none */
-    uint64_t random_seed;       /* 0: one that nobody knows */
-    int control_fd;             /* read from and written to; -1: 0 and 1 */
+    size_t trace_bytes; /* the trace stops growing at this size; 0: no limit */
+    uint64_t clock_ms;  /* start of a stepped clock; 0: use the system clock */
+    uint64_t random_seed; /* 0: one that nobody knows */
+    int control_fd;       /* read from and written to; -1: 0 and 1 */
 };
 
 /* Fills in `options`, whose strings are argv's. Says on standard error what is

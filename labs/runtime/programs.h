@@ -1,20 +1,15 @@
-/* programs.h: the programs that dynamo-node can run: those of all labs. */
+/* programs.h: the capabilities of each lab's program, by name. All functions return false
+ * for an unknown name. */
 #ifndef RUNTIME_PROGRAMS_H
 #define RUNTIME_PROGRAMS_H
 
-#include "dynamo/program.h"
-
 #include <stdbool.h>
 
-/* NULL if there is none of that name. */
-const struct program *program_named(const char *name);
-
-/* Whether a put replaces only the versions that its context covers. False for an unknown
- * program. */
+/* Whether a put replaces only the versions that its context covers. */
 bool program_has_contexts(const char *name);
 
-/* Whether its nodes can join and leave (gossip_ms in config.def). False for an unknown
- * program. */
-bool program_has_membership(const char *name);
+/* Whether the program is lab 4's node. Only that one keeps hints, supports membership changes,
+ * answers "status?", and can rejoin the cluster after losing its disk. */
+bool program_is_dynamo(const char *name);
 
 #endif

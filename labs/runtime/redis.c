@@ -72,6 +72,18 @@ static enum redis_outcome ask_held(const struct command *command,
     return REDIS_ANSWERED;
 }
 
+static enum redis_outcome ask_status(const struct redis_about *about,
+                                     struct buffer *answer,
+                                     struct request *request)
+{
+    *request = (struct request){0};
+    if (about->status)
+        return REDIS_ASK;
+    resp_error(answer, "ERR this program has no failure detector; "
+                       "--program=dynamo has one");
+    return REDIS_ANSWERED;
+}
+
 static int digit_of(uint8_t letter)
 {
     const char *digits = "0123456789abcdef";
@@ -188,6 +200,7 @@ enum word {
     WORD_DYN_GET,
     WORD_DYN_PUT,
     WORD_DYN_HELD,
+    WORD_DYN_STATUS,
     WORD_DYN_JOIN,
     WORD_DYN_LEAVE,
     WORD_PING,
@@ -220,6 +233,7 @@ static const struct {
     {"DYN.GET", WORD_DYN_GET, 2, 2, 1, 0, "DYN.GET key"},
     {"DYN.PUT", WORD_DYN_PUT, 4, 4, 1, 3, "DYN.PUT key context value"},
     {"DYN.HELD", WORD_DYN_HELD, 2, 2, 1, 0, "DYN.HELD key"},
+    {"DYN.STATUS", WORD_DYN_STATUS, 1, 1, 0, 0, "DYN.STATUS"},
     {"DYN.JOIN", WORD_DYN_JOIN, 2, 3, 0, 0,
      "DYN.JOIN node, or DYN.JOIN node weight"},
     {"DYN.LEAVE", WORD_DYN_LEAVE, 2, 2, 0, 0, "DYN.LEAVE node"},
@@ -247,7 +261,8 @@ static void refuse_unknown(struct slice word, struct buffer *answer)
 
     buffer_print(answer,
                  "-ERR unknown command '%s'; there are GET, SET, DYN.GET, "
-                 "DYN.PUT, DYN.HELD, DYN.JOIN, DYN.LEAVE, PING, ECHO, INFO and "
+                 "DYN.PUT, DYN.HELD, DYN.STATUS, DYN.JOIN, DYN.LEAVE, PING, "
+                 "ECHO, INFO and "
                  "QUIT\r\n",
                  shown(word, room));
 }
@@ -270,6 +285,9 @@ static enum redis_outcome run(enum word word, const struct command *command,
     case WORD_DYN_HELD:
         *form = ANSWER_HELD;
         return ask_held(command, about, answer, request);
+    case WORD_DYN_STATUS:
+        *form = ANSWER_STATUS;
+        return ask_status(about, answer, request);
     case WORD_SET:
         *form = ANSWER_WRITTEN;
         return ask_set(command, about, answer, room, request, form);
@@ -407,6 +425,7 @@ void redis_reply(struct buffer *answer, enum answer_form form, bool resp3,
     case ANSWER_LATER: /* not answered by this reply */
         break;
     case ANSWER_HELD:
+    case ANSWER_STATUS:
         resp_bulk(answer, reply->values[0]);
         break;
     case ANSWER_VALUE:

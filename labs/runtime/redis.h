@@ -18,6 +18,7 @@ enum answer_form {
     ANSWER_WRITTEN, /* SET, DYN.PUT, DYN.JOIN, DYN.LEAVE: OK */
     ANSWER_LATER,   /* SET: what is there is read; then it is to be put */
     ANSWER_HELD,    /* DYN.HELD: what this node holds, as replicas say it */
+    ANSWER_STATUS,  /* DYN.STATUS: the text of the node's "status" message */
 };
 
 enum redis_outcome {
@@ -32,6 +33,7 @@ struct redis_about {
     const char *program;
     bool contexts;   /* its puts replace what their context says */
     bool membership; /* it takes joins and leaves */
+    bool status;     /* it answers "status?" */
     uint16_t peer_port, client_port;
     const struct counts *counts;
     const struct latency *gets, *puts;

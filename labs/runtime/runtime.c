@@ -20,6 +20,13 @@ static int on_peer(void *owner, node_id peer, const struct sockaddr_in *address)
     return peers_address(runtime->peers, peer, address);
 }
 
+static void on_clock(void *owner, uint64_t now_ms)
+{
+    struct runtime *runtime = owner;
+
+    timers_advance(runtime->timers, now_ms);
+}
+
 static void on_stop(void *owner)
 {
     struct runtime *runtime = owner;
@@ -69,7 +76,6 @@ static int open_program(struct runtime *runtime)
     uint64_t seed = options->random_seed;
     int rv;
 
-    runtime->program = program_named(options->program);
     if (runtime->program == NULL) {
         runtime_complain(
             runtime, options->program,
@@ -125,7 +131,7 @@ static int open_clients(struct runtime *runtime)
         .gets = &runtime->gets,
         .puts = &runtime->puts,
         .asked = turn_request,
-        .asked_held = turn_held,
+        .asked_as_peer = turn_client_message,
         .owner = runtime,
     };
     int rv;
@@ -143,6 +149,7 @@ static int open_control(struct runtime *runtime)
         .loop = runtime->loop,
         .fd = runtime->options->control_fd,
         .peer = on_peer,
+        .clock = on_clock,
         .stop = on_stop,
         .gone = on_gone,
         .owner = runtime,
@@ -168,7 +175,7 @@ static int open_trace(struct runtime *runtime)
 }
 
 int runtime_open(struct runtime **runtime, const struct node_options *options,
-                 uv_loop_t *loop)
+                 const struct program *program, uv_loop_t *loop)
 {
     struct runtime *made = calloc(1, sizeof *made);
     int rv = DYN_ENOMEM;
@@ -177,20 +184,22 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
         return rv;
     made->loop = loop;
     made->options = options;
+    made->program = program;
     /* No number is used again after a restart, since a node sends fewer than one message a
      * nanosecond. */
     made->number = uv_hrtime();
-    made->about = (struct redis_about){
-        .node = options->config.self,
-        .program = options->program,
-        .contexts = program_has_contexts(options->program),
-        .membership = options->config.gossip_ms > 0 &&
-                      program_has_membership(options->program),
-        .counts = &made->counts,
-        .gets = &made->gets,
-        .puts = &made->puts};
+    made->about =
+        (struct redis_about){.node = options->config.self,
+                             .program = options->program,
+                             .contexts = program_has_contexts(options->program),
+                             .membership = options->config.gossip_ms > 0 &&
+                                           program_is_dynamo(options->program),
+                             .status = program_is_dynamo(options->program),
+                             .counts = &made->counts,
+                             .gets = &made->gets,
+                             .puts = &made->puts};
     turn_start(made);
-    made->timers = timers_open(loop, turn_timer, made);
+    made->timers = timers_open(loop, options->clock_ms, turn_timer, made);
     made->peers = peers_open(loop, options->config.self, options->members,
                              options->config.member_count, &made->counts);
     if (made->timers == NULL || made->peers == NULL) {

@@ -14,10 +14,10 @@
 struct runtime;
 
 /* Opens the store and the program, listens, and tells the parent where.
- * `options` is borrowed until runtime_close. DYN_OK, or another code after a
- * sentence on standard error. */
+ * `options` is borrowed until runtime_close. `program` is NULL if the options name an unknown
+ * one. DYN_OK, or another code after a sentence on standard error. */
 int runtime_open(struct runtime **runtime, const struct node_options *options,
-                 uv_loop_t *loop);
+                 const struct program *program, uv_loop_t *loop);
 
 /* Ends in good order: syncs, closes the program and all connections. The loop
  * has to run on until all handles are closed. */

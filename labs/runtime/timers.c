@@ -11,7 +11,7 @@ struct timer {
     uv_timer_t handle; /* first: its address is the timer's */
     struct timers *timers;
     timer_id id;
-    uint64_t due_ns; /* on the clock of uv_hrtime */
+    uint64_t due_ns; /* on the clock of now_ns */
     int kind;
     uint64_t arg;
     struct timer *next_spare;
@@ -22,22 +22,35 @@ struct timers {
     uv_loop_t *loop;
     timers_fired fired;
     void *owner;
+    uint64_t stepped_ms; /* 0: the system clock is used */
     struct timer *all;   /* by id */
     struct timer *spare; /* stopped, to be used again */
 };
 
 enum { NS_IN_MS = 1000000 };
 
-struct timers *timers_open(uv_loop_t *loop, timers_fired fired, void *owner)
+struct timers *timers_open(uv_loop_t *loop, uint64_t stepped_ms,
+                           timers_fired fired, void *owner)
 {
     struct timers *timers = calloc(1, sizeof *timers);
 
     if (timers != NULL) {
         timers->loop = loop;
+        timers->stepped_ms = stepped_ms;
         timers->fired = fired;
         timers->owner = owner;
     }
     return timers;
+}
+
+static uint64_t now_ns(const struct timers *timers)
+{
+    return timers->stepped_ms > 0 ? timers->stepped_ms * NS_IN_MS : uv_hrtime();
+}
+
+uint64_t timers_now_ms(const struct timers *timers)
+{
+    return now_ns(timers) / NS_IN_MS;
 }
 
 static void free_handle(uv_handle_t *handle)
@@ -76,7 +89,7 @@ static void fire(uv_timer_t *handle)
 {
     struct timer *timer = (struct timer *)handle;
     struct timers *timers = timer->timers;
-    uint64_t now = uv_hrtime();
+    uint64_t now = now_ns(timers);
     timer_id id = timer->id;
     int kind = timer->kind;
     uint64_t arg = timer->arg;
@@ -95,7 +108,7 @@ int timers_set(struct timers *timers, timer_id id, uint64_t after_ms, int kind,
                uint64_t arg)
 {
     struct timer *timer = make(timers);
-    uint64_t now = uv_hrtime();
+    uint64_t now = now_ns(timers);
 
     if (timer == NULL)
         return DYN_ENOMEM;
@@ -105,9 +118,28 @@ int timers_set(struct timers *timers, timer_id id, uint64_t after_ms, int kind,
                         : UINT64_MAX;
     timer->kind = kind;
     timer->arg = arg;
-    uv_timer_start(&timer->handle, fire, after_ms, 0);
+    if (timers->stepped_ms == 0 || after_ms == 0)
+        uv_timer_start(&timer->handle, fire, after_ms, 0);
     HASH_ADD(hh, timers->all, id, sizeof timer->id, timer);
     return DYN_OK;
+}
+
+static int compare_due(const struct timer *a, const struct timer *b)
+{
+    return a->due_ns < b->due_ns ? -1 : a->due_ns > b->due_ns;
+}
+
+void timers_advance(struct timers *timers, uint64_t now_ms)
+{
+    if (timers->stepped_ms == 0 || now_ms <= timers->stepped_ms)
+        return;
+    timers->stepped_ms = now_ms;
+    /* libuv runs timers with equal timeouts in the order in which they were started. */
+    HASH_SORT(timers->all, compare_due);
+    for (struct timer *timer = timers->all;
+         timer != NULL && timer->due_ns <= now_ns(timers);
+         timer = timer->hh.next)
+        uv_timer_start(&timer->handle, fire, 0, 0);
 }
 
 void timers_cancel(struct timers *timers, timer_id id)

@@ -13,12 +13,13 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { SHOWN_MAX = 60, NS_IN_US = 1000 };
+enum { SHOWN_MAX = 60, RAW_MAX = 1024, NS_IN_US = 1000 };
 
 struct trace {
     int fd; /* -1 after it failed */
     node_id node;
-    struct buffer text; /* what is not in the file yet */
+    size_t written, limit; /* bytes; a limit of 0 means none */
+    struct buffer text;    /* what is not in the file yet */
 };
 
 /* ---- Values ---- */
@@ -67,6 +68,24 @@ static void put_bytes(struct trace *trace, const char *name, struct slice bytes)
 {
     buffer_print(&trace->text, ",\"%s\":", name);
     put_string(trace, bytes);
+}
+
+/* Adds the complete bytes in hexadecimal, unless they are long. The program that merges traces
+ * decodes them, so that versions appear as they do in a simulated run. */
+static void put_raw(struct trace *trace, const char *name, struct slice bytes)
+{
+    static const char digits[] = "0123456789abcdef";
+
+    if (bytes.size > RAW_MAX)
+        return;
+    buffer_print(&trace->text, ",\"%s\":\"", name);
+    for (size_t i = 0; i < bytes.size; i++) {
+        const char pair[] = {digits[bytes.data[i] >> 4],
+                             digits[bytes.data[i] & 15]};
+
+        buffer_add(&trace->text, pair, sizeof pair);
+    }
+    buffer_add_text(&trace->text, "\"");
 }
 
 static void put_set(struct trace *trace, const char *name, struct slice bytes)
@@ -130,7 +149,8 @@ static void put_fields(struct trace *trace, const struct message *message)
 
 static bool begin(struct trace *trace, const char *event)
 {
-    if (trace == NULL || trace->fd < 0)
+    if (trace == NULL || trace->fd < 0 ||
+        (trace->limit > 0 && trace->written + trace->text.size >= trace->limit))
         return false;
     buffer_print(&trace->text, "{\"e\":\"%s\",\"t\":%" PRIu64 ",\"n\":%" PRIu32,
                  event, uv_hrtime() / NS_IN_US, trace->node);
@@ -165,6 +185,7 @@ void trace_send(struct trace *trace, node_id to, uint64_t number,
         put_bytes(trace, "kind",
                   (struct slice){(const uint8_t *)label, strlen(label)});
         put_fields(trace, &message);
+        put_raw(trace, "raw", bytes);
     } else {
         buffer_add_text(&trace->text, ",\"kind\":\"?\"");
     }
@@ -225,8 +246,11 @@ void trace_put(struct trace *trace, struct slice key, const struct slice *value)
     if (!begin(trace, value != NULL ? "put" : "delete"))
         return;
     put_bytes(trace, "key", key);
-    if (value != NULL)
+    if (value != NULL) {
         put_bytes(trace, "value", *value);
+        put_raw(trace, "raw_key", key);
+        put_raw(trace, "raw", *value);
+    }
     end(trace);
 }
 
@@ -246,12 +270,20 @@ void trace_note(struct trace *trace, struct slice text)
     end(trace);
 }
 
-void trace_request(struct trace *trace, const struct call *call, request_id id)
+void trace_request(struct trace *trace, const struct call *call, request_id id,
+                   const struct request *request)
 {
     if (!begin(trace, "request"))
         return;
     put_call(trace, call);
     put_uint(trace, "request", id);
+    if (request->kind == REQUEST_GET || request->kind == REQUEST_PUT)
+        put_bytes(trace, "key", request->key);
+    else
+        put_node(trace, request->kind == REQUEST_JOIN ? "joins" : "leaves",
+                 request->node);
+    if (request->kind == REQUEST_PUT)
+        put_bytes(trace, "value", request->value);
     end(trace);
 }
 
@@ -307,6 +339,7 @@ int trace_open(struct trace **trace, const struct node_options *options,
         return DYN_ENOMEM;
     }
     made->node = options->config.self;
+    made->limit = options->trace_bytes;
     made->fd =
         open(options->trace, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
     if (made->fd < 0) {
@@ -337,6 +370,7 @@ bool trace_flush(struct trace *trace)
     }
     if (trace->text.failed)
         error = ENOMEM;
+    trace->written += done;
     buffer_take(&trace->text, trace->text.size);
     if (error == 0)
         return true;

@@ -35,7 +35,8 @@ void trace_put(struct trace *trace, struct slice key,
                const struct slice *value); /* NULL: deleted */
 void trace_sync(struct trace *trace);
 void trace_note(struct trace *trace, struct slice text);
-void trace_request(struct trace *trace, const struct call *call, request_id id);
+void trace_request(struct trace *trace, const struct call *call, request_id id,
+                   const struct request *request);
 void trace_reply(struct trace *trace, const struct call *call, request_id id,
                  const struct reply *reply);
 

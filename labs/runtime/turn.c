@@ -15,7 +15,6 @@
 
 enum {
     NS_IN_US = 1000,
-    NS_IN_MS = 1000000,
     OWN_ROUNDS = 4, /* a turn */
     /* A longer message may exceed a limit of message.h. If it does, it is lost here, and
      * does not break the connection. */
@@ -74,15 +73,18 @@ static void look_at(struct runtime *runtime, struct slice bytes)
 }
 
 /* Hands a client the program's answer to ASKING_CLIENT. */
-static void reply_held(struct runtime *runtime, struct slice bytes)
+static void reply_to_asking_client(struct runtime *runtime, struct slice bytes)
 {
     struct message message;
     struct reply reply = {
         .code = DYN_OK, .values = &message.versions, .count = 1};
     struct call call;
 
-    if (message_decode(&message, bytes) == DYN_OK &&
-        message.kind == MESSAGE_VERSIONS)
+    if (message_decode(&message, bytes) != DYN_OK)
+        return;
+    if (message.kind == MESSAGE_STATUS)
+        reply.values = &message.value;
+    if (message.kind == MESSAGE_VERSIONS || message.kind == MESSAGE_STATUS)
         clients_reply(runtime->clients, message.operation, &reply, &call);
 }
 
@@ -94,7 +96,7 @@ static void do_send(void *world, node_id to, struct slice message)
     struct message decoded;
 
     if (to == ASKING_CLIENT) {
-        reply_held(runtime, message);
+        reply_to_asking_client(runtime, message);
         return;
     }
     trace_send(runtime->trace, to, number, message);
@@ -170,7 +172,7 @@ static const struct world_actions actions = {
 
 void turn_begin(struct runtime *runtime)
 {
-    env_begin(runtime->env, uv_hrtime() / NS_IN_MS);
+    env_begin(runtime->env, timers_now_ms(runtime->timers));
 }
 
 /* What the handler recorded is done. */
@@ -216,26 +218,24 @@ void turn_request(void *owner, request_id id, const struct request *request,
 {
     struct runtime *runtime = owner;
 
-    trace_request(runtime->trace, call, id);
+    trace_request(runtime->trace, call, id, request);
     turn_begin(runtime);
     runtime->program->on_request(runtime->node, runtime->env, id, request);
     turn_finish(runtime);
 }
 
-void turn_held(void *owner, request_id id, struct slice key)
+void turn_client_message(void *owner, const struct message *message)
 {
     struct runtime *runtime = owner;
-    const struct message message = {
-        .kind = MESSAGE_ASK_VERSIONS, .operation = id, .key = key};
     const struct reply none = {.code = DYN_ENOENT};
     struct call call;
 
     turn_begin(runtime);
     runtime->program->on_message(runtime->node, runtime->env, ASKING_CLIENT,
-                                 &message);
+                                 message);
     turn_finish(runtime);
     /* A replica of the key has answered at once. Any other node may not have. */
-    clients_reply(runtime->clients, id, &none, &call);
+    clients_reply(runtime->clients, message->operation, &none, &call);
 }
 
 void turn_timer(void *owner, timer_id timer, int kind, uint64_t arg)

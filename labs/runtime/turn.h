@@ -60,7 +60,7 @@ void turn_finish(struct runtime *runtime);
 int turn_frame(void *owner, node_id from, const struct frame *frame);
 void turn_request(void *owner, request_id id, const struct request *request,
                   const struct call *call);
-void turn_held(void *owner, request_id id, struct slice key);
+void turn_client_message(void *owner, const struct message *message);
 void turn_timer(void *owner, timer_id timer, int kind, uint64_t arg);
 
 /* Makes the store durable, and lets messages and replies leave. */

@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 enum {
@@ -70,7 +71,8 @@ static const char *sentence(int error)
     case MDB_CORRUPTED:
     case MDB_PAGE_NOTFOUND:
         return "the files in the store's folder are damaged, or not LMDB's; "
-               "give the node an empty folder";
+               "a node of lab 4 can rejoin with an empty folder and a higher "
+               "--disk, which make cluster supplies";
     default:
         return "the store's files could not be read or written; look at the "
                "disk that holds its folder";
@@ -335,6 +337,37 @@ static int sync_folder(const struct lmdb *lmdb)
     return fsync(lmdb->folder) == 0 || errno == EINVAL ? 0 : errno;
 }
 
+/* Detects a truncated data file before the node serves requests. A file that ends before its
+ * last allocated page may still be intact, because LMDB does not write pages that were freed
+ * in the transaction that allocated them. So this reads the last byte of every value, which
+ * raises SIGBUS if a page in use is missing. Returns 0, an errno or LMDB's error. */
+static int check_length(const struct lmdb *lmdb)
+{
+    MDB_envinfo info;
+    MDB_stat tree;
+    MDB_cursor *cursor;
+    MDB_val key, value;
+    struct stat file;
+    int error;
+
+    if (fstatat(lmdb->folder, "data.mdb", &file, 0) != 0)
+        return errno;
+    mdb_env_info(lmdb->env, &info);
+    mdb_env_stat(lmdb->env, &tree);
+    if ((size_t)file.st_size / tree.ms_psize > info.me_last_pgno)
+        return 0;
+    if ((size_t)file.st_size % tree.ms_psize != 0)
+        return MDB_CORRUPTED;
+    error = mdb_cursor_open(lmdb->reader, lmdb->dbi, &cursor);
+    if (error != 0)
+        return error;
+    while ((error = mdb_cursor_get(cursor, &key, &value, MDB_NEXT)) == 0)
+        if (value.mv_size > 0)
+            (void)((volatile const uint8_t *)value.mv_data)[value.mv_size - 1];
+    mdb_cursor_close(cursor);
+    return error == MDB_NOTFOUND ? 0 : error;
+}
+
 /* 0, an errno or LMDB's error. */
 static int open_environment(struct lmdb *lmdb, const char *folder,
                             size_t size_bytes)
@@ -353,6 +386,8 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
         error = mdb_txn_begin(lmdb->env, NULL, MDB_RDONLY, &lmdb->reader);
     if (error == 0)
         error = mdb_dbi_open(lmdb->reader, NULL, 0, &lmdb->dbi);
+    if (error == 0)
+        error = check_length(lmdb);
     if (error != 0)
         return error;
     mdb_txn_reset(lmdb->reader);

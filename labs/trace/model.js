@@ -72,7 +72,8 @@ for (const event of events) {
   const { fields, kind, index } = event;
   if (kind === "invoke" && !operations.has(fields.op)) {
     operations.set(fields.op, {
-      number: fields.op, client: clientName(fields.client), node: fields.n, do: fields.do,
+      number: fields.op, client: String(fields.name ?? clientName(fields.client)),
+      node: fields.n, do: fields.do,
       key: fields.key, value: fields.value, invoke: index, request: none, reply: none, end: none, how: "open",
       ...links.operations[fields.op],
     });

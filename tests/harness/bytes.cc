@@ -57,6 +57,28 @@ std::string Hex(uint64_t number)
     return text;
 }
 
+std::string HexDigits(std::string_view bytes)
+{
+    std::string digits;
+
+    for (const unsigned char byte : bytes) {
+        digits += "0123456789abcdef"[byte >> 4];
+        digits += "0123456789abcdef"[byte & 15];
+    }
+    return digits;
+}
+
+std::string FromHexDigits(std::string_view digits)
+{
+    const auto value = [](char c) { return c <= '9' ? c - '0' : c - 'a' + 10; };
+    std::string bytes;
+
+    for (size_t i = 0; i + 1 < digits.size(); i += 2)
+        bytes +=
+            static_cast<char>(value(digits[i]) * 16 + value(digits[i + 1]));
+    return bytes;
+}
+
 std::string BigEndian(uint64_t number, int size)
 {
     std::string bytes;

@@ -15,6 +15,9 @@ std::string ShowExactly(const std::string &bytes);
 // 'tea', or how many bytes if it is long, or their digits if they are no text.
 std::string ShowValue(const std::string &value);
 std::string Hex(uint64_t number); // "0x2a"
+// Two lowercase digits for each byte, and the reverse.
+std::string HexDigits(std::string_view bytes);
+std::string FromHexDigits(std::string_view digits);
 // The lowest bytes of a number, the most significant first.
 std::string BigEndian(uint64_t number, int size);
 // The number that up to 8 such bytes say.

@@ -31,7 +31,7 @@ class FailureFiles
     // A script that repeats the faults of `outcome`. `origin`: the run it is of, in
     // words; `again`: the command that follows the script. Returns whether there is one
     // now.
-    bool SaveFaults(const Outcome &outcome, const std::string &origin,
+    bool SaveFaults(const struct Outcome &outcome, const std::string &origin,
                     const std::string &again) const;
 
     // The calls, and where gdb stops in them. Returns whether there are any.

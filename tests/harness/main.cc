@@ -15,6 +15,12 @@
 #include <string>
 #include <sys/prctl.h>
 
+namespace judge
+{
+// cluster/hosted_node.h. Explorers link this file without the code for real clusters.
+[[gnu::weak]] void RunIfHostedNode(int argc, char **argv);
+} // namespace judge
+
 // A lab's hidden tests are a program of their own.
 static const char *WhichTests()
 {
@@ -56,6 +62,8 @@ static void LeaveOutWhatIsNotGraded()
 
 int main(int argc, char **argv)
 {
+    if (judge::RunIfHostedNode != nullptr)
+        judge::RunIfHostedNode(argc, argv);
     testing::InitGoogleTest(&argc, argv);
     judge::ParseOptions(&argc, argv);
     std::signal(SIGPIPE, SIG_IGN);

@@ -1,5 +1,7 @@
 #include "harness/nemesis.h"
 
+#include "harness/script_line.h"
+
 #include <algorithm>
 #include <fstream>
 #include <iterator>
@@ -13,26 +15,9 @@ namespace
 
 constexpr size_t kBytesMost = 1 << 20;
 constexpr size_t kActsMost = 100 * 1000; // repetitions included
-constexpr uint64_t kMsOfUs = 1000;
-constexpr uint32_t kNodeMost = 1000;
 
 const char *const kStrikeNames[] = {"crash", "cut",  "one-way",
                                     "pause", "slow", "skew"};
-
-bool IsDigit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
-// For a sentence: short, and nothing that a terminal takes for a command.
-std::string Said(const std::string &word)
-{
-    std::string text;
-
-    for (const char c : word.substr(0, 40))
-        text += c > ' ' && c < 0x7f ? c : '?';
-    return "'" + text + (word.size() > 40 ? "...'" : "'");
-}
 
 std::string VerbNames()
 {
@@ -42,139 +27,6 @@ std::string VerbNames()
         names += std::string(verb.name) + ", ";
     return names;
 }
-
-// One line's words.
-class LineReader
-{
-  public:
-    LineReader(const std::string &file, size_t number, const std::string &text)
-        : file_(file), number_(number)
-    {
-        std::istringstream in(text.substr(0, text.find('#')));
-
-        for (std::string word; in >> word;)
-            words_.push_back(word);
-    }
-
-    [[noreturn]] void Refuse(const std::string &sentence) const
-    {
-        throw NemesisError(file_ + ":" + std::to_string(number_) + ": " +
-                           sentence);
-    }
-    bool Ended() const
-    {
-        return at_ == words_.size();
-    }
-    std::string Here() const
-    {
-        return Ended() ? "the end of the line" : Said(words_[at_]);
-    }
-    bool Is(const std::string &word) const
-    {
-        return !Ended() && words_[at_] == word;
-    }
-    bool Take(const std::string &word)
-    {
-        if (!Is(word))
-            return false;
-        at_++;
-        return true;
-    }
-    std::string Next()
-    {
-        return words_[at_++];
-    }
-    bool AtNumber() const
-    {
-        return !Ended() && IsDigit(words_[at_][0]);
-    }
-
-    // A whole number that follows `before`.
-    uint64_t Number(const std::string &before, uint64_t least, uint64_t most)
-    {
-        const auto number = Ended() ? std::nullopt : Whole(words_[at_]);
-
-        if (!number || *number < least || *number > most)
-            Refuse("after '" + before + "' comes a number from " +
-                   std::to_string(least) + " to " + std::to_string(most) +
-                   ", not " + Here());
-        at_++;
-        return *number;
-    }
-    int64_t Signed(const std::string &before, int64_t least, int64_t most)
-    {
-        const bool minus = !Ended() && words_[at_][0] == '-';
-        const auto number =
-            Ended() ? std::nullopt : Whole(words_[at_].substr(minus ? 1 : 0));
-        // What is too large for any `most` is cut, and refused.
-        const int64_t value =
-            (minus ? -1 : 1) * static_cast<int64_t>(std::min<uint64_t>(
-                                   number.value_or(0), 1ull << 62));
-
-        if (!number || value < least || value > most)
-            Refuse("after '" + before + "' comes a number from " +
-                   std::to_string(least) + " to " + std::to_string(most) +
-                   ", not " + Here());
-        at_++;
-        return value;
-    }
-    // Milliseconds, in microseconds. `things`: may end in "+3".
-    uint64_t Time(const std::string &before, uint64_t *things = nullptr)
-    {
-        const std::string word = Ended() ? "" : words_[at_];
-        const size_t plus = things != nullptr ? word.find('+') : word.npos;
-        const std::string ms = word.substr(0, plus);
-        const size_t dot = ms.find('.');
-        const auto whole = Whole(ms.substr(0, dot));
-        std::string part = dot == ms.npos ? "0" : ms.substr(dot + 1);
-        const auto after = plus == word.npos ? std::optional<uint64_t>{0}
-                                             : Whole(word.substr(plus + 1));
-
-        part.resize(part.empty() || part.size() > 3 ? 0 : 3, '0');
-        const auto rest = Whole(part);
-        if (!whole || !rest || !after)
-            Refuse("after '" + before +
-                   "' comes a time in milliseconds, such as 120 or 120.5, "
-                   "not " +
-                   Here());
-        if (*whole > kFaultsMs ||
-            *whole * kMsOfUs + *rest > kFaultsMs * kMsOfUs)
-            Refuse("the time " + Here() + " is too long: faults end " +
-                   std::to_string(kFaultsMs) +
-                   " ms after the run begins, at the latest");
-        at_++;
-        if (things != nullptr)
-            *things = *after;
-        return *whole * kMsOfUs + *rest;
-    }
-
-    void MustEnd(const std::string &what)
-    {
-        if (!Ended())
-            Refuse("what does " + Here() + " mean here? " + what);
-    }
-
-  private:
-    const std::string &file_;
-    size_t number_;
-    std::vector<std::string> words_;
-    size_t at_ = 0;
-
-    // Digits and nothing else.
-    static std::optional<uint64_t> Whole(const std::string &word)
-    {
-        uint64_t value = 0;
-
-        for (const char c : word) {
-            const uint64_t digit = static_cast<uint64_t>(c - '0');
-
-            if (!IsDigit(c) || value > (UINT64_MAX - digit) / 10)
-                return std::nullopt;
-            value = value * 10 + digit;
-        }
-        return word.empty() ? std::nullopt : std::optional<uint64_t>(value);
-    }
-};
 
 class Parser
 {
@@ -192,8 +44,12 @@ class Parser
         if (in.Ended())
             return;
         line.number = number;
+        line.text = text.substr(0, text.find_last_not_of(" \t\r") + 1);
+        line.text.erase(0, line.text.find_first_not_of(" \t"));
         if (in.Take("drawn")) {
             Drawn(in);
+        } else if (in.Take("cluster")) {
+            Cluster(in);
         } else if (in.Take("at")) {
             line.at_us = in.Time("at", &line.after_things);
             Act(in, line);
@@ -218,9 +74,8 @@ class Parser
         } else if (in.Is("lose") || in.Is("copy") || in.Is("delay")) {
             Message(in);
         } else {
-            in.Refuse("a line begins with at, from, every, or with lose, copy "
-                      "or delay and 'message', not with " +
-                      in.Here() + ", for instance 'at 120 crash 3 for 200'");
+            line.scheduled = false;
+            Act(in, line);
         }
     }
 
@@ -286,17 +141,30 @@ class Parser
             std::find_if(verbs.begin(), verbs.end(),
                          [&in](const auto &each) { return in.Is(each.name); });
 
-        if (verb == verbs.end())
-            in.Refuse(in.Here() + " is nothing that can be done; there are " +
-                      VerbNames() +
-                      "and with 'from' and 'to' also lose, copy, delay, jitter "
-                      "and strike");
-        in.Next();
-        line.verb = &*verb;
-        line.nodes = Nodes(in, verb->name, line, false);
-        if (verb->of_links)
-            OtherSide(in, line);
-        Clauses(in, line);
+        if (verb != verbs.end()) {
+            in.Next();
+            line.verb = &*verb;
+            if (line.verb->name != std::string("heal"))
+                line.nodes = Nodes(in, verb->name, line, false);
+            if (verb->of_links)
+                OtherSide(in, line);
+            Clauses(in, line);
+        } else if (const auto step = ParseStep(in)) {
+            line.kind = NemesisLine::Kind::Step;
+            line.step = *step;
+        } else {
+            in.Refuse("expected a command, not " + in.Here() +
+                      "; there are put, get, "
+                      "expect, show, " +
+                      VerbNames() + "wait, settle and load");
+        }
+        if (line.for_us && (line.verb == nullptr || line.verb->repairs))
+            in.Refuse("only a fault has a duration; use 'at' and one time");
+        if (line.scheduled && line.kind == NemesisLine::Kind::Step &&
+            (line.step.kind == ScenarioStep::Kind::Wait ||
+             line.step.kind == ScenarioStep::Kind::Settle))
+            in.Refuse(
+                "'wait' and 'settle' cannot be scheduled; remove the time");
         acts_ += line.every_us == 0
                      ? 1
                      : 1 + (line.until_us - line.at_us) / line.every_us;
@@ -466,6 +334,20 @@ class Parser
         in.MustEnd("One message is one line");
     }
 
+    void Cluster(LineReader &in)
+    {
+        if (!script_.lines.empty())
+            in.Refuse("the 'cluster' line must come before all commands");
+        do {
+            const std::string name = in.Ended() ? "" : in.Next();
+
+            if (in.Ended())
+                in.Refuse("'cluster' takes names and values, for instance "
+                          "'cluster program register nodes 3 r 1'");
+            script_.cluster.emplace_back(name, in.Next());
+        } while (!in.Ended());
+    }
+
     void Drawn(LineReader &in)
     {
         if (in.Ended() || in.AtNumber())
@@ -497,6 +379,9 @@ const std::vector<NemesisVerb> &NemesisVerbs()
         {"fail", false, 0, 0, false, "at 700 fail 5"},
         {"join", false, 0, 0, false, "at 800 join 5"},
         {"leave", false, 0, 0, false, "at 800 leave 2 for 500"},
+        {"restart", false, 0, 0, false, "at 900 restart 3", true},
+        {"resume", false, 0, 0, false, "at 900 resume 2", true},
+        {"heal", false, 0, 0, false, "at 900 heal", true},
     };
 
     return verbs;
@@ -505,28 +390,48 @@ const std::vector<NemesisVerb> &NemesisVerbs()
 Nemesis ParseNemesis(const std::string &text, const std::string &file)
 {
     Parser parser(file);
-    std::istringstream in(text);
+    const std::string byte_order_mark = "\xef\xbb\xbf";
+    std::istringstream in(
+        text.substr(text.rfind(byte_order_mark, 0) == 0 ? 3 : 0));
     std::string line;
 
     if (text.size() > kBytesMost)
         throw NemesisError(file + ": is longer than a megabyte, which no "
                                   "script needs to be");
+    if (text.find('\0') != text.npos)
+        throw NemesisError(file + ": is not plain text; save it as UTF-8");
     for (size_t number = 1; std::getline(in, line); number++)
         parser.Line(number, line);
     return parser.Done();
 }
 
-void LoadNemesis(const std::string &path)
+Nemesis ReadNemesis(const std::string &path)
 {
     std::ifstream file(path, std::ios::binary);
     std::ostringstream text;
 
     if (!file || !(text << file.rdbuf()))
-        throw NemesisError(path + ": cannot be read, or is empty; NEMESIS "
-                                  "names a file of lines such as 'at 120 "
-                                  "crash 3 for 200'");
-    the_nemesis =
-        std::make_shared<const Nemesis>(ParseNemesis(text.str(), path));
+        throw NemesisError(path +
+                           ": cannot be read, or is empty; name a file of "
+                           "lines such as 'at 120 crash 3 for 200'");
+    return ParseNemesis(text.str(), path);
+}
+
+void LoadNemesis(const std::string &path)
+{
+    Nemesis script = ReadNemesis(path);
+    const std::string fix =
+        "; run this file with: make scenario SCENARIO=" + path;
+
+    for (const NemesisLine &line : script.lines)
+        if (line.kind == NemesisLine::Kind::Step || !line.scheduled)
+            throw NemesisError(path + ":" + std::to_string(line.number) +
+                               ": a test accepts only faults with a time, such "
+                               "as 'at 120 crash 3 for 200'" +
+                               fix);
+    if (!script.cluster.empty())
+        throw NemesisError(path + ": a test chooses its own cluster" + fix);
+    the_nemesis = std::make_shared<const Nemesis>(std::move(script));
 }
 
 std::shared_ptr<const Nemesis> TheNemesis()

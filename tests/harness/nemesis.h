@@ -1,15 +1,15 @@
-// nemesis.h: scripts of faults: of nodes, links and messages in a run of a world.
+// nemesis.h: the language of fault scripts, scenario files and the cluster's prompt.
 //
-// Lines of plain text, times in milliseconds of virtual time, nodes by number, `#`
-// comments; tests/nemesis/README.md says how to write one.
+// tests/nemesis/README.md is the reference. A line without a time runs after the line before
+// it has finished. A line with a time, in milliseconds, is scheduled:
 //
+//     alice put cart milk at 2
+//     cut 1 2 from 3 4 5
 //     at 120 crash 3 for 200
-//     at 300 cut 1 2 from 3 4 5 for 150
 //     from 0 to 900 lose 30 copy 10 delay 50 by 200   # of 1,000 messages
-//     every 400 from 0 to 4000 crash each for 200
 //
-// Here they are read; a world plays them (world/world_nemesis.cc) and tells in the same
-// words what happened in it.
+// This file parses scripts. scenario/interpreter.h runs any script. A graded test accepts only
+// scheduled faults (world/world_nemesis.cc), since it has its own clients.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +28,7 @@ struct NemesisError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-// What can be done to nodes or links: to add one, a row in nemesis.cc, and how a world
-// does it in world_nemesis.cc.
+// A fault, or the repair of one. tests/README.md describes how to add a verb.
 struct NemesisVerb {
     const char *name;
     bool of_links; // "A B from C" or "A to B C"; else "A B"
@@ -37,6 +36,7 @@ struct NemesisVerb {
     int64_t by_least, by_most;
     bool in_handlers; // takes `after` and `keep`
     const char *example;
+    bool repairs = false; // it ends faults, and takes no `for`
 };
 const std::vector<NemesisVerb> &NemesisVerbs();
 
@@ -49,9 +49,40 @@ struct NemesisNodes {
     std::vector<uint32_t> listed; // by number
 };
 
+// A command that is not a fault.
+struct ScenarioStep {
+    enum class Kind {
+        Put,
+        Get,
+        Expect,
+        ShowKey,
+        ShowNode,
+        ShowCluster,
+        Wait,
+        Settle,
+        Load
+    };
+
+    Kind kind = Kind::Get;
+    std::string client, key, value;
+    uint32_t node = 0;    // 0: none is named
+    std::string expected; // of Expect, as ExpectedValues or a keyword
+    uint64_t wait_us = 0; // of Wait
+    std::optional<uint32_t>
+        rate; // of Load, in operations per second; none: only report
+};
+
+// A key or value as a script writes it: in quotes if it is a keyword or has special characters.
+std::string ScriptWord(const std::string &bytes);
+// The words after `expect` for a get that returns these values, in any order.
+std::string ExpectedValues(std::vector<std::string> values);
+
 struct NemesisLine {
-    enum class Kind { Act, Chances, Strikes } kind = Kind::Act;
-    size_t number = 0; // in the file
+    enum class Kind { Act, Chances, Strikes, Step } kind = Kind::Act;
+    size_t number = 0;     // in the file
+    std::string text;      // as written
+    bool scheduled = true; // it starts with at, every or from
+    ScenarioStep step;
     uint64_t at_us = 0;
     // At at_us, after so many of the events of that moment.
     uint64_t after_things = 0;
@@ -83,6 +114,8 @@ struct MessageFaults {
 
 struct Nemesis {
     std::string file;
+    // The settings of the `cluster` line, such as {"nodes", "3"}.
+    std::vector<std::pair<std::string, std::string>> cluster;
     std::vector<NemesisLine> lines;
     std::map<uint64_t, MessageFaults> messages; // by their numbers on the trace
     // By test: the choices before its run began, in place of those of a seed.
@@ -92,8 +125,10 @@ struct Nemesis {
 // The most of virtual time that faults last, in a script as in any run.
 constexpr uint64_t kFaultsMs = 20 * 1000;
 
-// `file` is what errors call it. Throws NemesisError.
+// Error messages start with `file` and the line number, unless `file` is empty. Both throw
+// NemesisError.
 Nemesis ParseNemesis(const std::string &text, const std::string &file);
+Nemesis ReadNemesis(const std::string &path);
 
 // The script that this process follows; none: NULL. LoadNemesis throws NemesisError.
 void LoadNemesis(const std::string &path);

@@ -1,6 +1,9 @@
-// no_network.cc: GoogleTest can send results over the network. No judge does, and the C
-// library cannot look up addresses in a program that has its libraries in it.
+// no_network.cc: replaces the C library's name lookups, which do not work in a statically linked
+// program. GoogleTest, libuv, hiredis and libedit refer to them, but we never need their results.
+#include <cerrno>
+#include <grp.h>
 #include <netdb.h>
+#include <pwd.h>
 
 extern "C" int getaddrinfo(const char *, const char *, const addrinfo *,
                            addrinfo **)
@@ -10,4 +13,16 @@ extern "C" int getaddrinfo(const char *, const char *, const addrinfo *,
 
 extern "C" void freeaddrinfo(addrinfo *)
 {
+}
+
+extern "C" int getpwuid_r(uid_t, passwd *, char *, size_t, passwd **result)
+{
+    *result = nullptr;
+    return ENOENT;
+}
+
+extern "C" int getgrgid_r(gid_t, group *, char *, size_t, group **result)
+{
+    *result = nullptr;
+    return ENOENT;
 }

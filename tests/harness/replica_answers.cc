@@ -158,7 +158,7 @@ std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
 {
     std::vector<ReplicaAnswers> all; // in the order of their first
 
-    if (operation.reply == kNoEvent)
+    if (operation.reply == kNoEvent || operation.invoke == kNoEvent)
         return all;
     const size_t writing = BeginOfWriting(trace, links, operation);
     for (const size_t index : operation.answers) {

@@ -70,7 +70,7 @@ class Runner
             const bool explored = info_.explored > 0 &&
                                   DrawnInScript(name_) == nullptr &&
                                   Explored(&verdict);
-            if (!TheOptions().trace.empty()) {
+            if (!TheOptions().trace.empty() || info_.real) {
                 tracing_ = true;
                 trace_head_ = report_.TraceHead(only.value_or(0));
             }
@@ -349,11 +349,11 @@ class Runner
         Outcome shown = std::move(first);
 
         trace_head_ = report_.TraceHead(number);
-        if (kind != "hang")
+        if (kind != "hang" && !info_.real)
             shown = Confirmed(number, std::move(shown), &simplified);
         tracing_ = true;
         // Where a batch of calls got no answer, find out which call it was.
-        if (shown.violation->kind != "expectation" &&
+        if (shown.violation->kind != "expectation" && !info_.real &&
             !shown.session->Steps().empty() &&
             shown.session->Steps().back().answer.empty() &&
             shown.session->LastBatch() > 1) {

@@ -53,6 +53,8 @@ std::string KeyWords(const std::string &key)
 
 std::string ClientName(const TraceEvent &event)
 {
+    if (event.name)
+        return *event.name;
     return event.client.value_or(-1) < 0
                ? "the test"
                : "client " + std::to_string(*event.client);

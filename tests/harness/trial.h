@@ -242,6 +242,9 @@ struct TrialInfo {
     // One case whose random inputs are the same in each run, so that what is measured
     // can be compared, unless a seed is asked for, as in grading.
     bool race = false;
+    // It runs real processes (scenario/real_test.h). Their timing cannot be replayed, so the
+    // first run is traced, and a failure is neither repeated nor shrunk.
+    bool real = false;
 };
 
 // Runs a graded test (runner.cc) and records its verdict; adds a GoogleTest failure when
@@ -288,6 +291,9 @@ std::string CodeName(int code);
 
 #define GRADED_RACE(suite, name, rule)                                         \
     TRIAL_OF(suite, name, rule, 0, 0, 0, 0, nullptr, true)
+
+#define GRADED_REAL(suite, name, rule)                                         \
+    TRIAL_OF(suite, name, rule, 1, 0, 0, 0, nullptr, false, true)
 
 #define HUNT(suite, name, cases, explored, anchor, rule)                       \
     TRIAL_OF(suite, name, rule, cases, explored, 0, 0, anchor)

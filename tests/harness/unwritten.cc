@@ -72,6 +72,12 @@ Place NextOf(const Verdict &verdict)
 
 } // namespace
 
+Place StubBehindFailure(const std::string &seen)
+{
+    return NextOf(
+        {"", "failed", "expectation", "\n  Seen      " + seen + "\n"});
+}
+
 bool SeesTodo(const std::string &story)
 {
     return LineOf(story, "Seen").find("DYN_ETODO") != std::string::npos;

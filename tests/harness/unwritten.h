@@ -3,6 +3,7 @@
 
 #include "harness/lab_file.h"
 #include "harness/report.h"
+#include "harness/stubs.h"
 
 #include <map>
 #include <string>
@@ -41,5 +42,9 @@ class Unwritten
     std::string failure_;                       // the first test that failed
     std::pair<size_t, size_t> failure_place_;
 };
+
+// The stub that made a node fail, given the text of the violation. The function's name is empty
+// if there is none.
+Place StubBehindFailure(const std::string &seen);
 
 } // namespace judge

@@ -46,7 +46,7 @@ class Store:
         command += [f"--data={folder / 'stores'}", *flags]
         with self.log.open("w") as log:
             self.process = subprocess.Popen(
-                command, stdout=log, stderr=subprocess.STDOUT
+                command, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT
             )
         self.wait("it runs", lambda: "Ctrl-C" in self.said())
 

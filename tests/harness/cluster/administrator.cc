@@ -23,8 +23,7 @@ const std::vector<node_id> &Administrator::Members() const
     return members_;
 }
 
-bool Administrator::Change(const RealCluster &cluster, node_id told,
-                           node_id who)
+bool Administrator::Change(RealCluster &cluster, node_id told, node_id who)
 {
     const auto at = std::lower_bound(members_.begin(), members_.end(), who);
     const bool belongs = at != members_.end() && *at == who;
@@ -32,9 +31,11 @@ bool Administrator::Change(const RealCluster &cluster, node_id told,
 
     if (belongs && members_.size() <= least_)
         return false;
-    const std::string answer = RespClient(cluster.ClientPort(told))
-                                   .Ask({command, std::to_string(who)})
+    const std::string answer = cluster.Ask(told, {command, std::to_string(who)})
+                                   .value_or(RespAnswer())
                                    .Show();
+
+    cluster.ExpectAlive();
     if (answer != "OK")
         throw Violation{"expectation",
                         "a node that knows all changes so far takes " +

@@ -21,7 +21,7 @@ class Administrator
     // Tells the node `told` that `who` leaves the store, or joins it if it is no member.
     // `told` must be up and know of all earlier changes. False if too few members would be
     // left: then nothing is said. Throws a Violation if the answer is not OK.
-    bool Change(const RealCluster &cluster, node_id told, node_id who);
+    bool Change(RealCluster &cluster, node_id told, node_id who);
 
   private:
     const size_t least_;

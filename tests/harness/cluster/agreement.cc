@@ -3,6 +3,8 @@
 #include "harness/cluster/node_store.h"
 #include "harness/hints.h"
 #include "harness/placement.h"
+#include "harness/scenario/real_stage.h"
+#include "harness/scenario/replicas.h"
 
 extern "C" {
 #include "dynamo/gossip.h"
@@ -36,8 +38,25 @@ std::string Agreement::Show() const
 namespace
 {
 
+// The sets that a node holds as an owner. Only the reference's layout of the store is known, so
+// a hosted node is asked about each of `keys` instead.
+Content SetsOf(const RealCluster &cluster, node_id node, const Content &store,
+               const std::vector<std::string> &keys)
+{
+    Content sets;
+
+    if (!cluster.Setup().node.empty())
+        return HeldIn(store);
+    const std::vector<KeyCopy> replicas =
+        ReplicasIn(SetupOfNode(cluster, node), store, keys);
+    for (size_t i = 0; i < keys.size(); i++)
+        if (!replicas[i].encoded.empty())
+            sets[keys[i]] = replicas[i].encoded;
+    return sets;
+}
+
 Agreement Look(const RealCluster &cluster, const std::vector<node_id> &members,
-               const std::string &only)
+               const std::vector<std::string> &keys)
 {
     const Placement placement(cluster.Setup().ring, members);
     const std::string view_key(1, static_cast<char>(GOSSIP_VIEW_KEY));
@@ -51,9 +70,9 @@ Agreement Look(const RealCluster &cluster, const std::vector<node_id> &members,
 
         views.insert(view == store.end() ? "" : view->second);
         agreement.hints += HintsIn(store);
-        agreement.stores[node] = HeldIn(store);
+        agreement.stores[node] = SetsOf(cluster, node, store, keys);
         for (const auto &[key, set] : agreement.stores[node])
-            if (owners.count(key) == 0 && (only.empty() || key == only))
+            if (owners.count(key) == 0)
                 owners[key] = placement.Owners(key, cluster.Setup().n);
     }
     agreement.keys = owners.size();
@@ -79,15 +98,16 @@ std::string Misplaced(const Agreement &agreement, const Placement &placement,
 
 } // namespace
 
-Agreement LookAtAgreement(const RealCluster &cluster, const std::string &only)
+Agreement LookAtAgreement(const RealCluster &cluster)
 {
-    return Look(cluster, cluster.Nodes(), only);
+    return Look(cluster, cluster.Nodes(), {});
 }
 
 Agreement LookAtAgreement(const RealCluster &cluster,
-                          const std::vector<node_id> &members)
+                          const std::vector<node_id> &members,
+                          const std::vector<std::string> &keys)
 {
-    Agreement agreement = Look(cluster, members, "");
+    Agreement agreement = Look(cluster, members, keys);
     const std::string misplaced = Misplaced(
         agreement, {cluster.Setup().ring, members}, cluster.Setup().n);
 

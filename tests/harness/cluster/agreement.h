@@ -24,12 +24,12 @@ struct Agreement {
     std::string Show() const;
 };
 
-// As it is now; of all keys, or only of this one. The cluster is on disk; nodes may be
-// down. All nodes belong to the store.
+// For a cluster of dynamo-node, in which all nodes are members. Nodes may be down.
+Agreement LookAtAgreement(const RealCluster &cluster);
+// For any cluster with these members. Also checks that only the owners of a key hold it. Of
+// hosted nodes, only `keys` are compared.
 Agreement LookAtAgreement(const RealCluster &cluster,
-                          const std::string &only = "");
-// Only these belong to it. Whoever owns no replica of a key must hold nothing of it.
-Agreement LookAtAgreement(const RealCluster &cluster,
-                          const std::vector<node_id> &members);
+                          const std::vector<node_id> &members,
+                          const std::vector<std::string> &keys);
 
 } // namespace judge

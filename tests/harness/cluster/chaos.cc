@@ -57,7 +57,7 @@ class Chaos
             if (Draw(2) == 0)
                 Strike();
             load_.Run(setup_.operations, kCycleTime);
-            if (setup_.cluster.HasHints())
+            if (MeasuresGrowth())
                 growth_.Sample(cluster_);
             if (cycle % kEpoch != kEpoch - 1 && cycle != setup_.cycles - 1)
                 continue;
@@ -93,6 +93,12 @@ class Chaos
     bool Holds() const
     {
         return result_.finding.verdict == Finding::Verdict::Holds;
+    }
+
+    // The process of a hosted node does not contain the program's memory.
+    bool MeasuresGrowth() const
+    {
+        return setup_.cluster.HasHints() && !setup_.cluster.node.empty();
     }
 
     bool Stopped() const
@@ -402,7 +408,8 @@ class Chaos
         for (int reached = 0; reached < 2;) {
             poll(nullptr, 0, 100);
             cluster_.ExpectAlive();
-            agreement = LookAtAgreement(cluster_, administrator_.Members());
+            agreement =
+                LookAtAgreement(cluster_, administrator_.Members(), keys_);
             reached = agreement.Reached() ? reached + 1 : 0;
             const auto took = std::chrono::steady_clock::now() - began;
             ms = std::chrono::duration_cast<std::chrono::milliseconds>(took)
@@ -424,7 +431,8 @@ class Chaos
         }
         agreed_ = Show(agreement, ms);
         result_.agreed_ms_most = std::max(result_.agreed_ms_most, ms);
-        result_.finding = growth_.AtRest(cluster_);
+        if (MeasuresGrowth())
+            result_.finding = growth_.AtRest(cluster_);
         return Holds();
     }
 
@@ -458,7 +466,7 @@ class Chaos
     const ChaosSetup setup_;
     std::mt19937_64 random_;
     RealCluster cluster_;
-    Load load_;
+    RandomLoad load_;
     Growth growth_;
     Administrator administrator_;
     const node_id spared_; // never killed

@@ -69,10 +69,4 @@ std::vector<pid_t> Family(pid_t root)
     return family;
 }
 
-void SignalFamily(pid_t root, int signal)
-{
-    for (const pid_t pid : Family(root))
-        kill(pid, signal);
-}
-
 } // namespace judge

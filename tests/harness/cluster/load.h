@@ -1,14 +1,10 @@
-// load.h: clients of a real cluster, and the history of what they asked and
-// were told.
+// load.h: random concurrent clients for a real cluster.
 #pragma once
 
-#include "check/history.h"
-#include "harness/cluster/real_cluster.h"
-#include "harness/cluster/resp_client.h"
+#include "harness/cluster/clients.h"
 
 #include <chrono>
 #include <map>
-#include <memory>
 #include <random>
 #include <string>
 #include <vector>
@@ -21,82 +17,58 @@ struct LoadSetup {
     std::vector<std::string> keys = {"x", "y", "z"};
     uint32_t puts_percent = 50;
     uint64_t seed = 1;
-    // By DYN.GET and DYN.PUT: a put carries the context of its client's last get of
-    // that key, if there was one that succeeded. Else by GET and SET.
+    // Whether a put carries the context of its client's last successful get of that key.
     bool contexts = false;
-    // After so long a client stops waiting; the outcome stays unknown.
+    // A client abandons an operation after this timeout.
     std::chrono::milliseconds patience{10'000};
 };
 
-// Each client has one operation under way at a time, at a node that it draws.
-// All of it happens in the caller's thread, within Run and Drain, so that
-// positions in the history are in the order of time.
-class Load
+// Each client has one operation in flight at a time, at a random node. Clients make progress
+// only during Run and Drain.
+class RandomLoad
 {
   public:
-    Load(RealCluster *cluster, const LoadSetup &setup);
+    RandomLoad(RealCluster *cluster, const LoadSetup &setup);
 
-    // Until so many more operations have come to an end, or for so long.
+    // Runs until this many more operations have finished, or until the time is up.
     void Run(size_t operations, std::chrono::milliseconds at_most);
-    // Until no operation is under way; no new ones are begun.
+    // Waits for the operations in flight, and starts no new ones.
     void Drain();
-    // Gets every key through every node, until that succeeds, as it soon must;
-    // nothing else may be under way.
+    // Reads every key through every node, retrying until each get succeeds. No other operation
+    // may be in flight.
     void ReadAll();
 
-    // From now on of these keys.
+    // Replaces the keys that later operations use.
     void Keys(std::vector<std::string> keys);
 
     const History &Operations() const
     {
-        return history_;
+        return connections_.Operations();
     }
-    // What is invoked from now on has this position or a later one.
+    // Later invocations have this position or a higher one.
     uint64_t NextPosition() const
     {
-        return position_ + 1;
+        return connections_.NextPosition();
     }
-    size_t Answered() const // with DYN_OK
-    {
-        return answered_;
-    }
+    size_t Answered() const; // the number of operations that succeeded
 
   private:
-    struct Connection {
-        std::unique_ptr<RespClient> resp;
-        uint64_t sent = 0; // commands
-    };
     struct Client {
-        std::map<node_id, Connection> connections;
-        Connection *connection = nullptr; // in use, one of them
-        node_id node = 0;
-        int operation = -1;
+        int operation = -1; // in flight
         std::chrono::steady_clock::time_point began;
-        struct Read {
-            int get;
-            std::string context;
-        };
-        std::map<std::string, Read> read; // by key
+        std::map<std::string, int> last_get; // by key
     };
 
-    Connection *Connect(Client *client, node_id node);
-    void Begin(Client *client, int number);
-    void Invoke(Client *client, int number, bool is_put,
-                const std::string &key);
-    void Read(Client *reader, const std::string &key);
-    bool Look(Client *client); // whether an operation came to an end
-    void Return(Client *client, const RespAnswer &answer);
-    void Abandon(Client *client);
-    void WaitForAnything(int ms);
+    void Begin(size_t number);
+    bool Finish(Client *client); // true if its operation has just finished
+    void Read(node_id node, const std::string &key);
     uint64_t Draw(uint64_t bound);
 
     RealCluster *cluster_;
     LoadSetup setup_;
     std::mt19937_64 random_;
+    RealClients connections_;
     std::vector<Client> clients_;
-    History history_;
-    uint64_t position_ = 0;
-    size_t answered_ = 0;
 };
 
 } // namespace judge

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <fcntl.h>
 #include <fstream>
+#include <nlohmann/json.hpp>
 #include <sstream>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -23,6 +24,7 @@ namespace
 {
 
 constexpr size_t kLogShown = 2000; // bytes
+constexpr int kControlFd = 3;      // in the node
 
 // Runs in the child, between fork and exec; other threads may have held locks,
 // so that only system calls are made. The control channel becomes 3.
@@ -32,6 +34,8 @@ constexpr size_t kLogShown = 2000; // bytes
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent)
         _exit(125);
+    // Ctrl-C at the terminal is for the parent, which then stops the nodes.
+    setpgid(0, 0);
     const int null = open("/dev/null", O_RDONLY);
     const int c = fcntl(control, F_DUPFD, 10), l = fcntl(log, F_DUPFD, 10),
               n = fcntl(null, F_DUPFD, 10);
@@ -49,9 +53,50 @@ constexpr size_t kLogShown = 2000; // bytes
 
 } // namespace
 
+void NodeFailure::Throw() const
+{
+    if (is_infra)
+        throw InfraError(violation.seen);
+    throw Violation(violation);
+}
+
+void ReportFailureAndWait(const NodeFailure &failure)
+{
+    const Violation &violation = failure.violation;
+    const std::string line =
+        nlohmann::json({violation.kind, violation.expected, violation.seen,
+                        failure.is_infra})
+            .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
+        "\n";
+    char ignored[256];
+
+    fcntl(kControlFd, F_SETFL, 0); // blocking
+    for (size_t sent = 0; sent < line.size();) {
+        const ssize_t put = write(kControlFd, &line[sent], line.size() - sent);
+
+        if (put < 0 && errno != EINTR)
+            break;
+        sent += static_cast<size_t>(std::max<ssize_t>(put, 0));
+    }
+    for (ssize_t got = 1; got > 0 || (got < 0 && errno == EINTR);)
+        got = read(kControlFd, ignored, sizeof ignored);
+    _exit(1);
+}
+
+std::string DescribeExit(int status)
+{
+    if (!WIFSIGNALED(status))
+        return "has ended with status " + std::to_string(WEXITSTATUS(status));
+    const char *const name = sigabbrev_np(WTERMSIG(status));
+
+    return "was ended by " +
+           (name != nullptr ? std::string("SIG") + name
+                            : "signal " + std::to_string(WTERMSIG(status)));
+}
+
 NodeProcess::NodeProcess(std::vector<std::string> argv,
-                         std::filesystem::path log)
-    : log_(std::move(log))
+                         std::filesystem::path log, bool wrapped)
+    : log_(std::move(log)), wrapped_(wrapped)
 {
     std::vector<char *> pointers;
     int ends[2];
@@ -61,8 +106,10 @@ NodeProcess::NodeProcess(std::vector<std::string> argv,
         pointers.push_back(word.data());
     pointers.push_back(nullptr);
 
-    const int out =
-        open(log_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    const int out = log_.empty()
+                        ? fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
+                        : open(log_.c_str(),
+                               O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (out < 0)
         throw InfraError("no log " + log_.string() + ": " +
                          std::strerror(errno));
@@ -101,36 +148,56 @@ void NodeProcess::HangUp()
     control_ = -1;
 }
 
-void NodeProcess::AwaitPorts()
+void NodeProcess::TakeLine(const std::string &line)
 {
-    std::string line;
+    const auto report = nlohmann::json::parse(line, nullptr, false);
     unsigned id, peer, client;
-    char byte;
 
-    Await(
-        "a node says where it listens",
-        [&] {
-            ssize_t got;
-
-            while ((got = recv(control_, &byte, 1, MSG_DONTWAIT)) == 1 &&
-                   byte != '\n')
-                line += byte;
-            if (got < 0 && errno != EAGAIN && errno != EINTR)
-                got = 0;
-            if (got == 0)
-                Await("a node without a channel ends",
-                      [&] { return Ended().has_value(); });
-            if (got == 0)
-                throw InfraError("a node did not begin: " + Obituary());
-            return got == 1;
-        },
-        kPatience);
+    if (report.is_array() && report.size() == 4) {
+        failure_ = {{report[0], report[1], report[2]}, report[3]};
+        return;
+    }
     if (std::sscanf(line.c_str(), "node %u peer %u client %u", &id, &peer,
                     &client) != 3 ||
         peer == 0 || peer > UINT16_MAX || client == 0 || client > UINT16_MAX)
-        throw InfraError("a node said '" + line + "', not where it listens");
+        throw InfraError("a node reported '" + line + "' instead of its ports");
     peer_port_ = static_cast<uint16_t>(peer);
     client_port_ = static_cast<uint16_t>(client);
+}
+
+void NodeProcess::ReadControl()
+{
+    char buffer[4096];
+    ssize_t got;
+
+    while ((got = recv(control_, buffer, sizeof buffer, MSG_DONTWAIT)) > 0)
+        unread_.append(buffer, static_cast<size_t>(got));
+    for (size_t end; (end = unread_.find('\n')) != std::string::npos;) {
+        const std::string line = unread_.substr(0, end);
+
+        unread_.erase(0, end + 1);
+        TakeLine(line);
+    }
+}
+
+const std::optional<NodeFailure> &NodeProcess::Failure()
+{
+    ReadControl();
+    return failure_;
+}
+
+void NodeProcess::AwaitPorts()
+{
+    Await("a node reports its ports", [&] {
+        if (Failure())
+            failure_->Throw();
+        if (client_port_ == 0 && Ended())
+            throw InfraError(log_.empty()
+                                 ? "it " + DescribeExit(*status_) +
+                                       "; the reason is above"
+                                 : "a node did not start: " + Obituary());
+        return client_port_ != 0;
+    });
 }
 
 void NodeProcess::Say(const std::string &line)
@@ -149,22 +216,34 @@ void NodeProcess::TellPeer(node_id peer, uint16_t port)
         "\n");
 }
 
+void NodeProcess::TellClock(uint64_t now_ms)
+{
+    Say("clock " + std::to_string(now_ms) + "\n");
+}
+
+std::vector<pid_t> NodeProcess::Processes() const
+{
+    return wrapped_ ? Family(pid_) : std::vector<pid_t>{pid_};
+}
+
 void NodeProcess::Pause()
 {
-    SignalFamily(pid_, SIGSTOP);
+    for (const pid_t pid : Processes())
+        kill(pid, SIGSTOP);
     Await("a node is paused", [&] {
-        for (const pid_t pid : Family(pid_))
+        for (const pid_t pid : Processes())
             if (ProcessState(pid) != 'T')
-                return false;
+                return Ended().has_value();
         return true;
     });
 }
 
 void NodeProcess::Resume()
 {
-    SignalFamily(pid_, SIGCONT);
+    for (const pid_t pid : Processes())
+        kill(pid, SIGCONT);
     Await("a node continues", [&] {
-        for (const pid_t pid : Family(pid_))
+        for (const pid_t pid : Processes())
             if (ProcessState(pid) == 'T')
                 return false;
         return true;
@@ -176,7 +255,7 @@ void NodeProcess::Resume()
 void NodeProcess::Kill()
 {
     if (pid_ > 0 && !Ended()) {
-        const std::vector<pid_t> family = Family(pid_);
+        const std::vector<pid_t> family = Processes();
 
         for (const pid_t pid : family)
             kill(pid, SIGKILL);
@@ -209,8 +288,13 @@ std::optional<int> NodeProcess::Ended()
 {
     int status = 0;
 
-    if (!status_ && waitpid(pid_, &status, WNOHANG) == pid_)
+    if (status_)
+        return status_;
+    const pid_t found = waitpid(pid_, &status, WNOHANG);
+    if (found == pid_)
         status_ = status;
+    else if (found < 0 && errno == ECHILD) // reaped as an orphan by nursery.cc
+        status_ = SIGKILL;
     return status_;
 }
 

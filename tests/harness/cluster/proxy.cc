@@ -162,15 +162,37 @@ void Proxy::Fault(node_id from, node_id to, FrameFault fault, uint64_t k)
     });
 }
 
-bool Proxy::Connected(node_id from, node_id to)
+void Proxy::SetClock(uint64_t now_ms)
 {
-    bool connected = false;
+    state_->Do([&] {
+        state_->board.stepped_ms = now_ms;
+        for (ProxyLink *link : std::set<ProxyLink *>(state_->links))
+            link->Pump();
+    });
+}
+
+std::set<std::pair<node_id, node_id>> Proxy::Connections()
+{
+    std::set<std::pair<node_id, node_id>> established;
 
     state_->Do([&] {
         for (const ProxyLink *link : state_->links)
-            connected = connected || link->Stands(from, to);
+            if (const auto ends = link->Established())
+                established.insert(*ends);
     });
-    return connected;
+    return established;
+}
+
+uint64_t Proxy::Activity()
+{
+    uint64_t sum = 0;
+
+    state_->Do([&] {
+        for (const auto &[link, rules] : state_->board.rules)
+            sum += rules.counts.arrived + rules.counts.delivered +
+                   rules.counts.lost;
+    });
+    return sum;
 }
 
 LinkCounts Proxy::Counts(node_id from, node_id to)

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <vector>
 
 namespace judge
@@ -60,8 +61,14 @@ class Proxy
     // Befalls the k-th message from now on, 1 being the next.
     void Fault(node_id from, node_id to, FrameFault fault, uint64_t k = 1);
 
-    // Whether a connection from one to the other stands.
-    bool Connected(node_id from, node_id to);
+    // Makes delays follow a stepped clock (real_cluster.h), and sets that clock.
+    void SetClock(uint64_t now_ms);
+
+    // The links, as (from, to), whose connections are established at both ends.
+    std::set<std::pair<node_id, node_id>> Connections();
+
+    // A counter that changes whenever a message arrives, is delivered, or is lost.
+    uint64_t Activity();
 
     LinkCounts Counts(node_id from, node_id to);
 

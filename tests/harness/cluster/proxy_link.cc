@@ -18,6 +18,11 @@ constexpr size_t kEventsMax = 1u << 22;
 
 } // namespace
 
+uint64_t LinkBoard::NowMs() const
+{
+    return stepped_ms.value_or(uv_now(&loop));
+}
+
 void LinkBoard::Note(ProxyEvent::Kind kind, node_id from, node_id to,
                      uint64_t number)
 {
@@ -47,10 +52,11 @@ LinkRules &ProxyLink::Rules()
     return board_->rules[{*from_, to_}];
 }
 
-bool ProxyLink::Stands(node_id from, node_id to) const
+std::optional<std::pair<node_id, node_id>> ProxyLink::Established() const
 {
-    return connected_ && !closing_ && !source_ended_ && from_ == from &&
-           to_ == to;
+    if (!connected_ || closing_ || source_ended_)
+        return std::nullopt;
+    return std::pair(*from_, to_);
 }
 
 // ---- The source ----
@@ -167,8 +173,7 @@ void ProxyLink::Arrive(uint64_t number, std::string bytes)
     if (what == FrameFault::Drop) {
         Lose(ProxyEvent::Kind::LoseFault, number);
     } else if (what == FrameFault::Swap && !held_) {
-        held_ =
-            Frame{uv_now(&board_->loop) + kHeldMs, number, std::move(bytes)};
+        held_ = Frame{board_->NowMs() + kHeldMs, number, std::move(bytes)};
         return;
     } else if (what == FrameFault::Double) {
         board_->Note(ProxyEvent::Kind::Double, *from_, to_, number);
@@ -184,7 +189,7 @@ void ProxyLink::Queue(uint64_t number, std::string bytes)
 {
     queued_ += bytes.size();
     queue_.push_back(
-        {uv_now(&board_->loop) + Rules().delay_ms, number, std::move(bytes)});
+        {board_->NowMs() + Rules().delay_ms, number, std::move(bytes)});
 }
 
 void ProxyLink::ReleaseHeld()
@@ -278,7 +283,7 @@ void ProxyLink::Deliver(std::string bytes)
 
 void ProxyLink::Pump()
 {
-    const uint64_t now = uv_now(&board_->loop);
+    const uint64_t now = board_->NowMs();
     auto *target = reinterpret_cast<uv_stream_t *>(&target_.tcp);
     uint64_t next = UINT64_MAX;
 
@@ -311,7 +316,7 @@ void ProxyLink::Pump()
         next = held_->due_ms;
     if (!queue_.empty() && queue_.front().due_ms < next)
         next = queue_.front().due_ms;
-    if (next != UINT64_MAX && next > now)
+    if (next != UINT64_MAX && next > now && !board_->stepped_ms)
         uv_timer_start(
             &timer_,
             [](uv_timer_t *timer) {

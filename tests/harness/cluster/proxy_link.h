@@ -30,7 +30,9 @@ struct LinkBoard {
     std::map<node_id, uint16_t> targets;
     bool record = false;
     std::vector<ProxyEvent> events;
+    std::optional<uint64_t> stepped_ms; // replaces the loop's clock
 
+    uint64_t NowMs() const;
     void Note(ProxyEvent::Kind kind, node_id from, node_id to,
               uint64_t number = 0);
 };
@@ -48,7 +50,9 @@ class ProxyLink
     {
         return closing_;
     }
-    bool Stands(node_id from, node_id to) const; // connected from end to end
+    // The sender and the receiver, if both ends are connected.
+    std::optional<std::pair<node_id, node_id>> Established() const;
+    void Pump(); // delivers the frames that are due
 
   private:
     struct Frame {
@@ -74,7 +78,6 @@ class ProxyLink
     void Queue(uint64_t number, std::string bytes);
     void ReleaseHeld();
     void Connect();
-    void Pump(); // delivers what is due
     void Deliver(std::string bytes);
     void Throttle(); // reads only as fast as the target does
     void Lose(ProxyEvent::Kind kind, uint64_t number);

@@ -1,7 +1,8 @@
 #include "harness/cluster/real_cluster.h"
 
 #include "harness/cluster/await.h"
-#include "harness/cluster/resp_client.h"
+#include "harness/cluster/family.h"
+#include "harness/cluster/hosted_node.h"
 #include "harness/cluster/trace_merge.h"
 #include "harness/violation.h"
 
@@ -20,7 +21,10 @@ namespace judge
 namespace
 {
 
-uint64_t NowUs()
+constexpr uint64_t kClockStartMs =
+    1000; // of a stepped clock, as in the simulator
+
+uint64_t MonotonicUs()
 {
     // libstdc++'s steady clock is CLOCK_MONOTONIC, as is libuv's.
     return static_cast<uint64_t>(
@@ -47,6 +51,7 @@ std::string Option(std::string name, uint64_t value)
 struct RealCluster::State {
     struct Member {
         std::unique_ptr<NodeProcess> process; // none: it is not up
+        std::unique_ptr<RespClient> client;   // for Ask
         uint16_t proxy_port = 0;
         bool paused = false;
         int starts = 0;
@@ -54,10 +59,11 @@ struct RealCluster::State {
     };
 
     RealSetup setup;
-    Workspace workspace;
+    std::optional<Workspace> workspace;
+    uint64_t stepped_ms = 0; // the sum of all steps
     std::unique_ptr<Proxy> proxy;
     std::vector<node_id> nodes;
-    std::map<node_id, Member> members; // after proxy: it ends first
+    std::map<node_id, Member> members; // destroyed before the proxy
     std::set<std::pair<node_id, node_id>> cut, delayed;
     TraceParts trace;
 
@@ -88,7 +94,8 @@ struct RealCluster::State {
 
     fs::path File(node_id node, const std::string &what)
     {
-        return workspace.Path() / ("node-" + std::to_string(node) + what);
+        return workspace.value().Path() /
+               ("node-" + std::to_string(node) + what);
     }
 
     fs::path TraceFile(node_id node, int start)
@@ -96,11 +103,24 @@ struct RealCluster::State {
         return File(node, "." + std::to_string(start) + ".jsonl");
     }
 
+    fs::path StoreFolder(node_id node)
+    {
+        return setup.data.empty()
+                   ? File(node, ".store")
+                   : setup.data / ("node-" + std::to_string(node));
+    }
+
+    bool IsRunning(node_id node)
+    {
+        return At(node).process && !At(node).paused;
+    }
+
     std::vector<std::string> CommandLine(node_id node, int start);
     void Start(node_id node);
+    void AwaitStarted(node_id node);
+    void Remove(node_id node);
     void Introduce(node_id node);
     uint16_t PortFor(node_id to);
-    bool Connected();
     void Own(const nlohmann::ordered_json &event);
 };
 
@@ -112,7 +132,10 @@ std::vector<std::string> RealCluster::State::CommandLine(node_id node,
 
     for (const node_id member : nodes)
         members += (members.empty() ? "" : ",") + std::to_string(member);
-    argv.push_back(setup.node);
+    if (setup.node.empty())
+        argv = HostedNodeCommand(setup.budget_mb);
+    else
+        argv.push_back(setup.node);
     argv.push_back("--program=" + setup.program);
     argv.push_back("--members=" + members);
     argv.push_back(Option("id", node));
@@ -124,9 +147,15 @@ std::vector<std::string> RealCluster::State::CommandLine(node_id node,
     argv.push_back(Option("partitions", setup.ring.partitions));
     argv.push_back(Option("ring-seed", setup.ring.seed));
     argv.push_back(Option("disk", At(node).disk));
-    argv.push_back(setup.on_disk
-                       ? "--store=lmdb:" + File(node, ".store").string()
-                       : "--store=memory");
+    argv.push_back(setup.on_disk ? "--store=lmdb:" + StoreFolder(node).string()
+                                 : "--store=memory");
+    argv.push_back(Option("store-mb", setup.store_mb));
+    if (setup.first_port != 0)
+        argv.push_back(Option("client-port", setup.first_port + node - 1));
+    if (setup.stepped)
+        argv.push_back(Option("clock-ms", kClockStartMs + stepped_ms));
+    if (setup.trace_mb > 0)
+        argv.push_back(Option("trace-mb", setup.trace_mb));
     if (setup.traced)
         argv.push_back("--trace=" + TraceFile(node, start).string());
     return argv;
@@ -136,10 +165,41 @@ void RealCluster::State::Start(node_id node)
 {
     Member &member = At(node);
 
-    fs::create_directories(File(node, ".store"));
+    fs::create_directories(StoreFolder(node));
     member.process = std::make_unique<NodeProcess>(
-        CommandLine(node, member.starts++), File(node, ".log"));
+        CommandLine(node, member.starts++),
+        setup.data.empty() ? File(node, ".log") : fs::path(),
+        !setup.wrap.empty());
+}
+
+void RealCluster::State::AwaitStarted(node_id node)
+{
+    try {
+        Process(node).AwaitPorts();
+    } catch (Violation &violation) {
+        violation.seen =
+            "in node " + std::to_string(node) + ": " + violation.seen;
+        At(node).process.reset();
+        throw;
+    } catch (const InfraError &) {
+        At(node).process.reset();
+        throw;
+    }
+}
+
+// Kills the node. The proxy forgets the port first, since another cluster may take it next.
+void RealCluster::State::Remove(node_id node)
+{
+    Member &member = At(node);
+
+    if (proxy)
+        proxy->Lead(node, 0);
+    Process(node).Kill();
+    member.process.reset();
+    member.client.reset();
     member.paused = false;
+    // A node's trace contains only writes that are durable.
+    Own({{"e", "crash"}, {"n", node}, {"lost", 0}});
 }
 
 uint16_t RealCluster::State::PortFor(node_id to)
@@ -163,21 +223,10 @@ void RealCluster::State::Introduce(node_id node)
     }
 }
 
-bool RealCluster::State::Connected()
-{
-    for (auto &[from, sender] : members)
-        for (auto &[to, receiver] : members)
-            if (from != to && sender.process && receiver.process &&
-                !sender.paused && !receiver.paused &&
-                !proxy->Connected(from, to))
-                return false;
-    return true;
-}
-
 void RealCluster::State::Own(const nlohmann::ordered_json &event)
 {
     if (setup.traced)
-        trace.own.push_back({NowUs(), event.dump()});
+        trace.own.push_back({MonotonicUs(), event.dump()});
 }
 
 // ---- Its life ----
@@ -188,9 +237,13 @@ RealCluster::RealCluster(const RealSetup &setup)
     State &state = *state_;
 
     state.setup = setup;
-    state.trace.began_us = NowUs();
+    state.trace.began_us = MonotonicUs();
+    if (setup.data.empty() || setup.traced)
+        state.workspace.emplace();
     if (setup.proxied)
         state.proxy = std::make_unique<Proxy>();
+    if (setup.proxied && setup.stepped)
+        state.proxy->SetClock(0);
     if (setup.proxied && setup.traced)
         state.proxy->Record();
     for (node_id node = 1; node <= setup.nodes; node++)
@@ -198,10 +251,16 @@ RealCluster::RealCluster(const RealSetup &setup)
     for (const node_id node : state.nodes)
         state.members[node].proxy_port =
             setup.proxied ? state.proxy->Open(node) : uint16_t{0};
-    for (const node_id node : state.nodes)
+    if (!setup.start)
+        return;
+    // The first node starts alone, so that a program that cannot open fails only once.
+    for (const node_id node : state.nodes) {
         state.Start(node);
+        if (node == 1)
+            state.AwaitStarted(node);
+    }
     for (const node_id node : state.nodes)
-        state.Process(node).AwaitPorts();
+        state.AwaitStarted(node);
     if (setup.proxied)
         for (const node_id node : state.nodes)
             state.proxy->Lead(node, state.Process(node).PeerPort());
@@ -212,7 +271,12 @@ RealCluster::RealCluster(const RealSetup &setup)
     AwaitConnected();
 }
 
-RealCluster::~RealCluster() = default;
+RealCluster::~RealCluster()
+{
+    if (state_->proxy)
+        for (const node_id node : state_->nodes)
+            state_->proxy->Lead(node, 0);
+}
 
 const RealSetup &RealCluster::Setup() const
 {
@@ -226,7 +290,7 @@ const std::vector<node_id> &RealCluster::Nodes() const
 
 const fs::path &RealCluster::Folder() const
 {
-    return state_->workspace.Path();
+    return state_->workspace.value().Path();
 }
 
 uint16_t RealCluster::ClientPort(node_id node) const
@@ -246,12 +310,17 @@ pid_t RealCluster::Pid(node_id node) const
 
 fs::path RealCluster::StoreFolder(node_id node) const
 {
-    return state_->File(node, ".store");
+    return state_->StoreFolder(node);
 }
 
 uint32_t RealCluster::DiskOf(node_id node) const
 {
     return state_->At(node).disk;
+}
+
+void RealCluster::SetDisk(node_id node, uint32_t disk)
+{
+    state_->At(node).disk = disk;
 }
 
 bool RealCluster::IsUp(node_id node) const
@@ -266,11 +335,7 @@ bool RealCluster::IsPaused(node_id node) const
 
 void RealCluster::Crash(node_id node)
 {
-    state_->Process(node).Kill();
-    state_->At(node).process.reset();
-    state_->At(node).paused = false;
-    // A node's trace never tells of what is not durable.
-    state_->Own({{"e", "crash"}, {"n", node}, {"lost", 0}});
+    state_->Remove(node);
 }
 
 void RealCluster::Stop(node_id node)
@@ -283,8 +348,7 @@ void RealCluster::Stop(node_id node)
     if (status != 0)
         throw InfraError("node " + std::to_string(node) +
                          " did not stop in good order: " + process.Obituary());
-    state_->At(node).process.reset();
-    state_->Own({{"e", "crash"}, {"n", node}, {"lost", 0}});
+    state_->Remove(node);
 }
 
 void RealCluster::Restart(node_id node)
@@ -292,17 +356,22 @@ void RealCluster::Restart(node_id node)
     if (IsUp(node))
         throw InfraError("node " + std::to_string(node) + " is up already");
     state_->Start(node);
-    state_->Process(node).AwaitPorts();
+    state_->AwaitStarted(node);
     state_->Introduce(node);
 }
 
-void RealCluster::RestartEmpty(node_id node)
+void RealCluster::Wipe(node_id node)
 {
     if (IsUp(node))
         Crash(node);
     fs::remove_all(StoreFolder(node));
     state_->At(node).disk++;
     state_->Own({{"e", "wipe"}, {"n", node}});
+}
+
+void RealCluster::RestartEmpty(node_id node)
+{
+    Wipe(node);
     Restart(node);
 }
 
@@ -317,7 +386,40 @@ void RealCluster::Resume(node_id node)
 {
     state_->Own({{"e", "resume"}, {"n", node}});
     state_->At(node).paused = false;
+    if (Setup().stepped)
+        state_->Process(node).TellClock(kClockStartMs + state_->stepped_ms);
     state_->Process(node).Resume();
+}
+
+std::optional<NodeFailure> RealCluster::Reap(node_id node)
+{
+    if (!IsUp(node))
+        return std::nullopt;
+    NodeProcess &process = state_->Process(node);
+    const std::string name = "node " + std::to_string(node);
+    std::optional<NodeFailure> failure = process.Failure();
+
+    if (failure && !failure->is_infra)
+        failure->violation.seen = "in " + name + ": " + failure->violation.seen;
+    if (const auto status = process.Ended(); status && !failure) {
+        // A hosted node reports its program's failures, so it exits only for other reasons.
+        failure = {{"crash", "",
+                    name + " " +
+                        (Setup().data.empty()
+                             ? "ended by itself: " + process.Obituary()
+                             : DescribeExit(*status))},
+                   Setup().node.empty()};
+    }
+    if (failure)
+        state_->Remove(node);
+    return failure;
+}
+
+void RealCluster::ExpectAlive()
+{
+    for (const node_id node : state_->nodes)
+        if (const auto failure = Reap(node))
+            failure->Throw();
 }
 
 // ---- The network ----
@@ -368,30 +470,102 @@ void RealCluster::Heal()
 
 void RealCluster::AwaitConnected()
 {
-    size_t up = 0;
+    Await("all nodes are connected", [this] {
+        std::vector<node_id> running;
 
-    if (state_->proxy) {
-        Await("all nodes are connected", [this] {
-            ExpectAlive();
-            return state_->Connected();
-        });
-        return;
-    }
-    for (const node_id node : state_->nodes)
-        up += IsUp(node) && !IsPaused(node) ? 1 : 0;
-    for (const node_id node : state_->nodes)
-        if (IsUp(node) && !IsPaused(node))
-            Await("all nodes are connected", [&] {
-                return std::stoull(Info(node)["peers_up"]) >= up - 1;
+        // A reply also shows that the node has read the latest addresses of its peers.
+        for (const node_id node : state_->nodes)
+            if (Ask(node, {"PING"}))
+                running.push_back(node);
+        return std::all_of(running.begin(), running.end(), [&](node_id from) {
+            if (!state_->proxy)
+                return std::stoull("0" + Info(from)["peers_up"]) + 1 >=
+                       running.size();
+            const auto links = state_->proxy->Connections();
+            return std::all_of(running.begin(), running.end(), [&](node_id to) {
+                return from == to || links.count({from, to}) > 0;
             });
+        });
+    });
 }
 
-// ---- What it tells ----
+// ---- Time ----
+
+uint64_t RealCluster::NowUs() const
+{
+    return Setup().stepped ? state_->stepped_ms * 1000
+                           : MonotonicUs() - state_->trace.began_us;
+}
+
+void RealCluster::AdvanceClock(uint32_t ms)
+{
+    state_->stepped_ms += ms;
+    state_->trace.steps_us[MonotonicUs()] = state_->stepped_ms * 1000;
+    for (const node_id node : state_->nodes)
+        if (state_->IsRunning(node))
+            state_->Process(node).TellClock(kClockStartMs + state_->stepped_ms);
+    state_->TheProxy().SetClock(state_->stepped_ms);
+}
+
+// A node, like the proxy, handles the messages that have arrived before it reports its
+// counters. So a message in flight changes some counter between two rounds.
+bool RealCluster::AwaitIdle(int rounds)
+{
+    std::optional<uint64_t> previous;
+
+    for (int round = 0; round < rounds; round++) {
+        uint64_t activity = state_->TheProxy().Activity();
+
+        for (const node_id node : state_->nodes) {
+            auto info = Info(node);
+
+            for (const char *name :
+                 {"requests", "replies", "messages_sent", "messages_received"})
+                activity += std::stoull("0" + info[name]);
+        }
+        if (activity == previous)
+            return true;
+        previous = activity;
+    }
+    return false;
+}
+
+// ---- Queries ----
+
+std::optional<RespAnswer>
+RealCluster::Ask(node_id node, const std::vector<std::string> &words)
+{
+    if (!state_->IsRunning(node))
+        return std::nullopt;
+    NodeProcess &process = state_->Process(node);
+    std::unique_ptr<RespClient> &client = state_->At(node).client;
+    const auto deadline = std::chrono::steady_clock::now() + kPatience;
+
+    if (!client)
+        client = std::make_unique<RespClient>(process.ClientPort());
+    client->Send(words);
+    while (!client->Ended()) {
+        pollfd descriptor = client->Watched();
+
+        if (poll(&descriptor, 1, 5) > 0) {
+            if (auto answer = client->Poll())
+                return answer;
+        } else if (process.Failure() || ProcessState(process.Pid()) == 'T') {
+            break;
+        } else if (std::chrono::steady_clock::now() > deadline) {
+            client.reset();
+            throw InfraError("node " + std::to_string(node) +
+                             " has not replied to " + words[0] +
+                             " for a minute; is the machine overloaded?");
+        }
+    }
+    client.reset();
+    return std::nullopt;
+}
 
 std::map<std::string, std::string> RealCluster::Info(node_id node)
 {
-    RespClient client(ClientPort(node));
-    std::istringstream lines(client.Ask({"INFO"}).text);
+    std::istringstream lines(Ask(node, {"INFO"}).value_or(RespAnswer()).text);
     std::map<std::string, std::string> info;
 
     for (std::string line; std::getline(lines, line);) {
@@ -405,17 +579,20 @@ std::map<std::string, std::string> RealCluster::Info(node_id node)
     return info;
 }
 
-void RealCluster::ExpectAlive()
+bool RealCluster::IsTraceTruncated()
 {
-    for (auto &[node, member] : state_->members)
-        if (member.process && member.process->Ended())
-            throw Violation{
-                "crash", "",
-                "node " + std::to_string(node) +
-                    " ended by itself: " + member.process->Obituary()};
+    std::error_code missing;
+
+    for (const auto &[node, member] : state_->members)
+        for (int start = 0; start < member.starts; start++)
+            if (fs::file_size(state_->TraceFile(node, start), missing) >=
+                    uintmax_t{Setup().trace_mb} << 20 &&
+                !missing)
+                return Setup().trace_mb > 0;
+    return false;
 }
 
-std::string RealCluster::Trace()
+std::string RealCluster::Trace(const std::string &head)
 {
     const RealSetup &setup = state_->setup;
     nlohmann::ordered_json header = {{"trace", 1},
@@ -430,6 +607,7 @@ std::string RealCluster::Trace()
         throw InfraError("this cluster writes no trace");
     TraceParts &parts = state_->trace;
     parts.header = header.dump();
+    parts.header.insert(parts.header.size() - 1, head);
     parts.nodes.clear();
     for (const auto &[node, member] : state_->members)
         for (int start = 0; start < member.starts; start++)
@@ -445,9 +623,15 @@ void RealCluster::TraceEvent(const std::string &json, const std::string &call,
 {
     if (!state_->setup.traced)
         return;
-    state_->trace.own.push_back({NowUs(), json});
+    state_->trace.own.push_back({MonotonicUs(), json});
     if (!call.empty())
         state_->trace.calls[call] = op;
+}
+
+std::string CallName(node_id node, uint16_t port, uint64_t number)
+{
+    return std::to_string(node) + ":" + std::to_string(port) + "." +
+           std::to_string(number);
 }
 
 } // namespace judge

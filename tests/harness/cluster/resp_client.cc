@@ -6,8 +6,10 @@
 #include <csignal>
 #include <hiredis/hiredis.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 namespace judge
 {
@@ -79,10 +81,31 @@ RespClient::RespClient(uint16_t port)
 {
     // hiredis writes without MSG_NOSIGNAL.
     std::signal(SIGPIPE, SIG_IGN);
-    redis_ = redisConnectNonBlock("127.0.0.1", port);
+    // hiredis would call getaddrinfo, which a statically linked judge lacks.
+    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC,
+                          0),
+              on = 1;
+    sockaddr_in address = {};
+
+    if (fd < 0)
+        Infra("cannot create a socket for a client");
+    address.sin_family = AF_INET;
+    address.sin_port = htons(port);
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    ended_ = connect(fd, reinterpret_cast<sockaddr *>(&address),
+                     sizeof address) != 0 &&
+             errno != EINPROGRESS;
+    if (ended_ && errno != ECONNREFUSED) {
+        const std::string reason = std::strerror(errno);
+
+        close(fd);
+        throw InfraError("cannot connect to 127.0.0.1: " + reason);
+    }
+    redis_ = redisConnectFd(fd);
     if (redis_ == nullptr)
         throw InfraError("no memory for a client");
-    ended_ = redis_->err != 0;
+    redis_->flags &= ~REDIS_BLOCK;
 }
 
 RespClient::~RespClient()
@@ -156,9 +179,8 @@ std::optional<RespAnswer> RespClient::Wait()
     Await("a node answers a client", [&] {
         answer = Poll();
         if (!answer && !ended_) {
-            pollfd descriptor = {
-                redis_->fd,
-                static_cast<short>(unsent_ ? POLLIN | POLLOUT : POLLIN), 0};
+            pollfd descriptor = Watched();
+
             poll(&descriptor, 1, 100);
             answer = Poll();
         }
@@ -183,14 +205,10 @@ bool RespClient::Ended() const
     return ended_;
 }
 
-int RespClient::Descriptor() const
+pollfd RespClient::Watched() const
 {
-    return redis_->fd;
-}
-
-bool RespClient::Unsent() const
-{
-    return unsent_ && !ended_;
+    return {redis_->fd, static_cast<short>(unsent_ ? POLLIN | POLLOUT : POLLIN),
+            0};
 }
 
 uint16_t RespClient::LocalPort() const

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <poll.h>
 #include <string>
 #include <vector>
 
@@ -44,9 +45,8 @@ class RespClient
     // Send and Wait. Throws an InfraError when the connection ends.
     RespAnswer Ask(const std::vector<std::string> &words);
 
-    bool Ended() const; // broken, or closed by the other side
-    int Descriptor() const;
-    bool Unsent() const; // bytes that Poll is still to send
+    bool Ended() const;     // broken, or closed by the other side
+    pollfd Watched() const; // the events after which Poll can make progress
     uint16_t LocalPort() const;
 
   private:

@@ -1,6 +1,9 @@
 #include "harness/cluster/trace_merge.h"
 
+#include "harness/bytes.h"
 #include "harness/violation.h"
+#include "harness/world/requests.h"
+#include "harness/world/trace_message.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -17,6 +20,28 @@ struct Timed {
     uint64_t time_us;
     Json event;
 };
+
+// Replaces the `raw` bytes of a message or store entry by the fields that the simulator writes.
+void DecodeRaw(Json *event)
+{
+    const std::string bytes = FromHexDigits(event->value("raw", ""));
+    std::string text = "{\"raw\":0";
+
+    {
+        TraceLog::Line line(&text);
+
+        if ((*event)["e"] == "send")
+            LogMessage(&line, Slice(bytes));
+        else
+            LogEntry(&line, FromHexDigits(event->value("raw_key", "")), bytes);
+    }
+    Json decoded = Json::parse(text);
+    for (const char *name : {"e", "t", "n", "to", "m"})
+        if (event->contains(name))
+            decoded[name] = (*event)[name];
+    decoded.erase("raw");
+    *event = std::move(decoded);
+}
 
 void AddNode(const std::string &text, std::vector<Timed> *events)
 {
@@ -36,6 +61,9 @@ void AddNode(const std::string &text, std::vector<Timed> *events)
         if (!event.contains("t") || !event["t"].is_number_unsigned())
             throw InfraError("a node's trace has a line without a time");
         const uint64_t time = event["t"];
+        if (event.contains("raw"))
+            DecodeRaw(&event);
+        event.erase("raw_key");
         events->push_back({time, std::move(event)});
     }
 }
@@ -113,22 +141,89 @@ class Numbers
     std::map<std::string, int> arrived_;
 };
 
-// Requests that no test announced get operations of their own.
-uint64_t OperationOf(std::map<std::string, int> *calls, const std::string &call)
+// Links the nodes' requests and replies to operations. For a client that did not announce its
+// operation, such as redis-cli, it adds the events `invoke` and `return`.
+class OperationLinker
 {
-    int next = 0;
-
-    if (calls->count(call) == 0) {
-        for (const auto &[name, operation] : *calls)
-            next = std::max(next, operation + 1);
-        (*calls)[call] = next;
+  public:
+    explicit OperationLinker(const TraceParts &parts) : announced_(parts.calls)
+    {
+        for (const auto &[call, op] : announced_)
+            next_op_ = std::max(next_op_, op + 1);
     }
-    return static_cast<uint64_t>((*calls)[call]);
-}
+
+    // Returns the events that replace a node's `request` or `reply`.
+    std::vector<Json> Link(Json event)
+    {
+        const auto announced =
+            announced_.find(event["n"].dump() + ":" + event.value("call", ""));
+        const Json details = event;
+
+        for (const char *name : {"call", "key", "value"})
+            event.erase(name);
+        if (announced == announced_.end())
+            return event["e"] == "request" ? OutsideRequest(event, details)
+                                           : OutsideReply(event);
+        event["op"] = announced->second;
+        return {event};
+    }
+
+  private:
+    static constexpr int kOutsideClient =
+        1000; // above the numbers of our own clients
+
+    static Json ClientEvent(const char *kind, int op)
+    {
+        return {{"e", kind},
+                {"op", op},
+                {"client", kOutsideClient},
+                {"name", "redis"}};
+    }
+
+    std::vector<Json> OutsideRequest(Json event, const Json &details)
+    {
+        if (!details.contains("key")) {
+            const bool joins = details.contains("joins");
+            const node_id who = details.value(joins ? "joins" : "leaves", 0u);
+
+            return {Json{{"e", "note"},
+                         {"n", event["n"]},
+                         {"text", AdminCommandText(who, joins ? 1 : 0)}}};
+        }
+        Json invoke = ClientEvent("invoke", next_op_);
+
+        invoke["n"] = event["n"];
+        invoke["do"] = details.contains("value") ? "put" : "get";
+        for (const char *name : {"key", "value"})
+            if (details.contains(name))
+                invoke[name] = details[name];
+        event["op"] = outside_[{event["n"], event["request"]}] = next_op_++;
+        return {invoke, event};
+    }
+
+    std::vector<Json> OutsideReply(Json event)
+    {
+        const auto op = outside_.extract({event["n"], event["request"]});
+
+        if (!op) // of a membership change, or of a command that is not traced
+            return {};
+        Json returned = ClientEvent("return", op.mapped());
+
+        event["op"] = op.mapped();
+        returned["code"] = event["code"];
+        returned["values"] = event["values"];
+        return {event, returned};
+    }
+
+    const std::map<std::string, int> &announced_;
+    std::map<std::pair<node_id, uint64_t>, int>
+        outside_; // by node and request ID
+    int next_op_ = 0;
+};
 
 // False for an event that says nothing without one that a killed node could not
 // write any more.
-bool Name(std::map<std::string, int> *calls, Numbers *numbers, Json *event)
+bool Name(Numbers *numbers, Json *event)
 {
     const std::string kind = event->value("e", "");
 
@@ -147,12 +242,6 @@ bool Name(std::map<std::string, int> *calls, Numbers *numbers, Json *event)
         (*event)["m"] =
             kind == "recv" ? numbers->Arrived(name) : numbers->Of(name);
     }
-    if (event->contains("call")) {
-        const std::string call = (*event)["call"];
-
-        event->erase("call");
-        (*event)["op"] = OperationOf(calls, call);
-    }
     return true;
 }
 
@@ -163,7 +252,7 @@ std::string MergeTraces(const TraceParts &parts)
     std::vector<Timed> events;
     std::ostringstream text;
     Numbers numbers;
-    std::map<std::string, int> calls = parts.calls;
+    OperationLinker operations(parts);
     uint64_t i = 0;
 
     // Of events at the same microsecond: the client asks before a node is
@@ -179,13 +268,23 @@ std::string MergeTraces(const TraceParts &parts)
         [](const Timed &a, const Timed &b) { return a.time_us < b.time_us; });
     text << parts.header << "\n";
     for (Timed &timed : events) {
-        if (!Name(&calls, &numbers, &timed.event))
+        if (!Name(&numbers, &timed.event))
             continue;
-        timed.event["t"] =
-            timed.time_us - std::min(timed.time_us, parts.began_us);
-        Json line = {{"i", i++}};
-        line.update(timed.event);
-        text << line.dump() << "\n";
+        const auto step = parts.steps_us.upper_bound(timed.time_us);
+
+        const uint64_t time_us =
+            timed.time_us - std::min(timed.time_us, parts.began_us) +
+            (step == parts.steps_us.begin() ? 0 : std::prev(step)->second);
+
+        for (const Json &event : timed.event.contains("call")
+                                     ? operations.Link(timed.event)
+                                     : std::vector<Json>(1, timed.event)) {
+            Json line = {{"i", i++}, {"e", event["e"]}};
+
+            line.update(event);
+            line["t"] = time_us;
+            text << line.dump() << "\n";
+        }
     }
     return text.str();
 }

@@ -23,7 +23,9 @@ struct TraceParts {
     std::vector<std::string> nodes; // the text of each node's file
     std::vector<ProxyEvent> proxy;
     std::vector<OwnEvent> own;
-    std::map<std::string, int> calls; // "port.number" -> op
+    std::map<std::string, int> calls; // operations by CallName (real_cluster.h)
+    // Of a stepped clock: the time of each step, and the sum of all steps up to it.
+    std::map<uint64_t, uint64_t> steps_us;
 };
 
 // Orders events by time, numbers them, and gives every message a number that is

@@ -3,11 +3,14 @@
 #include "harness/violation.h"
 
 #include <cerrno>
+#include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <spawn.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 namespace fs = std::filesystem;
@@ -79,6 +82,37 @@ Workspace::Workspace()
     }
     if (lock_ < 0)
         throw InfraError("no folder for the cluster could be locked");
+    StartCleaner();
+}
+
+// The helper is optional: without it, the destructor and Sweep still remove the folder. It
+// retries once, because a node that is being killed may still create a file.
+void Workspace::StartCleaner()
+{
+    const char *const argv[] = {
+        "sh", "-c", "read line; rm -rf \"$0\" || { sleep 1; rm -rf \"$0\"; }",
+        path_.c_str(), nullptr};
+    posix_spawn_file_actions_t actions;
+    posix_spawnattr_t attributes;
+    int ends[2];
+
+    if (pipe2(ends, O_CLOEXEC) != 0)
+        return;
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_adddup2(&actions, ends[0], STDIN_FILENO);
+    for (const int output : {STDOUT_FILENO, STDERR_FILENO})
+        posix_spawn_file_actions_addopen(&actions, output, "/dev/null",
+                                         O_WRONLY, 0);
+    // In its own session, it survives Ctrl-C and signals to our process group.
+    posix_spawnattr_init(&attributes);
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
+    if (posix_spawn(&cleaner_, "/bin/sh", &actions, &attributes,
+                    const_cast<char *const *>(argv), environ) != 0)
+        cleaner_ = -1;
+    posix_spawnattr_destroy(&attributes);
+    posix_spawn_file_actions_destroy(&actions);
+    close(ends[0]);
+    cleaner_input_ = ends[1];
 }
 
 Workspace::~Workspace()
@@ -87,6 +121,12 @@ Workspace::~Workspace()
 
     fs::remove_all(path_, ignored);
     close(lock_);
+    if (cleaner_ > 0) {
+        kill(cleaner_, SIGKILL);
+        while (waitpid(cleaner_, nullptr, 0) < 0 && errno == EINTR)
+            continue;
+    }
+    close(cleaner_input_);
 }
 
 } // namespace judge

@@ -3,13 +3,14 @@
 
 #include <filesystem>
 #include <string>
+#include <sys/types.h>
 
 namespace judge
 {
 
-// Made under the system's folder for temporary files, removed by the
-// destructor. What a killed run left behind is removed by the next Workspace:
-// its owner holds a lock on the folder, which the kernel takes away with it.
+// Created in the system's temporary folder. A small helper process removes it as soon as the
+// owner destroys it or dies. If the helper is killed too, the next Workspace removes it: the
+// owner holds a lock on the folder, which the kernel releases when the owner dies.
 class Workspace
 {
   public:
@@ -27,8 +28,12 @@ class Workspace
     static std::filesystem::path Prefix();
 
   private:
+    void StartCleaner();
+
     std::filesystem::path path_;
     int lock_ = -1;
+    pid_t cleaner_ = -1;
+    int cleaner_input_ = -1; // the helper waits for this pipe to close
 };
 
 } // namespace judge

@@ -331,11 +331,13 @@ void LoneNode::Close()
     host_->Close();
 }
 
-std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
-                                const std::vector<std::string> &keys)
+std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
+                                        const Entries &stored,
+                                        const std::vector<std::string> &keys,
+                                        message_kind kind, message_kind reply)
 {
     const std::unique_ptr<NodeHost> host = MakeNode();
-    std::vector<std::string> held;
+    std::vector<OwnedMessage> held;
     Effects effects;
 
     if (const int code = host->Open(setup, 1000, 1, stored, &effects);
@@ -347,7 +349,7 @@ std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
         OwnedMessage ask;
         int decoded = DYN_OK;
 
-        ask.kind = MESSAGE_ASK_VERSIONS;
+        ask.kind = kind;
         ask.operation = 1;
         ask.key = key;
         const std::string bytes = BytesOf(ask);
@@ -358,12 +360,23 @@ std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
 
             if (effects.list[i].kind == EFFECT_SEND &&
                 message_decode(&answer, effects.list[i].bytes) == DYN_OK &&
-                answer.kind == MESSAGE_VERSIONS)
-                held.back() = View(answer.versions);
+                answer.kind == reply)
+                held.back() = Owned(answer);
         }
     }
     host->Close();
     return held;
+}
+
+std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
+                                const std::vector<std::string> &keys)
+{
+    std::vector<std::string> sets;
+
+    for (const OwnedMessage &reply : RepliesOfCopy(
+             setup, stored, keys, MESSAGE_ASK_VERSIONS, MESSAGE_VERSIONS))
+        sets.push_back(reply.versions);
+    return sets;
 }
 
 int CodeOfOpen(const NodeSetup &setup, const Entries &stored)

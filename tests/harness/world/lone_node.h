@@ -97,6 +97,13 @@ class LoneNode
     SentMessages KeepOne(const Effects &effects);
 };
 
+// Opens a copy of a node with these entries, and sends it a message of kind `ask` for each key.
+// Returns its replies of kind `reply`. Where there is none, the fields are empty.
+std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
+                                        const Entries &stored,
+                                        const std::vector<std::string> &keys,
+                                        message_kind ask, message_kind reply);
+
 // The versions of each key that a node with these entries answers to "versions?". The node
 // ends after that.
 std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,

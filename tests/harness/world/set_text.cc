@@ -73,7 +73,8 @@ std::string ValueText(std::string_view value)
     return value.empty() ? "''" : TraceBytes(value.substr(0, 40));
 }
 
-std::optional<std::string> SiblingsText(std::string_view bytes)
+std::optional<std::string>
+SiblingsText(std::string_view bytes, std::vector<std::string> *values = nullptr)
 {
     Bytes in(bytes);
     std::string text;
@@ -84,12 +85,15 @@ std::optional<std::string> SiblingsText(std::string_view bytes)
 
         if (!clock)
             return std::nullopt;
+        if (values != nullptr)
+            values->emplace_back(value);
         text += (text.empty() ? "" : " | ") + *clock + " " + ValueText(value);
     }
     return in.AtEnd() ? std::optional(text) : std::nullopt;
 }
 
-std::optional<std::string> DottedText(std::string_view bytes)
+std::optional<std::string>
+DottedText(std::string_view bytes, std::vector<std::string> *values = nullptr)
 {
     Bytes in(bytes);
     std::string text, unseen;
@@ -104,6 +108,8 @@ std::optional<std::string> DottedText(std::string_view bytes)
         const std::string dot =
             "(" + std::to_string(node) + ", " + std::to_string(counter) + ")";
 
+        if (values != nullptr)
+            values->emplace_back(value);
         text += (text.empty() ? "" : " | ") + dot + " " + ValueText(value);
         if (counter > seen[node] && unseen.empty())
             unseen = ", which does not cover " + dot;
@@ -140,6 +146,15 @@ std::optional<std::string> SetWords(std::string_view bytes)
     if (!text || text->empty() || text->size() > kWordsMost)
         return std::nullopt;
     return text;
+}
+
+std::vector<std::string> SetValues(std::string_view bytes)
+{
+    std::vector<std::string> siblings, dotted;
+
+    if (SiblingsText(bytes, &siblings))
+        return siblings;
+    return DottedText(bytes, &dotted) ? dotted : std::vector<std::string>{};
 }
 
 } // namespace judge

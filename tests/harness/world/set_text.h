@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace judge
 {
@@ -17,5 +18,8 @@ std::string SetText(slice bytes);
 
 // The same; nothing if it is no such set, is empty, or would take pages.
 std::optional<std::string> SetWords(std::string_view bytes);
+
+// The values of the versions in such a set; none if the bytes are not a set.
+std::vector<std::string> SetValues(std::string_view bytes);
 
 } // namespace judge

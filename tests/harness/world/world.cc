@@ -1,6 +1,7 @@
 // world.cc: the functions that tests call on a world.
 #include "check/whereabouts.h"
 #include "harness/odometer.h"
+#include "harness/world/owned_message.h"
 #include "harness/world/world_state.h"
 
 namespace judge
@@ -65,6 +66,28 @@ int World::PutWith(uint32_t node, const std::string &key,
     return state_->Ask(-1, node, true, key, value, {{}, context});
 }
 
+int World::Invoke(const Operation &operation, const std::string &context)
+{
+    while (static_cast<int>(state_->clients.size()) <= operation.client)
+        Client({});
+    state_->unfinished++;
+    return state_->Ask(
+        operation.client, operation.node - 1, operation.is_put, operation.key,
+        operation.value,
+        {operation.context_of,
+         operation.context_of ? ContextOf(*operation.context_of) : context});
+}
+
+bool World::IsPending(int op) const
+{
+    return state_->Pending(op);
+}
+
+uint64_t World::NowUs() const
+{
+    return state_->now;
+}
+
 const std::string &World::ContextOf(int op) const
 {
     return state_->contexts.at(static_cast<size_t>(op));
@@ -117,6 +140,50 @@ void World::Resume(uint32_t node)
     state_->ResumeNow(node);
 }
 
+void World::Wipe(uint32_t node)
+{
+    state_->Wipe(node);
+}
+
+void World::Slow(uint32_t node, uint32_t factor)
+{
+    state_->SlowBy(node, factor);
+}
+
+void World::Heal()
+{
+    state_->Heal();
+}
+
+bool World::IsUp(uint32_t node) const
+{
+    return state_->nodes.at(node).host != nullptr;
+}
+
+bool World::IsPaused(uint32_t node) const
+{
+    return state_->nodes.at(node).paused;
+}
+
+// The handler only replies, so its effects need not be applied.
+std::string World::StatusOf(uint32_t node)
+{
+    State::Node &it = state_->nodes.at(node);
+    OwnedMessage request;
+    Effects effects;
+    message reply = {};
+    int decoded = DYN_OK;
+
+    request.kind = MESSAGE_ASK_STATUS;
+    state_->Guarded(node, [&] {
+        effects = it.host->Message(state_->ClockMs(node), it.id,
+                                   Slice(BytesOf(request)), &decoded);
+    });
+    if (effects.count > 0)
+        (void)message_decode(&reply, effects.list[0].bytes);
+    return std::string(View(reply.value));
+}
+
 void World::Close()
 {
     state_->Close();
@@ -162,16 +229,15 @@ const TraceLog &World::Trace() const
     return state_->trace;
 }
 
-// A sentence on the nodes that held the values of the finding.
-static std::string WhereItWas(const TraceLog &log, const Finding &finding)
+std::string WhereItWas(const std::string &trace, const Finding &finding)
 {
     if (finding.missing)
-        return Whereabouts(ReadTrace(log.Text()),
+        return Whereabouts(ReadTrace(trace),
                            static_cast<uint64_t>(*finding.missing),
                            *finding.at);
     if (finding.kept)
         return WhereBothWere(
-            ReadTrace(log.Text()), static_cast<uint64_t>(finding.kept->first),
+            ReadTrace(trace), static_cast<uint64_t>(finding.kept->first),
             static_cast<uint64_t>(finding.kept->second), *finding.at);
     return "";
 }
@@ -191,7 +257,7 @@ void World::Expect(const Finding &finding)
 
         // Only what is shown is traced.
         if (state_->trace.On() && finding.at) {
-            const std::string where = WhereItWas(state_->trace, finding);
+            const std::string where = WhereItWas(state_->trace.Text(), finding);
 
             text += (where.empty() ? "" : ". ") + where;
         }

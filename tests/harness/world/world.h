@@ -178,7 +178,12 @@ class World
                  const std::string &value, int get);
     int PutWith(uint32_t node, const std::string &key, const std::string &value,
                 const std::string &context);
+    // The general form, for any client. `operation.node` is the node's number. A put carries
+    // the context of `operation.context_of` if that is set, and `context` otherwise.
+    int Invoke(const Operation &operation, const std::string &context);
+    bool IsPending(int op) const;
     void Quiet(uint64_t ms);
+    uint64_t NowUs() const;
     // An administrator tells a node that another joins the store, or leaves it. Returns
     // the answer; nothing if the node is down, or dies first.
     std::optional<int> SayJoins(uint32_t node, node_id who,
@@ -196,6 +201,16 @@ class World
     void RestartEmpty(uint32_t node);
     void Pause(uint32_t node);
     void Resume(uint32_t node);
+    void Wipe(uint32_t node); // like RestartEmpty, but the node stays down
+    void Slow(uint32_t node, uint32_t factor);
+    void Heal(); // ends all faults of nodes, disks and links
+    // Schedules a fault from a script. Its times count from now. The line must outlive the
+    // world.
+    void Follow(const NemesisLine &line);
+    bool IsUp(uint32_t node) const;
+    bool IsPaused(uint32_t node) const;
+    // The reply of a running node of lab 4 to "status?". The request is not traced.
+    std::string StatusOf(uint32_t node);
     // Closes every program; nothing may stay allocated.
     void Close();
 
@@ -226,6 +241,10 @@ class World
     struct State;
     std::unique_ptr<State> state_;
 };
+
+// A sentence that says which nodes held the values of a finding, according to the trace. It may
+// be empty.
+std::string WhereItWas(const std::string &trace, const Finding &finding);
 
 // "a", "b", ..., "z", "a1", ...: the values that clients write.
 std::string ValueName(uint64_t number);

@@ -34,6 +34,11 @@ const char *LacksJoins(const NemesisLine &, const Faults &most)
     return Lacks(most.joins, "joins and leaves");
 }
 
+const char *LacksNothing(const NemesisLine &, const Faults &)
+{
+    return nullptr;
+}
+
 const char *LacksStrike(NemesisStrike kind, const Faults &most)
 {
     switch (kind) {
@@ -102,6 +107,9 @@ const World::State::FaultVerb &World::State::VerbOf(const NemesisLine &line)
          }},
         {"join", &State::ScriptJoin, LacksJoins},
         {"leave", &State::ScriptLeave, LacksJoins},
+        {"restart", &State::ScriptRestart, LacksNothing},
+        {"resume", &State::ScriptResume, LacksNothing},
+        {"heal", &State::ScriptHeal, LacksNothing},
     };
 
     for (const FaultVerb &verb : verbs)
@@ -238,6 +246,28 @@ void World::State::ScriptCommand(const ScheduledFault &fault, bool joins)
         EndLater(fault);
 }
 
+void World::State::ScriptRestart(const ScheduledFault &fault)
+{
+    for (const uint32_t node : fault.nodes)
+        if (nodes[node].lie == Lie::None && nodes[node].host == nullptr) {
+            Tell("restart " + Ids({node}));
+            Start(node);
+        }
+}
+
+void World::State::ScriptResume(const ScheduledFault &fault)
+{
+    Tell("resume " + Ids(fault.nodes));
+    for (const uint32_t node : fault.nodes)
+        ResumeNow(node);
+}
+
+void World::State::ScriptHeal(const ScheduledFault &)
+{
+    Tell("heal");
+    Heal();
+}
+
 // ---- Playing ----
 
 std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &most)
@@ -296,24 +326,40 @@ void World::State::ReadScript()
                         ": there is no node " + std::to_string(node) +
                         " in this run, whose nodes are 1 to " +
                         std::to_string(nodes.size()));
-        ScheduledFault fault;
-        fault.line = &line;
-        fault.time = line.at_us;
-        fault.after_things = line.after_things;
-        schedule.push_back(fault);
-        for (fault.time += line.every_us;
-             line.every_us > 0 && fault.time < line.until_us;
-             fault.time += line.every_us) {
-            fault.round++;
-            schedule.push_back(fault);
-        }
-        if (line.kind != NemesisLine::Kind::Act) {
-            fault.time = line.until_us;
-            fault.ends = true;
-            schedule.push_back(fault);
-        }
+        ScheduleLine(line, 0);
     }
     std::stable_sort(schedule.begin(), schedule.end());
+}
+
+void World::State::ScheduleLine(const NemesisLine &line, uint64_t base_us)
+{
+    ScheduledFault fault;
+
+    fault.line = &line;
+    fault.time = base_us + line.at_us;
+    fault.after_things = line.after_things;
+    schedule.push_back(fault);
+    for (fault.time += line.every_us;
+         line.every_us > 0 && fault.time < base_us + line.until_us;
+         fault.time += line.every_us) {
+        fault.round++;
+        schedule.push_back(fault);
+    }
+    if (line.kind != NemesisLine::Kind::Act) {
+        fault.time = base_us + line.until_us;
+        fault.ends = true;
+        schedule.push_back(fault);
+    }
+}
+
+void World::Follow(const NemesisLine &line)
+{
+    auto &schedule = state_->schedule;
+
+    state_->ScheduleLine(line, state_->now);
+    std::stable_sort(schedule.begin() +
+                         static_cast<std::ptrdiff_t>(state_->next_fault),
+                     schedule.end());
 }
 
 void World::State::EndLater(const ScheduledFault &fault)
@@ -362,6 +408,8 @@ void World::State::Strike(ScheduledFault *fault)
         if (!fault->ends)
             fault->nodes = Chosen(line.nodes, *fault);
         (this->*VerbOf(line).done_by)(*fault);
+        break;
+    case NemesisLine::Kind::Step: // LoadNemesis refuses these
         break;
     case NemesisLine::Kind::Chances:
         faults.loss = fault->ends ? 0 : line.lose;

@@ -12,6 +12,11 @@ void World::State::Calm()
     calm = true;
     next_fault = schedule.size();
     Log("phase").Whole("name", "calm");
+    Heal();
+}
+
+void World::State::Heal()
+{
     for (uint32_t i = 0; i < nodes.size(); i++)
         for (uint32_t j = 0; j < nodes.size(); j++)
             SetCut(i, j, false);

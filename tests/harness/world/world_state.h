@@ -473,8 +473,15 @@ struct World::State {
     void ScriptJoin(const ScheduledFault &fault);
     void ScriptLeave(const ScheduledFault &fault);
     void ScriptCommand(const ScheduledFault &fault, bool joins);
+    void ScriptRestart(const ScheduledFault &fault);
+    void ScriptResume(const ScheduledFault &fault);
+    void ScriptHeal(const ScheduledFault &fault);
 
     void ReadScript();
+    // Appends the line's occurrences to `schedule`. Its times count from `base_us`.
+    void ScheduleLine(const NemesisLine &line, uint64_t base_us);
+    // Ends all faults of nodes, disks and links.
+    void Heal();
     // Does the next of the script, if nothing comes before it.
     bool Struck(uint64_t until);
     void Strike(ScheduledFault *fault);

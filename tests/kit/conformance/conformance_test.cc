@@ -1,11 +1,11 @@
 // conformance_test.cc: the same operations and faults give clients the same in
 // the isolated, the direct and the real world.
 #include "harness/options.h"
+#include "harness/scenario/real_stage.h"
 #include "kit/conformance/comparison.h"
 #include "kit/conformance/direct_child.h"
-#include "kit/conformance/real_stage.h"
+#include "kit/conformance/play.h"
 #include "kit/conformance/scripts.h"
-#include "kit/conformance/simulated_stage.h"
 #include "kit/runtime/cluster_options.h"
 
 #include <gtest/gtest.h>
@@ -23,6 +23,21 @@ static void PrintTo(const Script &script, std::ostream *out)
 namespace
 {
 
+Transcript PlayReal(const Script &script)
+{
+    const Setup &cluster = script.Cluster();
+    RealSetup setup = ClusterSetup();
+    std::optional<RealStage> stage;
+
+    static_cast<ConfigValues &>(setup) = cluster;
+    setup.program = cluster.program;
+    setup.nodes = cluster.nodes;
+    setup.ring = cluster.ring;
+    return Play(
+        script, [&]() -> Stage & { return stage.emplace(setup); },
+        [&] { stage->Cluster().ExpectAlive(); });
+}
+
 class Conformance : public testing::TestWithParam<Script>
 {
 };
@@ -33,12 +48,11 @@ class Conformance : public testing::TestWithParam<Script>
 TEST_P(Conformance, ClientsAreToldTheSameInEveryWorld)
 {
     const Script &script = GetParam();
-    const RealSetup real = ClusterSetup();
     const Options &options = TheOptions();
     const std::string differences = Differences(
         script, {{"isolated", PlaySimulated(script, options.seed)},
                  {"direct", PlayDirectly(script, options.direct, options.seed)},
-                 {"real", PlayReal(script, real.node, real.wrap)}});
+                 {"real", PlayReal(script)}});
 
     EXPECT_TRUE(differences.empty())
         << differences << "Again: --seed=" << options.seed;

@@ -2,8 +2,8 @@
 // nodes together, plays a script and prints what clients were told.
 //
 //     conformance-direct SCRIPT SEED
+#include "kit/conformance/play.h"
 #include "kit/conformance/scripts.h"
-#include "kit/conformance/simulated_stage.h"
 
 #include <cstdio>
 #include <cstdlib>

@@ -61,7 +61,6 @@ bool Action::HasAnswer() const
     switch (kind) {
     case Kind::Put:
     case Kind::Get:
-    case Kind::Unknown:
         return !begun_only;
     case Kind::Take:
         return true;
@@ -85,8 +84,6 @@ std::string Action::Show() const
         return begin + "get " + Quoted(key) +
                (context.empty() ? "" : " and its context " + context) + " at" +
                at;
-    case Kind::Unknown:
-        return begin + "an unknown operation on " + Quoted(key) + " at" + at;
     case Kind::Take:
         return "the answer to what was begun";
     case Kind::Crash:
@@ -152,14 +149,6 @@ Script &Script::PutAfter(const std::string &context, node_id node,
 {
     Put(node, key, value, expected);
     actions_.back().context = context;
-    return *this;
-}
-
-Script &Script::Unknown(node_id node, const std::string &key,
-                        const Result &expected)
-{
-    actions_.push_back(
-        {Action::Kind::Unknown, node, 0, key, "", false, expected});
     return *this;
 }
 

@@ -38,8 +38,7 @@ struct Action {
     enum class Kind {
         Put,
         Get,
-        Unknown, // an operation that there is not
-        Take,    // the answer of the oldest operation that was only begun
+        Take, // the answer of the oldest operation that was only begun
         Crash,
         Restart,
         RestartEmpty,
@@ -83,8 +82,6 @@ class Script
     Script &PutAfter(const std::string &context, node_id node,
                      const std::string &key, const std::string &value,
                      const Result &expected = Done());
-    Script &Unknown(node_id node, const std::string &key,
-                    const Result &expected);
 
     // Without waiting for the answer: at a paused node.
     Script &BeginPut(node_id node, const std::string &key,

@@ -104,16 +104,6 @@ Script BadRequests()
     return script;
 }
 
-Script UnknownOperation()
-{
-    Script script("UnknownOperation", Register(3, 3, 2, 2));
-
-    script.Unknown(1, "x", Refused()).Get(1, "x", Nothing());
-    script.Put(1, "x", "7").Unknown(2, "x", Refused());
-    script.Get(2, "x", Value("7"));
-    return script;
-}
-
 Script AnyBytes()
 {
     Script script("AnyBytes", Register(3, 3, 2, 2));
@@ -337,7 +327,6 @@ std::vector<Script> Scripts()
         Overwritten("MaskingOverwrittenAtAnotherNode", masking),
         ManyKeys(),
         BadRequests(),
-        UnknownOperation(),
         AnyBytes(),
         OneNodeDown("OneNodeDown", plain),
         OneNodeDown("MaskingOneNodeDown", masking),

@@ -3,5 +3,4 @@
 #include "play.cc"
 #include "script.cc"
 #include "scripts.cc"
-#include "simulated_stage.cc"
 #include "version_scripts.cc"

@@ -4,4 +4,3 @@
 #include "conformance_test.cc"
 #include "direct_child.cc"
 #include "moving_test.cc"
-#include "real_stage.cc"

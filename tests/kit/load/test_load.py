@@ -702,7 +702,9 @@ def test_a_store_of_three_nodes(tmp_path: Path) -> None:
     command = [sys.executable, str(ROOT / "labs/runtime/cluster.py"), f"--node={NODE}"]
     command += ["--nodes=3", f"--port={port}", f"--data={tmp_path / 'stores'}"]
     with (tmp_path / "log").open("wb") as log:
-        process = subprocess.Popen(command, stdout=log, stderr=subprocess.STDOUT)
+        process = subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT
+        )
     try:
         for node in range(3):
             wait_for_port(port + node, process)

@@ -367,7 +367,7 @@ TEST(Cluster, SweepsNoFolderThatIsInUse)
 TEST(Cluster, IsLinearizableUnderLoad)
 {
     RealCluster cluster(ClusterSetup());
-    Load load(&cluster, {});
+    RandomLoad load(&cluster, {});
 
     load.Run(600, kPatience);
     load.Drain();
@@ -388,7 +388,7 @@ TEST(Cluster, IsNotLinearizableWithoutOverlap)
     setup.r = 1;
     setup.w = 1;
     RealCluster cluster(setup);
-    Load load(&cluster, {});
+    RandomLoad load(&cluster, {});
 
     for (const node_id from : cluster.Nodes())
         for (const node_id to : cluster.Nodes())

@@ -23,7 +23,9 @@ class ProxyTest : public testing::Test
     {
         EXPECT_EQ(GreetingBytes(kFrom),
                   target_.Receive(GreetingBytes(0).size()));
-        Await("the link stands", [&] { return proxy_.Connected(kFrom, kTo); });
+        Await("the link stands", [&] {
+            return proxy_.Connections().count({kFrom, kTo}) > 0;
+        });
     }
 
     uint16_t Port()
@@ -130,7 +132,7 @@ TEST_F(ProxyTest, LosesWhatIsSentAndOnItsWayWhileItIsCut)
     proxy_.Delay(kFrom, kTo, 0);
     Send("c");
     EXPECT_EQ("c", Receive(1));
-    EXPECT_TRUE(proxy_.Connected(kFrom, kTo));
+    EXPECT_TRUE((proxy_.Connections().count({kFrom, kTo}) > 0));
 }
 
 // The other way round nothing was said of.
@@ -163,7 +165,7 @@ TEST_F(ProxyTest, EndsTheOtherSideToo)
         const RawConnection gone = std::move(source_);
     }
     EXPECT_EQ(FrameBytes(1, "a"), target_.ReceiveAll());
-    EXPECT_FALSE(proxy_.Connected(kFrom, kTo));
+    EXPECT_FALSE((proxy_.Connections().count({kFrom, kTo}) > 0));
 }
 
 TEST_F(ProxyTest, EndsTheSourceWhenTheTargetIsGone)

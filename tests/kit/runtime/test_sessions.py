@@ -162,7 +162,11 @@ def test_nodes_join_a_store_of_the_first(tmp_path: Path) -> None:
 def refused(*flags: str) -> str:
     command = [sys.executable, str(ROOT / "labs/runtime/cluster.py"), f"--node={NODE}"]
     done = subprocess.run(
-        command + list(flags), capture_output=True, text=True, timeout=PATIENCE_S
+        command + list(flags),
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=PATIENCE_S,
     )
     assert done.returncode == 1
     assert done.stderr.count("\n") == 1, done.stderr

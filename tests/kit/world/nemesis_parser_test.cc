@@ -76,24 +76,55 @@ TEST(NemesisParser, ReadsEveryKindOfLine)
               (std::vector<uint64_t>{1, 2, UINT64_MAX}));
 }
 
+// A saved session must reproduce any key and value, including keywords.
+TEST(NemesisParser, ReadsBackEveryWordThatItWrites)
+{
+    for (const std::string &word :
+         {std::string("milk"), std::string("two eggs"), std::string("ok"),
+          std::string("at"), std::string("#1 \"a\" \\ |"),
+          std::string("\0\n\xff", 3), std::string()}) {
+        const Nemesis script =
+            ParseNemesis("alice put k " + ScriptWord(word) +
+                             " at 2 # comment\nexpect " + ScriptWord(word),
+                         "f");
+
+        ASSERT_EQ(2u, script.lines.size());
+        EXPECT_EQ(word, script.lines[0].step.value);
+        EXPECT_EQ(2u, script.lines[0].step.node);
+        EXPECT_EQ(ExpectedValues({word}), script.lines[1].step.expected);
+    }
+    EXPECT_NE("nothing", ExpectedValues({"nothing"}));
+}
+
 TEST(NemesisParser, SaysWhatIsWrongAndWhatWouldBeRight)
 {
     // Else whoever mistypes a word looks for it in our source.
     const std::pair<const char *, const char *> wrong[] = {
-        {"\n\nkill 3", "f.nemesis:3: a line begins with at, from, every, or "
-                       "with lose, copy or delay and 'message', not with "
-                       "'kill', for instance 'at 120 crash 3 for 200'"},
+        {"\n\nkill 3",
+         "f.nemesis:3: expected a command, not 'kill'; there are put, get, "
+         "expect, show, crash, cut, pause, slow, skew, wipe, fill, fail, join, "
+         "leave, restart, resume, heal, wait, settle and load"},
+        {"alice put cart at 2",
+         "f.nemesis:1: the value is missing, as in 'alice put cart milk at 2'"},
+        {"put cart \"two eggs",
+         "f.nemesis:1: the closing quotation mark is missing"},
+        {"get \"\"", "f.nemesis:1: a key has 1 to 256 bytes"},
+        {"from 1 to 5 heal",
+         "f.nemesis:1: only a fault has a duration; use 'at' and one time"},
+        {"at 5 wait 5", "f.nemesis:1: 'wait' and 'settle' cannot be scheduled; "
+                        "remove the time"},
+        {"heal\ncluster n 1",
+         "f.nemesis:2: the 'cluster' line must come before all commands"},
         {"at noon crash 3",
          "f.nemesis:1: after 'at' comes a time in milliseconds, such as 120 "
          "or 120.5, not 'noon'"},
         {"at 99999 crash 3",
          "f.nemesis:1: the time '99999' is too long: faults end 20000 ms "
          "after the run begins, at the latest"},
-        {"at 120", "f.nemesis:1: the end of the line is nothing that can be "
-                   "done; there are crash, cut, pause, slow, skew, wipe, fill, "
-                   "fail, join, leave, and with 'from' and 'to' also lose, "
-                   "copy, delay, jitter and "
-                   "strike"},
+        {"at 120",
+         "f.nemesis:1: expected a command, not the end of the line; there are "
+         "put, get, expect, show, crash, cut, pause, slow, skew, wipe, fill, "
+         "fail, join, leave, restart, resume, heal, wait, settle and load"},
         {"at 120 crash",
          "f.nemesis:1: after 'crash' come nodes, by their numbers, or 'any' "
          "or 'all', not the end of the line"},

@@ -76,6 +76,17 @@ std::vector<std::string> Done(const std::string &script, uint32_t nodes = 3)
 
 using Told = std::vector<std::string>;
 
+TEST(Nemesis, EndsFaultsWithRestartResumeAndHeal)
+{
+    EXPECT_EQ(Done("at 10 crash 1\nat 20 restart 1 2"),
+              (Told{"crash 1 at 10", "open 1 at 20"}));
+    EXPECT_EQ(Done("at 10 pause 2\nat 20 resume all"),
+              (Told{"pause 2 at 10", "resume 2 at 20"}));
+    EXPECT_EQ(Done("at 10 crash 1\nat 10 cut 2 to 3\nat 70 heal"),
+              (Told{"crash 1 at 10", "cut 2>3 at 10", "join 2>3 at 70",
+                    "open 1 at 70"}));
+}
+
 TEST(Nemesis, DoesEveryVerbWhenTheScriptSays)
 {
     // Else a script that reads well tests something else.

@@ -1,0 +1,20 @@
+# Real clusters of the files in SRC. Included by the Makefile, in the project and in packages.
+
+# The labs whose store can be built from SRC. A package runs the store of its own lab.
+cluster_labs := $(foreach l,$(real_nodes),$(if $(filter-out $(wildcard $(files_$l:%=$(SRC)/%)),$(files_$l:%=$(SRC)/%)),,$l))
+cluster_hosts := $(cluster_labs:%=$(H)/%/host)
+# The reference runs in dynamo-node, which is optimised. All other code runs in its host, under
+# the sanitizers.
+cluster_node := $(if $(filter solution,$(SRC)),$(B)/dynamo-node)
+cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
+launcher = exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
+    $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
+quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--first=,$(FIRST))
+
+.PHONY: cluster scenario break-nodes
+cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 N=3 R=2 W=2 PROGRAM= FIRST= PORT=7001 DATA=build/cluster
+	@$(launcher) $(quorum_flags) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA))
+scenario: $$(cluster_needs) ## [store] run a scenario in the simulator, or with REAL=1 on real processes: SCENARIO=file
+	@$(launcher) scenario $(quorum_flags) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) --out=$(B)/scenarios
+break-nodes: $$(cluster_needs) ## [store] kill and disconnect real nodes at random under load, and check the answers: CYCLES=200 or MINUTES=60, NODES=3 SEED=1 PROGRAM=
+	@$(launcher) break-nodes $(call flag,--cycles=,$(CYCLES)) $(call flag,--minutes=,$(MINUTES)) $(call flag,--seed=,$(SEED))

@@ -1,0 +1,86 @@
+/* node_main.c: process setup and the event loop of a node. */
+#define _GNU_SOURCE
+#include "runtime/node_main.h"
+
+#include "dynamo/err.h"
+#include "runtime/options.h"
+#include "runtime/runtime.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sysexits.h>
+#include <unistd.h>
+#include <uv.h>
+
+static void on_signal(uv_signal_t *handle, int number)
+{
+    (void)number;
+    uv_stop(handle->loop);
+}
+
+/* Formatted in advance, because a signal handler cannot call printf. */
+static char bus_error_message[256];
+
+/* LMDB maps its file into memory, so reading past the end of a truncated file raises SIGBUS. */
+static void on_bus_error(int number)
+{
+    const ssize_t written =
+        write(STDERR_FILENO, bus_error_message, strlen(bus_error_message));
+
+    (void)number;
+    (void)written;
+    _exit(EX_SOFTWARE);
+}
+
+static void report_bus_errors(node_id self)
+{
+    snprintf(bus_error_message, sizeof bus_error_message,
+             "dynamo-node %u: the store is damaged: data.mdb is truncated or "
+             "unreadable; if it is a copy, copy it again\n",
+             self);
+    signal(SIGBUS, on_bus_error);
+}
+
+int node_main(int argc, char **argv, program_lookup *lookup)
+{
+    struct node_options options;
+    struct runtime *runtime = NULL;
+    uv_signal_t terminate, interrupt;
+    struct rlimit files;
+    uv_loop_t loop;
+    int rv;
+
+    /* Also when it stands still, and would not see its parent's channel end. */
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    signal(SIGPIPE, SIG_IGN);
+    options_read(&options, argc, argv);
+    if (options.store_folder != NULL)
+        report_bus_errors(options.config.self);
+    /* Peers need descriptors too, however many clients there are. */
+    if (getrlimit(RLIMIT_NOFILE, &files) == 0) {
+        files.rlim_cur = files.rlim_max;
+        setrlimit(RLIMIT_NOFILE, &files);
+    }
+    rv = uv_loop_init(&loop);
+    if (rv != 0) {
+        fprintf(stderr, "dynamo-node: no event loop: %s\n", uv_strerror(rv));
+        return EX_SOFTWARE;
+    }
+    uv_signal_init(&loop, &terminate);
+    uv_signal_init(&loop, &interrupt);
+    uv_signal_start(&terminate, on_signal, SIGTERM);
+    uv_signal_start(&interrupt, on_signal, SIGINT);
+    rv = runtime_open(&runtime, &options, lookup(options.program), &loop);
+    if (rv == DYN_OK) {
+        uv_run(&loop, UV_RUN_DEFAULT);
+        runtime_close(runtime);
+    }
+    uv_close((uv_handle_t *)&terminate, NULL);
+    uv_close((uv_handle_t *)&interrupt, NULL);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    uv_loop_close(&loop);
+    return rv == DYN_OK ? EX_OK : EX_SOFTWARE;
+}

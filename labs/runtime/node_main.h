@@ -1,0 +1,15 @@
+/* node_main.h: the entry point of a node process. */
+#ifndef RUNTIME_NODE_MAIN_H
+#define RUNTIME_NODE_MAIN_H
+
+#include "dynamo/program.h"
+
+/* Returns the program that --program names, or NULL if there is none. */
+typedef const struct program *program_lookup(const char *name);
+
+/* Runs a node with dynamo-node's command line. Returns the exit status: 0 after "stop" or
+ * when the parent has exited, 64 for an invalid command line, and 70 if the node could not
+ * start or continue. */
+int node_main(int argc, char **argv, program_lookup *lookup);
+
+#endif

@@ -1,0 +1,67 @@
+// clients.h: gets and puts against a real cluster, and the history that they produce.
+#pragma once
+
+#include "check/history.h"
+#include "harness/cluster/real_cluster.h"
+#include "harness/cluster/resp_client.h"
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+// All methods run in the caller's thread, so positions in the history are in real-time order.
+// Each operation in flight has a connection to itself. Idle connections are reused.
+class RealClients
+{
+  public:
+    explicit RealClients(RealCluster *cluster);
+
+    // Sends an operation to `operation.node`, which must be up, and returns its ID. The caller
+    // fills in the client, the key, and for a put the value and the get whose context it
+    // carries. Without such a get, a put carries `context`.
+    int Invoke(Operation operation, const std::string &context = "");
+
+    // Waits up to `ms` for a reply, then records all replies that have arrived. An operation
+    // whose connection was closed is abandoned.
+    void Poll(int ms);
+
+    bool IsPending(int op) const;
+    // Stops waiting for the reply. The outcome of the operation stays unknown.
+    void Abandon(int op);
+
+    const History &Operations() const
+    {
+        return history_;
+    }
+    // The position of the next invocation or return.
+    uint64_t NextPosition() const
+    {
+        return position_ + 1;
+    }
+
+  private:
+    struct Connection {
+        std::unique_ptr<RespClient> resp;
+        uint64_t commands = 0;
+    };
+
+    Connection TakeConnection(node_id node);
+    void Return(int op, const RespAnswer &answer);
+
+    RealCluster *cluster_;
+    History history_;
+    uint64_t position_ = 0;
+    std::map<int, std::string> contexts_; // of successful gets, in hexadecimal
+    std::map<int, Connection> pending_;
+    std::multimap<node_id, Connection> idle_;
+};
+
+// The error code in a node's reply, such as DYN_EUNAVAILABLE for "UNAVAILABLE ...". A command
+// that the client port itself rejects gives DYN_EINVAL.
+int ErrorCodeOf(const RespAnswer &answer);
+
+} // namespace judge

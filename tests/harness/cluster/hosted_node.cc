@@ -1,0 +1,227 @@
+#include "harness/cluster/hosted_node.h"
+
+#include "harness/cluster/node_process.h"
+#include "harness/options.h"
+#include "harness/report.h"
+#include "harness/trial.h"
+#include "harness/world/node_host.h"
+#include "harness/world/requests.h"
+#include "harness/world/trace_log.h"
+
+extern "C" {
+#include "runtime/node_main.h"
+#include "wire/wire.h"
+}
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+constexpr std::string_view kHostedFlag = "--hosted-node";
+constexpr std::string_view kBudgetFlag = "--budget-mb=";
+
+// The sender of messages that the runtime injects for DYN.HELD and DYN.STATUS.
+constexpr node_id kRuntimeSender = UINT32_MAX;
+
+Entries ReadEntries(env *env)
+{
+    Entries entries;
+    slice key = {nullptr, 0}, value;
+
+    while (env_next(env, key, &key, &value) == DYN_OK)
+        entries.emplace(View(key), View(value));
+    return entries;
+}
+
+// Forwards the runtime's events to the host, and replays the resulting effects.
+class HostedProgram
+{
+  public:
+    std::string name;
+    size_t budget_bytes = 0;
+
+    void Open(const config &config, env *env)
+    {
+        Effects effects;
+
+        setup_.program = name;
+        setup_.self = config.self;
+        setup_.members.assign(config.members,
+                              config.members + config.member_count);
+        setup_.ring = config.ring;
+        setup_.disk = config.disk;
+#define CONFIG_VALUE(name, least, most, usual, text) setup_.name = config.name;
+#include "dynamo/config.def"
+        host_ = MakeNode();
+        const int code =
+            host_->Open(setup_, env_now_ms(env), env_random(env, UINT64_MAX),
+                        ReadEntries(env), &effects);
+        if (code != DYN_OK)
+            throw Violation{"expectation", "open gives DYN_OK (0)",
+                            "open gives " + CodeName(code) +
+                                WhyNotOpen(setup_, code, effects)};
+        Replay(effects, env);
+    }
+
+    void Request(env *env, request_id id, const request &asked)
+    {
+        Replay(host_->Request(env_now_ms(env), id, Slice(RequestBytes(asked))),
+               env);
+    }
+
+    void Message(env *env, node_id from, const message &message)
+    {
+        std::vector<uint8_t> bytes(message_encode(&message, nullptr, 0));
+        int decoded = DYN_OK;
+
+        message_encode(&message, bytes.data(), bytes.size());
+        Replay(host_->Message(env_now_ms(env), from,
+                              {bytes.data(), bytes.size()}, &decoded),
+               env, from);
+    }
+
+    void Timer(env *env, timer_id timer, int kind, uint64_t arg)
+    {
+        Replay(host_->Timer(env_now_ms(env), timer, kind, arg), env);
+    }
+
+  private:
+    void Replay(const Effects &effects, env *env, node_id sender = 0)
+    {
+        spent_bytes_ += WeightOf(effects);
+        if (budget_bytes > 0 && spent_bytes_ > budget_bytes)
+            throw Violation{
+                "expectation",
+                "a few operations end after a few thousand events",
+                "the node keeps sending messages, setting timers or "
+                "writing to its store, and was stopped"};
+        for (const std::string &note : PrintedNotes(host_->TakePrinted())) {
+            env_note(env, "%s", note.c_str());
+            if (budget_bytes == 0)
+                std::fprintf(stderr, "node %u %s\n", setup_.self, note.c_str());
+        }
+        for (size_t i = 0; i < effects.count; i++)
+            if (IsValid(effects.list[i], sender))
+                env_replay(env, &effects.list[i]);
+    }
+
+    // Applies the simulator's rules. The runtime would treat an invalid effect as its own
+    // failure, which would count as an infrastructure error.
+    bool IsValid(const effect &effect, node_id sender)
+    {
+        const std::vector<node_id> &members = setup_.members;
+        message message;
+        reply reply;
+
+        if (effect.kind == EFFECT_REPLY &&
+            reply_decode(&reply, values_, effect.bytes) != DYN_OK)
+            throw Violation{"expectation", "a reply is one of the contract",
+                            "the node sent a reply that cannot be read"};
+        if (effect.kind != EFFECT_SEND)
+            return true;
+        if (!(effect.to == kRuntimeSender && sender == kRuntimeSender) &&
+            std::count(members.begin(), members.end(), effect.to) == 0)
+            throw Violation{
+                "expectation", "messages go to members of the cluster",
+                "the node sends a message to node " +
+                    std::to_string(effect.to) + ", which does not exist"};
+        // message.h specifies that a malformed message is lost.
+        return message_decode(&message, effect.bytes) == DYN_OK;
+    }
+
+    NodeSetup setup_;
+    std::unique_ptr<NodeHost> host_;
+    size_t spent_bytes_ = 0;
+    slice values_[REPLY_VALUES_MAX];
+};
+
+// Never destroyed: the host exits when the node does.
+HostedProgram *hosted = nullptr;
+
+// Exceptions must not unwind through the runtime, which is C.
+template <typename Handler>
+void Guard(Handler handler)
+{
+    try {
+        handler();
+    } catch (const Violation &violation) {
+        ReportFailureAndWait({violation, false});
+    } catch (const std::exception &error) {
+        ReportFailureAndWait({{"infra", "", error.what()}, true});
+    }
+}
+
+const program *HostedLookup(const char *name)
+{
+    static const program forwarder = {
+        "hosted",
+        [](node **state, const config *config, env *env) -> int {
+            Guard([&] { hosted->Open(*config, env); });
+            *state = reinterpret_cast<node *>(hosted);
+            return DYN_OK;
+        },
+        [](node *, env *env, request_id id, const request *asked) {
+            Guard([&] { hosted->Request(env, id, *asked); });
+        },
+        [](node *, env *env, node_id from, const message *message) {
+            Guard([&] { hosted->Message(env, from, *message); });
+        },
+        [](node *, env *env, timer_id timer, int kind, uint64_t arg) {
+            Guard([&] { hosted->Timer(env, timer, kind, arg); });
+        },
+        [](node *) {},
+    };
+
+    hosted->name = name;
+    return &forwarder;
+}
+
+} // namespace
+
+std::vector<std::string> HostedNodeCommand(uint32_t budget_mb)
+{
+    static const std::string self =
+        std::filesystem::read_symlink("/proc/self/exe");
+    const Options &options = TheOptions();
+    std::vector<std::string> command = {
+        self, std::string(kHostedFlag),
+        std::string(kBudgetFlag) + std::to_string(budget_mb),
+        "--host=" + options.host, "--lab=" + options.lab};
+
+    for (const std::string &word : options.wrap)
+        command.push_back("--wrap=" + word);
+    for (const std::string &word : options.symbolizer)
+        command.push_back("--symbolizer=" + word);
+    command.push_back("--");
+    return command;
+}
+
+void RunIfHostedNode(int argc, char **argv)
+{
+    if (argc < 3 || argv[1] != kHostedFlag)
+        return;
+    char **const end = argv + argc;
+    char **const separator = std::find(argv, end, std::string_view("--"));
+    std::vector<char *> judge_argv(argv + 2, separator);
+    int judge_argc = static_cast<int>(judge_argv.size());
+
+    if (separator == end || std::string_view(argv[2]).find(kBudgetFlag) != 0)
+        return;
+    hosted = new HostedProgram;
+    hosted->budget_bytes = ReadNumber(argv[2] + kBudgetFlag.size()).value_or(0)
+                           << 20;
+    judge_argv.push_back(nullptr);
+    ParseOptions(&judge_argc, judge_argv.data());
+    Guard(OpenReport);
+    *separator = argv[0];
+    _exit(
+        node_main(static_cast<int>(end - separator), separator, HostedLookup));
+}
+
+} // namespace judge

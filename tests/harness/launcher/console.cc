@@ -1,0 +1,78 @@
+#include "harness/launcher/console.h"
+
+#include "harness/diagnosis.h"
+#include "harness/failure_files.h"
+#include "harness/trace_page.h"
+#include "harness/unwritten.h"
+
+#include <csignal>
+#include <cstdio>
+#include <filesystem>
+
+namespace judge
+{
+namespace
+{
+
+volatile std::sig_atomic_t stop_signal = 0;
+
+} // namespace
+
+void Print(const std::string &text)
+{
+    std::fputs(text.c_str(), stdout);
+    std::fflush(stdout);
+}
+
+std::string DescribeFailure(const Violation &violation)
+{
+    std::string text = Printable(violation.seen);
+
+    if (text.empty() || text.back() != '\n')
+        text += "\n";
+    if (text.find("DYN_ETODO") == std::string::npos)
+        return text;
+    const Place stub = StubBehindFailure(violation.seen);
+    if (stub.function.empty())
+        return text;
+    return text + stub.function +
+           (stub.file.empty() ? "" : " in " + stub.file) +
+           " is still a stub. Write it first.\n";
+}
+
+std::string WriteTracePage(const std::string &trace, const std::string &path,
+                           const std::string &root)
+{
+    const std::filesystem::path page =
+        std::filesystem::absolute(path + ".html").lexically_normal();
+
+    std::filesystem::create_directories(page.parent_path());
+    WriteFile(path + ".jsonl", trace);
+    WriteFile(page, TracePage(trace, root + "/labs/trace"));
+    return "file://" + page.string();
+}
+
+void CatchStopSignals()
+{
+    struct sigaction action = {}, previous = {};
+
+    action.sa_handler = [](int number) { stop_signal = number; };
+    sigaction(SIGINT, &action, nullptr);
+    sigaction(SIGTERM, &action, nullptr);
+    sigaction(SIGHUP, nullptr, &previous);
+    if (previous.sa_handler != SIG_IGN) // nohup
+        sigaction(SIGHUP, &action, nullptr);
+}
+
+int StopSignal()
+{
+    return stop_signal;
+}
+
+void ThrowIfInterrupted()
+{
+    if (stop_signal != 0)
+        throw Interrupted{};
+}
+
+} // namespace judge

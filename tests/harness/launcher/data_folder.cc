@@ -1,0 +1,199 @@
+#include "harness/launcher/data_folder.h"
+
+#include "harness/launcher/launch_options.h"
+
+#include <fcntl.h>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <sys/file.h>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+namespace fs = std::filesystem;
+
+nlohmann::json FixedSettings(const RealSetup &setup)
+{
+    nlohmann::json settings = {
+        {"nodes", setup.nodes}, {"n", setup.n}, {"program", setup.program}};
+
+    if (setup.first > 0)
+        settings["first"] = setup.first;
+    return settings;
+}
+
+std::string OtherFolder()
+{
+    return Typed("data", "another folder");
+}
+
+[[noreturn]] void CannotUse(const fs::path &path, const std::string &reason)
+{
+    throw UsageError(path.string() + " cannot be used: " + reason + "; try " +
+                     OtherFolder());
+}
+
+// Replaces the file atomically and durably.
+void ReplaceFile(const fs::path &path, const std::string &text)
+{
+    const fs::path temporary = path.string() + ".new";
+    const int file =
+        open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+    const bool written = file >= 0 &&
+                         write(file, text.data(), text.size()) ==
+                             static_cast<ssize_t>(text.size()) &&
+                         fsync(file) == 0 &&
+                         rename(temporary.c_str(), path.c_str()) == 0;
+    const int error = errno;
+
+    close(file);
+    if (!written)
+        CannotUse(path, std::strerror(error));
+    const int folder =
+        open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    fsync(folder); // not every file system supports this
+    close(folder);
+}
+
+} // namespace
+
+DataFolder::DataFolder(const RealSetup &setup)
+    : setup_(setup), settings_file_(setup.data / "cluster.json")
+{
+    Lock();
+    for (const auto &entry : fs::directory_iterator(setup_.data))
+        if (entry.path().filename().string().rfind("node-", 0) == 0 &&
+            fs::exists(entry.path() / "data.mdb"))
+            was_empty_ = false;
+    // Settings without any store bind nobody.
+    if (!was_empty_ && fs::exists(settings_file_))
+        Load();
+}
+
+DataFolder::~DataFolder()
+{
+    std::error_code ignored;
+
+    if (!started_)
+        for (const node_id node : created_)
+            fs::remove_all(StoreOf(node), ignored);
+    close(lock_);
+}
+
+void DataFolder::Lock()
+{
+    std::error_code error;
+
+    fs::create_directories(setup_.data, error);
+    if (error)
+        CannotUse(setup_.data, error.message());
+    lock_ = open((setup_.data / "lock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC,
+                 0644);
+    if (lock_ >= 0 && flock(lock_, LOCK_EX | LOCK_NB) == 0)
+        return;
+    if (errno == EWOULDBLOCK)
+        throw UsageError("a cluster already runs on " + setup_.data.string() +
+                         "; stop it, or use " + OtherFolder());
+    CannotUse(setup_.data, std::strerror(errno));
+}
+
+void DataFolder::Load()
+{
+    std::string options;
+    nlohmann::json found;
+
+    try {
+        found = nlohmann::json::parse(std::ifstream(settings_file_));
+        if (program_is_dynamo(found.at("program").get<std::string>().c_str()))
+            found["program"] = "dynamo";
+        disks_ = found.value("disks", disks_);
+        found.erase("disks");
+        options = Typed("nodes", found.at("nodes").dump()) + " " +
+                  Typed("n", found.at("n").dump()) + " " +
+                  Typed("program", found.at("program"));
+        if (found.contains("first"))
+            options += " " + Typed("first", found["first"].dump());
+    } catch (const nlohmann::json::exception &) {
+        throw UsageError(settings_file_.string() +
+                         " is damaged; restore it, or use " + OtherFolder());
+    }
+    if (found != FixedSettings(setup_))
+        throw UsageError(setup_.data.string() +
+                         " holds the stores of a cluster of " + options +
+                         "; use these options, or " + OtherFolder());
+    started_ = true;
+}
+
+void DataFolder::Save() const
+{
+    nlohmann::json settings = FixedSettings(setup_);
+
+    if (!disks_.empty())
+        settings["disks"] = disks_;
+    ReplaceFile(settings_file_, settings.dump() + "\n");
+}
+
+fs::path DataFolder::StoreOf(node_id node) const
+{
+    return setup_.data / ("node-" + std::to_string(node));
+}
+
+// LMDB treats an empty file as a new store.
+bool DataFolder::HasStore(node_id node) const
+{
+    std::error_code error;
+    const uintmax_t size = fs::file_size(StoreOf(node) / "data.mdb", error);
+
+    return error ? error != std::errc::no_such_file_or_directory : size > 0;
+}
+
+void DataFolder::MarkStarted()
+{
+    if (!started_)
+        Save();
+    started_ = true;
+}
+
+uint32_t DataFolder::PrepareStart(node_id node)
+{
+    const bool requested = wiped_.erase(node) > 0;
+    const uint32_t disk = disks_.count(node) > 0 ? disks_[node] : 1;
+
+    if (HasStore(node))
+        return disk;
+    if (!started_) {
+        if (!fs::exists(StoreOf(node)))
+            created_.insert(node);
+        return disk;
+    }
+    if (!requested && !setup_.HasHints())
+        throw UsageError("its store in " + StoreOf(node).string() +
+                         " is gone, and the program " + setup_.program +
+                         " would lose acknowledged writes if the node rejoined "
+                         "without it. Put the store back, or delete " +
+                         setup_.data.string() + " to start an empty cluster");
+    disks_[node] = disk + 1;
+    Save();
+    return disk + 1;
+}
+
+void DataFolder::AllowEmptyStart(node_id node)
+{
+    wiped_.insert(node);
+}
+
+void DataFolder::Erase()
+{
+    for (node_id node = 1; node <= setup_.nodes; node++)
+        fs::remove_all(StoreOf(node));
+    fs::remove(settings_file_);
+    disks_.clear();
+    wiped_.clear();
+    started_ = false;
+    was_empty_ = true;
+}
+
+} // namespace judge

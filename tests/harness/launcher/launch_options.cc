@@ -1,0 +1,278 @@
+#include "harness/launcher/launch_options.h"
+
+#include "check/history.h"
+#include "harness/options.h"
+#include "harness/report.h"
+#include "harness/script_line.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <getopt.h>
+#include <set>
+
+namespace judge
+{
+namespace
+{
+
+constexpr uint32_t kNodesMax = 99, kGossipMs = 1000;
+
+struct KnownProgram {
+    const char *name, *lab;
+};
+
+// The first program of a lab is its default.
+constexpr KnownProgram kPrograms[] = {{"ring", "lab1"},    {"register", "lab2"},
+                                      {"masking", "lab2"}, {"vclock", "lab3"},
+                                      {"dvv", "lab3"},     {"dynamo", "lab4"}};
+
+const char kHelp[] =
+    R"(A store on this machine, for any Redis client. On a terminal it opens a prompt.
+
+  --nodes COUNT    the number of nodes (5)
+  --program NAME   ring, register, masking, vclock, dvv or dynamo
+  -n COUNT         replicas of each key (3, or all nodes)
+  -r COUNT         replies that a get waits for (a majority of the replicas)
+  -w COUNT         replies that a put waits for (likewise)
+  --first COUNT    the initial members, if nodes are to join and leave (dynamo only)
+  --port PORT      the Redis port of node 1; the others follow (7001)
+  --data FOLDER    where the stores are kept
+  --again-after S  without a terminal: seconds until a node that exited is restarted (2)
+)";
+
+// The options that a scenario's `cluster` line may set too.
+std::vector<std::string> SettingNames()
+{
+    std::vector<std::string> names = {"program", "nodes"};
+
+#define CONFIG_VALUE(name, least, most, usual, text) names.push_back(#name);
+#include "dynamo/config.def"
+    for (std::string &name : names)
+        std::replace(name.begin(), name.end(), '_', '-');
+    return names;
+}
+
+bool IsInstalled()
+{
+    return std::getenv("DYNAMO_LABS_CALLER") != nullptr;
+}
+
+void Store(LaunchOptions *options, const std::string &name,
+           const std::string &value)
+{
+    const size_t equals = value.find('=');
+
+    if (name == "host")
+        options->hosts[value.substr(0, equals)] = value.substr(equals + 1);
+    else if (name == "wrap")
+        options->wrap.push_back(value);
+    else
+        options->values[name] = value;
+}
+
+uint32_t ConfigValue(const LaunchOptions &options, std::string name,
+                     uint32_t otherwise, uint32_t min, uint32_t max)
+{
+    std::replace(name.begin(), name.end(), '_', '-');
+    return static_cast<uint32_t>(
+        options.Number(name, std::min(otherwise, max), min, max));
+}
+
+} // namespace
+
+std::string Typed(const std::string &name, const std::string &value)
+{
+    std::string option = name;
+
+    if (IsInstalled())
+        option = (name.size() == 1 ? "-" : "--") + name;
+    else
+        for (char &c : option)
+            c = static_cast<char>(std::toupper(c));
+    return value.empty() ? option
+                         : option + (IsInstalled() ? " " : "=") + value;
+}
+
+bool LaunchOptions::Has(const std::string &name) const
+{
+    return values.count(name) > 0;
+}
+
+std::string LaunchOptions::Text(const std::string &name,
+                                const std::string &otherwise) const
+{
+    return Has(name) ? values.at(name) : otherwise;
+}
+
+uint64_t LaunchOptions::Number(const std::string &name, uint64_t otherwise,
+                               uint64_t min, uint64_t max) const
+{
+    const auto number = Has(name) ? ReadNumber(Text(name)) : otherwise;
+
+    if (!number || *number < min || *number > max)
+        throw UsageError(Typed(name) + " is " + std::to_string(min) + " to " +
+                         std::to_string(max) + ", not " + Said(Text(name)));
+    return *number;
+}
+
+void LaunchOptions::AddSetting(std::string name, const std::string &value)
+{
+    const std::vector<std::string> known = SettingNames();
+
+    for (char &c : name)
+        c = c == '_' ? '-' : static_cast<char>(std::tolower(c));
+    if (std::count(known.begin(), known.end(), name) == 0)
+        throw UsageError(
+            Said(name) +
+            " is not a setting; the 'cluster' line takes program, "
+            "nodes, and the values of labs/include/dynamo/config.def");
+    values.emplace(name, value);
+}
+
+std::filesystem::path LaunchOptions::Root() const
+{
+    return Text("root", ".");
+}
+
+LaunchOptions ParseLaunchOptions(int argc, char **argv)
+{
+    std::vector<std::string> names = SettingNames();
+    std::vector<option> known;
+    LaunchOptions options;
+    int found, index = 0;
+
+    names.insert(names.end(), {"port", "data", "again-after", "scenario",
+                               "real", "seed", "cycles", "minutes", "trace"});
+    // The Makefile supplies these.
+    names.insert(names.end(),
+                 {"node", "host", "lab", "root", "out", "wrap", "parent"});
+    for (const std::string &name : names)
+        known.push_back({name.c_str(), required_argument, nullptr, 0});
+    known.push_back({"help", no_argument, nullptr, 'h'});
+    known.push_back({});
+    opterr = 0;
+    while ((found = getopt_long(argc, argv, "hn:r:w:", known.data(), &index)) !=
+           -1) {
+        if (found == 'h') {
+            std::printf("usage: %s [OPTION]...\n\n%s",
+                        IsInstalled() ? "dynamo-labs cluster" : argv[0], kHelp);
+            std::exit(0);
+        }
+        if (found == '?')
+            throw UsageError(
+                Said(argv[optind - 1]) +
+                " is not an option, or lacks its value; see --help");
+        if (found == 0)
+            Store(&options, names[size_t(index)], optarg);
+        else
+            Store(&options, {static_cast<char>(found)},
+                  optarg + (optarg[0] == '=' ? 1 : 0));
+    }
+    if (optind < argc && (argv[optind] == std::string("scenario") ||
+                          argv[optind] == std::string("break-nodes")))
+        options.command = argv[optind++];
+    if (optind < argc)
+        throw UsageError(Said(argv[optind]) + " is not an option; see --help");
+    return options;
+}
+
+std::string ProgramOf(const LaunchOptions &options,
+                      const std::string &preferred)
+{
+    std::string wanted = options.Text("program");
+    std::vector<std::string> available;
+
+    for (const KnownProgram &program : kPrograms)
+        if (options.Has("node") || options.hosts.count(program.lab) > 0)
+            available.push_back(program.name);
+    if (available.empty())
+        throw UsageError("there is no complete lab to run; check that SRC has "
+                         "all files of a lab");
+    const auto has = [&](const std::string &name) {
+        return std::count(available.begin(), available.end(), name) > 0;
+    };
+
+    if (wanted.empty())
+        return has(preferred)                            ? preferred
+               : options.hosts.size() != 1 && has("dvv") ? "dvv"
+                                                         : available.front();
+    if (program_is_dynamo(wanted.c_str()))
+        wanted = "dynamo";
+    if (!has(wanted))
+        throw UsageError("there is no program " + Said(wanted) +
+                         " here, only " + Listed(available));
+    return wanted;
+}
+
+RealSetup ClusterOf(const LaunchOptions &options)
+{
+    RealSetup setup;
+
+    setup.program = ProgramOf(options);
+    setup.node = options.Text("node");
+    setup.wrap = options.wrap;
+    const uint32_t member_count = setup.nodes =
+        ConfigValue(options, "nodes", 5, 1, kNodesMax);
+
+    if (options.Has("first") && !setup.HasHints())
+        throw UsageError(Typed("first") + " is for " +
+                         Typed("program", "dynamo") +
+                         ": the other programs have fixed members");
+    if (setup.program == "ring" && options.Text("n", "1") != "1")
+        throw UsageError("lab 1's store does not replicate, so " + Typed("n") +
+                         " is 1");
+    LaunchOptions completed = options;
+    if (setup.program == "ring")
+        completed.values["n"] = "1";
+    if (options.Has("first"))
+        completed.AddSetting("gossip-ms", std::to_string(kGossipMs));
+#define CONFIG_VALUE(name, least, most, usual, text)                           \
+    [[maybe_unused]] const uint32_t name = setup.name =                        \
+        ConfigValue(completed, #name, usual, least, most);
+#include "dynamo/config.def"
+    if (options.Has("first") && first < n)
+        throw UsageError(Typed("first") + " is " + Typed("n") + " to " +
+                         Typed("nodes") + ", " + std::to_string(n) + " to " +
+                         std::to_string(member_count));
+    return setup;
+}
+
+std::string ClusterLine(const RealSetup &setup)
+{
+    const ConfigValues defaults;
+    const std::set<std::string> always = {"n", "r", "w"};
+    std::string line = "cluster program " + setup.program + " nodes " +
+                       std::to_string(setup.nodes);
+
+#define CONFIG_VALUE(name, least, most, usual, text)                           \
+    if (setup.name != defaults.name || always.count(#name) > 0)                \
+        line += " " #name " " + std::to_string(setup.name);
+#include "dynamo/config.def"
+    return line;
+}
+
+void UseHostOf(const LaunchOptions &options, const std::string &program)
+{
+    const std::string lab =
+        std::find_if(
+            std::begin(kPrograms), std::end(kPrograms),
+            [&](const KnownProgram &known) { return known.name == program; })
+            ->lab;
+
+    if (options.hosts.count(lab) == 0)
+        throw UsageError("the host of " + lab +
+                         " is missing; run this command through make");
+    std::vector<std::string> words = {"", "--host=" + options.hosts.at(lab),
+                                      "--lab=" + options.Text("lab")};
+    std::vector<char *> argv;
+    int argc = static_cast<int>(words.size());
+
+    for (std::string &word : words)
+        argv.push_back(word.data());
+    argv.push_back(nullptr);
+    ParseOptions(&argc, argv.data());
+    OpenReport();
+}
+
+} // namespace judge

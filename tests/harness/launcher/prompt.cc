@@ -1,0 +1,234 @@
+// prompt.cc: `make cluster` on a terminal. It adds help, save, page, reset and quit to the
+// commands of scenario/interpreter.h.
+#include "harness/failure_files.h"
+#include "harness/launcher/commands.h"
+#include "harness/launcher/console.h"
+#include "harness/launcher/line_editor.h"
+#include "harness/launcher/persistent_stage.h"
+#include "harness/scenario/interpreter.h"
+#include "harness/script_line.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// A saved scenario waits wherever the user paused between commands, but no longer than this.
+constexpr uint64_t kSavedWaitMaxMs = 3000;
+
+const char kPromptHelp[] =
+    R"(Clients. Any word names a client; its put carries the context of its last get of that key.
+  alice put cart milk at 2   put through node 2; the name and "at 2" are optional
+  alice get cart at 3        get through node 3
+  expect milk eggs           check the last result: values, ok, nothing or unavailable
+  load on | load off | load  start or stop background traffic, or show its statistics
+Inspect
+  show cart                  the key's preference list, and every copy of it
+  show node 3                the node's copies, its hints, and the peers that it suspects
+  show                       which nodes are up, and which links are cut
+Faults. Append "for 500" to undo one after 500 ms.
+  crash 3 | restart 3        kill the process; start it again from its disk
+  pause 3 | resume 3         stop the process; let it continue
+  wipe 3                     restart it with an empty disk
+  cut 1 2 from 3 4 5         partition the network; "cut 1 to 2" cuts one direction
+  slow 3 by 200              its messages take 200 ms
+  heal                       end all faults
+  wait 500                   let 500 ms pass
+)";
+
+const char kLab4Help[] =
+    R"(  settle                     wait until all hints are delivered and the replicas agree
+  join 5 | leave 2           change the members, in a cluster started with FIRST=4
+)";
+
+const char kSessionHelp[] = R"(Session
+  save FILE                  write the commands so far as a scenario, for make scenario
+  page                       draw the session as a web page
+  reset                      delete all data and start again
+  quit                       stop the nodes and keep their data; also Ctrl-C or Ctrl-D
+)";
+
+class Prompt
+{
+  public:
+    Prompt(const LaunchOptions &options, const RealSetup &setup,
+           DataFolder &folder)
+        : options_(options), setup_(setup), folder_(folder),
+          editor_(setup.data / "history",
+                  [this] { Guarded([this] { interpreter_->Tick(); }); })
+    {
+        Start();
+    }
+
+    void Run()
+    {
+        while (const auto line = editor_.ReadLine()) {
+            if (*line == "quit" || *line == "exit")
+                return;
+            if (*line == "reset")
+                Reset(); // if the nodes cannot start, the error ends the session
+            else
+                Guarded([&] { Handle(*line); });
+            if (StopSignal() != 0)
+                break;
+        }
+        Print("\n");
+    }
+
+  private:
+    void Start()
+    {
+        stage_ = std::make_unique<PersistentStage>(
+            setup_, folder_, [this](node_id node, const std::string &lines) {
+                editor_.PrintAbove(lines + "Node " + std::to_string(node) +
+                                   " is down. 'restart " +
+                                   std::to_string(node) +
+                                   "' starts it again.\n");
+            });
+        interpreter_ = std::make_unique<Interpreter>(
+            *stage_,
+            Interpreter::Hooks{
+                [this](const std::string &lines) { editor_.PrintAbove(lines); },
+                ThrowIfInterrupted},
+            1);
+        saved_.clear();
+        Print("Your store (" + setup_.program + ") is running on " +
+              Count(setup_.nodes, "node") + ", with N=" +
+              std::to_string(setup_.n) + " R=" + std::to_string(setup_.r) +
+              " W=" + std::to_string(setup_.w) +
+              ". Redis ports: " + std::to_string(setup_.first_port) + " to " +
+              std::to_string(setup_.first_port + setup_.nodes - 1) +
+              ". Type help.\n");
+        if (!folder_.WasEmpty())
+            Print("It still has the data of an earlier run, in " +
+                  setup_.data.string() + ". Type reset to start empty.\n");
+    }
+
+    void Reset()
+    {
+        interpreter_.reset();
+        stage_.reset();
+        folder_.Erase();
+        Start();
+    }
+
+    // Prints the error if a command fails. The session continues.
+    void Guarded(const std::function<void()> &action)
+    {
+        try {
+            action();
+        } catch (const Interrupted &) {
+            // Run notices the signal.
+        } catch (const Violation &violation) {
+            editor_.PrintAbove(DescribeFailure(violation));
+        } catch (const std::runtime_error &error) {
+            editor_.PrintAbove(std::string("error: ") + error.what() + "\n");
+        }
+    }
+
+    void Handle(const std::string &text)
+    {
+        const std::string no_file;
+        LineReader in(no_file, 0, text);
+
+        if (in.Take("help") || in.Take("?"))
+            Print(std::string(kPromptHelp) +
+                  (setup_.HasHints() ? kLab4Help : "") + kSessionHelp);
+        else if (in.Take("save"))
+            Save(FileName(in, "save", ""));
+        else if (in.Take("page"))
+            WritePage(FileName(in, "page", setup_.data / "session"));
+        else if (!in.Ended())
+            RunLine(ParseNemesis(text, no_file));
+    }
+
+    static std::string FileName(LineReader &in, const std::string &command,
+                                const std::string &otherwise)
+    {
+        const std::string name = in.Ended() ? otherwise : in.Next();
+
+        if (name.empty() || !in.Ended())
+            throw CommandError("'" + command +
+                               "' takes one file name, as in '" + command +
+                               " mine'");
+        return name;
+    }
+
+    void RunLine(const Nemesis &script)
+    {
+        if (script.lines.empty())
+            throw CommandError("this line only works in a scenario file");
+        const NemesisLine &line = script.lines.front();
+        const uint64_t idle_ms = (stage_->NowUs() - idle_since_us_) / 1000;
+
+        interpreter_->Run(line);
+        // Only background work and scheduled commands depend on the time between commands.
+        if ((setup_.HasHints() || has_scheduled_) && !saved_.empty() &&
+            idle_ms >= 100)
+            saved_ +=
+                "wait " +
+                std::to_string(std::min(idle_ms, kSavedWaitMaxMs) / 100 * 100) +
+                "\n";
+        saved_ += line.text + "\n";
+        if (line.kind == NemesisLine::Kind::Step && !line.scheduled &&
+            (line.step.kind == ScenarioStep::Kind::Put ||
+             line.step.kind == ScenarioStep::Kind::Get))
+            saved_ += "expect " + interpreter_->LastOutcome() + "\n";
+        has_scheduled_ = has_scheduled_ || line.scheduled || line.for_us;
+        idle_since_us_ = stage_->NowUs();
+    }
+
+    // The extension also keeps a slip such as "save starter/ring.c" from destroying work.
+    void Save(std::string path)
+    {
+        if (std::filesystem::path(path).extension() != ".scenario")
+            path += ".scenario";
+        if (std::filesystem::exists(path) && path != last_saved_)
+            throw CommandError(path + " already exists; choose another name");
+        WriteFile(path, "# Saved at the prompt of make cluster.\n" +
+                            ClusterLine(setup_) + "\n" + saved_);
+        last_saved_ = path;
+        Print("Saved. Run it with: make scenario SCENARIO=" + ScriptWord(path) +
+              "\n");
+        if (!folder_.WasEmpty())
+            Print("A scenario starts with an empty store. This session did "
+                  "not, so its results "
+                  "may differ.\n");
+    }
+
+    void WritePage(std::filesystem::path path)
+    {
+        if (path.extension() == ".html")
+            path.replace_extension();
+        Print(WriteTracePage(interpreter_->Trace(), path, options_.Root()) +
+              "\n");
+        if (stage_->Cluster().IsTraceTruncated())
+            Print("The session is long, so the page lacks the later events of "
+                  "some nodes.\n");
+    }
+
+    const LaunchOptions &options_;
+    const RealSetup setup_;
+    DataFolder &folder_;
+    LineEditor editor_;
+    std::unique_ptr<PersistentStage> stage_;
+    std::unique_ptr<Interpreter> interpreter_;
+    std::string saved_,
+        last_saved_; // the lines of the scenario so far, and its file
+    uint64_t idle_since_us_ = 0;
+    bool has_scheduled_ = false;
+};
+
+} // namespace
+
+int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
+              DataFolder &folder)
+{
+    Prompt(options, setup, folder).Run();
+    Print("Stopped. The data stays in " + setup.data.string() + ".\n");
+    return 0;
+}
+
+} // namespace judge

@@ -1,0 +1,123 @@
+// run_scenario.cc: `make scenario`: runs a file in the simulator or on real nodes.
+#include "harness/launcher/commands.h"
+#include "harness/launcher/console.h"
+#include "harness/scenario/interpreter.h"
+#include "harness/scenario/real_stage.h"
+#include "harness/scenario/replicas.h"
+#include "harness/scenario/simulated_stage.h"
+
+namespace judge
+{
+namespace
+{
+
+constexpr uint32_t kSimulatedSettleMs = 20; // a message takes 1 ms
+
+Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
+{
+    Setup setup;
+
+    static_cast<ConfigValues &>(setup) = real;
+    setup.program = real.program;
+    setup.nodes = real.nodes;
+    setup.ring = real.ring;
+    setup.faults.script = std::make_shared<const Nemesis>(
+        script); // for faults of single messages
+    return setup;
+}
+
+[[noreturn]] void RefuseLine(const Nemesis &script, const NemesisLine &line,
+                             const CommandError &error)
+{
+    throw UsageError(script.file + ":" + std::to_string(line.number) + ": " +
+                     error.what());
+}
+
+void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated)
+{
+    if (!simulated && !script.messages.empty())
+        throw UsageError(script.file +
+                         ": faults of single messages exist only in the "
+                         "simulator; run it without REAL=1");
+    for (const NemesisLine &line : script.lines) {
+        try {
+            CheckLine(line, setup, simulated);
+        } catch (const CommandError &error) {
+            RefuseLine(script, line, error);
+        }
+    }
+}
+
+// Prints each line before its result. A successful `expect` prints nothing.
+void RunLines(Interpreter &interpreter, const Nemesis &script)
+{
+    for (const NemesisLine &line : script.lines) {
+        if (line.kind != NemesisLine::Kind::Step ||
+            line.step.kind != ScenarioStep::Kind::Expect)
+            Print("> " + Printable(line.text) + "\n");
+        try {
+            interpreter.Run(line);
+        } catch (const CommandError &error) {
+            RefuseLine(script, line, error);
+        }
+    }
+    interpreter.Finish();
+}
+
+} // namespace
+
+int RunScenario(LaunchOptions options)
+{
+    if (!options.Has("scenario"))
+        throw UsageError(
+            "name a file, as in: make scenario SCENARIO=mine.scenario");
+    const Nemesis script = ReadNemesis(options.Text("scenario"));
+    const bool real = options.Text("real", "0") != "0";
+    const uint64_t seed = options.Number("seed", 1, 0, UINT64_MAX);
+    const std::string name = std::filesystem::path(script.file).stem();
+    const std::string head = ",\"test\":" + JsonString(name);
+
+    for (const auto &[setting, value] : script.cluster)
+        options.AddSetting(setting, value);
+    RealSetup setup = ClusterOf(options);
+    const Setup simulated = SimulatedSetup(setup, script);
+    Trial trial(nullptr, Choices(seed));
+    std::unique_ptr<Stage> stage;
+
+    CheckScript(script, NodeOf(simulated, 1), !real);
+    UseHostOf(options, setup.program);
+    Print(ClusterLine(setup) +
+          (real ? "   # real processes" : "   # simulated") +
+          ", SEED=" + std::to_string(seed) + "\n");
+    setup.traced = setup.stepped = true;
+    setup.budget_mb = 128;
+    setup.trace_mb = 8;
+    trial.Trace(head);
+    if (real)
+        stage = std::make_unique<RealStage>(setup, head);
+    else
+        stage = std::make_unique<SimulatedStage>(trial, simulated,
+                                                 kSimulatedSettleMs);
+    CheckCoordinator(*stage, 1);
+    Interpreter interpreter(*stage, {Print, ThrowIfInterrupted}, seed);
+    bool node_failed = false;
+
+    try {
+        RunLines(interpreter, script);
+    } catch (const Violation &violation) {
+        Print("FAILED " + DescribeFailure(violation));
+        node_failed = true;
+    }
+    const size_t failed = interpreter.FailedExpectations();
+    if (!node_failed)
+        Print(failed == 0 ? "\nNo expectation failed.\n"
+                          : "\n" + Count(failed, "expectation") + " failed.\n");
+    Print("Page: " +
+          WriteTracePage(interpreter.Trace(),
+                         options.Text("out", ".") + "/" + name,
+                         options.Root()) +
+          "\n");
+    return node_failed || failed > 0 ? 1 : 0;
+}
+
+} // namespace judge

@@ -1,0 +1,11 @@
+// unit_launcher.cc: dynamo-cluster, compiled as one.
+#include "break_nodes.cc"
+#include "console.cc"
+#include "data_folder.cc"
+#include "launch_options.cc"
+#include "launcher_main.cc"
+#include "line_editor.cc"
+#include "persistent_stage.cc"
+#include "prompt.cc"
+#include "run_scenario.cc"
+#include "supervisor.cc"

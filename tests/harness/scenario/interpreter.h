@@ -1,0 +1,105 @@
+// interpreter.h: runs the lines of a script (nemesis.h) on a stage, and prints the results.
+#pragma once
+
+#include "harness/scenario/background_load.h"
+#include "harness/scenario/stage.h"
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <random>
+#include <set>
+
+namespace judge
+{
+
+// A line that cannot run, such as a put at a node that is down. The message names the fix.
+struct CommandError : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+// Throws a CommandError if no cluster with this configuration could run the line.
+void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated);
+
+class Interpreter
+{
+  public:
+    struct Hooks {
+        std::function<void(const std::string &lines)> print;
+        std::function<void()> on_tick; // may throw to interrupt a command
+    };
+
+    // `seed` decides which node `any` is.
+    Interpreter(Stage &stage, Hooks hooks, uint64_t seed);
+
+    // Runs a line, or schedules it. Its times count from now. Throws a CommandError.
+    void Run(const NemesisLine &line);
+
+    // Lets up to one tick pass, and runs what is due.
+    void Tick();
+    // Runs until nothing is scheduled and every operation has been reported.
+    void Finish();
+
+    // The words after `expect` that match the latest operation.
+    std::string LastOutcome() const;
+    size_t FailedExpectations() const
+    {
+        return failed_expectations_;
+    }
+
+    // The stage's trace, with the names of the clients.
+    std::string Trace();
+
+  private:
+    struct Client {
+        int number = 0;
+        node_id node = 0;                    // the node that it used last
+        std::map<std::string, int> last_get; // by key
+    };
+
+    // interpreter.cc
+    void At(uint64_t time_us, std::function<void()> action);
+    void Execute(const NemesisLine &line, uint64_t round);
+    void Step(const NemesisLine &line);
+    void Wait(uint64_t us);
+    void Converge();
+    void SetLoad(std::optional<uint32_t> rate);
+
+    // interpreter_clients.cc
+    Client &ClientNamed(const std::string &name);
+    node_id CoordinatorFor(const ScenarioStep &step);
+    void StartOperation(const NemesisLine &line);
+    void ReportFinished();
+    void AwaitLast();
+    std::string Describe(const Operation &operation);
+    void Expect(const NemesisLine &line);
+
+    // interpreter_faults.cc
+    std::vector<node_id> Select(const NemesisNodes &nodes, uint64_t round,
+                                const std::vector<node_id> &first_side = {});
+    void Fault(const NemesisLine &line, uint64_t round);
+    void FaultOfNode(const NemesisLine &line, node_id node);
+    void SetCuts(const std::vector<node_id> &from,
+                 const std::vector<node_id> &to, bool one_way, bool cut);
+    void ChangeMembership(node_id who, bool joins);
+
+    Stage &stage_;
+    const Hooks hooks_;
+    std::mt19937_64 random_;
+    std::deque<NemesisLine> lines_; // scheduled actions point into it
+    std::multimap<uint64_t, std::function<void()>> schedule_; // by time
+    std::map<std::string, Client> clients_;
+    std::set<std::string> keys_; // that clients have used
+    std::map<int, const NemesisLine *>
+        unreported_; // operations, with their lines
+    std::optional<int> last_op_;
+    std::set<std::pair<node_id, node_id>> cuts_;
+    std::unique_ptr<BackgroundLoad> load_;
+    size_t failed_expectations_ = 0;
+};
+
+// Whether the line needs a feature that only the simulator has.
+bool NeedsSimulator(const NemesisLine &line);
+
+} // namespace judge

@@ -1,0 +1,215 @@
+#include "harness/scenario/real_stage.h"
+
+#include "harness/cluster/node_store.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace judge
+{
+namespace
+{
+
+// Every round of AwaitIdle moves each message at least half a hop, however slow the machine is.
+// The limit only matters for nodes that never stop sending.
+constexpr int kIdleRoundsMax = 50;
+
+} // namespace
+
+NodeSetup SetupOfNode(const RealCluster &cluster, node_id node)
+{
+    NodeSetup setup;
+
+    static_cast<ConfigValues &>(setup) = cluster.Setup();
+    setup.program = cluster.Setup().program;
+    setup.self = node;
+    setup.members = cluster.Nodes();
+    setup.ring = cluster.Setup().ring;
+    setup.disk = cluster.DiskOf(node);
+    return setup;
+}
+
+RealStage::RealStage(const RealSetup &setup, std::string trace_head)
+    : cluster_(setup), clients_(&cluster_), trace_head_(std::move(trace_head))
+{
+}
+
+NodeSetup RealStage::SetupOf(node_id node) const
+{
+    return SetupOfNode(cluster_, node);
+}
+
+// ---- Clients ----
+
+int RealStage::Invoke(const Operation &operation, const std::string &context)
+{
+    return clients_.Invoke(operation, context);
+}
+
+bool RealStage::IsPending(int op) const
+{
+    return clients_.IsPending(op);
+}
+
+const History &RealStage::Operations() const
+{
+    return clients_.Operations();
+}
+
+std::optional<int> RealStage::ChangeMembership(node_id node, node_id who,
+                                               bool joins)
+{
+    const auto answer = cluster_.Ask(
+        node, {joins ? "DYN.JOIN" : "DYN.LEAVE", std::to_string(who)});
+
+    return answer ? std::optional(ErrorCodeOf(*answer)) : std::nullopt;
+}
+
+// ---- Faults ----
+
+bool RealStage::IsUp(node_id node) const
+{
+    return cluster_.IsUp(node);
+}
+
+bool RealStage::IsPaused(node_id node) const
+{
+    return cluster_.IsPaused(node);
+}
+
+void RealStage::Crash(node_id node)
+{
+    // A failure that has not been noticed yet must not be mistaken for this fault.
+    if (const auto failure = cluster_.Reap(node))
+        OnFailure(node, *failure);
+    else
+        cluster_.Crash(node);
+}
+
+void RealStage::Restart(node_id node)
+{
+    cluster_.Restart(node);
+    cluster_.AwaitConnected();
+}
+
+void RealStage::Wipe(node_id node)
+{
+    cluster_.Wipe(node);
+}
+
+void RealStage::Pause(node_id node)
+{
+    cluster_.Pause(node);
+}
+
+void RealStage::Resume(node_id node)
+{
+    cluster_.Resume(node);
+    cluster_.AwaitConnected();
+}
+
+void RealStage::SetCut(node_id from, node_id to, bool cut)
+{
+    if (cut)
+        cluster_.Cut(from, to);
+    else
+        cluster_.Join(from, to);
+}
+
+void RealStage::Slow(node_id node, uint32_t ms)
+{
+    delay_ms_[node] = ms > 1 ? ms : 0;
+    cluster_.TraceEvent(nlohmann::ordered_json{
+        {"e", "slow"},
+        {"n", node},
+        {"factor", ms}}.dump());
+    for (const node_id other : cluster_.Nodes()) {
+        const uint32_t delay_ms = std::max(delay_ms_[node], delay_ms_[other]);
+
+        cluster_.Delay(node, other, delay_ms);
+        cluster_.Delay(other, node, delay_ms);
+    }
+}
+
+void RealStage::Heal()
+{
+    for (const node_id node : cluster_.Nodes()) {
+        if (delay_ms_[node] > 0)
+            Slow(node, 1);
+        for (const node_id other : cluster_.Nodes())
+            cluster_.Join(node, other);
+    }
+    for (const node_id node : cluster_.Nodes())
+        if (!IsUp(node))
+            Restart(node);
+        else if (IsPaused(node))
+            Resume(node);
+}
+
+bool RealStage::IsSimulated() const
+{
+    return false;
+}
+
+void RealStage::Follow(const NemesisLine &)
+{
+    throw std::logic_error("this fault exists only in the simulator");
+}
+
+// ---- Time ----
+
+uint64_t RealStage::NowUs() const
+{
+    return cluster_.NowUs();
+}
+
+void RealStage::Collect(int wait_ms)
+{
+    clients_.Poll(wait_ms);
+    for (const node_id node : cluster_.Nodes())
+        if (const auto failure = cluster_.Reap(node))
+            OnFailure(node, *failure);
+}
+
+void RealStage::Advance(uint32_t ms)
+{
+    if (!cluster_.Setup().stepped) {
+        Collect(static_cast<int>(ms));
+        return;
+    }
+    for (uint32_t passed = 0; passed < ms; passed += kTickMs) {
+        cluster_.AdvanceClock(std::min(kTickMs, ms - passed));
+        Settle();
+    }
+}
+
+void RealStage::Settle()
+{
+    Collect(0); // sends requests whose connections were still being established
+    cluster_.AwaitIdle(kIdleRoundsMax);
+    Collect(0);
+}
+
+void RealStage::OnFailure(node_id, const NodeFailure &failure)
+{
+    failure.Throw();
+}
+
+// ---- Inspection ----
+
+Entries RealStage::Stored(node_id node)
+{
+    return ReadStore(cluster_.StoreFolder(node));
+}
+
+std::string RealStage::StatusOf(node_id node)
+{
+    return cluster_.Ask(node, {"DYN.STATUS"}).value_or(RespAnswer()).text;
+}
+
+std::string RealStage::Trace()
+{
+    return cluster_.Trace(trace_head_);
+}
+
+} // namespace judge

@@ -1,0 +1,66 @@
+// real_stage.h: a stage of real processes.
+#pragma once
+
+#include "harness/cluster/clients.h"
+#include "harness/cluster/real_cluster.h"
+#include "harness/scenario/stage.h"
+
+#include <map>
+
+namespace judge
+{
+
+class RealStage : public Stage
+{
+  public:
+    // `setup` must be proxied and on disk. `trace_head` is passed to RealCluster::Trace.
+    explicit RealStage(const RealSetup &setup, std::string trace_head = "");
+
+    RealCluster &Cluster()
+    {
+        return cluster_;
+    }
+
+    NodeSetup SetupOf(node_id node) const override;
+    int Invoke(const Operation &operation,
+               const std::string &context = "") override;
+    bool IsPending(int op) const override;
+    const History &Operations() const override;
+    std::optional<int> ChangeMembership(node_id node, node_id who,
+                                        bool joins) override;
+    bool IsUp(node_id node) const override;
+    bool IsPaused(node_id node) const override;
+    void Crash(node_id node) override;
+    void Restart(node_id node) override;
+    void Wipe(node_id node) override;
+    void Pause(node_id node) override;
+    void Resume(node_id node) override;
+    void SetCut(node_id from, node_id to, bool cut) override;
+    void Slow(node_id node, uint32_t ms) override;
+    void Heal() override;
+    bool IsSimulated() const override;
+    void Follow(const NemesisLine &line) override;
+    uint64_t NowUs() const override;
+    void Advance(uint32_t ms) override;
+    void Settle() override;
+    Entries Stored(node_id node) override;
+    std::string StatusOf(node_id node) override;
+    std::string Trace() override;
+
+  protected:
+    // Called when a node has failed by itself and is down. By default, throws the failure.
+    virtual void OnFailure(node_id node, const NodeFailure &failure);
+
+  private:
+    void Collect(int wait_ms);
+
+    RealCluster cluster_;
+    RealClients clients_;
+    const std::string trace_head_;
+    std::map<node_id, uint32_t> delay_ms_;
+};
+
+// The configuration with which a node of the cluster opens.
+NodeSetup SetupOfNode(const RealCluster &cluster, node_id node);
+
+} // namespace judge

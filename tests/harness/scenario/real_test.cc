@@ -1,0 +1,246 @@
+#include "harness/scenario/real_test.h"
+
+#include "harness/diagnosis.h"
+#include "harness/options.h"
+#include "harness/trace_reader.h"
+#include "harness/world/world.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace judge
+{
+namespace
+{
+
+const char kMustSucceed[] =
+    "an operation succeeds if enough of the key's replicas are reachable";
+
+// Replaces the positions in the history by the numbers of the trace's events, which findings cite.
+History Renumbered(History history, const std::string &trace)
+{
+    for (const TraceEvent &event : ReadTrace(trace).events)
+        if (event.kind == "invoke")
+            history.at(*event.op).invoked = event.number;
+        else if (event.kind == "return")
+            history.at(*event.op).returned = event.number;
+    return history;
+}
+
+} // namespace
+
+RealSetup RealTestSetup(const std::string &program, uint32_t nodes)
+{
+    RealSetup setup;
+
+    setup.program = program;
+    setup.nodes = nodes;
+    setup.retry_ms = 2 * kTickMs;
+    setup.give_up_ms = 20 * kTickMs;
+    setup.sloppy = setup.sync_ms = 0;
+    setup.handoff_ms = UINT32_MAX;
+    setup.stepped = setup.traced = true;
+    // The reference uses less than a twentieth of this budget. It keeps the store from filling up.
+    setup.budget_mb = 32;
+    setup.trace_mb = 1;
+    return setup;
+}
+
+RealTest::RealTest(Trial &t, const RealSetup &setup)
+    : RealStage(setup, t.TraceHead()), t_(t)
+{
+}
+
+RealTest::~RealTest()
+{
+    if (std::uncaught_exceptions() == 0 && TheOptions().trace.empty())
+        return;
+    try {
+        t_.KeepRun(Trace(), "", 0, t_.NextMoment());
+    } catch (const std::exception &) {
+        // The verdict stands without a trace.
+    }
+}
+
+// ---- Operations ----
+
+int RealTest::BeginPut(node_id node, const std::string &key,
+                       const std::string &value, std::optional<int> after_get)
+{
+    Operation put;
+
+    put.client = -1;
+    put.node = node;
+    put.is_put = true;
+    put.key = key;
+    put.value = value;
+    put.context_of = after_get;
+    return Invoke(put);
+}
+
+int RealTest::BeginGet(node_id node, const std::string &key)
+{
+    Operation get;
+
+    get.client = -1;
+    get.node = node;
+    get.key = key;
+    return Invoke(get);
+}
+
+Operation RealTest::Await(int op)
+{
+    // A forwarded put may wait for give_up_ms at two nodes.
+    const uint32_t limit_ms = 4 * Cluster().Setup().give_up_ms;
+
+    Settle();
+    for (uint32_t ms = 0; IsPending(op); ms += kTickMs) {
+        if (ms >= limit_ms)
+            Break("every request is answered, at the latest after give_up_ms",
+                  Told(Operations()[size_t(op)]) + " has no answer after " +
+                      std::to_string(ms) + " ms",
+                  {op});
+        Advance(kTickMs);
+    }
+    const Operation operation = Operations()[size_t(op)];
+    if (operation.code == DYN_ETODO)
+        Break("every handler is written",
+              Told(operation) + " is answered DYN_ETODO", {op});
+    return operation;
+}
+
+int RealTest::ExpectCode(int op, int code, const std::string &rule)
+{
+    const Operation operation = Await(op);
+
+    if (operation.returned == kNever)
+        throw InfraError("the connection to node " +
+                         std::to_string(operation.node) +
+                         " was lost, although the node is running");
+    if (operation.code != code)
+        Break(rule,
+              Told(operation) + " is answered " +
+                  dyn_error_name(operation.code) + " instead of " +
+                  dyn_error_name(code),
+              {op});
+    return op;
+}
+
+int RealTest::Put(node_id node, const std::string &key,
+                  const std::string &value, std::optional<int> after_get)
+{
+    return ExpectCode(BeginPut(node, key, value, after_get), DYN_OK,
+                      kMustSucceed);
+}
+
+int RealTest::Get(node_id node, const std::string &key)
+{
+    return ExpectCode(BeginGet(node, key), DYN_OK, kMustSucceed);
+}
+
+// ---- Faults ----
+
+void RealTest::KillAndRestart(const std::vector<node_id> &nodes)
+{
+    for (const node_id node : nodes)
+        Crash(node);
+    for (const node_id node : nodes)
+        Restart(node);
+}
+
+void RealTest::Isolate(const std::vector<node_id> &nodes)
+{
+    for (const node_id other : Nodes())
+        if (std::count(nodes.begin(), nodes.end(), other) == 0)
+            for (const node_id node : nodes) {
+                SetCut(node, other, true);
+                SetCut(other, node, true);
+            }
+}
+
+// ---- Expectations ----
+
+void RealTest::ExpectValues(int get, const std::vector<std::string> &values,
+                            const std::string &rule)
+{
+    const Operation &operation = Operations().at(size_t(get));
+    const auto listed = [](const std::vector<std::string> &list) {
+        std::vector<std::string> quoted;
+
+        for (const std::string &value : list)
+            quoted.push_back(Quoted(value));
+        return list.empty() ? "nothing" : Listed(quoted);
+    };
+
+    if (ExpectedValues(operation.values) != ExpectedValues(values))
+        Break(rule,
+              Told(operation) + " returned " + listed(operation.values) +
+                  " instead of " + listed(values),
+              {get});
+}
+
+void RealTest::Expect(const std::function<Finding(const History &)> &checker)
+{
+    Settle(); // also reports a node that has failed
+    Finding finding = checker(Operations());
+
+    if (finding.verdict == Finding::Verdict::Undecided)
+        throw std::runtime_error("the checker could not decide: " +
+                                 finding.text);
+    if (finding.verdict == Finding::Verdict::Holds)
+        return;
+    const std::string trace = Trace();
+    const Finding cited = checker(Renumbered(Operations(), trace));
+    if (cited.verdict == Finding::Verdict::Broken) {
+        const std::string where = cited.at ? WhereItWas(trace, cited) : "";
+
+        finding = cited;
+        finding.text += (where.empty() ? "" : ". ") + where;
+    }
+    Break(finding.rule, finding.text, finding.operations, finding.missing);
+}
+
+void RealTest::ExpectWithin(uint32_t ms, const std::string &rule,
+                            const std::function<std::string()> &problem)
+{
+    constexpr uint32_t kIntervalMs = 10 * kTickMs; // `problem` may be expensive
+    std::string remaining;
+
+    Settle();
+    for (uint32_t passed = 0; !(remaining = problem()).empty();
+         passed += kIntervalMs) {
+        if (passed >= ms)
+            Break(rule,
+                  "after " + std::to_string(passed) + " ms, " + remaining);
+        Advance(kIntervalMs);
+    }
+}
+
+void RealTest::Break(const std::string &rule, const std::string &text,
+                     const std::vector<int> &ops, std::optional<int> missing)
+{
+    nlohmann::ordered_json event = {{"e", "violation"},
+                                    {"rule", rule},
+                                    {"text", Printable(text)},
+                                    {"ops", ops}};
+
+    if (missing)
+        event["missing"] = *missing;
+    Cluster().TraceEvent(event.dump());
+    throw Violation{"expectation", rule, text};
+}
+
+void RealTest::OnFailure(node_id node, const NodeFailure &failure)
+{
+    const Violation &violation = failure.violation;
+
+    Cluster().TraceEvent(nlohmann::ordered_json{
+        {"e", "violation"},
+        {"rule",
+         violation.expected.empty() ? violation.kind : violation.expected},
+        {"text", Printable(violation.seen)},
+        {"n", node}}.dump());
+    failure.Throw();
+}
+
+} // namespace judge

@@ -1,0 +1,76 @@
+// real_test.h: a cluster of real processes for a graded test.
+//
+//     GRADED_REAL(RealRegister, SurvivesARestart, "...")
+//     {
+//         RealTest store(t, RealTestSetup("register", 3));
+//         store.Put(1, "x", "a");
+//         store.KillAndRestart({1, 2, 3});
+//         store.ExpectValues(store.Get(2, "x"), {"a"}, "an acknowledged put survives");
+//     }
+//
+// The nodes are hosted (cluster/hosted_node.h), and their clocks are stepped: time advances by
+// one tick only after every node has handled its pending messages. All deadlines count in that
+// time. A slow machine therefore makes a test slower, but cannot change its verdict.
+#pragma once
+
+#include "harness/scenario/real_stage.h"
+#include "harness/trial.h"
+
+#include <functional>
+
+namespace judge
+{
+
+// N = 3 and R = W = 2, with short timeouts, and with lab 4's background work switched off.
+RealSetup RealTestSetup(const std::string &program, uint32_t nodes);
+
+class RealTest : public RealStage
+{
+  public:
+    RealTest(Trial &t, const RealSetup &setup);
+    ~RealTest()
+        override; // passes the trace to the trial, if the test failed or asked for it
+
+    // These start an operation and return its ID. A put carries the context of `after_get`.
+    int BeginPut(node_id node, const std::string &key, const std::string &value,
+                 std::optional<int> after_get = std::nullopt);
+    int BeginGet(node_id node, const std::string &key);
+
+    // Waits until the operation is answered or its node has crashed. The test fails if the node
+    // exceeds give_up_ms by far.
+    Operation Await(int op);
+    // The same, and the test fails unless the operation is answered with `code`.
+    int ExpectCode(int op, int code, const std::string &rule);
+
+    // These run an operation that must succeed, and return its ID.
+    int Put(node_id node, const std::string &key, const std::string &value,
+            std::optional<int> after_get = std::nullopt);
+    int Get(node_id node, const std::string &key);
+
+    // Kills all of these nodes with SIGKILL, then restarts them from their disks.
+    void KillAndRestart(const std::vector<node_id> &nodes);
+    // Cuts all links between these nodes and the others, in both directions.
+    void Isolate(const std::vector<node_id> &nodes);
+
+    // The get must have returned exactly these values, in any order.
+    void ExpectValues(int get, const std::vector<std::string> &values,
+                      const std::string &rule);
+    // Runs a checker from check/ on the history so far.
+    void Expect(const std::function<Finding(const History &)> &checker);
+    // Advances time until `problem` returns an empty string. The test fails if that takes longer
+    // than `ms`.
+    void ExpectWithin(uint32_t ms, const std::string &rule,
+                      const std::function<std::string()> &problem);
+
+    // Fails the test. `ops` are the operations that the report should show.
+    [[noreturn]] void Break(const std::string &rule, const std::string &text,
+                            const std::vector<int> &ops = {},
+                            std::optional<int> missing = std::nullopt);
+
+  private:
+    void OnFailure(node_id node, const NodeFailure &failure) override;
+
+    Trial &t_;
+};
+
+} // namespace judge

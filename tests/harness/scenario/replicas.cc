@@ -1,0 +1,185 @@
+#include "harness/scenario/replicas.h"
+
+#include "harness/bytes.h"
+#include "harness/placement.h"
+#include "harness/world/lone_node.h"
+#include "harness/world/set_text.h"
+
+extern "C" {
+#include "dynamo/handoff.h"
+#include "runtime/programs.h"
+}
+
+#include <map>
+#include <sstream>
+
+namespace judge
+{
+namespace
+{
+
+constexpr size_t kHintHeaderSize = 5; // HINT_PREFIX and the owner
+
+bool IsHint(const NodeSetup &setup, const std::string &store_key)
+{
+    return program_is_dynamo(setup.program.c_str()) &&
+           store_key.size() > kHintHeaderSize &&
+           static_cast<uint8_t>(store_key[0]) == HINT_PREFIX;
+}
+
+KeyCopy OfSet(const std::string &set)
+{
+    const std::vector<std::string> values = SetValues(set);
+
+    // A replica may represent "no versions" as no bytes or as an empty set.
+    return values.empty() ? KeyCopy{}
+                          : KeyCopy{set, SetText(Slice(set)), values};
+}
+
+KeyCopy OfRegister(const OwnedMessage &reply)
+{
+    const std::string version = std::to_string(reply.version.counter) + "." +
+                                std::to_string(reply.version.writer);
+
+    if (reply.version.counter == 0)
+        return {};
+    return {version + " " + reply.value,
+            TraceBytes(reply.value) + " (version " + version + ")",
+            {reply.value}};
+}
+
+std::string Describe(node_id node, const KeyCopy &replica)
+{
+    return "node " + std::to_string(node) + " holds " +
+           (replica.values.empty() ? "nothing" : replica.text);
+}
+
+} // namespace
+
+std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
+                                const std::vector<std::string> &keys)
+{
+    std::vector<KeyCopy> replicas;
+
+    if (setup.program ==
+        "ring") { // labs/lab1-ring/store.c stores values as they are
+        for (const std::string &key : keys)
+            if (const auto found = stored.find(key); found != stored.end())
+                replicas.push_back({"=" + found->second,
+                                    TraceBytes(found->second),
+                                    {found->second}});
+            else
+                replicas.emplace_back();
+    } else if (!program_has_contexts(setup.program.c_str())) {
+        for (const OwnedMessage &reply :
+             RepliesOfCopy(setup, stored, keys, MESSAGE_READ, MESSAGE_VALUE))
+            replicas.push_back(OfRegister(reply));
+    } else {
+        // Otherwise the copy would add its hints, or ask former owners before it replies.
+        for (auto entry = stored.begin(); entry != stored.end();)
+            entry = IsHint(setup, entry->first) ? stored.erase(entry)
+                                                : std::next(entry);
+        setup.gossip_ms = setup.sync_ms = 0;
+        for (const std::string &set : HeldOf(setup, stored, keys))
+            replicas.push_back(OfSet(set));
+    }
+    return replicas;
+}
+
+std::vector<KeyCopy> ReplicasAt(Stage &stage, node_id node,
+                                const std::vector<std::string> &keys)
+{
+    return ReplicasIn(stage.SetupOf(node), stage.Stored(node), keys);
+}
+
+std::vector<StoredHint> HintsAt(Stage &stage, node_id node)
+{
+    const NodeSetup setup = stage.SetupOf(node);
+    std::vector<StoredHint> hints;
+
+    for (const auto &[store_key, set] : stage.Stored(node))
+        if (IsHint(setup, store_key))
+            hints.push_back(
+                {static_cast<node_id>(FromBigEndian(store_key.substr(1, 4))),
+                 store_key.substr(kHintHeaderSize), OfSet(set)});
+    return hints;
+}
+
+std::vector<node_id> StatusList(Stage &stage, node_id node,
+                                const std::string &name)
+{
+    std::istringstream lines(stage.StatusOf(node));
+    std::vector<node_id> nodes;
+
+    for (std::string line; std::getline(lines, line);) {
+        std::istringstream words(line);
+        std::string first;
+
+        if (words >> first && first == name + ":")
+            for (node_id listed; words >> listed;)
+                nodes.push_back(listed);
+    }
+    return nodes;
+}
+
+std::vector<node_id> OwnersOf(Stage &stage, const std::string &key)
+{
+    const NodeSetup setup = stage.SetupOf(1);
+    std::vector<node_id> members;
+
+    if (setup.gossip_ms > 0)
+        for (const node_id node : setup.members)
+            if (members.empty() && stage.IsRunning(node))
+                members = StatusList(stage, node, "members");
+    return Placement(setup.ring, members.empty() ? setup.members : members)
+        .Owners(key, setup.n);
+}
+
+std::string Divergence(Stage &stage, const std::vector<std::string> &keys)
+{
+    std::map<node_id, std::vector<KeyCopy>> replicas;
+
+    for (const node_id node : stage.Nodes())
+        for (const StoredHint &hint : HintsAt(stage, node))
+            return "node " + std::to_string(node) + " still holds a hint of " +
+                   Quoted(hint.key) + " for node " + std::to_string(hint.owner);
+    for (size_t i = 0; i < keys.size(); i++) {
+        const std::vector<node_id> owners = OwnersOf(stage, keys[i]);
+
+        for (const node_id owner : owners) {
+            if (replicas.count(owner) == 0)
+                replicas[owner] = ReplicasAt(stage, owner, keys);
+            const KeyCopy &first = replicas[owners[0]][i],
+                          &other = replicas[owner][i];
+
+            if (other.encoded != first.encoded)
+                return "for the key " + Quoted(keys[i]) + ", " +
+                       Describe(owners[0], first) + ", but " +
+                       Describe(owner, other);
+        }
+    }
+    return "";
+}
+
+void CheckCoordinator(Stage &stage, node_id node)
+{
+    if (program_is_dynamo(stage.SetupOf(node).program.c_str()) &&
+        !StatusList(stage, node, "lab3-coordinator").empty())
+        throw Violation{
+            "expectation", "",
+            "your coordinator.c does not support lab 4 yet: coordinator_rules "
+            "returns NULL. Extend the file as surroundings.h describes, or "
+            "remove "
+            "it to use the reference's."};
+}
+
+std::string NodeList(const std::vector<node_id> &nodes)
+{
+    std::string text;
+
+    for (const node_id node : nodes)
+        text += (text.empty() ? "" : " ") + std::to_string(node);
+    return text;
+}
+
+} // namespace judge

@@ -1,0 +1,58 @@
+"""Finds the processes and ports that a command has left behind."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+
+TIMEOUT_S = 120.0  # far more than a slow machine needs
+LISTENING = "0A"  # the state in /proc/net/tcp
+
+
+def wait_for(what: str, holds: Callable[[], object]) -> None:
+    end = time.monotonic() + TIMEOUT_S
+    while not holds():
+        assert time.monotonic() < end, f"timed out waiting until {what}"
+        time.sleep(0.01)
+
+
+def processes_with(tmpdir: Path) -> dict[int, bytes]:
+    """The command lines of the live processes that inherited this TMPDIR, by PID."""
+    found = {}
+    for entry in Path("/proc").iterdir():
+        with suppress(OSError, ValueError):  # not a process, gone, or not ours
+            if f"TMPDIR={tmpdir}".encode() in (entry / "environ").read_bytes().split(
+                b"\0"
+            ):
+                found[int(entry.name)] = (entry / "cmdline").read_bytes()
+    return found
+
+
+def nodes_with(tmpdir: Path) -> list[int]:
+    return [
+        pid for pid, command in processes_with(tmpdir).items() if b"--id=" in command
+    ]
+
+
+def listening() -> set[str]:
+    """The inodes of all listening sockets on this machine."""
+    lines = Path("/proc/net/tcp").read_text(encoding="ascii").splitlines()[1:]
+    return {fields[9] for fields in map(str.split, lines) if fields[3] == LISTENING}
+
+
+def sockets_of(tmpdir: Path) -> set[str]:
+    """The inodes of the listening sockets of those processes."""
+    held = set()
+    for pid in processes_with(tmpdir):
+        with suppress(OSError):
+            held |= {os.readlink(fd) for fd in Path(f"/proc/{pid}/fd").iterdir()}
+    return {inode for inode in listening() if f"socket:[{inode}]" in held}
+
+
+def check_nothing_is_left(tmpdir: Path, sockets: set[str]) -> None:
+    wait_for("the processes have exited", lambda: not processes_with(tmpdir))
+    wait_for("the ports are closed", lambda: not sockets & listening())
+    assert not list(tmpdir.iterdir())
