@@ -1,0 +1,142 @@
+// Lab 1's store (labs/lab1-ring/store.c) on real processes, each with its own copy of your ring.
+#include "harness/placement.h"
+#include "harness/scenario/real_test.h"
+#include "harness/scenario/replicas.h"
+
+#include <map>
+
+namespace judge
+{
+namespace
+{
+
+constexpr uint32_t kNodes = 3, kKeys = 24;
+
+RealSetup RingStore(Trial &t)
+{
+    RealSetup setup = RealTestSetup("ring", kNodes);
+
+    setup.n = setup.r = setup.w = 1;
+    setup.give_up_ms = 3 * kTickMs;
+    setup.ring.seed = t.Choose(1000);
+    return setup;
+}
+
+// Stores "value of KEY" under each key, through all nodes in turn.
+void PutAll(RealTest &store, const std::vector<std::string> &keys)
+{
+    std::vector<int> puts;
+
+    for (size_t i = 0; i < keys.size(); i++)
+        puts.push_back(store.BeginPut(node_id(i % kNodes + 1), keys[i],
+                                      "value of " + keys[i]));
+    for (const int put : puts)
+        store.ExpectCode(put, DYN_OK,
+                         "a put succeeds while all nodes are running");
+}
+
+// The nodes that have each key on their disks.
+std::map<std::string, std::vector<node_id>> Holders(RealTest &store)
+{
+    std::map<std::string, std::vector<node_id>> holders;
+
+    for (const node_id node : store.Nodes())
+        for (const auto &[key, value] : store.Stored(node))
+            holders[key].push_back(node);
+    return holders;
+}
+
+// Reads all keys through one node. Exactly the keys of `failed` (0: no node) must be unavailable.
+void GetAll(RealTest &store, node_id through, node_id failed)
+{
+    const char *const rule = "a key is available exactly while its owner is";
+    std::map<int, bool> is_lost;
+
+    for (const auto &[key, holders] : Holders(store))
+        is_lost[store.BeginGet(through, key)] = holders[0] == failed;
+    for (const auto &[get, lost] : is_lost) {
+        store.ExpectCode(get, lost ? DYN_EUNAVAILABLE : DYN_OK, rule);
+        if (!lost)
+            store.ExpectValues(
+                get, {"value of " + store.Operations()[size_t(get)].key},
+                "all nodes agree on the owner of a key");
+    }
+}
+
+// Nodes that compute different owners cannot find each other's keys. The test stores equally many keys
+// on each node, so every fault makes some of them unavailable.
+GRADED_REAL(
+    RealRing, LosesOnlyTheKeysOfAFailedNode,
+    "In a running store, each key is on the disk of its owner only. It is "
+    "unavailable exactly while that node is killed, paused or cut off.")
+{
+    const RealSetup setup = RingStore(t);
+    RealTest store(t, setup);
+    const Placement placement(setup.ring, store.Nodes());
+    std::map<node_id, uint32_t> counts;
+    std::vector<std::string> keys;
+
+    for (int i = 0; keys.size() < kKeys; i++)
+        if (const std::string key = "key" + std::to_string(i);
+            counts[placement.Owners(key, 1)[0]]++ < kKeys / kNodes)
+            keys.push_back(key);
+    PutAll(store, keys);
+    for (const auto &[key, holders] : Holders(store))
+        if (holders != placement.Owners(key, 1))
+            store.Break("a key is stored on the node of the first token at or "
+                        "after its position",
+                        Quoted(key) + " is stored on node " +
+                            NodeList(holders) + " instead of node " +
+                            NodeList(placement.Owners(key, 1)));
+    store.Crash(3);
+    GetAll(store, 1, 3);
+    store.Restart(3);
+    store.Pause(1);
+    GetAll(store, 2, 1);
+    store.Resume(1);
+    store.Isolate({2});
+    GetAll(store, 3, 2);
+    store.Heal();
+    GetAll(store, 3, 0);
+}
+
+// A node rebuilds the table of owners when it restarts. If the result depends on anything but the
+// order of the joins, the node looks for keys in the wrong place.
+GRADED_REAL(
+    RealRing, KeepsPartitionsTogetherAcrossARestart,
+    "In a running store with strategy 3, all keys of a partition are on one "
+    "node, and a restarted node finds them there.")
+{
+    constexpr uint32_t kPartitions = 8;
+    RealSetup setup = RingStore(t);
+
+    setup.ring.strategy = RING_PARTITIONS;
+    setup.ring.partitions = kPartitions;
+    RealTest store(t, setup);
+    std::map<uint32_t, std::string> first_key; // by partition
+    std::vector<std::string> keys;
+
+    for (uint32_t i = 0; i < kKeys; i++)
+        keys.push_back("key" + std::to_string(i));
+    PutAll(store, keys);
+    const auto holders = Holders(store);
+    for (const auto &[key, nodes] : holders) {
+        const std::string &first =
+            first_key.emplace(Md5(key)[0] * kPartitions / 256, key)
+                .first->second;
+
+        if (nodes != holders.at(first))
+            store.Break(
+                "all keys of a partition have the same owner",
+                Quoted(first) + " and " + Quoted(key) +
+                    " are in the same partition, but are stored on node " +
+                    NodeList(holders.at(first)) + " and node " +
+                    NodeList(nodes));
+    }
+    store.KillAndRestart({2});
+    for (const node_id node : store.Nodes())
+        GetAll(store, node, 0);
+}
+
+} // namespace
+} // namespace judge

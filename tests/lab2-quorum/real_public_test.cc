@@ -1,0 +1,106 @@
+// The register on real processes: TCP, disks, SIGKILL, SIGSTOP and partitions.
+#include "check/acknowledged.h"
+#include "check/linearizable.h"
+#include "harness/scenario/real_test.h"
+
+namespace judge
+{
+namespace
+{
+
+Finding IsLinearizable(const History &history)
+{
+    return Linearizable(history);
+}
+
+// A replica that keeps a value or its version only in memory passes every test without a restart.
+GRADED_REAL(
+    RealRegister, KeepsAcknowledgedWritesWhenAllNodesAreKilled,
+    "After all node processes are killed and restarted from their disks, a get "
+    "returns the last acknowledged put, and a later put replaces it.")
+{
+    RealTest store(t, RealTestSetup("register", 3));
+    const node_id writer = node_id(t.Between(1, 3)), other = writer % 3 + 1;
+
+    for (const char *value : {"a", "b", "c"})
+        store.Put(writer, "x", value);
+    store.Put(other, "y", "d");
+    store.KillAndRestart(store.Nodes());
+    store.Get(other, "x");
+    store.Put(other, "x", "e");
+    for (const node_id node : store.Nodes()) {
+        store.Get(node, "x");
+        store.Get(node, "y");
+    }
+    store.Expect(AcknowledgedSurvive);
+    store.Expect(IsLinearizable);
+}
+
+// A node that answers without a quorum returns stale values, or acknowledges a put that the
+// majority never sees.
+GRADED_REAL(RealRegister, ServesOnlyTheMajorityOfAPartition,
+            "While real nodes are partitioned or paused, the majority serves "
+            "requests, the "
+            "minority refuses them, and the history stays linearizable.")
+{
+    RealTest store(t, RealTestSetup("register", 3));
+    const node_id alone = node_id(t.Between(1, 3));
+    const node_id second = alone % 3 + 1, third = second % 3 + 1;
+
+    store.Put(alone, "x", "a");
+    store.Isolate({alone});
+    store.Put(second, "x", "b");
+    for (const int op :
+         {store.BeginGet(alone, "x"), store.BeginPut(alone, "y", "c")})
+        store.ExpectCode(op, DYN_EUNAVAILABLE,
+                         "a node that reaches no quorum gives up");
+    store.Heal();
+    // The only quorum now includes the replica that missed "b".
+    store.Pause(second);
+    store.Get(alone, "x");
+    store.Put(third, "x", "d");
+    const int delayed = store.BeginGet(second, "x");
+    store.Resume(second);
+    store.ExpectCode(delayed, DYN_OK,
+                     "a node serves requests again after a pause");
+    store.Expect(IsLinearizable);
+}
+
+// Messages to a killed process are lost, so an operation in flight succeeds only if it is retried.
+GRADED_REAL(
+    RealRegister, IsLinearizableWhileProcessesAreKilled,
+    "The history stays linearizable when real nodes are killed in the middle "
+    "of "
+    "concurrent operations, and an operation succeeds once a quorum is back.")
+{
+    RealTest store(t, RealTestSetup("register", 3));
+    int values = 0;
+
+    for (int round = 0; round < 2; round++) {
+        const node_id victim = node_id(t.Between(1, 3));
+        std::vector<int> ops;
+
+        for (const node_id node : store.Nodes()) {
+            ops.push_back(
+                store.BeginPut(node, "x", "v" + std::to_string(values++)));
+            ops.push_back(store.BeginGet(node, "x"));
+        }
+        store.Crash(victim);
+        for (const int op : ops)
+            store.Await(op);
+        store.Restart(victim);
+        store.Get(victim, "x");
+    }
+    store.Crash(2);
+    store.Crash(3);
+    const int waiting = store.BeginPut(1, "x", "last");
+    store.Settle();
+    store.Restart(3);
+    store.ExpectCode(waiting, DYN_OK,
+                     "a coordinator retries until a quorum has answered");
+    store.Get(3, "x");
+    store.Expect(IsLinearizable);
+}
+
+} // namespace
+} // namespace judge

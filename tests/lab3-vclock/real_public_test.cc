@@ -1,0 +1,134 @@
+// Get and put on real processes: TCP, disks, SIGKILL, SIGSTOP and partitions.
+#include "check/causal.h"
+#include "harness/scenario/real_test.h"
+#include "harness/scenario/replicas.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+Finding LosesNothing(const History &history)
+{
+    return NothingIsLost(history, {});
+}
+
+// A store that picks a winner silently drops one client's write. A store that never drops a
+// replaced version returns more and more siblings.
+GRADED_REAL(
+    RealStore, KeepsSiblingsUntilAClientReconcilesThem,
+    "Concurrent puts to real nodes become siblings. They survive SIGKILL and a "
+    "restart, and a put whose context covers both replaces them.")
+{
+    RealTest store(t, RealTestSetup("vclock", 3));
+    const node_id first = node_id(t.Between(1, 3));
+    const node_id second = first % 3 + 1, third = second % 3 + 1;
+
+    store.Put(first, "cart", "tea");
+    const int alice = store.Get(first, "cart"), bob = store.Get(second, "cart");
+    store.Isolate({second});
+    store.Put(first, "cart", "tea, milk", alice);
+    store.Heal();
+    store.Isolate({first});
+    store.Put(second, "cart", "tea, eggs", bob);
+    store.Heal();
+    // Each of the two remaining replicas has only one of the siblings.
+    store.Crash(third);
+    store.KillAndRestart({first});
+    const int both = store.Get(first, "cart");
+    store.Expect(LosesNothing);
+    store.Put(second, "cart", "tea, milk, eggs", both);
+    store.Restart(third);
+    store.Pause(second);
+    store.ExpectValues(store.Get(third, "cart"), {"tea, milk, eggs"},
+                       "a put replaces the versions that its client has read");
+}
+
+// A put that is acknowledged before W replicas have stored it disappears with its coordinator.
+GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
+            "A put to a real node, forwarded or not, is acknowledged only when "
+            "W replicas "
+            "have it on disk, so it survives SIGKILL of any node.")
+{
+    RealTest store(t, RealTestSetup("vclock", 4));
+    const std::string key = "key" + std::to_string(t.Choose(1000));
+    const std::vector<node_id> owners = OwnersOf(store, key);
+    node_id outsider = 1;
+
+    while (std::count(owners.begin(), owners.end(), outsider) > 0)
+        outsider++;
+    store.Put(outsider, key, "a");
+    store.KillAndRestart({outsider, owners[0]});
+    store.Put(outsider, key, "b", store.Get(outsider, key));
+    const int read = store.Get(owners[0], key);
+    store.Isolate({owners[0]});
+    store.ExpectCode(store.BeginPut(owners[0], key, "c", read),
+                     DYN_EUNAVAILABLE,
+                     "a put is acknowledged only when W replicas hold it");
+    store.Crash(owners[0]);
+    store.Get(owners[1], key);
+    store.Get(outsider, key);
+    store.Expect(LosesNothing);
+}
+
+// Without read repair, a replica that missed a put stays stale, and the next failure may take the
+// last up-to-date copy.
+GRADED_REAL(
+    RealStore, RepairsARestartedReplicaOnRead,
+    "A get brings the disk of a real replica up to date, after the replica has "
+    "missed a put because it was down.")
+{
+    const RealSetup setup = RealTestSetup("vclock", 3);
+    RealTest store(t, setup);
+    const node_id stale = node_id(t.Between(1, 3)), other = stale % 3 + 1;
+
+    store.Put(other, "x", "old");
+    const int read = store.Get(other, "x");
+    store.Crash(stale);
+    store.Put(other, "x", "new", read);
+    // A coordinator may keep retrying an acknowledged put, but not after its own restart.
+    store.KillAndRestart({other});
+    store.Restart(stale);
+    store.Get(other, "x");
+    store.Expect(LosesNothing);
+    store.ExpectWithin(
+        setup.give_up_ms,
+        "a get repairs every replica that answered with an older version",
+        [&] { return Divergence(store, {"x"}); });
+}
+
+// With plain vector clocks, the second put through a coordinator replaces the first one.
+GRADED_REAL(
+    RealDottedStore, LosesNothingWhileProcessesAreKilled,
+    "With dots, real nodes keep every acknowledged put of concurrent clients, "
+    "also "
+    "when they share a coordinator and nodes are killed during their puts.")
+{
+    RealTest store(t, RealTestSetup("dvv", 3));
+    std::optional<int> read;
+    int values = 0;
+
+    for (int round = 0; round < 2; round++) {
+        const node_id victim = node_id(t.Between(1, 3));
+        std::vector<int> puts;
+
+        for (const node_id node : store.Nodes())
+            for (int client = 0; client < 2; client++)
+                puts.push_back(store.BeginPut(
+                    node, "x", "v" + std::to_string(values++), read));
+        store.Crash(victim);
+        for (const int put : puts)
+            store.Await(put);
+        store.Restart(victim);
+        read = store.Get(victim, "x");
+    }
+    store.Put(1, "x", "last", read);
+    for (const node_id node : store.Nodes())
+        store.Get(node, "x");
+    store.Expect(LosesNothing);
+}
+
+} // namespace
+} // namespace judge

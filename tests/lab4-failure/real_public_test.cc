@@ -1,0 +1,130 @@
+// Failure handling on real processes: TCP, disks, SIGKILL, SIGSTOP and partitions.
+#include "check/causal.h"
+#include "harness/scenario/real_test.h"
+#include "harness/scenario/replicas.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// On the stepped clock. The reference needs less than a tenth of this time.
+constexpr uint32_t kRepairMs = 8000;
+
+RealSetup FailureStore(uint32_t nodes, uint32_t sloppy)
+{
+    RealSetup setup = RealTestSetup("dynamo", nodes);
+
+    setup.sloppy = sloppy;
+    setup.give_up_ms = 2000; // long enough to suspect several nodes in turn
+    return setup;
+}
+
+// Kills one owner of the key and pauses another. Returns the owner that is still running.
+node_id StartOutage(RealTest &store, const std::string &key)
+{
+    const std::vector<node_id> owners = OwnersOf(store, key);
+
+    store.Crash(owners[0]);
+    store.Pause(owners[1]);
+    return owners[2];
+}
+
+// Without stand-ins, two failed owners make a key unwritable although most nodes are healthy.
+GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
+            "While one owner of a key is killed and another is paused, real "
+            "nodes accept "
+            "a put, and store it on W disks.")
+{
+    RealTest store(t, FailureStore(5, 1));
+    const std::string key = "key" + std::to_string(t.Choose(1000));
+    const node_id survivor = StartOutage(store, key);
+    std::vector<node_id> holders;
+
+    const int put = store.Put(survivor, key, "a");
+    for (const node_id node : store.Nodes())
+        if (!ReplicasAt(store, node, {key})[0].values.empty())
+            holders.push_back(node);
+    if (holders.size() < 2)
+        store.Break("an acknowledged put is on W different nodes",
+                    "it is on " + Count(holders.size(), "node"), {put});
+    store.ExpectValues(
+        store.Get(survivor, key), {"a"},
+        "a get finds a put that the same nodes have acknowledged");
+}
+
+// A hint that exists only in memory, or is never sent, leaves the owners without the put.
+GRADED_REAL(RealHandoff, DeliversHintsAfterARestart,
+            "Hints survive SIGKILL of the real nodes that hold them. When the "
+            "owners are "
+            "back, the hints are delivered and deleted, without any client.")
+{
+    RealSetup setup = FailureStore(4, 1);
+
+    setup.handoff_ms = 5 * kTickMs;
+    RealTest store(t, setup);
+    const std::string key = "key" + std::to_string(t.Choose(1000));
+    const node_id survivor = StartOutage(store, key);
+    std::vector<node_id> running;
+
+    store.Put(survivor, key, "a");
+    store.Advance(
+        2 *
+        setup.retry_ms); // the coordinator keeps a hint for the third replica
+    for (const node_id node : store.Nodes())
+        if (store.IsRunning(node))
+            running.push_back(node);
+    store.KillAndRestart(running);
+    store.Heal();
+    store.ExpectWithin(kRepairMs,
+                       "every hint is delivered to its owner, and then deleted",
+                       [&] { return Divergence(store, {key}); });
+    store.Get(survivor, key);
+    store.Expect(
+        [](const History &history) { return NothingIsLost(history, {}); });
+}
+
+// Keys that nobody reads are never repaired by reads, so they lose their copies one by one.
+GRADED_REAL(
+    RealReplicas, ConvergeWithoutReads,
+    "After a partition and a crash, anti-entropy alone makes the disks of real "
+    "replicas agree, and loses no acknowledged put.")
+{
+    RealSetup setup = FailureStore(3, 0);
+
+    setup.sync_ms = 5 * kTickMs;
+    RealTest store(t, setup);
+    const node_id first = node_id(t.Between(1, 3));
+    const node_id second = first % 3 + 1, third = second % 3 + 1;
+    std::vector<std::string> keys = {"both"};
+    std::vector<int> puts;
+
+    store.Isolate({first});
+    // More keys than fit in one leaf of the Merkle tree.
+    while (keys.size() < 20) {
+        keys.push_back("key" + std::to_string(keys.size()));
+        puts.push_back(store.BeginPut(second, keys.back(), "a"));
+    }
+    for (const int put : puts)
+        store.ExpectCode(put, DYN_OK,
+                         "a put succeeds while W replicas are reachable");
+    store.Put(second, "both", "left");
+    store.Crash(second);
+    store.SetCut(first, third, false);
+    store.SetCut(third, first, false);
+    store.Put(first, "both", "right");
+    store.KillAndRestart({first});
+    store.Heal();
+    store.ExpectWithin(kRepairMs,
+                       "anti-entropy makes all replicas of a key agree",
+                       [&] { return Divergence(store, keys); });
+    for (const std::string &key : keys)
+        store.Get(first, key);
+    store.Expect(
+        [](const History &history) { return NothingIsLost(history, {}); });
+}
+
+} // namespace
+} // namespace judge
