@@ -1,0 +1,166 @@
+"""The prompt of `make cluster`, through a pseudo-terminal: editing, broken student code, and
+the ways in which a session ends. test_sessions.py replays the handouts' sessions."""
+
+import json
+import os
+import shutil
+import signal
+import socket
+import sys
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+import pytest
+from sessions import Terminal, free_ports
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT), str(ROOT / "tests/kit")]
+
+from labs import starter  # noqa: E402
+from labs.lab import lab_of, with_split  # noqa: E402
+from leftovers import check_nothing_is_left, processes_with, sockets_of  # noqa: E402
+
+SOLUTION = ROOT / "solution"
+POSITION = "    return position_of(md5(key));"
+USE_AFTER_FREE = """    if (key.size == 4) {
+        volatile char *volatile block = malloc(1);
+        free((void *)block);
+        *block = 1;
+    }
+"""
+
+
+def sources(name, lab, changed):
+    """A folder for SRC with the reference's files of a lab, some of them replaced."""
+    folder = ROOT / "build/prompt-tests" / name
+    folder.mkdir(parents=True, exist_ok=True)
+    for file in with_split(SOLUTION, lab_of(lab).files):
+        shutil.copy(SOLUTION / file, folder)
+    for file, text in changed.items():
+        (folder / file).write_text(text)
+    return folder.relative_to(ROOT)
+
+
+@contextmanager
+def cluster(folder, *options, port=None):
+    (folder / "tmp").mkdir(exist_ok=True)
+    command = ["env", f"TMPDIR={folder / 'tmp'}", "make", "cluster", "NODES=3"]
+    command += [f"PORT={port or free_ports(3)}", f"DATA={folder / 'data'}", *options]
+    with closing(Terminal(command, ROOT)) as terminal:
+        yield terminal, terminal.read()
+
+
+def test_lines_can_be_edited_and_recalled_in_a_later_session(tmp_path):
+    previous, start_of_line, backspace = "\x10", "\x01", "\x7f"
+    with cluster(tmp_path) as (terminal, _):
+        assert "show node 3" in terminal.enter("help")
+        assert terminal.enter(f"put x ab{backspace}{start_of_line}bob ").startswith(
+            "OK"
+        )
+        assert terminal.enter("get x") == "a\n"
+        terminal.enter("quit")
+        assert terminal.process.wait() == 0
+    with cluster(tmp_path) as (terminal, banner):
+        assert "Type reset" in banner
+        assert terminal.enter(previous * 2) == "a\n"
+        terminal.enter("reset")
+        assert terminal.enter("get x") == "nothing\n"
+
+
+def test_mistakes_do_not_end_the_session(tmp_path):
+    precious = tmp_path / "old.scenario"
+    precious.write_text("kept")
+    with cluster(tmp_path) as (terminal, _):
+        terminal.enter("crash 2")
+        for line, words in {
+            "crahs 1": "expected a command, not 'crahs'",
+            "get x at 2": "node 2 is down",
+            "expect a": "there has been none",
+            "skew 1 by 5": "only in the simulator",
+            "save": "takes one file name",
+            f"save {precious}": "already exists",
+            f"save {tmp_path}/missing/x": "missing/x.scenario",
+        }.items():
+            printed = terminal.enter(line)
+            assert printed.startswith("error: ") and words in printed, line
+        assert terminal.enter("put x a") == "OK, stored on nodes 1 3\n"
+    assert precious.read_text() == "kept"
+
+
+def test_the_page_includes_redis_clients(tmp_path):
+    port = free_ports(3)
+    with cluster(tmp_path, port=port) as (terminal, _):
+        with socket.create_connection(("127.0.0.1", port + 1)) as client:
+            client.sendall(b"SET x a\r\n")
+            assert client.recv(100) == b"+OK\r\n"
+        assert terminal.enter("alice get x") == "a\n"
+        assert terminal.enter("page") == f"file://{tmp_path}/data/session.html\n"
+    lines = (tmp_path / "data/session.jsonl").read_text().splitlines()
+    invoked = [each for each in map(json.loads, lines) if each.get("e") == "invoke"]
+    assert [(each["name"], each["do"]) for each in invoked] == [
+        ("redis", "get"),
+        ("redis", "put"),
+        ("alice", "get"),
+    ]
+
+
+def test_a_wipe_at_the_prompt_is_allowed_but_a_lost_store_is_not(tmp_path):
+    with cluster(tmp_path, "PROGRAM=register") as (terminal, _):
+        terminal.enter("put x a")
+        assert terminal.enter("wipe 1") == ""
+        assert "node 1   nothing\n" in terminal.enter("show x")
+        terminal.enter("crash 1")
+        shutil.rmtree(tmp_path / "data/node-1")
+        assert "would lose acknowledged writes" in terminal.enter("restart 1")
+        assert terminal.enter("get x") == "a\n"
+
+
+def test_a_sanitizer_error_is_shown_and_the_other_nodes_keep_running(tmp_path):
+    text = (
+        (SOLUTION / "ring.c").read_text().replace(POSITION, USE_AFTER_FREE + POSITION)
+    )
+    line = text.splitlines().index("        *block = 1;") + 1
+    source = sources("use-after-free", "lab1", {"ring.c": text})
+    with cluster(tmp_path, f"SRC={source}") as (terminal, _):
+        printed = terminal.enter("get boom at 2")
+        assert "heap-use-after-free" in printed
+        assert f"in ring_position at ring.c:{line}" in printed
+        assert terminal.enter("show") == "node 1   up\nnode 2   down\nnode 3   up\n"
+        terminal.enter("restart 2")
+        assert terminal.enter("put x a at 2").startswith("OK")
+
+
+def test_a_stub_is_named(tmp_path):
+    source = sources("stub", "lab1", {"ring.c": (ROOT / "starter/ring.c").read_text()})
+    with cluster(tmp_path, f"SRC={source}") as (terminal, printed):
+        assert terminal.process.wait() != 0
+    assert "ring_open in ring.c is still a stub" in printed
+    assert not list((tmp_path / "data").glob("node-*"))
+
+
+def test_a_coordinator_of_lab_3_is_named_in_lab_4(tmp_path):
+    pieces = starter.pieces(SOLUTION / "coordinator.c")
+    text = starter.starter(pieces, lambda piece: piece.part == "lab4", SOLUTION)
+    source = sources("old-coordinator", "lab4", {"coordinator.c": text})
+    with cluster(tmp_path, f"SRC={source}") as (terminal, printed):
+        assert "your coordinator.c does not support lab 4" in printed
+        assert terminal.process.wait() != 0
+
+
+@pytest.mark.parametrize("ending", ["Ctrl-C", "Ctrl-D", "make", "launcher"])
+def test_nothing_is_left_behind(tmp_path, ending):
+    """With one node paused. `make` and `launcher` name the process that gets SIGKILL."""
+    source = sources(f"ending-{ending}", "lab1", {})
+    with cluster(tmp_path, f"SRC={source}") as (terminal, _):
+        terminal.enter("pause 2")
+        sockets = sockets_of(tmp_path / "tmp")
+        assert len(sockets) == 9  # two for each node, and one in the proxy
+        if ending == "make":
+            terminal.process.kill()
+        elif ending == "launcher":
+            processes = processes_with(tmp_path / "tmp")
+            (launcher,) = [p for p in processes if b"--parent" in processes[p]]
+            os.kill(launcher, signal.SIGKILL)
+        else:
+            terminal.enter({"Ctrl-C": "\x03", "Ctrl-D": "\x04"}[ending])
+        check_nothing_is_left(tmp_path / "tmp", sockets)

@@ -1,0 +1,133 @@
+"""`make cluster` with stores that are missing, damaged, or were never created."""
+
+import os
+import shutil
+import socket
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(ROOT / "tests/kit"))
+
+from real_store import PATIENCE_S, Store, free_ports  # noqa: E402
+
+redis = pytest.importorskip("redis")
+QUICK = "--again-after=0.2"
+
+
+def launch(folder, *flags):
+    """Runs a launcher that is expected to fail, and returns its error output."""
+    done = subprocess.run(
+        [
+            sys.executable,
+            ROOT / "labs/runtime/cluster.py",
+            f"--data={folder / 'stores'}",
+        ]
+        + [f"--port={free_ports(5)}", *flags],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=PATIENCE_S,
+    )
+    assert done.returncode == 1, done.stdout
+    return done.stderr
+
+
+def versions(store, node, key):
+    client = redis.Redis(port=store.ports[node - 1])
+    return sorted(client.execute_command("DYN.GET", key)[1])
+
+
+def put(store, node, key, value):
+    redis.Redis(port=store.ports[node - 1]).execute_command("DYN.PUT", key, "", value)
+
+
+def remove_folder(folder):
+    shutil.rmtree(folder)
+
+
+def empty_file(folder):
+    os.truncate(folder / "data.mdb", 0)
+
+
+def test_lab_4_rejoins_with_a_new_disk_each_time(tmp_path):
+    """With its old disk number, node 1 would reuse a dot, and the others would drop the put."""
+    values = []
+    for lose in (None, remove_folder, None, empty_file):
+        if lose:
+            lose(tmp_path / "stores/node-1")
+        store = Store(tmp_path, "--program=dynamo", nodes=3)
+        try:
+            values.append(b"value %d" % len(values))
+            put(store, 1, "key", values[-1])
+            store.wait("node 2 has all", lambda: versions(store, 2, "key") == values)
+        finally:
+            store.end()
+
+
+@pytest.mark.parametrize("program", ["ring", "register", "vclock", "dvv"])
+def test_other_programs_stay_down_until_the_store_is_back(program, tmp_path):
+    folder, backup = tmp_path / "stores/node-1", tmp_path / "backup"
+    store = Store(tmp_path, f"--program={program}", QUICK, nodes=3)
+    try:
+        folder.rename(backup)
+        store.kill(1)
+        store.wait("it refuses", lambda: "is gone" in store.said())
+        assert "Put the store back" in store.said()
+        assert not folder.exists()
+        assert redis.Redis(port=store.ports[1]).ping()
+        backup.rename(folder)
+        store.wait("it restarts", lambda: "node 1 is up again" in store.said())
+    finally:
+        store.end()
+
+
+def test_one_damaged_store_does_not_stop_the_others(tmp_path):
+    store = Store(tmp_path, QUICK)
+    try:
+        put(store, 1, "key", "kept")
+        with open(tmp_path / "stores/node-3/data.mdb", "r+b") as file:
+            file.write(bytes(8192))
+        store.kill(3)
+        store.wait("it fails", lambda: "node 3 did not start" in store.said())
+        assert "damaged" in store.said()
+        assert versions(store, 1, "key") == [b"kept"]
+    finally:
+        store.end()
+    again = Store(tmp_path)
+    try:
+        assert versions(again, 1, "key") == [b"kept"]
+    finally:
+        again.end()
+
+
+@pytest.mark.parametrize("size", [8192, 12288, 100_000])
+def test_a_truncated_store_is_named(size, tmp_path):
+    store = Store(tmp_path, nodes=1)
+    try:
+        for number in range(60):
+            put(store, 1, f"key{number}", "x" * 3000)
+    finally:
+        store.end()
+    os.truncate(tmp_path / "stores/node-1/data.mdb", size)
+    said = launch(tmp_path, "--nodes=1")
+    assert "dynamo-node 1: the store" in said and "damaged" in said
+
+
+def test_a_failed_first_start_does_not_claim_the_folder(tmp_path):
+    assert "there is no program 'dinamo'" in launch(tmp_path, "--program=dinamo")
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        assert "not available" in launch(tmp_path, f"--port={taken.getsockname()[1]}")
+    # These quorums cannot mask a Byzantine node, so the program refuses to open.
+    assert "did not start" in launch(tmp_path, "--program=masking", "--f=1")
+    Store(tmp_path, "--program=register", nodes=3).end()
+
+
+def test_two_makes_can_run_at_once():
+    command = ["make", "-s", "build/hosts/solution/lab3/sums"]
+    for _ in range(10):
+        makes = [subprocess.Popen(command, cwd=ROOT) for _ in range(3)]
+        assert [make.wait() for make in makes] == [0, 0, 0]

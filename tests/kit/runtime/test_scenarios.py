@@ -1,0 +1,213 @@
+"""The commands of scenario files, in the simulator and on real nodes."""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[3]
+BOTH = pytest.mark.parametrize("real", [False, True], ids=["simulated", "real"])
+REGISTER = "cluster program register nodes 3 give_up_ms 200\n"
+
+
+def run(folder, text, real=False, *flags):
+    """Returns the exit status and all output."""
+    path = folder / "s.scenario"
+    path.write_bytes(text if isinstance(text, bytes) else text.encode())
+    done = subprocess.run(
+        [sys.executable, ROOT / "labs/runtime/cluster.py", "scenario", *flags]
+        + [f"--scenario={path}", f"--real={int(real)}", f"--out={folder}"],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=120,
+    )
+    return done.returncode, done.stdout
+
+
+def events(folder, kind):
+    lines = (folder / "s.jsonl").read_text().splitlines()[1:]
+    return [event for event in map(json.loads, lines) if event["e"] == kind]
+
+
+@BOTH
+def test_clients_remember_their_own_contexts(tmp_path, real):
+    status, said = run(
+        tmp_path,
+        """cluster nodes 3
+        alice put cart milk at 1
+        alice get cart
+        bob put cart "two eggs" at 2
+        alice put cart tea
+        carol get cart at 3
+        expect "two eggs" tea
+        show cart
+        """,
+        real,
+    )
+    assert status == 0, said
+    assert '\n2 siblings: tea | "two eggs"\n' in said
+    assert "node 3   (1, 2) tea | (2, 1) two eggs of <1:2 2:1>\n" in said
+    names = [event["name"] for event in events(tmp_path, "invoke")]
+    assert names == ["alice", "alice", "bob", "alice", "carol"]
+    assert "carol" in (tmp_path / "s.html").read_text()
+
+
+@BOTH
+def test_a_failed_expectation_fails_the_run(tmp_path, real):
+    status, said = run(tmp_path, REGISTER + "put x a\nget x\nexpect b\nget y\n", real)
+    assert status == 1
+    assert "FAILED: expected b, but got a\n> get y\nnothing\n" in said
+    assert "1 expectation failed." in said
+
+
+@BOTH
+def test_faults_start_and_end(tmp_path, real):
+    status, said = run(
+        tmp_path,
+        REGISTER
+        + """put x a at 1
+        cut 1 from others for 1000
+        get x at 1
+        expect unavailable
+        wait 1000
+        get x at 1
+        expect a
+        slow 1 by 300
+        get x at 1
+        expect unavailable
+        heal
+        pause 2
+        get x at 2
+        expect unanswered
+        resume 2
+        crash all
+        restart 1 3
+        get x
+        expect a
+        wipe 1 3
+        get x
+        expect nothing
+        """,
+        real,
+    )
+    assert status == 0, said
+
+
+@BOTH
+def test_scheduled_lines_run_side_by_side(tmp_path, real):
+    status, said = run(
+        tmp_path,
+        REGISTER
+        + """at 0 crash 2 3 for 100
+        at 20 alice put x a at 1
+        at 150 expect ok
+        every 100 from 200 to 500 pause each for 50
+        """,
+        real,
+    )
+    assert status == 0, said
+    assert "at 20 alice put x a at 1 -> OK" in said
+    assert events(tmp_path, "return")[0]["t"] >= 100_000
+    assert [event["n"] for event in events(tmp_path, "pause")] == [1, 2, 3]
+
+
+@BOTH
+def test_hints_suspicions_and_members(tmp_path, real):
+    status, said = run(
+        tmp_path,
+        """cluster program dynamo first 4 gossip_ms 100 handoff_ms 100
+        crash 1 4
+        put cart milk at 3
+        show node 3
+        heal
+        settle
+        leave 4
+        join 5
+        settle
+        show node 5
+        get cart at 5
+        expect milk
+        """,
+        real,
+    )
+    assert status == 0, said
+    assert "node 2 holds a hint for node " in said
+    assert "members: 1 2 3 4\nsuspects: 1 4\n" in said
+    assert "members: 1 2 3 5\nsuspects: nobody\n" in said
+
+
+@BOTH
+def test_the_load_meets_faults(tmp_path, real):
+    text = "load 100\nwait 300\nload\ncrash 2 3\nwait 500\nload off\n"
+    status, said = run(tmp_path, REGISTER + text, real)
+    healthy, broken = [line for line in said.splitlines() if line.startswith("load:")]
+    assert status == 0
+    assert " 0 failed" in healthy and "load: 0 " not in healthy
+    assert " 0 failed" not in broken
+
+
+@pytest.mark.parametrize("path", sorted(ROOT.glob("tests/nemesis/*.nemesis")), ids=str)
+def test_a_fault_script_is_a_scenario(tmp_path, path):
+    flags = ["--program=dynamo", "--nodes=7", "--first=4"]
+    status, said = run(tmp_path, path.read_text(), False, *flags)
+    assert status == 0, said
+    assert (
+        events(tmp_path, "crash") + events(tmp_path, "cut") + events(tmp_path, "note")
+    )
+
+
+def test_the_simulator_has_more_faults(tmp_path):
+    text = (
+        REGISTER + "from 0 to 900 lose 1000\nskew 2 by 50\nget x\nexpect unavailable\n"
+    )
+    assert run(tmp_path, text)[0] == 0
+    assert events(tmp_path, "skew")
+    status, said = run(tmp_path, text, True)
+    assert status == 1
+    assert said.startswith(f"scenario: {tmp_path}/s.scenario:2: this fault exists only")
+
+
+def test_the_command_line_overrides_the_cluster_line(tmp_path):
+    text = REGISTER + "crash 2 3\nput x a\nexpect ok\n"
+    assert run(tmp_path, text)[0] == 1
+    assert run(tmp_path, text, False, "-r1", "-w1")[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        (
+            "put x a\ncrash 6\n",
+            "s.scenario:2: there is no node 6; the nodes are 1 to 5",
+        ),
+        ("cluster colour red\n", "'colour' is not a setting"),
+        ("cluster nodes many\n", "NODES is 1 to 99, not 'many'"),
+        ("settle\n", "'settle' is for lab 4"),
+        ("cluster program dynamo\njoin 5\n", "FIRST=4"),
+        ("get x\n".encode("utf-16"), "save it as UTF-8"),
+    ],
+)
+def test_a_bad_file_is_refused_before_anything_runs(tmp_path, text, words):
+    status, said = run(tmp_path, text)
+    assert status == 1
+    assert said.count("\n") == 1 and words in said, said
+
+
+def test_a_file_from_windows_is_read(tmp_path):
+    assert run(tmp_path, "\ufeffput x a\r\nget x\r\nexpect a\r\n")[0] == 0
+
+
+def test_a_graded_test_points_to_make_scenario(tmp_path):
+    path = tmp_path / "s.scenario"
+    path.write_text("at 5 crash 1\nput x a\n")
+    done = subprocess.run(
+        [ROOT / "build/judge/lab2-public", "--host=unused", f"--nemesis={path}"],
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 3
+    assert ":2: a test accepts only faults with a time" in done.stderr
+    assert f"make scenario SCENARIO={path}" in done.stderr
