@@ -43,6 +43,7 @@ def commands(page: Path) -> Iterator[str]:
 def test_make_takes_the_variables() -> None:
     files = [
         ROOT / "Makefile",
+        *ROOT.glob("labs/**/*.mk"),
         *ROOT.glob("*/project.mk"),
         *ROOT.glob("*/*/project.mk"),
     ]
@@ -91,7 +92,9 @@ def test_programs_take_the_options() -> None:
 def test_the_readme_shows_a_real_failure() -> None:
     """The one of lab 1's handout, with ... for what is left out."""
     readme = (ROOT / "README.md").read_text("utf-8")
-    shown = re.findall(r"^```text\n(.*?)^```$", readme, re.M | re.S)
+    blocks = re.findall(r"^```text\n(.*?)^```$", readme, re.M | re.S)
+    # handouts/tests/test_sessions.py replays the session at the prompt.
+    shown = [block for block in blocks if not block.startswith("$ make cluster")]
     real = (ROOT / "handouts/examples/lab1-failure.txt").read_text("utf-8").splitlines()
     assert len(shown) == 1
     for line in shown[0].splitlines():
