@@ -87,9 +87,16 @@ def file_exists(package: Package, name: str) -> bool:
     )
 
 
+def saved_scenarios(document: Document) -> set[str]:
+    """The files that the document's sessions create with `save`."""
+    names = re.findall(r"(?m)^> save (\S+)$", "\n".join(document.lines))
+    return {name.removesuffix(".scenario") + ".scenario" for name in names}
+
+
 def files(package: Package, document: Document) -> Iterator[str]:
+    saved = saved_scenarios(document)
     for sentence in sentences(package, document):
-        for name in FILE.findall(sentence):
+        for name in set(FILE.findall(re.sub(r"file://\S+", "", sentence))) - saved:
             if not PLACEHOLDER.search(name) and not file_exists(package, name):
                 yield f"mentions the file {name}"
     for code in filter(FOLDER.fullmatch, document.code):

@@ -1,6 +1,6 @@
 """Extracts the make commands from a package's documents, and runs them.
 
-There is no list of targets here. A new command is covered if it follows two rules:
+Only `adapted` knows any targets. A new command is covered if it follows two rules:
 
 - If it runs until it is interrupted, it prints a line with "Ctrl+C" once it is ready.
   It is interrupted at that point, and must then exit.
@@ -23,7 +23,8 @@ from contextlib import suppress
 
 from course_packages import Package
 from documents import Document
-from mentions import PLACEHOLDER
+from mentions import PLACEHOLDER, saved_scenarios
+from sessions import free_ports
 
 Command = tuple[str, ...]  # the arguments of make
 
@@ -60,11 +61,13 @@ def test_for(package: Package, target: str) -> str:
 
 
 def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
-    """Each distinct command, ready to run, with a document that mentions it."""
+    """Each distinct command, ready to run, with a document that mentions it. Those that
+    replay a saved session are omitted, because sessions.py runs them."""
     found = {
         command: document.name
         for document in documents
         for command in mentioned(document)
+        if not any(f"SCENARIO={name}" in command for name in saved_scenarios(document))
     }
     examples = dict(
         word.split("=", 1)
@@ -98,7 +101,17 @@ def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
 
 def needs_a_failure(command: Command) -> bool:
     """Whether it reads a file that only a failed test writes."""
-    return any("=build/" in word for word in command)
+    return any("=build/" in word and not word.startswith("DATA=") for word in command)
+
+
+def adapted(command: Command, scratch: str) -> Command:
+    """Gives a cluster free ports and an empty folder, and keeps break-nodes short.
+    Of two assignments to a variable, make uses the last."""
+    if command[0] == "cluster":
+        return (*command, f"PORT={free_ports(10)}", f"DATA={scratch}")
+    if command[0] == "break-nodes":
+        return (*command, "CYCLES=3", "MINUTES=")
+    return command
 
 
 def run(package: Package, *words: str) -> str | None:

@@ -1,7 +1,8 @@
 """The packages of the recommended courses contain everything that they mention.
 
 `make test` checks all documents, passes every command to `make -n`, and runs a few
-commands. THOROUGH=1 runs every distinct command, with the reference solution.
+commands. It replays the sessions at the prompt in one course of each lab. THOROUGH=1
+runs every distinct command, and replays the sessions of every course.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import tempfile
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
@@ -17,9 +19,11 @@ from pathlib import Path
 import mentions
 import package_commands
 import pytest
+import sessions
 from course_packages import ROOT, THOROUGH, Package, recommended, unpack
 from documents import documents, from_html
 from package_commands import Command
+from source import expand
 
 COURSES = recommended()
 # Figures and traces use the compiled tools, and watch runs until it is interrupted.
@@ -28,7 +32,14 @@ QUICK_COMMANDS = [
     ("watch-lab2", "PART=A"),
     ("trace-lab2", "T=Register.GivesBackWhatWasPut"),
     ("figures-lab2",),
+    ("cluster",),
+    ("scenario", "SCENARIO=tests/scenarios/lab2-stale-read.scenario", "REAL=1"),
+    ("break-nodes",),
 ]
+# The first core course of each lab, which has the least code to compile.
+SESSION_COURSES = {
+    lab.id: lab for lab in reversed(COURSES.values()) if lab.track == "core"
+}
 
 documents_of = cache(documents)
 
@@ -132,11 +143,24 @@ def test_commands_run(package: Package) -> None:
         prepare(package)  # again, in case the last command was `make clean`
         is_figures = command[0].startswith("figures-")
         extra = [fewer_trials(package)] if is_figures and not THOROUGH else []
-        if output := package_commands.run(package, *command, *extra):
+        with tempfile.TemporaryDirectory() as scratch:
+            words = package_commands.adapted(command, scratch)
+            output = package_commands.run(package, *words, *extra)
+        if output:
             problems.add(f"make {shlex.join(command)} failed:\n{output[-1500:]}")
         elif is_figures:
             problems |= check_figures(package)
     report(problems)
+
+
+def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
+    lab = package.lab
+    if not THOROUGH and lab is not SESSION_COURSES[lab.id]:
+        return
+    documents_of(package)  # the first make in a package empties build/
+    prepare(package)
+    count = sessions.replay_page(package.home / f"handouts/{lab.id}.html", package.home)
+    assert count == expand(lab).count(f"\n{sessions.START}")
 
 
 def test_editors_get_the_flags_of_the_build(package: Package) -> None:

@@ -3,7 +3,8 @@
 #
 #     sh tests/kit/packages.sh      (after make handout; fresh.sh runs it in other Debians)
 #
-# With the starter, tests say what is not written yet. With the reference's files all pass.
+# With the starter, tests say what is not written yet. With the reference's files all pass,
+# and the prompt of `make cluster` prints what the handout shows.
 set -eu
 cd "$(dirname "$0")/../.."
 solution=$PWD/solution
@@ -29,5 +30,10 @@ for package in build/handout/dynamo-*.tar.gz; do
         }
         echo "$name: starter $(grep ' passed, ' starter.log); reference $(grep ' passed, ' reference.log)"
     ) || { echo "$name: FAILED" && status=1; }
+done
+# Python is installed only now, since the tests above must work without it.
+command -v python3 >/dev/null || sh labs/install-packages.sh figures
+for folder in "$work"/dynamo-*; do
+    python3 -B handouts/tests/sessions.py "$folder" || { echo "${folder##*/}: FAILED" && status=1; }
 done
 exit $status

@@ -1,0 +1,241 @@
+"""Replays the `make cluster` sessions of a page through a pseudo-terminal.
+
+    python3 handouts/tests/sessions.py PACKAGE_FOLDER
+
+A session is a text block that starts with `$ make cluster`. The banner follows, then
+`> command` lines, each with its exact output. Within a line, `...` matches any text.
+On a line of its own, it matches any number of lines.
+
+Each session starts with an empty store, on free ports. The package must contain a
+solution. This file uses only the standard library of Python 3.9, because
+tests/kit/packages.sh runs it on Debian 11.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import html
+import os
+import pty
+import random
+import re
+import select
+import shlex
+import signal
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+import termios
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+START = "$ make cluster"
+PROMPT = "> "
+DEFAULTS = {"NODES": "5", "PORT": "7001", "DATA": "build/cluster"}
+PORTS = range(17000, 17900)  # below the ephemeral ports, which the nodes' links use
+TIMEOUT_S = 300  # for one command; the first one includes the build
+
+
+class SessionError(Exception):
+    """The prompt did not behave as the page shows."""
+
+
+@dataclass(frozen=True)
+class Session:
+    options: dict[str, str]  # the variables on make's command line
+    banner: str
+    steps: list[tuple[str, str]]  # each command with its output
+
+
+def parse(block: str) -> Session:
+    head, *steps = re.split(f"(?m)^{PROMPT}", block.rstrip("\n") + "\n")
+    command, _, banner = head.partition("\n")
+    words = shlex.split(command.removeprefix(START), comments=True)
+    options = dict(word.split("=", 1) for word in words)
+    return Session(options, banner, [step.partition("\n")[::2] for step in steps])
+
+
+def sessions_of(page: Path) -> list[Session]:
+    """The sessions in a Markdown file, or in the HTML of a handout."""
+    text = page.read_text("utf-8")
+    if page.suffix == ".html":
+        found = re.findall(r'(?s)<pre class="text"><code>(.*?)</code>', text)
+        blocks = [html.unescape(block) for block in found]
+    else:
+        blocks = re.findall(r"(?ms)^```text\n(.*?)^```$", text)
+    return [parse(block) for block in blocks if block.startswith(START)]
+
+
+def matches(shown: str, printed: str) -> bool:
+    pattern = "".join(
+        r"(?:.*\n)*"
+        if line == "..."
+        else ".*".join(map(re.escape, line.split("..."))) + "\n"
+        for line in shown.splitlines()
+    )
+    return re.fullmatch(pattern, printed) is not None
+
+
+def free_ports(count: int) -> int:
+    """Returns the first of `count` consecutive ports that are free at the moment."""
+    for first in random.sample(PORTS, len(PORTS)):
+        with suppress(OSError):
+            for port in range(first, first + count):
+                socket.create_server(("127.0.0.1", port)).close()
+            return first
+    raise SessionError(f"there are no {count} consecutive free ports")
+
+
+def become_foreground_job() -> None:
+    fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+    # A shell starts background jobs with SIGINT ignored.
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+
+
+class Terminal:
+    """A command that runs in the foreground of a pseudo-terminal."""
+
+    def __init__(self, command: list[str], folder: Path) -> None:
+        self.master, slave = pty.openpty()
+        # Wide enough that the line editor never wraps a command.
+        fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("4H", 50, 500, 0, 0))
+        self.process = subprocess.Popen(
+            command,
+            cwd=folder,
+            env={"PATH": os.environ["PATH"], "TERM": "dumb"},
+            stdin=slave,
+            stdout=slave,
+            stderr=slave,
+            start_new_session=True,
+            preexec_fn=become_foreground_job,
+        )
+        os.close(slave)
+
+    def read(self) -> str:
+        """Returns the output up to the next prompt, or until the command exits."""
+        deadline = time.monotonic() + TIMEOUT_S
+        data = b""
+        while not data.endswith(f"\n{PROMPT}".encode()):
+            remaining = max(0.0, deadline - time.monotonic())
+            if not select.select([self.master], [], [], remaining)[0]:
+                raise SessionError(f"no prompt after {TIMEOUT_S} s; output: {data!r}")
+            chunk = b""
+            with suppress(OSError):  # EIO once the terminal has no more users
+                chunk = os.read(self.master, 65536)
+            if not chunk:
+                break
+            data += chunk
+        return data.decode(errors="replace").replace("\r", "").removesuffix(PROMPT)
+
+    def enter(self, line: str) -> str:
+        """Types a line, and returns its output without the echo."""
+        # The editor prints the prompt before it takes over the terminal. Input that
+        # arrives in between would be echoed twice.
+        deadline = time.monotonic() + TIMEOUT_S
+        while termios.tcgetattr(self.master)[3] & termios.ICANON:
+            if self.process.poll() is not None or time.monotonic() > deadline:
+                raise SessionError(f"there is no prompt for '{line}'")
+            time.sleep(0.001)
+        os.write(self.master, f"{line}\n".encode())
+        return self.read().partition("\n")[2]
+
+    def close(self) -> None:
+        with suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)
+        self.process.wait()
+        os.close(self.master)
+
+
+@contextmanager
+def removing_saved_scenarios(folder: Path) -> Iterator[None]:
+    """`save` refuses to overwrite a file, so a second replay would fail otherwise."""
+    before = set(folder.glob("*.scenario"))
+    try:
+        yield
+    finally:
+        for path in set(folder.glob("*.scenario")) - before:
+            path.unlink()
+
+
+def check_saved_scenario(folder: Path, printed: str) -> None:
+    """Runs the command that `save` suggests, if there is one in the output."""
+    if found := re.search(r"Run it with: (make scenario .*)", printed):
+        done = subprocess.run(
+            shlex.split(found[1]),
+            cwd=folder,
+            env={"PATH": os.environ["PATH"]},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=TIMEOUT_S,
+        )
+        if done.returncode != 0:
+            raise SessionError(f"{found[1]} failed:\n{done.stdout}")
+
+
+def replay(session: Session, folder: Path, data: str) -> None:
+    shown = DEFAULTS | session.options
+    port = free_ports(int(shown["NODES"]))
+    options = session.options | {"PORT": str(port), "DATA": data}
+    command = ["make", "cluster", *(f"{name}={options[name]}" for name in options)]
+
+    def shown_port(match: re.Match[str]) -> str:
+        return str(int(match[0]) - port + int(shown["PORT"]))
+
+    def compare(line: str, expected: str, printed: str) -> None:
+        printed = printed.replace(data, shown["DATA"])
+        printed = re.sub(
+            r"(?<=ports: )\d+|(?<=ports: \d{5} to )\d+", shown_port, printed
+        )
+        if not matches(expected, printed):
+            raise SessionError(
+                f"{line}\nThe page shows:\n{expected}The prompt printed:\n{printed}"
+            )
+
+    with closing(Terminal(command, folder)) as terminal:
+        # The output of the build, if there is any, precedes the banner.
+        compare(START, "...\n" + session.banner, terminal.read())
+        for line, expected in session.steps:
+            printed = terminal.enter(line)
+            compare(PROMPT + line, expected, printed)
+            check_saved_scenario(folder, printed)
+        if "quit" not in dict(session.steps):
+            terminal.enter("quit")
+        if status := terminal.process.wait(TIMEOUT_S):
+            raise SessionError(f"make cluster exited with status {status}")
+
+
+def replay_page(page: Path, folder: Path) -> int:
+    """Replays a page's sessions with the Makefile in `folder`. Returns their number."""
+    sessions = sessions_of(page)
+    for number, session in enumerate(sessions, 1):
+        with tempfile.TemporaryDirectory() as data, removing_saved_scenarios(folder):
+            try:
+                replay(session, folder, data)
+            except SessionError as error:
+                raise SessionError(f"{page.name}, session {number}: {error}") from None
+    return len(sessions)
+
+
+def main(arguments: list[str]) -> int:
+    if len(arguments) != 1:
+        sys.exit("usage: sessions.py PACKAGE_FOLDER")
+    folder = Path(arguments[0]).resolve()
+    try:
+        pages = sorted(folder.glob("handouts/*.html"))
+        count = sum(replay_page(page, folder) for page in pages)
+    except SessionError as error:
+        sys.exit(str(error))
+    if count == 0:
+        sys.exit(f"{folder}/handouts has no page with a session")
+    print(f"{folder.name}: {count} replayed at the prompt")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

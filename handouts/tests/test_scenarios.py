@@ -1,0 +1,70 @@
+"""The scenarios in tests/scenarios behave as their comments and the handouts say."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+SCENARIOS = sorted(path.stem for path in ROOT.glob("tests/scenarios/*.scenario"))
+
+each_scenario = pytest.mark.parametrize("name", SCENARIOS)
+
+
+def run(name: str, out: Path, *options: str) -> tuple[int, str]:
+    """Runs the launcher as `make scenario` does, but writes the page to `out`. Returns
+    the exit status, and the output without the lines that name the cluster and page."""
+    hosts = ROOT.glob("build/hosts/solution/lab*/host")
+    command = ["build/judge/dynamo-cluster", "scenario", "--node=build/dynamo-node"]
+    command += [f"--host={host.parent.name}={host}" for host in hosts]
+    command += ["--lab=labs/lab1-ring/lab.toml", f"--out={out}", *options]
+    command += [f"--scenario=tests/scenarios/{name}.scenario"]
+    done = subprocess.run(
+        command, cwd=ROOT, capture_output=True, text=True, timeout=300
+    )
+    assert done.stderr == ""
+    return done.returncode, re.sub(r"(?m)^(cluster|Page:) .*\n", "", done.stdout)
+
+
+@each_scenario
+def test_simulated_and_real_nodes_agree(name: str, tmp_path: Path) -> None:
+    outputs = []
+    for real, world in enumerate(["isolated", "real"]):
+        out = tmp_path / world
+        status, output = run(name, out, f"--real={real}")
+        assert status == 0, output
+        outputs.append(output)
+        lines = (out / f"{name}.jsonl").read_text("utf-8").splitlines()
+        head, *events = map(json.loads, lines)
+        assert head["world"] == world
+        assert any(event["e"] == "return" for event in events)
+        assert name in (out / f"{name}.html").read_text("utf-8")
+    assert outputs[0] == outputs[1]
+
+
+@each_scenario
+def test_the_handout_mentions_the_scenario(name: str) -> None:
+    handout = ROOT / f"handouts/{name.partition('-')[0]}.md"
+    assert f"tests/scenarios/{name}.scenario" in handout.read_text("utf-8")
+
+
+@pytest.mark.parametrize(
+    "program, values", [("vclock", "y"), ("dvv", "2 siblings: x | y")]
+)
+def test_only_plain_clocks_lose_the_write(
+    program: str, values: str, tmp_path: Path
+) -> None:
+    """The scenario cannot expect the loss, since a correct solution may avoid it."""
+    status, output = run("lab3-lost-write", tmp_path, f"--program={program}")
+    assert status == 0
+    assert output.endswith(f"\n{values}\n\nNo expectation failed.\n")
+
+
+def test_overlapping_quorums_refuse_the_put_instead(tmp_path: Path) -> None:
+    status, output = run("lab2-stale-read", tmp_path, "--r=2", "--w=2")
+    assert status == 1
+    assert "> alice put x b at 1\nUNAVAILABLE" in output
