@@ -81,6 +81,12 @@ def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
         for line in document.lines
         if document.name == "make help" and line.startswith("make ")
     }
+    # Without a placeholder, the line only lists options, which need not fit this lab.
+    usage = {
+        target: words
+        for target, words in usage.items()
+        if any(PLACEHOLDER.search(word.split("=", 1)[1]) for word in words)
+    }
 
     def concrete(target: str, word: str) -> str:
         variable, value = word.split("=", 1)
