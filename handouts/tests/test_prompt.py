@@ -1,5 +1,5 @@
-"""The prompt of `make cluster`, through a pseudo-terminal: editing, broken student code, and
-the ways in which a session ends. test_sessions.py replays the handouts' sessions."""
+"""The prompt of `make cluster`, through a pseudo-terminal: line editing, broken student
+code, and the ways in which a session ends."""
 
 import json
 import os
@@ -149,7 +149,7 @@ def test_a_coordinator_of_lab_3_is_named_in_lab_4(tmp_path):
 
 @pytest.mark.parametrize("ending", ["Ctrl-C", "Ctrl-D", "make", "launcher"])
 def test_nothing_is_left_behind(tmp_path, ending):
-    """With one node paused. `make` and `launcher` name the process that gets SIGKILL."""
+    """One node is paused. "make" and "launcher" name a process that gets SIGKILL."""
     source = sources(f"ending-{ending}", "lab1", {})
     with cluster(tmp_path, f"SRC={source}") as (terminal, _):
         terminal.enter("pause 2")

@@ -1,4 +1,4 @@
-"""Runs dynamo-cluster on the reference solution, as `make cluster` does, but without make.
+"""Runs dynamo-cluster on the reference solution, like `make cluster` but without make.
 
     python3 labs/runtime/cluster.py --nodes 5 --port 7001
 """

@@ -1,5 +1,6 @@
 #include "harness/nursery.h"
 
+#include "harness/children.h"
 #include "harness/diagnosis.h"
 #include "harness/violation.h"
 
@@ -14,7 +15,6 @@
 #include <fstream>
 #include <map>
 #include <poll.h>
-#include <set>
 #include <sstream>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -123,27 +123,10 @@ std::vector<pid_t> NumbersOf(pid_t pid)
     return numbers;
 }
 
-// The nurseries that somebody still has to wait for.
-std::set<pid_t> living;
-
 // By what they run, and their place.
 std::map<std::pair<std::vector<std::string>, unsigned>,
          std::shared_ptr<Nursery>>
     all;
-
-// A sandbox that is killed leaves a process of its own behind, which dies and
-// comes to us (main makes the judge a subreaper): in a container nobody else
-// might take it away.
-void ReapOrphans()
-{
-    siginfo_t gone = {};
-
-    while (waitid(P_ALL, 0, &gone, WEXITED | WNOHANG | WNOWAIT) == 0 &&
-           gone.si_pid > 0 && living.count(gone.si_pid) == 0) {
-        waitpid(gone.si_pid, nullptr, 0);
-        gone = {};
-    }
-}
 
 int MillisecondsUntil(Nursery::Clock::time_point until)
 {
@@ -216,7 +199,7 @@ Nursery::Nursery(const std::vector<std::string> &argv) : judge_(getpid())
         errno = why;
         Infra("no process can be started");
     }
-    living.insert(pid_);
+    RegisterChild(pid_);
 }
 
 Nursery::~Nursery()
@@ -235,7 +218,7 @@ void Nursery::End()
     kill(pid_, SIGKILL);
     while (waitpid(pid_, &status_, 0) < 0 && errno == EINTR)
         continue;
-    living.erase(pid_);
+    UnregisterChild(pid_);
     pid_ = -1;
     ReapOrphans();
 }

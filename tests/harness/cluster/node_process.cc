@@ -1,5 +1,6 @@
 #include "harness/cluster/node_process.h"
 
+#include "harness/children.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/family.h"
 #include "harness/violation.h"
@@ -130,6 +131,7 @@ NodeProcess::NodeProcess(std::vector<std::string> argv,
         throw InfraError(std::string("no process for a node: ") +
                          std::strerror(errno));
     }
+    RegisterChild(pid_);
 }
 
 NodeProcess::~NodeProcess()
@@ -139,6 +141,8 @@ NodeProcess::~NodeProcess()
     } catch (const InfraError &error) {
         std::fprintf(stderr, "judge: %s\n", error.what());
     }
+    UnregisterChild(pid_);
+    ReapOrphans();
 }
 
 void NodeProcess::HangUp()
@@ -288,13 +292,8 @@ std::optional<int> NodeProcess::Ended()
 {
     int status = 0;
 
-    if (status_)
-        return status_;
-    const pid_t found = waitpid(pid_, &status, WNOHANG);
-    if (found == pid_)
+    if (!status_ && waitpid(pid_, &status, WNOHANG) == pid_)
         status_ = status;
-    else if (found < 0 && errno == ECHILD) // reaped as an orphan by nursery.cc
-        status_ = SIGKILL;
     return status_;
 }
 

@@ -1,5 +1,6 @@
 #include "harness/cluster/workspace.h"
 
+#include "harness/children.h"
 #include "harness/violation.h"
 
 #include <cerrno>
@@ -109,6 +110,7 @@ void Workspace::StartCleaner()
     if (posix_spawn(&cleaner_, "/bin/sh", &actions, &attributes,
                     const_cast<char *const *>(argv), environ) != 0)
         cleaner_ = -1;
+    RegisterChild(cleaner_);
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);
     close(ends[0]);
@@ -126,6 +128,7 @@ Workspace::~Workspace()
         while (waitpid(cleaner_, nullptr, 0) < 0 && errno == EINTR)
             continue;
     }
+    UnregisterChild(cleaner_);
     close(cleaner_input_);
 }
 

@@ -392,6 +392,7 @@ def test_no_process_is_left(starter: Path, results: Path) -> None:
 def test_ended_hosts_do_not_pile_up(starter: Path, tmp_path: Path) -> None:
     """A failure costs a host or two; none may stay as a zombie."""
     command = [str(JUDGE), f"--host={starter}", f"--lab={LAB}", "--quiet"]
+    command += ["--gtest_filter=-Real*"]  # test_graded_clusters.py covers their nodes
     with subprocess.Popen(command + [f"--steps={tmp_path}/failures"]) as judge:
         children = Path(f"/proc/{judge.pid}/task/{judge.pid}/children")
         if not children.exists():

@@ -19,7 +19,7 @@ CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.envir
 
 OPTIONS = [
     ("cluster", "DATA", "--data={}"),
-    ("cluster", "N", "-n{}"),
+    ("cluster", "N", "--n={}"),
     ("grade LAB=lab1", "SUBMISSIONS", "--submissions={}"),
     ("grade LAB=lab1", "SEED", "--seed={}"),
     ("regrade", "LAB", "--lab={}"),

@@ -1,4 +1,4 @@
-"""Graded tests on real clusters must not depend on the machine, or leave anything on it."""
+"""Graded tests on real clusters do not depend on the machine, and leave no traces."""
 
 import json
 import os
@@ -16,12 +16,12 @@ ROOT = Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests/kit")]
 
 from labs.lab import lab_of  # noqa: E402
-from leftovers import (
+from leftovers import (  # noqa: E402
     check_nothing_is_left,
     nodes_with,
     sockets_of,
     wait_for,
-)  # noqa: E402
+)
 
 
 def start(folder, lab, *prefix):
@@ -44,7 +44,7 @@ def verdicts(folder):
 
 @pytest.mark.parametrize("lab", ["lab1", "lab2", "lab3", "lab4"])
 def test_stalls_longer_than_the_timeouts_change_no_verdict(tmp_path, lab):
-    """Freezes the judge, and with it the network, for longer than any retry interval."""
+    """Freezes the judge, and with it the network, for longer than a retry interval."""
     judge = start(tmp_path, lab)
     stalls = 0
     while judge.poll() is None and stalls < 8:
@@ -75,3 +75,17 @@ def test_an_interrupted_judge_leaves_nothing(tmp_path, name):
     os.killpg(judge.pid, signal.Signals[name])
     judge.wait()
     check_nothing_is_left(tmp_path / "tmp", sockets)
+
+
+def test_the_hosts_of_killed_nodes_do_not_pile_up(tmp_path):
+    judge = start(tmp_path, "lab3")
+    children = Path(f"/proc/{judge.pid}/task/{judge.pid}/children")
+    if not children.exists():
+        judge.wait()
+        pytest.skip("this kernel does not list the children of a process")
+    most = 0
+    while judge.poll() is None:
+        most = max(most, len(children.read_text().split()))
+        time.sleep(0.005)
+    # These tests start 21 nodes, and each leaves two orphans when it is killed.
+    assert 3 <= most <= 25

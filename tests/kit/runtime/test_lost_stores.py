@@ -54,7 +54,7 @@ def empty_file(folder):
 
 
 def test_lab_4_rejoins_with_a_new_disk_each_time(tmp_path):
-    """With its old disk number, node 1 would reuse a dot, and the others would drop the put."""
+    """With its old disk number, node 1 would reuse a dot, and the put would be lost."""
     values = []
     for lose in (None, remove_folder, None, empty_file):
         if lose:
