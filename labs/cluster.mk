@@ -3,12 +3,37 @@
 # The labs whose store can be built from SRC. A package runs the store of its own lab.
 cluster_labs := $(foreach l,$(real_nodes),$(if $(filter-out $(wildcard $(files_$l:%=$(SRC)/%)),$(files_$l:%=$(SRC)/%)),,$l))
 cluster_hosts := $(cluster_labs:%=$(H)/%/host)
+host_flags := $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host)
+
+# A lab without nodes borrows the store of an earlier lab (`store` in lab.toml). Each file of
+# that store is the student's own if it is in SRC, and otherwise the reference's.
+store_lab := $(firstword $(foreach l,$(labs),$(store_$l)))
+store_files := $(sort $(foreach l,$(labs),$(store_files_$l)) $(files_$(store_lab)) $(needs_$(store_lab)))
+files_store := $(notdir $(wildcard $(store_files:%=$(SRC)/%)))
+needs_store := $(filter-out $(files_store),$(store_files))
+store_host := $(H)/store/host
+# build-host.sh reads the compiled sources from `names`, but writes it only if there are any.
+$(store_host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
+	@$(if $(files_store),,: >$(@D)/names)
+	@BESIDE=$(H) flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(store_lab) $(sources)
+own_store := $(if $(filter solution,$(SRC)),,$(files_store))
+store_origin := The store is $(store_lab:lab%=lab %)'s, built from $(if $(own_store),your own $(own_store)$(if \
+    $(needs_store), and the reference's $(needs_store)),the reference solution).
+announce :=
+ifeq ($(PROJECT)$(cluster_labs),)
+ifneq ($(store_lab),)
+cluster_hosts := $(store_host)
+host_flags := --host=$(store_lab)=$(store_host)
+announce := echo $(call quoted,$(store_origin));
+endif
+endif
+
 # The reference runs in dynamo-node, which is optimised. All other code runs in its host, under
 # the sanitizers.
 cluster_node := $(if $(filter solution,$(SRC)),$(B)/dynamo-node)
 cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
-launcher = exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
-    $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
+launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
+    $(host_flags) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
 quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--first=,$(FIRST))
 
 .PHONY: cluster scenario break-nodes

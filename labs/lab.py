@@ -95,6 +95,7 @@ class Lab:
     track: str = "full"
     origin: Path | None = None
     given: tuple[str, ...] = ()  # of `needs`: always the reference's
+    store: str = ""  # for a lab without nodes: the lab whose store its clusters run
 
     def __hash__(self) -> int:
         return hash((self.id, self.track))  # of everything it would take long
@@ -132,6 +133,13 @@ class Lab:
     def has_nodes(self) -> bool:
         """Whether its programs run in simulated worlds and on real nodes."""
         return (self.home / "programs.c").is_file()
+
+    @cached_property
+    def store_lab(self) -> Lab | None:
+        """The lab that `store` names."""
+        if not self.store:
+            return None
+        return load_lab(find_lab(self.store, self.root))
 
     @property
     def has_figures(self) -> bool:
@@ -264,6 +272,7 @@ def load_lab(path: Path) -> Lab:
         track=top.text("track", "full"),
         origin=Path(top.text("origin")) if "origin" in table else None,
         given=tuple(table.get("given", [])),
+        store=top.text("store", ""),
     )
 
 

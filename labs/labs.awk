@@ -2,7 +2,7 @@
 #
 #     awk -f labs/labs.awk labs/lab1-ring/lab.toml ...
 #
-# `files` and `needs` may take several lines.
+# The lists `files`, `needs` and `store_files` may take several lines.
 FNR == 1 {
     split(FILENAME, path, "/")
     lab = path[2]
@@ -12,7 +12,11 @@ FNR == 1 {
 }
 /^\[/ { key = "done" }
 key == "done" { next }
-/^(files|needs) *=/ {
+/^store *=/ {
+    split($0, quoted, "\"")
+    printf "store_%s := %s\n", lab, quoted[2]
+}
+/^(files|needs|store_files) *=/ {
     key = $1
     sub(/=.*/, "", key)
     names = ""
