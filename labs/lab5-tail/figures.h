@@ -5,6 +5,7 @@
 
 #include "dynamo/err.h"
 #include "dynamo/prng.h"
+#include "histogram_stubs.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -12,6 +13,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { MILLION = 1000000, MS = 1000 /* us */ };
 
@@ -21,27 +23,40 @@ struct options {
     const char *only; /* the figure that is asked for; NULL: all */
 };
 
-/* ---- What unfinished code is told ---- */
+/* ---- Messages about unfinished code ----
+ *
+ * They name functions rather than parts, since a course may omit a part. */
 
-static inline _Noreturn void unfinished(const char *function, const char *part,
-                                        const char *what)
+static inline _Noreturn void unfinished(const char *function, const char *what)
 {
     (void)fprintf(stderr,
-                  "figures: %s %s: this figure needs part %s "
-                  "(make test-lab5 says what is missing).\n",
-                  function, what, part);
+                  "figures: %s %s, so a figure is skipped "
+                  "(make test-lab5 shows what is missing).\n",
+                  function, what);
     exit(1);
 }
 
-static inline void need(int rv, const char *function, const char *part)
+static inline bool uses_histograms(const char *function)
+{
+    return strstr(function, "client_") != function &&
+           strstr(function, "buffer_") != function;
+}
+
+static inline void need(int rv, const char *function)
 {
     char what[160];
 
     if (rv == DYN_OK)
         return;
+    if (uses_histograms(function)) {
+        const char *stub = first_histogram_stub(true);
+
+        if (stub != NULL)
+            unfinished(stub, "is not written yet");
+    }
     (void)snprintf(what, sizeof what, "returned %s (%s)", dyn_error_name(rv),
                    dyn_error_text(rv));
-    unfinished(function, part, what);
+    unfinished(function, rv == DYN_ETODO ? "is not written yet" : what);
 }
 
 static inline void *room_for(size_t count, size_t size)

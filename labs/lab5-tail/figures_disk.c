@@ -44,7 +44,7 @@ static void begin_write(struct writer *writer, uint64_t now_us)
 
     writer->writes = rv == DYN_OK;
     if (rv != DYN_ENOENT)
-        need(rv, "buffer_next", "E");
+        need(rv, "buffer_next");
     if (writer->writes)
         writer->ends_us = now_us + write_takes(&writer->prng);
 }
@@ -56,10 +56,10 @@ static void write_until(struct writer *writer, uint64_t now_us,
     while (writer->writes && writer->ends_us <= now_us) {
         uint64_t put;
 
-        need(buffer_written(writer->buffer), "buffer_written", "E");
+        need(buffer_written(writer->buffer), "buffer_written");
         while (buffer_answer(writer->buffer, &put) == DYN_OK) {
             if (put >= WRITES)
-                unfinished("buffer_answer", "E", "names a put that never was");
+                unfinished("buffer_answer", "names a put that never was");
             took_us[put] = writer->ends_us - put * MS;
         }
         begin_write(writer, writer->ends_us);
@@ -74,9 +74,9 @@ static void put_object(struct writer *writer, uint64_t i, uint64_t key,
     need(buffer_put(
              writer->buffer, (struct slice){(const uint8_t *)&key, sizeof key},
              (struct slice){(const uint8_t *)&i, sizeof i}, durable, &put),
-         "buffer_put", "E");
+         "buffer_put");
     if (put != i)
-        unfinished("buffer_put", "E", "does not number puts from 0");
+        unfinished("buffer_put", "does not number puts from 0");
     if (!writer->writes)
         begin_write(writer, i * MS);
 }
@@ -104,7 +104,7 @@ void figures_writes(const struct options *options)
         writers[w] = (struct writer){.prng = prng_seeded(options->seed + w)};
         took_us[w] = room_for(WRITES, sizeof(uint64_t));
         network_us[w] = room_for(WRITES, sizeof(uint64_t));
-        need(buffer_open(&writers[w].buffer, OBJECTS), "buffer_open", "E");
+        need(buffer_open(&writers[w].buffer, OBJECTS), "buffer_open");
     }
     printf("\"writes\":{\"puts\":%d,\"objects\":%d,\"every_us\":%d,"
            "\"at_risk\":[",
@@ -141,7 +141,7 @@ void figures_writes(const struct options *options)
 
         for (uint64_t w = 0; w < WRITE_REPLICAS; w++) {
             if (took_us[w][i] == 0)
-                unfinished("buffer_answer", "E",
+                unfinished("buffer_answer",
                            "does not name each durable put in the end");
             us[w] = took_us[w][i] + network_us[w][i];
         }
@@ -192,7 +192,7 @@ static void tell_ended(struct disk *disk, uint64_t now_us, uint64_t begun)
         if (disk->admission != NULL)
             need(admission_note(disk->admission, now_us,
                                 disk->took_us[disk->told]),
-                 "admission_note", "F");
+                 "admission_note");
         disk->told++;
     }
 }
@@ -209,7 +209,7 @@ static void begin_slices(struct disk *disk, uint64_t now_us)
             rv = admission_take(disk->admission, now_us);
         if (rv == DYN_ENOENT)
             break;
-        need(rv, "admission_take", "F");
+        need(rv, "admission_take");
         disk->free_us =
             (disk->free_us > now_us ? disk->free_us : now_us) + REPAIR_SLICE_US;
         disk->busy_us[i] = disk->free_us;
@@ -262,10 +262,9 @@ void figures_repair(const struct options *options)
     struct disk all = {0}, admitted = {0};
 
     (void)options;
-    need(admission_open(&admitted.admission, &config), "admission_open", "F");
+    need(admission_open(&admitted.admission, &config), "admission_open");
     if (admitted.admission == NULL)
-        unfinished("admission_open", "F",
-                   "returned DYN_OK without an admission");
+        unfinished("admission_open", "returned DYN_OK without an admission");
     printf("\"repair\":{\"slices\":%d,\"period_us\":%d,\"promise_us\":%d,"
            "\"from_us\":%d,\n\"all\":{",
            REPAIR_SLICES, PERIOD_US, PROMISE_US, REPAIR_FROM_US);

@@ -113,9 +113,9 @@ static void begin_read(struct hedged *run)
     uint64_t read = UINT64_MAX;
 
     need(hedge_begin(run->hedge, run->now_us, list, REPLICAS, &read),
-         "hedge_begin", "D");
+         "hedge_begin");
     if (read != run->begun)
-        unfinished("hedge_begin", "D", "does not number reads in their order");
+        unfinished("hedge_begin", "does not number reads in their order");
     ask(run, run->begun++, first);
 }
 
@@ -124,7 +124,7 @@ static void take_answer(struct hedged *run)
     const struct coming answer = take_next(run);
 
     need(hedge_answered(run->hedge, answer.read, answer.replica, run->now_us),
-         "hedge_answered", "D");
+         "hedge_answered");
     if (run->took_us[answer.read] == 0)
         run->took_us[answer.read] = run->now_us - answer.read * READ_EVERY_US;
 }
@@ -141,14 +141,14 @@ static size_t ask_seconds(struct hedged *run)
            DYN_OK) {
         if (read >= run->begun || replica >= REPLICAS ||
             run->took_us[read] != 0 || run->seconds == run->reads)
-            unfinished("hedge_due", "D",
+            unfinished("hedge_due",
                        "names a read that has its answer, or one twice");
         ask(run, read, replica);
         run->seconds++;
         asked++;
     }
     if (rv != DYN_ENOENT)
-        need(rv, "hedge_due", "D");
+        need(rv, "hedge_due");
     return asked;
 }
 
@@ -165,12 +165,12 @@ static bool hedged_step(struct hedged *run)
     if (next == UINT64_MAX)
         return false;
     if (rv != DYN_OK && rv != DYN_ENOENT)
-        need(rv, "hedge_next", "D");
+        need(rv, "hedge_next");
     if (rv == DYN_OK && second < next) {
         if (second > run->now_us)
             run->now_us = second;
         if (ask_seconds(run) == 0)
-            unfinished("hedge_due", "D",
+            unfinished("hedge_due",
                        "asks nobody when hedge_next says that it will");
         return true;
     }
@@ -194,9 +194,9 @@ static struct hedged run_hedge(const struct options *options, bool storm,
         .reads = reads,
         .took_us = room_for(reads, sizeof(uint64_t))};
 
-    need(hedge_open(&run.hedge, &config), "hedge_open", "D");
+    need(hedge_open(&run.hedge, &config), "hedge_open");
     if (run.hedge == NULL)
-        unfinished("hedge_open", "D", "returned DYN_OK without a hedge");
+        unfinished("hedge_open", "returned DYN_OK without a hedge");
     while (hedged_step(&run))
         continue;
     printf("{\"budget\":%" PRIu32 ",\"seconds\":%" PRIu64 ",", budget,

@@ -10,10 +10,9 @@ static inline struct histogram *histogram_new(void)
 {
     struct histogram *histogram = NULL;
 
-    need(histogram_open(&histogram), "histogram_open", "A");
+    need(histogram_open(&histogram), "histogram_open");
     if (histogram == NULL)
-        unfinished("histogram_open", "A",
-                   "returned DYN_OK without a histogram");
+        unfinished("histogram_open", "returned DYN_OK without a histogram");
     return histogram;
 }
 
@@ -22,10 +21,9 @@ static inline struct histogram *histogram_of(const struct times *times)
     struct histogram *histogram = histogram_new();
 
     for (size_t i = 0; i < times->count; i++)
-        need(histogram_record(histogram, times->us[i], 1), "histogram_record",
-             "A");
+        need(histogram_record(histogram, times->us[i], 1), "histogram_record");
     if (histogram_count(histogram) != times->count)
-        unfinished("histogram_count", "A",
+        unfinished("histogram_count",
                    "does not count the requests that were recorded");
     return histogram;
 }
@@ -36,7 +34,7 @@ static inline uint64_t percentile(const struct histogram *histogram,
     uint64_t us = 0;
 
     need(histogram_percentile(histogram, per_million, &us),
-         "histogram_percentile", "A");
+         "histogram_percentile");
     return us;
 }
 

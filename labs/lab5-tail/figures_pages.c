@@ -40,7 +40,7 @@ static struct histogram *histogram_of_calls(const struct times *calls)
     for (size_t i = 0; i < calls->count; i++)
         over += calls->us[i] > short_us;
     if (histogram_over(histogram, short_us) != over)
-        unfinished("histogram_over", "A",
+        unfinished("histogram_over",
                    "does not count the requests above 100 us");
     return histogram;
 }
@@ -49,7 +49,7 @@ static double share_over(const struct histogram *call, uint32_t calls)
 {
     double share = 0;
 
-    need(fanout_over(call, calls, LIMIT_US, &share), "fanout_over", "G");
+    need(fanout_over(call, calls, LIMIT_US, &share), "fanout_over");
     return share;
 }
 
@@ -64,10 +64,10 @@ static void predict(const struct histogram *call, uint32_t calls)
         uint64_t us = 0;
 
         need(fanout_percentile(call, calls, page_shares[i], &us),
-             "fanout_percentile", "G");
+             "fanout_percentile");
         printf("%s%" PRIu64, i == 0 ? "" : ",", us);
     }
-    need(fanout_budget(calls, BUDGET, &budget), "fanout_budget", "G");
+    need(fanout_budget(calls, BUDGET, &budget), "fanout_budget");
     printf("],\"budget\":%" PRIu32 "}", budget);
 }
 

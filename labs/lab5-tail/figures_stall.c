@@ -158,8 +158,7 @@ static void hear(struct run *run, uint64_t now_us)
 
     while ((i = first_answer(run)) < CONNECTIONS &&
            run->answer_us[i] <= now_us) {
-        need(load_answered(run->load, i, run->answer_us[i]), "load_answered",
-             "B");
+        need(load_answered(run->load, i, run->answer_us[i]), "load_answered");
         run->busy[i] = false;
     }
 }
@@ -172,7 +171,7 @@ static void send_due(struct run *run, uint64_t now_us)
 
     while ((rv = load_due(run->load, now_us, &request, &i)) == DYN_OK) {
         if (request >= REQUESTS || i >= CONNECTIONS || run->busy[i])
-            unfinished("load_due", "B",
+            unfinished("load_due",
                        "names a request that there is not, or a connection "
                        "that is not free");
         run->busy[i] = true;
@@ -181,7 +180,7 @@ static void send_due(struct run *run, uint64_t now_us)
         dot(&run->dots, run->store, now_us, run->answer_us[i] - now_us);
     }
     if (rv != DYN_ENOENT)
-        need(rv, "load_due", "B");
+        need(rv, "load_due");
 }
 
 /* When there is something to hear or to send again. False: never. */
@@ -192,14 +191,14 @@ static bool next_us(const struct run *run, uint64_t now_us, uint64_t *at_us)
     const int rv = load_next(run->load, &due_us);
 
     if (rv != DYN_OK && rv != DYN_ENOENT)
-        need(rv, "load_next", "B");
+        need(rv, "load_next");
     if (rv == DYN_OK && due_us > now_us &&
         (i == CONNECTIONS || due_us < run->answer_us[i]))
         *at_us = due_us;
     else if (i < CONNECTIONS)
         *at_us = run->answer_us[i];
     else if (rv == DYN_OK)
-        unfinished("load_due", "B",
+        unfinished("load_due",
                    "sends nothing when load_next says that it will");
     else
         return false;
@@ -216,23 +215,23 @@ static struct run run_load(const struct store *store)
     struct run run = {.store = store};
     uint64_t now_us = 0;
 
-    need(load_open(&run.load, &config), "load_open", "B");
+    need(load_open(&run.load, &config), "load_open");
     if (run.load == NULL)
-        unfinished("load_open", "B", "returned DYN_OK without a load");
+        unfinished("load_open", "returned DYN_OK without a load");
     dots_begin("service_dots");
     do {
         hear(&run, now_us);
         send_due(&run, now_us);
         if (now_us > (uint64_t)3 * REQUESTS * INTERVAL_US)
-            unfinished("load_next", "B",
+            unfinished("load_next",
                        "goes on long after the last request was to leave");
     } while (next_us(&run, now_us, &now_us));
     dots_end();
     if (load_latency(run.load) == NULL || load_service(run.load) == NULL)
-        unfinished("load_latency or load_service", "B", "returned NULL");
+        unfinished("load_latency or load_service", "returned NULL");
     if (histogram_count(load_latency(run.load)) != run.left ||
         histogram_count(load_service(run.load)) != run.left)
-        unfinished("load_answered", "B",
+        unfinished("load_answered",
                    "does not record each request that was answered once");
     return run;
 }

@@ -25,14 +25,13 @@ static struct histogram *sent(const struct histogram *histogram)
     int rv = histogram_encode(histogram, NULL, 0, &length);
 
     if (rv != DYN_ERANGE)
-        need(rv, "histogram_encode", "A");
+        need(rv, "histogram_encode");
     bytes = room_for(length + 1, 1);
     need(histogram_encode(histogram, bytes, length, &length),
-         "histogram_encode", "A");
-    need(histogram_decode(&got, bytes, length), "histogram_decode", "A");
+         "histogram_encode");
+    need(histogram_decode(&got, bytes, length), "histogram_decode");
     if (got == NULL)
-        unfinished("histogram_decode", "A",
-                   "returned DYN_OK without a histogram");
+        unfinished("histogram_decode", "returned DYN_OK without a histogram");
     free(bytes);
     return got;
 }
@@ -67,7 +66,7 @@ static void store_of_nodes(const char *name, size_t slow_requests,
         struct histogram *own = histogram_of(&node);
         struct histogram *got = sent(own);
 
-        need(histogram_merge(sum, got), "histogram_merge", "A");
+        need(histogram_merge(sum, got), "histogram_merge");
         compare(error, own, &node);
         average += (double)percentile(own, DRAWN) / NODES;
         printf("%s\n{\"requests\":%zu,\"us\":%" PRIu64 "}", i == 0 ? "" : ",",

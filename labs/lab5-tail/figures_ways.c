@@ -78,12 +78,12 @@ static uint64_t client_get_us(struct client *client, const struct luck *luck,
     bool over = false;
     size_t count = 0;
 
-    need(client_get(client, partition, &get, nodes, &count), "client_get", "C");
+    need(client_get(client, partition, &get, nodes, &count), "client_get");
     if (count != WAY_N)
-        unfinished("client_get", "C", "does not name the N replicas");
+        unfinished("client_get", "does not name the N replicas");
     for (int i = 0; i < WAY_N; i++) {
         if (nodes[i] >= WAY_NODES)
-            unfinished("client_get", "C", "names a node that is no member");
+            unfinished("client_get", "names a node that is no member");
         replicas[i] = nodes[i];
     }
     /* Answers come in the order of their times. */
@@ -103,10 +103,10 @@ static uint64_t client_get_us(struct client *client, const struct luck *luck,
         nodes[next] = WAY_NODES; /* it has answered */
         at_us = next_us;
         need(client_answered(client, get, replicas[next], &over),
-             "client_answered", "C");
+             "client_answered");
     }
     if (!over)
-        unfinished("client_answered", "C", "does not end a get");
+        unfinished("client_answered", "does not end a get");
     return at_us;
 }
 
@@ -131,10 +131,10 @@ static struct client *make_client(void)
         nodes[i] = i;
     for (node_id i = 0; i < WAY_PARTITIONS * WAY_N; i++)
         replicas[i] = (i / WAY_N + i % WAY_N) % WAY_NODES;
-    need(client_open(&client, &config), "client_open", "C");
+    need(client_open(&client, &config), "client_open");
     if (client == NULL)
-        unfinished("client_open", "C", "returned DYN_OK without a client");
-    need(client_learn(client, &view), "client_learn", "C");
+        unfinished("client_open", "returned DYN_OK without a client");
+    need(client_learn(client, &view), "client_learn");
     return client;
 }
 
@@ -186,9 +186,9 @@ void figures_ways(const struct options *options)
         gets[1].us[i] = 2 * luck.client_hop_us + luck.node_us[drawn] +
                         gather_us(&luck, replicas, drawn);
         need(client_coordinator(client, partition, &first),
-             "client_coordinator", "C");
+             "client_coordinator");
         if (!holds(replicas, first))
-            unfinished("client_coordinator", "C", "names no replica");
+            unfinished("client_coordinator", "names no replica");
         /* The client writes what it has just read, while the same nodes are slow. */
         luck = draw_luck(&prng, &stalls);
         puts[0].us[i] =
