@@ -1,0 +1,144 @@
+"""`make measure-lab5`, and the store that lab 5's package borrows from lab 3."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import signal
+import subprocess
+import time
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+from course_packages import ROOT, THOROUGH, solution, unpack
+
+from labs.lab import lab_of
+from labs.syllabus import chosen, parse, starter_of
+
+pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
+LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
+thorough = pytest.mark.skipif(not THOROUGH, reason="make test-more runs it")
+SCENARIO = "SCENARIO=tests/scenarios/lab5-paused-replica.scenario"
+
+
+@pytest.fixture(scope="module")
+def package(tmp_path_factory):
+    package = unpack(LAB, tmp_path_factory.mktemp("measure"))
+    (package.home.parent / "tmp").mkdir()
+    make(package, "help")  # the first make in a package empties build/
+    shutil.copytree(ROOT / "build/kit/obj", package.home / "build/kit/obj")
+    return package
+
+
+@pytest.fixture(autouse=True)
+def solved(package):
+    shutil.rmtree(package.home / "starter")
+    package.install_solution()
+
+
+def start(package, *words):
+    return subprocess.Popen(
+        ["make", *words],
+        cwd=package.home,
+        env={"PATH": os.environ["PATH"], "TMPDIR": str(package.home.parent / "tmp")},
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        start_new_session=True,
+        # A shell starts background jobs with SIGINT ignored.
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+    )
+
+
+def make(package, *words):
+    process = start(package, *words)
+    output = process.communicate(timeout=600)[0]
+    return process.returncode, output
+
+
+def process_states(package):
+    """The state letters of the live processes that run in the package's folder."""
+    states = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if (process / "cwd").readlink() == package.home:
+                states.append((process / "stat").read_text().rpartition(") ")[2][0])
+    return states
+
+
+def wait_until(condition, seconds):
+    deadline = time.monotonic() + seconds
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def assert_nothing_is_left(package):
+    wait_until(lambda: not process_states(package), 20)
+    assert not list((package.home.parent / "tmp").iterdir())
+
+
+def results_of(package):
+    return json.loads(package.read("build/measure/lab5/measurements.json"))
+
+
+def test_the_store_is_the_references_unless_the_student_has_files(package):
+    assert not [name for name in package.files if name.endswith("/coordinator.c")]
+    own = package.home / "starter/vclock.c"
+    own.write_text(solution("vclock.c"))
+    status, output = make(package, "scenario", SCENARIO, "REAL=1")
+    assert (
+        status == 0 and "from your own vclock.c and the reference's" in output
+    ), output
+    own.unlink()
+    status, output = make(package, "scenario", SCENARIO)
+    assert status == 0 and "built from the reference solution." in output, output
+
+
+def test_all_experiments_are_drawn(package):
+    status, output = make(package, "measure-lab5", "SECONDS=1")
+    assert status == 0 and "skipped" not in output, output
+    assert_nothing_is_left(package)
+    page = package.read("build/measure/lab5/index.html")
+    assert page.count("<svg") == 3 and "verdict off" not in page
+    assert "your <code>load.c" in page and "the provided <code>client.c" in page
+    results = results_of(package)
+    assert results["open"]["latency"]["count"] == results["open"]["requests"]
+    assert results["hedging"]["quorum_stale"] == 0
+
+
+@thorough
+def test_unfinished_files_are_reported(package):
+    for name in ("load.c", "hedge.c"):
+        (package.home / "starter" / name).write_text(starter_of(LAB, name))
+    status, output = make(package, "measure-lab5", "SECONDS=1")
+    assert status == 0 and "skipped: hedge_begin is not written yet." in output, output
+    page = package.read("build/measure/lab5/index.html")
+    assert page.count("<svg") == 2 and "hedge_begin is not written yet." in page
+    assert "within 1&nbsp;% of an independent record" not in page  # load.c has bugs
+
+
+@thorough
+def test_unwritten_histograms_are_blamed_instead_of_their_callers(package):
+    (package.home / "starter/histogram.c").write_text(starter_of(LAB, "histogram.c"))
+    status, output = make(package, "measure-lab5")
+    assert status != 0, output
+    assert "histogram_bucket is not written yet, so no experiment can run." in output
+    assert make(package, "build/hosts/starter/lab5-figures")[0] == 0
+    command = [package.home / "build/hosts/starter/lab5-figures", "--only=repair"]
+    message = subprocess.run(command, capture_output=True, text=True).stderr
+    assert message.startswith("figures: histogram_bucket is not written yet")
+
+
+def test_an_interrupt_during_a_pause_leaves_nothing(package):
+    process = start(package, "measure-lab5", "SECONDS=9")
+    try:
+        wait_until(lambda: "T" in process_states(package) or process.poll(), 600)
+    finally:
+        os.killpg(process.pid, signal.SIGINT)
+    output = process.communicate(timeout=60)[0]
+    assert process.returncode != 0 and "Traceback" not in output, output
+    assert_nothing_is_left(package)
