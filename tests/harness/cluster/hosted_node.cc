@@ -157,6 +157,30 @@ void Guard(Handler handler)
     }
 }
 
+void ServeFromOwnStore(node *, env *env, request_id id, const request *asked)
+{
+    slice value = {nullptr, 0};
+    reply reply = {DYN_OK, &value, 0, {nullptr, 0}};
+
+    if (asked->kind == REQUEST_PUT)
+        reply.code = env_put(env, asked->key, asked->value);
+    else if (env_get(env, asked->key, &value) == DYN_OK)
+        reply.count = 1;
+    env_reply(env, id, &reply);
+}
+
+const program standalone = {
+    kStandaloneProgram,
+    [](node **state, const config *, env *) -> int {
+        *state = reinterpret_cast<node *>(hosted); // unused, but must not be null
+        return DYN_OK;
+    },
+    ServeFromOwnStore,
+    [](node *, env *, node_id, const message *) {},
+    [](node *, env *, timer_id, int, uint64_t) {},
+    [](node *) {},
+};
+
 const program *HostedLookup(const char *name)
 {
     static const program forwarder = {
@@ -178,6 +202,8 @@ const program *HostedLookup(const char *name)
         [](node *) {},
     };
 
+    if (name == std::string_view(kStandaloneProgram))
+        return &standalone;
     hosted->name = name;
     return &forwarder;
 }

@@ -17,6 +17,10 @@
 namespace judge
 {
 
+// The name of a built-in program, for tests of client code in labs whose host contains no store.
+// It starts no host and does not replicate: each node serves puts and gets from its own store.
+constexpr char kStandaloneProgram[] = "standalone";
+
 // Returns the command that starts a hosted node on this process's host and sandbox
 // (options.h). The caller appends dynamo-node's options. The node fails if its effects weigh
 // more than `budget_mb` in total (node_host.h); 0 means no limit.

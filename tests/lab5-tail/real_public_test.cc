@@ -1,0 +1,299 @@
+// Your load.c, client.c and hedge.c as clients of real node processes, one of which is paused with
+// SIGSTOP. The nodes run a built-in program, so none of these tests depends on an earlier lab.
+//
+// The requests, replies and pauses are real, but the clock that your code sees is stepped: it
+// advances by one tick after every running node has replied. The speed of the machine therefore
+// cannot change a verdict. `make measure-lab5` uses the real clock.
+#include "harness/cluster/hosted_node.h"
+#include "harness/cluster/real_cluster.h"
+#include "harness/trial.h"
+#include "lab5-tail/student_client.h"
+#include "lab5-tail/student_hedge.h"
+#include "lab5-tail/student_load.h"
+
+#include <utility>
+
+namespace judge
+{
+namespace
+{
+
+constexpr uint64_t kMs = 1000, kTickUs = 10 * kMs;
+
+// Nodes, and the requests that are in flight to them.
+class Nodes
+{
+  public:
+    struct Reply {
+        uint64_t id;
+        node_id node;
+    };
+
+    explicit Nodes(uint32_t count) : cluster(Setup(count))
+    {
+        for (const node_id node : cluster.Nodes())
+            connections_.try_emplace(node, cluster.ClientPort(node));
+    }
+
+    void Send(node_id node, uint64_t id,
+              const std::vector<std::string> &command)
+    {
+        connections_.at(node).Send(command);
+        in_flight_.push_back({id, node});
+    }
+
+    // Waits for all replies of the running nodes, and returns them in the order of the requests.
+    std::vector<Reply> Collect()
+    {
+        std::vector<Reply> replies;
+
+        for (const Reply &request : std::exchange(in_flight_, {})) {
+            if (cluster.IsPaused(request.node)) {
+                in_flight_.push_back(request);
+                continue;
+            }
+            const auto answer = connections_.at(request.node).Wait();
+
+            if (!answer || answer->kind == RespAnswer::Kind::Error)
+                throw InfraError("the built-in program of node " +
+                                 std::to_string(request.node) +
+                                 " failed to serve a request");
+            replies.push_back(request);
+        }
+        return replies;
+    }
+
+    RealCluster cluster;
+
+  private:
+    static RealSetup Setup(uint32_t count)
+    {
+        RealSetup setup;
+
+        setup.program = kStandaloneProgram;
+        setup.nodes = setup.n = count;
+        setup.r = setup.w = 1;
+        setup.on_disk = setup.proxied = false;
+        return setup;
+    }
+
+    std::map<node_id, RespClient> connections_;
+    std::vector<Reply> in_flight_;
+};
+
+uint64_t PercentileOf(Trial &t, const StudentHistogram &histogram,
+                      uint32_t per_million)
+{
+    uint64_t us = 0;
+
+    t.ExpectCode(DYN_OK, histogram.Percentile(per_million, &us),
+                 "histogram_percentile");
+    return us;
+}
+
+// ---- Part B ----
+
+// One second of puts, one per tick. The node is paused for half of that time.
+constexpr load_config kLoad = {0, kTickUs, 100, 4};
+constexpr uint64_t kPauseUs = 200 * kMs, kResumeUs = 700 * kMs;
+
+std::string KeyOf(uint64_t request)
+{
+    return "request" + std::to_string(request);
+}
+
+// Runs the load to its end, including the pause.
+void RunLoad(Trial &t, StudentLoad &load, Nodes &nodes)
+{
+    uint64_t sent = 0;
+
+    for (uint64_t now = 0; now <= (kLoad.requests + 1) * kTickUs;
+         now += kTickUs) {
+        if (now == kPauseUs)
+            nodes.cluster.Pause(1);
+        if (now == kResumeUs)
+            nodes.cluster.Resume(1);
+        for (bool replied = true; replied;) {
+            while (const auto due = load.Due(now)) {
+                t.Expect(++sent <= kLoad.requests, "100 requests are sent",
+                         "one more");
+                nodes.Send(1, due->connection,
+                           {"SET", KeyOf(due->request), "sent"});
+            }
+            replied = false;
+            for (const auto &reply : nodes.Collect()) {
+                t.ExpectCode(DYN_OK, load.Answered(uint32_t(reply.id), now),
+                             "load_answered");
+                replied = true;
+            }
+        }
+    }
+}
+
+// A generator that skips requests during a stall also skips the worst latencies.
+GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
+            "Every request reaches a real node and is counted exactly once, "
+            "even if the node is "
+            "paused while the request is due.")
+{
+    StudentLoad load(t, kLoad);
+    Nodes nodes(1);
+
+    RunLoad(t, load, nodes);
+    for (uint64_t request = 0; request < kLoad.requests; request++) {
+        const auto stored = nodes.cluster.Ask(1, {"GET", KeyOf(request)});
+
+        if (!stored)
+            throw InfraError("node 1 has exited");
+        t.Expect(stored->text == "sent",
+                 "the node has received all 100 requests",
+                 "it never received request " + std::to_string(request));
+    }
+    for (const bool service : {false, true}) {
+        const uint64_t count =
+            (service ? load.Service() : load.Latency()).Count();
+
+        t.Expect(count == kLoad.requests,
+                 std::string(service ? "load_service" : "load_latency") +
+                     " has 100 requests",
+                 std::to_string(count) + " requests");
+    }
+}
+
+// Coordinated omission: only four requests are in flight during the pause, but fifty are due.
+GRADED_REAL(
+    RealLoad, ShowsAPauseInTheHighPercentiles,
+    "If a real node is paused for 500 ms of one second, the slowest tenth of "
+    "the "
+    "requests has a latency of 400 ms or more. The service times hide this.")
+{
+    StudentLoad load(t, kLoad);
+    Nodes nodes(1);
+
+    RunLoad(t, load, nodes);
+    const uint64_t latency = PercentileOf(t, load.Latency(), 900000);
+    const uint64_t service = PercentileOf(t, load.Service(), 900000);
+
+    t.Expect(latency >= 396 * kMs && latency <= 404 * kMs,
+             "the 90th percentile of the latency is 400000 us, to within 1 %",
+             ShowUs(latency));
+    t.Expect(
+        service < kTickUs,
+        "the 90th percentile of the service time is below one tick of 10000 us",
+        ShowUs(service));
+}
+
+// ---- Part C ----
+
+// A client that waits for all replicas, or sends its puts to a fixed one, stalls with that node.
+GRADED_REAL(
+    RealClient, DoesNotWaitForAPausedReplica,
+    "With N = 3 and R = 2, a get completes while any one real node is paused, "
+    "and the "
+    "next put goes to a running node. With two nodes paused, the get waits.")
+{
+    StudentClient client(t, {{1, 2, 3}, 2, 10000 * kMs, 1000 * kMs});
+
+    t.ExpectCode(DYN_OK, client.Learn({1, {1, 2, 3}, 1, 3, {1, 2, 3}}),
+                 "client_learn");
+    Nodes nodes(3);
+    BegunGet get = {};
+    // Reports replies until the get is complete. Later replies are dropped, as a caller would.
+    const auto completes = [&] {
+        bool over = false;
+
+        for (const auto &reply : nodes.Collect())
+            if (reply.id == get.get && !over)
+                t.ExpectCode(DYN_OK,
+                             client.Answered(get.get, reply.node, &over),
+                             "client_answered");
+        return over;
+    };
+    const auto begin = [&] {
+        t.ExpectCode(DYN_OK, client.Get(0, &get), "client_get");
+        t.Expect(get.nodes == nodes.cluster.Nodes(),
+                 "the get goes to nodes 1, 2 and 3", ShowNodes(get.nodes));
+        for (const node_id node : get.nodes)
+            nodes.Send(node, get.get, {"GET", "cart"});
+    };
+
+    for (const node_id paused : nodes.cluster.Nodes()) {
+        const std::string name = "node " + std::to_string(paused);
+        node_id coordinator = 0;
+
+        nodes.cluster.Pause(paused);
+        begin();
+        t.Expect(completes(), "the get completes while " + name + " is paused",
+                 "it is still waiting after two replies");
+        t.ExpectCode(DYN_OK, client.Coordinator(0, &coordinator),
+                     "client_coordinator");
+        t.Expect(coordinator != paused && coordinator >= 1 && coordinator <= 3,
+                 "the next put goes to a running replica, since " + name +
+                     " is paused",
+                 "it goes to node " + std::to_string(coordinator));
+        nodes.cluster.Resume(paused);
+    }
+    nodes.cluster.Pause(1);
+    nodes.cluster.Pause(2);
+    begin();
+    t.Expect(!completes(), "the get waits while only node 3 is running",
+             "it completes after one reply");
+    nodes.cluster.Resume(2);
+    t.Expect(completes(), "the get completes when node 2 is resumed",
+             "it is still waiting");
+}
+
+// ---- Part D ----
+
+// The credit pays for a second request for every second read. While node 1 is paused, every read
+// wants one, so exactly half of them must be rescued.
+GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
+            "While its first replica is paused, a read gets its reply from a "
+            "second real node, "
+            "but only as often as the budget allows.")
+{
+    constexpr uint64_t kReads = 20;
+    StudentHedge hedge(t, {950000, kTickUs, 500});
+    Nodes nodes(2);
+    uint64_t now = 0, second_requests = 0;
+    const auto collect = [&] {
+        for (const auto &reply : nodes.Collect())
+            t.ExpectCode(DYN_OK, hedge.Answered(reply.id, reply.node, now),
+                         "hedge_answered");
+    };
+    const auto expect_complete = [&](uint64_t reads, const std::string &when) {
+        const uint64_t count = hedge.Latency().Count();
+
+        t.Expect(count == reads,
+                 "hedge_latency has " + std::to_string(reads) + " reads " +
+                     when,
+                 std::to_string(count) + " reads");
+    };
+
+    nodes.cluster.Pause(1);
+    for (; now <= kReads * kTickUs; now += kTickUs) {
+        if (uint64_t read = 0; now < kReads * kTickUs) {
+            t.ExpectCode(DYN_OK, hedge.Begin(now, {1, 2}, &read),
+                         "hedge_begin");
+            nodes.Send(1, read, {"GET", "cart"});
+        }
+        while (const auto second = hedge.Due(now)) {
+            t.Expect(++second_requests <= kReads / 2,
+                     "20 reads with a budget of 50 % cause at most 10 second "
+                     "requests",
+                     "one more");
+            t.Expect(second->replica == 2,
+                     "the second request goes to replica 2",
+                     "replica " + std::to_string(second->replica));
+            nodes.Send(2, second->read, {"GET", "cart"});
+        }
+        collect();
+    }
+    expect_complete(kReads / 2, "while node 1 is paused");
+    nodes.cluster.Resume(1);
+    collect();
+    expect_complete(kReads, "after node 1 is resumed");
+}
+
+} // namespace
+} // namespace judge
