@@ -39,6 +39,7 @@ PAPER = {
     "get": {"mean": (3.9, 1.55), "p99.9": (68.9, 30.4)},
     "put": {"mean": (4.02, 1.9), "p99.9": (68.5, 30.4)},
 }
+KEYS = 10_000
 PAUSE_S, EVERY_S = 0.03, 2.0
 Told = dict[str, dict[str, float]]
 BALANCER = """
@@ -94,20 +95,22 @@ def balancer(ports: list[int]) -> Iterator[int]:
             ended(process)
 
 
-def load(way: str, ports: list[int], options: argparse.Namespace) -> Told:
-    done = subprocess.run(
-        [str(PROGRAM), way, str(options.rate), str(options.users), str(options.seconds)]
-        + list(map(str, ports)),
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+def load(way: str, ports: list[int], port: int, options: argparse.Namespace) -> Told:
+    """Runs labs/lab5-tail/measure. `port` is the load balancer's."""
+    command = [str(PROGRAM), way, f"--rate={options.rate:.0f}", f"--keys={KEYS}"]
+    command += [f"--ms={1000 * options.seconds:.0f}", "--warmup-ms=1000"]
+    command += [f"--connections={options.users}", *map(str, ports)]
+    if way == SERVER:
+        command.append(f"--balancer={port}")
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise Trouble(done.stderr.strip())
-    told: Told = json.loads(done.stdout)
-    if told["errors"]:
-        raise Trouble(f"{told['errors']} requests ended in an error")
-    return told
+    result = json.loads(done.stdout)
+    histograms = {kind: result[f"{way}_{kind}"] for kind in PAPER}
+    return {
+        kind: {"mean": found["mean"], "p99.9": dict(found["percentiles"])[999_000]}
+        for kind, found in histograms.items()
+    }
 
 
 def tell(found: dict[str, list[Told]], options: argparse.Namespace) -> None:
@@ -135,7 +138,7 @@ def main() -> int:
     parser.add_argument("--repeats", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=8.0, help="of each load")
     parser.add_argument("--rate", type=float, default=2000.0, help="requests a second")
-    parser.add_argument("--users", type=int, default=50, help="each asks one at a time")
+    parser.add_argument("--users", type=int, default=50, help="connections to a port")
     options = parser.parse_args()
     found: dict[str, list[Told]] = {SERVER: [], CLIENT: []}
     try:
@@ -143,10 +146,9 @@ def main() -> int:
             store = stack.enter_context(nodes(None, "dvv"))
             port = stack.enter_context(balancer(store.ports))
             stack.enter_context(pauses(store.pids))
-            to = {SERVER: [port], CLIENT: store.ports}
             for _ in range(options.repeats):
                 for way in found:
-                    found[way].append(load(way, to[way], options))
+                    found[way].append(load(way, store.ports, port, options))
     except (Trouble, OSError) as trouble:
         print(f"bench-routing: {trouble}", file=sys.stderr)
         return 1
