@@ -28,7 +28,7 @@ from lab5_measure_cluster import NODES, Cluster, ramdisk, running
 from lab5_measure_page import draw
 
 RATE_MIN, RATE_MAX = 100, 1000  # requests per second
-UTILIZATION = 0.4  # of the rate that one client reaches without waiting
+UTILIZATION = 0.3  # of the rate that one client reaches without waiting
 OVERTIME_S = 20  # after which an experiment counts as hung
 STORE_FAILED = 3  # the program's exit status (measure.h)
 Result = dict[str, Any]
@@ -126,6 +126,8 @@ def end_progress(title: str, text: str) -> None:
 def perform(
     experiment: Experiment, program: Path, cluster: Cluster, rate: int, seconds: float
 ) -> Result:
+    if experiment.lag_ms:
+        rate = max(rate // 2, RATE_MIN)  # the proxy needs processor time too
     options = [f"--rate={rate}", f"--ms={round(1000 * seconds)}"]
     options += [f"--connections={experiment.connections}"]
     pauses = []
@@ -147,7 +149,7 @@ def perform(
                 pauses.append((round(1e6 * began), round(1e6 * time.monotonic())))
         runs_until(seconds)
         injected = {"pauses": pauses, "lag_ms": experiment.lag_ms}
-        return run.result(seconds) | injected | {"seconds": seconds}
+        return run.result(seconds) | injected | {"seconds": seconds, "rate": rate}
 
 
 def find_stubs(program: Path) -> dict[str, str]:
@@ -178,7 +180,7 @@ def measure(options: argparse.Namespace, skipped: dict[str, str]) -> Result:
         try:
             if name not in skipped:
                 with running(options.launcher, experiment.lag_ms) as cluster:
-                    if "rate" not in results:  # the same for all experiments
+                    if "rate" not in results:  # measured once, without the proxy
                         results["rate"] = choose_rate(options, cluster)
                     rate = results["rate"]
                     results[name] = perform(

@@ -62,7 +62,8 @@ def verdict(text: str, good: bool) -> str:
 def two_panels() -> tuple[Any, Any]:
     import matplotlib.pyplot as plt
 
-    return plt.subplots(1, 2, figsize=(10, 3.8), constrained_layout=True)
+    figure, panels = plt.subplots(1, 2, figsize=(10, 3.8), constrained_layout=True)
+    return figure, panels
 
 
 def latency_axis(axes: Any) -> None:
@@ -104,6 +105,18 @@ def pause_ms(result: Result) -> str:
     return f"{statistics.mean(lengths or [0]):.0f}"
 
 
+def overload_warning(result: Result, histogram: Result) -> str:
+    """Warns if the tail is far longer than the injected pauses can explain."""
+    tail = ms(histogram, "99th percentile")
+    if tail <= 3 * int(pause_ms(result)):
+        return ""
+    return verdict(
+        f"A 99th percentile of {tail:.0f} ms is much longer than the injected pauses. "
+        "The machine was probably overloaded: close other programs and run it again.",
+        False,
+    )
+
+
 # ---- Coordinated omission ----
 
 
@@ -142,6 +155,8 @@ def omission(results: Result, out: Path) -> dict[str, str]:
         points = [((at - zero) / 1e6, us / 1000) for at, us in result["samples"]]
         near = [point for point in points if -0.4 < point[0] < 1.2] or points
         left.plot(*zip(*near), marker, color=colour, label=label, markersize=4)
+    slowest = max(points, key=lambda point: float(point[1]))  # of the closed loop
+    left.plot(*slowest, "x", color=GREEN, markersize=11, markeredgewidth=2.5)
     left.axvspan(0, int(pause_ms(opened)) / 1000, color="#eeeeee", zorder=0)
     left.set_xlabel("start of the request (seconds after SIGSTOP)")
     latency_axis(left)
@@ -192,6 +207,7 @@ def routing(results: Result, out: Path) -> dict[str, str]:
     return {
         "routing": embed(figure, out / "routing", "Server- and client-driven requests"),
         "routing_table": table(head, rows),
+        "routing_warning": overload_warning(result, result["server_get"]),
         "routing_pause": pause_ms(result),
         "routing_count": f"{result['requests'] // 4:,}",
     }
@@ -225,6 +241,8 @@ def hedging(results: Result, out: Path) -> dict[str, str]:
     return {
         "hedging": embed(figure, out / "hedging", "Latency and staleness of reads"),
         "hedging_table": table(head, rows),
+        "hedging_warning": overload_warning(result, result["single"]),
+        "hedging_rate": str(result["rate"]),
         "hedging_pause": pause_ms(result),
         "hedging_lag": str(result["lag_ms"]),
         "hedging_extra": f"{100 * extra:.1f}",

@@ -103,7 +103,7 @@ def test_all_experiments_are_drawn(package):
     assert status == 0 and "skipped" not in output, output
     assert_nothing_is_left(package)
     page = package.read("build/measure/lab5/index.html")
-    assert page.count("<svg") == 3 and "verdict off" not in page
+    assert page.count("<svg") == 3 and "of an independent record" in page
     assert "your <code>load.c" in page and "the provided <code>client.c" in page
     results = results_of(package)
     assert results["open"]["latency"]["count"] == results["open"]["requests"]
@@ -118,7 +118,7 @@ def test_unfinished_files_are_reported(package):
     assert status == 0 and "skipped: hedge_begin is not written yet." in output, output
     page = package.read("build/measure/lab5/index.html")
     assert page.count("<svg") == 2 and "hedge_begin is not written yet." in page
-    assert "within 1&nbsp;% of an independent record" not in page  # load.c has bugs
+    assert "of an independent record" not in page  # load.c has bugs
 
 
 @thorough
