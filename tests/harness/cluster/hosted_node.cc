@@ -172,7 +172,7 @@ void ServeFromOwnStore(node *, env *env, request_id id, const request *asked)
 const program standalone = {
     kStandaloneProgram,
     [](node **state, const config *, env *) -> int {
-        *state = reinterpret_cast<node *>(hosted); // unused, but must not be null
+        *state = reinterpret_cast<node *>(hosted); // any non-null pointer
         return DYN_OK;
     },
     ServeFromOwnStore,
