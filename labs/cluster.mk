@@ -12,9 +12,7 @@ store_files := $(sort $(foreach l,$(labs),$(store_files_$l)) $(files_$(store_lab
 files_store := $(notdir $(wildcard $(store_files:%=$(SRC)/%)))
 needs_store := $(filter-out $(files_store),$(store_files))
 store_host := $(H)/store/host
-# build-host.sh reads the compiled sources from `names`, but writes it only if there are any.
 $(store_host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
-	@$(if $(files_store),,: >$(@D)/names)
 	@BESIDE=$(H) flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(store_lab) $(sources)
 own_store := $(if $(filter solution,$(SRC)),,$(files_store))
 store_origin := The store is $(store_lab:lab%=lab %)'s, built from $(if $(own_store),your own $(own_store)$(if \
@@ -37,7 +35,7 @@ launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folde
 quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--first=,$(FIRST))
 
 .PHONY: cluster scenario break-nodes
-cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 N=3 R=2 W=2 PROGRAM= FIRST= PORT=7001 DATA=build/cluster
+cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=
 	@$(launcher) $(quorum_flags) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA))
 scenario: $$(cluster_needs) ## [store] run a scenario in the simulator, or with REAL=1 on real processes: SCENARIO=file
 	@$(launcher) scenario $(quorum_flags) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) --out=$(B)/scenarios

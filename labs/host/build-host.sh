@@ -256,6 +256,7 @@ others=
 for file in "$beside"*.c; do
     [ ! -f "$file" ] || others=$others$file$newline
 done
+: >"$out/names" # it stays empty if all files are precompiled
 # shellcheck disable=SC2086
 readelf -SsW $objects $ours | BESIDE_C=$others awk -v objects="${objects# }" -v names="$out/names" \
     -f "$kit/object-rules.awk" "$kit/allowed-symbols.txt" "$kit/heap.syms" "$kit"/include/dynamo/*.h - >>"$out/refused" || exit 3

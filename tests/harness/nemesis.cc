@@ -364,6 +364,18 @@ class Parser
 
 std::shared_ptr<const Nemesis> the_nemesis;
 
+// Removes a byte order mark, and converts CR LF and CR to LF.
+std::string WithUnixLines(const std::string &text)
+{
+    std::string converted;
+
+    for (size_t i = text.rfind("\xef\xbb\xbf", 0) == 0 ? 3 : 0; i < text.size();
+         i++)
+        if (text.compare(i, 2, "\r\n") != 0)
+            converted += text[i] == '\r' ? '\n' : text[i];
+    return converted;
+}
+
 } // namespace
 
 const std::vector<NemesisVerb> &NemesisVerbs()
@@ -390,9 +402,7 @@ const std::vector<NemesisVerb> &NemesisVerbs()
 Nemesis ParseNemesis(const std::string &text, const std::string &file)
 {
     Parser parser(file);
-    const std::string byte_order_mark = "\xef\xbb\xbf";
-    std::istringstream in(
-        text.substr(text.rfind(byte_order_mark, 0) == 0 ? 3 : 0));
+    std::istringstream in(WithUnixLines(text));
     std::string line;
 
     if (text.size() > kBytesMost)

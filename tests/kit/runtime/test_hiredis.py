@@ -8,7 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 INSTALLED = Path("/usr/include/hiredis")
-USERS = ["labs/load/server_answer.c", "tests/measure/routing/routing.c"]
+USERS = ["labs/load/server_answer.c"]
 
 
 def newer(text: str) -> str:

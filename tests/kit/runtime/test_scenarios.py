@@ -196,8 +196,10 @@ def test_a_bad_file_is_refused_before_anything_runs(tmp_path, text, words):
     assert said.count("\n") == 1 and words in said, said
 
 
-def test_a_file_from_windows_is_read(tmp_path):
-    assert run(tmp_path, "\ufeffput x a\r\nget x\r\nexpect a\r\n")[0] == 0
+@pytest.mark.parametrize("end", ["\r\n", "\r"])
+def test_other_line_ends_and_a_byte_order_mark_are_read(tmp_path, end):
+    status, said = run(tmp_path, end.join(["\ufeff# note", "put x a", "get x", ""]))
+    assert status == 0 and "> get x\na\n" in said
 
 
 def test_a_graded_test_points_to_make_scenario(tmp_path):
