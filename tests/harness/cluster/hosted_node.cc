@@ -1,6 +1,7 @@
 #include "harness/cluster/hosted_node.h"
 
 #include "harness/cluster/node_process.h"
+#include "harness/idle_hosts.h"
 #include "harness/options.h"
 #include "harness/report.h"
 #include "harness/trial.h"
@@ -58,6 +59,9 @@ class HostedProgram
         setup_.disk = config.disk;
 #define CONFIG_VALUE(name, least, most, usual, text) setup_.name = config.name;
 #include "dynamo/config.def"
+        // Nodes whose state depends on uninitialized memory then disagree, as they would on
+        // different machines.
+        FillHostsWith((FillOfHosts() + config.self) % 256);
         host_ = MakeNode();
         const int code =
             host_->Open(setup_, env_now_ms(env), env_random(env, UINT64_MAX),
