@@ -15,6 +15,7 @@ extern "C" {
 }
 
 #include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <unistd.h>
@@ -23,6 +24,8 @@ namespace judge
 {
 namespace
 {
+
+using Clock = std::chrono::steady_clock;
 
 constexpr std::string_view kHostedFlag = "--hosted-node";
 constexpr std::string_view kBudgetFlag = "--budget-mb=";
@@ -95,6 +98,23 @@ class HostedProgram
         Replay(host_->Timer(env_now_ms(env), timer, kind, arg), env);
     }
 
+    // Limits the total time in handlers. The host's watchdog sees only one handler at a time, but
+    // a series of slow ones keeps the node from its sockets, which would count as an
+    // infrastructure error (kPatience). The reference needs a few milliseconds.
+    void ChargeTime(Clock::duration time)
+    {
+        const std::chrono::milliseconds limit =
+            std::chrono::seconds(TheLab().limits.hang_s);
+
+        // One long interval may mean that this process was suspended.
+        spent_time_ += std::min<Clock::duration>(time, limit / 2);
+        if (budget_bytes > 0 && spent_time_ >= limit)
+            throw Violation{"hang", "",
+                            "the node's handlers ran for " +
+                                std::to_string(TheLab().limits.hang_s) +
+                                " seconds in total, and the node was stopped"};
+    }
+
   private:
     void Replay(const Effects &effects, env *env, node_id sender = 0)
     {
@@ -105,8 +125,10 @@ class HostedProgram
                 "a few operations end after a few thousand events",
                 "the node keeps sending messages, setting timers or "
                 "writing to its store, and was stopped"};
+        size_t recorded = effects.count;
         for (const std::string &note : PrintedNotes(host_->TakePrinted())) {
-            env_note(env, "%s", note.c_str());
+            if (recorded++ < EFFECTS_MAX) // the runtime would exit
+                env_note(env, "%s", note.c_str());
             if (budget_bytes == 0)
                 std::fprintf(stderr, "node %u %s\n", setup_.self, note.c_str());
         }
@@ -142,6 +164,7 @@ class HostedProgram
     NodeSetup setup_;
     std::unique_ptr<NodeHost> host_;
     size_t spent_bytes_ = 0;
+    Clock::duration spent_time_{0};
     slice values_[REPLY_VALUES_MAX];
 };
 
@@ -153,7 +176,10 @@ template <typename Handler>
 void Guard(Handler handler)
 {
     try {
+        const auto start = Clock::now();
+
         handler();
+        hosted->ChargeTime(Clock::now() - start);
     } catch (const Violation &violation) {
         ReportFailureAndWait({violation, false});
     } catch (const std::exception &error) {
