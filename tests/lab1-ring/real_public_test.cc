@@ -22,17 +22,19 @@ RealSetup RingStore(Trial &t)
     return setup;
 }
 
-// Stores "value of KEY" under each key, through all nodes in turn.
-void PutAll(RealTest &store, const std::vector<std::string> &keys)
+// Stores "value of KEY" under each key, through all nodes in turn. Returns the put of each key.
+std::map<std::string, int> PutAll(RealTest &store,
+                                  const std::vector<std::string> &keys)
 {
-    std::vector<int> puts;
+    std::map<std::string, int> puts;
 
     for (size_t i = 0; i < keys.size(); i++)
-        puts.push_back(store.BeginPut(node_id(i % kNodes + 1), keys[i],
-                                      "value of " + keys[i]));
-    for (const int put : puts)
+        puts[keys[i]] = store.BeginPut(node_id(i % kNodes + 1), keys[i],
+                                       "value of " + keys[i]);
+    for (const auto &[key, put] : puts)
         store.ExpectCode(put, DYN_OK,
                          "a put succeeds while all nodes are running");
+    return puts;
 }
 
 // The nodes that have each key on their disks.
@@ -80,14 +82,15 @@ GRADED_REAL(
         if (const std::string key = "key" + std::to_string(i);
             counts[placement.Owners(key, 1)[0]]++ < kKeys / kNodes)
             keys.push_back(key);
-    PutAll(store, keys);
+    const auto puts = PutAll(store, keys);
     for (const auto &[key, holders] : Holders(store))
         if (holders != placement.Owners(key, 1))
             store.Break("a key is stored on the node of the first token at or "
                         "after its position",
                         Quoted(key) + " is stored on node " +
                             NodeList(holders) + " instead of node " +
-                            NodeList(placement.Owners(key, 1)));
+                            NodeList(placement.Owners(key, 1)),
+                        {puts.at(key)});
     store.Crash(3);
     GetAll(store, 1, 3);
     store.Restart(3);
@@ -102,23 +105,24 @@ GRADED_REAL(
 
 // A node rebuilds the table of owners when it restarts. If the result depends on anything but the
 // order of the joins, the node looks for keys in the wrong place.
-GRADED_REAL(
-    RealRing, KeepsPartitionsTogetherAcrossARestart,
-    "In a running store with strategy 3, all keys of a partition are on one "
-    "node, and a restarted node finds them there.")
+GRADED_REAL(RealRing, KeepsPartitionsTogetherAcrossARestart,
+            "In a running store with strategy 3, all keys of a partition are "
+            "on one node, and a restarted node finds them there.")
 {
     constexpr uint32_t kPartitions = 8;
+    constexpr uint32_t kShareMax = (kPartitions + kNodes - 1) / kNodes;
     RealSetup setup = RingStore(t);
 
     setup.ring.strategy = RING_PARTITIONS;
     setup.ring.partitions = kPartitions;
     RealTest store(t, setup);
     std::map<uint32_t, std::string> first_key; // by partition
+    std::map<node_id, uint32_t> owned;
     std::vector<std::string> keys;
 
     for (uint32_t i = 0; i < kKeys; i++)
         keys.push_back("key" + std::to_string(i));
-    PutAll(store, keys);
+    const auto puts = PutAll(store, keys);
     const auto holders = Holders(store);
     for (const auto &[key, nodes] : holders) {
         const std::string &first =
@@ -131,8 +135,17 @@ GRADED_REAL(
                 Quoted(first) + " and " + Quoted(key) +
                     " are in the same partition, but are stored on node " +
                     NodeList(holders.at(first)) + " and node " +
-                    NodeList(nodes));
+                    NodeList(nodes),
+                {puts.at(first), puts.at(key)});
     }
+    for (const auto &[partition, key] : first_key)
+        if (const node_id owner = holders.at(key)[0];
+            ++owned[owner] > kShareMax)
+            store.Break("each node owns Q/S partitions, rounded up or down",
+                        "node " + std::to_string(owner) +
+                            " stores keys of more than " +
+                            std::to_string(kShareMax) + " of the " +
+                            std::to_string(kPartitions) + " partitions");
     store.KillAndRestart({2});
     for (const node_id node : store.Nodes())
         GetAll(store, node, 0);

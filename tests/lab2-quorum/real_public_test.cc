@@ -23,8 +23,8 @@ GRADED_REAL(
     const node_id writer = node_id(t.Between(1, 3)), other = writer % 3 + 1;
 
     for (const char *value : {"a", "b", "c"})
-        store.Put(writer, "x", value);
-    store.Put(other, "y", "d");
+        store.Put(writer, "x", store.RandomValue(value));
+    store.Put(other, "y", store.RandomValue("d"));
     store.KillAndRestart(store.Nodes());
     store.Get(other, "x");
     store.Put(other, "x", "e");
@@ -38,17 +38,20 @@ GRADED_REAL(
 
 // A node that answers without a quorum returns stale values, or acknowledges a put that the
 // majority never sees.
-GRADED_REAL(RealRegister, ServesOnlyTheMajorityOfAPartition,
-            "While real nodes are partitioned or paused, the majority serves "
-            "requests, the "
-            "minority refuses them, and the history stays linearizable.")
+GRADED_REAL(
+    RealRegister, ServesOnlyTheMajorityOfAPartition,
+    "While real nodes are partitioned or paused, the majority serves requests, "
+    "the minority refuses them, and the history stays linearizable.")
 {
     RealTest store(t, RealTestSetup("register", 3));
     const node_id alone = node_id(t.Between(1, 3));
     const node_id second = alone % 3 + 1, third = second % 3 + 1;
 
+    // Over slow links, a put that is acknowledged too early has not reached the majority yet.
+    store.Slow(alone, kTickMs);
     store.Put(alone, "x", "a");
     store.Isolate({alone});
+    store.Get(third, "x");
     store.Put(second, "x", "b");
     for (const int op :
          {store.BeginGet(alone, "x"), store.BeginPut(alone, "y", "c")})
@@ -67,11 +70,10 @@ GRADED_REAL(RealRegister, ServesOnlyTheMajorityOfAPartition,
 }
 
 // Messages to a killed process are lost, so an operation in flight succeeds only if it is retried.
-GRADED_REAL(
-    RealRegister, IsLinearizableWhileProcessesAreKilled,
-    "The history stays linearizable when real nodes are killed in the middle "
-    "of "
-    "concurrent operations, and an operation succeeds once a quorum is back.")
+GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
+            "The history stays linearizable when real nodes are killed in the "
+            "middle of concurrent operations, and an operation succeeds once a "
+            "quorum is back.")
 {
     RealTest store(t, RealTestSetup("register", 3));
     int values = 0;

@@ -49,8 +49,7 @@ GRADED_REAL(
 // A put that is acknowledged before W replicas have stored it disappears with its coordinator.
 GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
             "A put to a real node, forwarded or not, is acknowledged only when "
-            "W replicas "
-            "have it on disk, so it survives SIGKILL of any node.")
+            "W replicas have it on disk, so it survives SIGKILL of any node.")
 {
     RealTest store(t, RealTestSetup("vclock", 4));
     const std::string key = "key" + std::to_string(t.Choose(1000));
@@ -59,9 +58,9 @@ GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
 
     while (std::count(owners.begin(), owners.end(), outsider) > 0)
         outsider++;
-    store.Put(outsider, key, "a");
+    store.Put(outsider, key, store.RandomValue("a"));
     store.KillAndRestart({outsider, owners[0]});
-    store.Put(outsider, key, "b", store.Get(outsider, key));
+    store.Put(outsider, key, store.RandomValue("b"), store.Get(outsider, key));
     const int read = store.Get(owners[0], key);
     store.Isolate({owners[0]});
     store.ExpectCode(store.BeginPut(owners[0], key, "c", read),
@@ -75,36 +74,36 @@ GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
 
 // Without read repair, a replica that missed a put stays stale, and the next failure may take the
 // last up-to-date copy.
-GRADED_REAL(
-    RealStore, RepairsARestartedReplicaOnRead,
-    "A get brings the disk of a real replica up to date, after the replica has "
-    "missed a put because it was down.")
+GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
+            "A get brings the disk of a real replica up to date, after the "
+            "replica has missed a put because it was down.")
 {
+    const char *const rule =
+        "a get repairs every replica that answered with an older version";
     const RealSetup setup = RealTestSetup("vclock", 3);
     RealTest store(t, setup);
     const node_id stale = node_id(t.Between(1, 3)), other = stale % 3 + 1;
+    const std::string value = store.RandomValue("new");
 
     store.Put(other, "x", "old");
     const int read = store.Get(other, "x");
     store.Crash(stale);
-    store.Put(other, "x", "new", read);
+    store.Put(other, "x", value, read);
     // A coordinator may keep retrying an acknowledged put, but not after its own restart.
     store.KillAndRestart({other});
     store.Restart(stale);
     store.Get(other, "x");
     store.Expect(LosesNothing);
-    store.ExpectWithin(
-        setup.give_up_ms,
-        "a get repairs every replica that answered with an older version",
-        [&] { return Divergence(store, {"x"}); });
+    store.ExpectWithin(setup.give_up_ms, rule,
+                       [&] { return Divergence(store, {"x"}); });
+    store.ExpectOnDisk(stale, "x", {value}, rule);
 }
 
 // With plain vector clocks, the second put through a coordinator replaces the first one.
-GRADED_REAL(
-    RealDottedStore, LosesNothingWhileProcessesAreKilled,
-    "With dots, real nodes keep every acknowledged put of concurrent clients, "
-    "also "
-    "when they share a coordinator and nodes are killed during their puts.")
+GRADED_REAL(RealDottedStore, LosesNothingWhileProcessesAreKilled,
+            "With dots, real nodes keep every acknowledged put of concurrent "
+            "clients, also when they share a coordinator and nodes are killed "
+            "during their puts.")
 {
     RealTest store(t, RealTestSetup("dvv", 3));
     std::optional<int> read;

@@ -35,31 +35,32 @@ node_id StartOutage(RealTest &store, const std::string &key)
 // Without stand-ins, two failed owners make a key unwritable although most nodes are healthy.
 GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
             "While one owner of a key is killed and another is paused, real "
-            "nodes accept "
-            "a put, and store it on W disks.")
+            "nodes accept a put, and store it on W disks.")
 {
     RealTest store(t, FailureStore(5, 1));
     const std::string key = "key" + std::to_string(t.Choose(1000));
     const node_id survivor = StartOutage(store, key);
+    const std::vector<std::string> values = {store.RandomValue("a")};
     std::vector<node_id> holders;
 
-    const int put = store.Put(survivor, key, "a");
+    // Handoff is switched off here, so a stand-in stores the put as its own (failure.c).
+    const int put = store.Put(survivor, key, values[0]);
     for (const node_id node : store.Nodes())
-        if (!ReplicasAt(store, node, {key})[0].values.empty())
+        if (ReplicasAt(store, node, {key})[0].values == values)
             holders.push_back(node);
     if (holders.size() < 2)
         store.Break("an acknowledged put is on W different nodes",
                     "it is on " + Count(holders.size(), "node"), {put});
     store.ExpectValues(
-        store.Get(survivor, key), {"a"},
+        store.Get(survivor, key), values,
         "a get finds a put that the same nodes have acknowledged");
 }
 
 // A hint that exists only in memory, or is never sent, leaves the owners without the put.
-GRADED_REAL(RealHandoff, DeliversHintsAfterARestart,
-            "Hints survive SIGKILL of the real nodes that hold them. When the "
-            "owners are "
-            "back, the hints are delivered and deleted, without any client.")
+GRADED_REAL(
+    RealHandoff, DeliversHintsAfterARestart,
+    "Hints survive SIGKILL of the real nodes that hold them. When the owners "
+    "are back, the hints are delivered and deleted, without any client.")
 {
     RealSetup setup = FailureStore(4, 1);
 
@@ -67,9 +68,10 @@ GRADED_REAL(RealHandoff, DeliversHintsAfterARestart,
     RealTest store(t, setup);
     const std::string key = "key" + std::to_string(t.Choose(1000));
     const node_id survivor = StartOutage(store, key);
+    const std::string value = store.RandomValue("a");
     std::vector<node_id> running;
 
-    store.Put(survivor, key, "a");
+    store.Put(survivor, key, value);
     store.Advance(
         2 *
         setup.retry_ms); // the coordinator keeps a hint for the third replica
@@ -81,16 +83,17 @@ GRADED_REAL(RealHandoff, DeliversHintsAfterARestart,
     store.ExpectWithin(kRepairMs,
                        "every hint is delivered to its owner, and then deleted",
                        [&] { return Divergence(store, {key}); });
+    store.ExpectOnDisk(OwnersOf(store, key)[0], key, {value},
+                       "an owner stores the hint that it is handed");
     store.Get(survivor, key);
     store.Expect(
         [](const History &history) { return NothingIsLost(history, {}); });
 }
 
 // Keys that nobody reads are never repaired by reads, so they lose their copies one by one.
-GRADED_REAL(
-    RealReplicas, ConvergeWithoutReads,
-    "After a partition and a crash, anti-entropy alone makes the disks of real "
-    "replicas agree, and loses no acknowledged put.")
+GRADED_REAL(RealReplicas, ConvergeWithoutReads,
+            "After a partition and a crash, anti-entropy alone makes the disks "
+            "of real replicas agree, and loses no acknowledged put.")
 {
     RealSetup setup = FailureStore(3, 0);
 
@@ -99,6 +102,8 @@ GRADED_REAL(
     const node_id first = node_id(t.Between(1, 3));
     const node_id second = first % 3 + 1, third = second % 3 + 1;
     std::vector<std::string> keys = {"both"};
+    const std::string left = store.RandomValue("left"),
+                      right = store.RandomValue("right");
     std::vector<int> puts;
 
     store.Isolate({first});
@@ -110,16 +115,19 @@ GRADED_REAL(
     for (const int put : puts)
         store.ExpectCode(put, DYN_OK,
                          "a put succeeds while W replicas are reachable");
-    store.Put(second, "both", "left");
+    store.Put(second, "both", left);
     store.Crash(second);
     store.SetCut(first, third, false);
     store.SetCut(third, first, false);
-    store.Put(first, "both", "right");
-    store.KillAndRestart({first});
+    store.Put(first, "both", right);
+    // With all nodes restarted, the trees must be rebuilt from the disks.
+    store.KillAndRestart({first, third});
     store.Heal();
     store.ExpectWithin(kRepairMs,
                        "anti-entropy makes all replicas of a key agree",
                        [&] { return Divergence(store, keys); });
+    store.ExpectOnDisk(first, "both", {left, right},
+                       "anti-entropy keeps concurrent versions");
     for (const std::string &key : keys)
         store.Get(first, key);
     store.Expect(

@@ -2,6 +2,7 @@
 
 #include "harness/diagnosis.h"
 #include "harness/options.h"
+#include "harness/scenario/replicas.h"
 #include "harness/trace_reader.h"
 #include "harness/world/world.h"
 
@@ -25,6 +26,15 @@ History Renumbered(History history, const std::string &trace)
         else if (event.kind == "return")
             history.at(*event.op).returned = event.number;
     return history;
+}
+
+std::string ValueList(const std::vector<std::string> &values)
+{
+    std::vector<std::string> quoted;
+
+    for (const std::string &value : values)
+        quoted.push_back(Quoted(value));
+    return values.empty() ? "nothing" : Listed(quoted);
 }
 
 } // namespace
@@ -63,6 +73,11 @@ RealTest::~RealTest()
 }
 
 // ---- Operations ----
+
+std::string RealTest::RandomValue(const std::string &stem)
+{
+    return stem + std::to_string(t_.Choose(10000));
+}
 
 int RealTest::BeginPut(node_id node, const std::string &key,
                        const std::string &value, std::optional<int> after_get)
@@ -164,19 +179,25 @@ void RealTest::ExpectValues(int get, const std::vector<std::string> &values,
                             const std::string &rule)
 {
     const Operation &operation = Operations().at(size_t(get));
-    const auto listed = [](const std::vector<std::string> &list) {
-        std::vector<std::string> quoted;
-
-        for (const std::string &value : list)
-            quoted.push_back(Quoted(value));
-        return list.empty() ? "nothing" : Listed(quoted);
-    };
 
     if (ExpectedValues(operation.values) != ExpectedValues(values))
         Break(rule,
-              Told(operation) + " returned " + listed(operation.values) +
-                  " instead of " + listed(values),
+              Told(operation) + " returned " + ValueList(operation.values) +
+                  " instead of " + ValueList(values),
               {get});
+}
+
+void RealTest::ExpectOnDisk(node_id node, const std::string &key,
+                            const std::vector<std::string> &values,
+                            const std::string &rule)
+{
+    const KeyCopy copy = ReplicasAt(*this, node, {key})[0];
+
+    if (ExpectedValues(copy.values) != ExpectedValues(values))
+        Break(rule, "for the key " + Quoted(key) + ", the disk of node " +
+                        std::to_string(node) + " holds " +
+                        ValueList(copy.values) + " instead of " +
+                        ValueList(values));
 }
 
 void RealTest::Expect(const std::function<Finding(const History &)> &checker)

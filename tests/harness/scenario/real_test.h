@@ -31,6 +31,10 @@ class RealTest : public RealStage
     ~RealTest()
         override; // passes the trace to the trial, if the test failed or asked for it
 
+    // Appends a number that depends on the seed, so that a node cannot guess a value that it has
+    // failed to store.
+    std::string RandomValue(const std::string &stem);
+
     // These start an operation and return its ID. A put carries the context of `after_get`.
     int BeginPut(node_id node, const std::string &key, const std::string &value,
                  std::optional<int> after_get = std::nullopt);
@@ -54,6 +58,10 @@ class RealTest : public RealStage
 
     // The get must have returned exactly these values, in any order.
     void ExpectValues(int get, const std::vector<std::string> &values,
+                      const std::string &rule);
+    // The node's disk must hold exactly these values of the key, in any order. Hints do not count.
+    void ExpectOnDisk(node_id node, const std::string &key,
+                      const std::vector<std::string> &values,
                       const std::string &rule);
     // Runs a checker from check/ on the history so far.
     void Expect(const std::function<Finding(const History &)> &checker);
