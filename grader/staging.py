@@ -57,6 +57,12 @@ def require_passable(root: Path) -> None:
     for folder in (root.resolve(), *root.resolve().parents):
         if not folder.stat().st_mode & 0o001:
             raise GraderError(
-                f"other users cannot pass through {folder}; use a folder below "
-                f"{tempfile.gettempdir()} with mode 711"
+                f"other users cannot pass through {folder}; {_remedy(folder)}"
             )
+
+
+def _remedy(closed: Path) -> str:
+    temporary = Path(tempfile.gettempdir()).resolve()
+    if closed in (temporary, *temporary.parents):
+        return "set TMPDIR to a folder that other users can enter, such as /tmp"
+    return f"use a folder below {temporary} with mode 711"

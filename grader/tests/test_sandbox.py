@@ -25,6 +25,7 @@ from grader.confined import LEFT_OUT, OUTPUT_MAX, Completed
 from grader.errors import GraderError
 from grader.sandbox import Level, Slot, detect
 from grader.slot_user import FIRST_ID, SlotUser, processes_of
+from grader.staging import require_passable
 from grader.tests.conftest import confines_files
 from grader.wrap import BWRAP, Limits, _counts_apart
 from labs.lab import ROOT
@@ -526,6 +527,15 @@ def test_a_folder_that_others_cannot_enter_is_refused(
     with pytest.raises(GraderError, match="cannot pass through"):
         with Slot(confine, Level("full"), 3, tmp_path):
             pass
+
+
+def test_a_private_tmpdir_is_named_as_the_cause(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tmp_path.chmod(0o700)
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    with pytest.raises(GraderError, match="set TMPDIR to a folder that other users"):
+        require_passable(tmp_path)
 
 
 @pytest.mark.skipif(not IS_ROOT, reason="only root can change users")
