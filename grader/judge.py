@@ -8,8 +8,10 @@ the next ones.
 from __future__ import annotations
 
 import json
+import shutil
 import signal
 import subprocess
+import tempfile
 import time
 from dataclasses import dataclass
 from pathlib import Path
@@ -55,7 +57,8 @@ class Judge:
     """`command`: the suite's judge, by its absolute path, and its arguments. `confine`:
     the launcher. It supervises the judge, ends with the grader or when asked to, and
     then leaves no process of the judge, its hosts and their sandboxes behind, whatever
-    user they run as."""
+    user they run as. The judge's TMPDIR is below `work`, and stop() removes it, since a
+    killed judge cannot remove the stores of its real clusters."""
 
     def __init__(
         self,
@@ -76,6 +79,8 @@ class Judge:
         self.broken = ""
         self.last_line = time.monotonic()
         self.report, self.end = work / f"{name}.end", ""
+        self.temporary = tempfile.mkdtemp(prefix=f"{name}.tmp.", dir=work)
+        environment = {**_ENVIRONMENT, "TMPDIR": self.temporary}
         with open(self.log, "wb") as log, open(self.report, "wb") as report:
             self.process = subprocess.Popen(
                 [
@@ -83,7 +88,7 @@ class Judge:
                     "--supervise",
                     f"--memory-mb={memory_mb}",
                     f"--report={report.fileno()}",
-                    *(f"--env={key}={value}" for key, value in _ENVIRONMENT.items()),
+                    *(f"--env={key}={value}" for key, value in environment.items()),
                     "--",
                     *command,
                     f"--results={self.file}",
@@ -120,6 +125,7 @@ class Judge:
         """Kill the judge and all that it runs; afterwards nothing of it is there."""
         self.process.terminate()
         self.process.wait()
+        shutil.rmtree(self.temporary, ignore_errors=True)
         if not self.end:
             self.end = self.report.read_text("ascii")
 

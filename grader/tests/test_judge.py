@@ -39,3 +39,24 @@ def test_nothing_outlives_a_judge(tmp_path: Path, confine: Path, how: str) -> No
         with pytest.raises(JudgeDied):
             judge.wait("A.B", None, None)
     assert not said.exists() or not os.path.exists(f"/proc/{said.read_text()}")
+
+
+# Creates a folder as a real cluster does, reports its path, and waits to be killed.
+UNTIDY = """#!/bin/sh
+mktemp -d -t dynamo-cluster.XXXXXX >"$1.new" && mv "$1.new" "$1" && sleep 600
+"""
+
+
+def test_a_killed_judge_leaves_no_temporary_files(
+    tmp_path: Path, confine: Path
+) -> None:
+    program, report = tmp_path / "judge", tmp_path / "folder"
+    program.write_text(UNTIDY)
+    program.chmod(0o755)
+    judge = Judge(confine, [str(program), str(report)], ["A.B"], tmp_path, "s")
+    while not report.exists() and judge.process.poll() is None:
+        time.sleep(0.01)
+    folder = Path(report.read_text().strip())
+    assert folder.is_dir()
+    judge.stop()
+    assert not folder.exists()
