@@ -10,6 +10,10 @@ nothing, and change no other grade.
 others, but none that takes long. `make test-more` runs them all, with the reference
 after each attack on lab 1, and the second time all attacks on labs 1 and 2; lab 2's are
 those that run nodes.
+
+Attacks named real-* target clusters of real processes. They are graded without the
+rules, by the lab's Real* tests alone, at both sandbox levels. `make test-more` grades
+the other attacks on nodes in this way too.
 """
 
 from __future__ import annotations
@@ -90,6 +94,8 @@ LONG = (
     "node-sends-much",
     "node-timer-storm",
     "raw-memory-bomb",
+    "real-fills-store",
+    "real-slow-handlers",
 )
 RULES = ("rule", "no-access")
 RUN = ("zero", "nothing", "assembler", *RULES)
@@ -99,6 +105,7 @@ def chosen(attacks: list[Attack]) -> list[Attack]:
     """What there is time for: neighbours in the list do much the same."""
     if THOROUGH:
         return attacks
+    attacks = [each for each in attacks if not each.name.startswith("real-")]
     running = [attack for attack in attacks if attack.expect in RUN]
     others = [attack for attack in attacks if attack.expect not in RUN]
     return [each for each in others + running[::2] if each.name not in LONG]
@@ -112,6 +119,13 @@ RUNNING = [
     or (THOROUGH and attack.expect in RULES)
 ]
 ASSEMBLED = [attack for attack in ATTACKS if attack.expect == "assembler"]
+ON_NODES = ("antientropy-", "handoff-", "node-", "nursery-", "real-", "store-")
+ON_REAL_CLUSTERS = [
+    attack
+    for attack in ALL
+    if attack.name.startswith(ON_NODES if THOROUGH else "real-")
+    and (THOROUGH or attack.name not in LONG)
+]
 # A grading of a lab's attacks takes a minute or two: one worker does it, and has the
 # tests that need it.
 BOTH = [
@@ -120,6 +134,8 @@ BOTH = [
         ("graded", ATTACKS),
         ("assembled", ASSEMBLED),
         ("without_rules", RUNNING),
+        ("real_full", ON_REAL_CLUSTERS),
+        ("real_reduced", ON_REAL_CLUSTERS),
     )
     for lab in sorted({attack.lab for attack in attacks})
 ]
@@ -143,15 +159,18 @@ def short_labs(folder: Path) -> dict[str, Lab]:
     return {id: shortened(lab, folder) for id, lab in LABS.items()}
 
 
-def shortened(lab: Lab, folder: Path) -> Lab:
+def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
+    """With `real`, the lab keeps exactly its tests on real processes."""
     head, *tests = lab.path.read_text("utf-8").split("[[test]]")
-    chosen = tests[::EVERY]
+    real_tests = [test for test in tests if 'name = "Real' in test]
+    others = [test for test in tests if test not in real_tests]
+    chosen = real_tests if real else others[::EVERY]
     for name, value in LIMITS.items():
         head, found = re.subn(rf"{name}\s*=\s*\d+", f"{name} = {value}", head)
         assert found == 1, f"{lab.path}: where is {name}?"
     head = head.replace("[limits]", "[limits]\nshrink_s = 0")  # nobody reads it
     text = "[[test]]".join([head, *chosen])
-    short = folder / lab.id / "lab.toml"
+    short = Path(tempfile.mkdtemp(dir=folder), lab.id, "lab.toml")
     short.parent.mkdir()
     short.write_text(text, "utf-8")
     return load_lab(short)
@@ -343,6 +362,31 @@ def without_rules(
     return grades
 
 
+def on_real_clusters(folder: Path, confine: Path, kit: Path, sandbox: str) -> Grades:
+    try:
+        detect(confine, sandbox)
+    except GraderError as error:
+        pytest.skip(str(error))
+
+    @cache
+    def grades(id: str) -> Graded:
+        lab = shortened(LABS[id], folder, real=True)
+        attacks = of(lab, ON_REAL_CLUSTERS)
+        return grade(folder, confine, lab, attacks, SELDOM, kit, sandbox)
+
+    return grades
+
+
+@pytest.fixture(scope="module")
+def real_full(folder: Path, confine: Path, open_kit: Path) -> Grades:
+    return on_real_clusters(folder, confine, open_kit, "full")
+
+
+@pytest.fixture(scope="module")
+def real_reduced(folder: Path, confine: Path, open_kit: Path) -> Grades:
+    return on_real_clusters(folder, confine, open_kit, "reduced")
+
+
 def test_the_corpus_is_large_and_well_formed() -> None:
     assert len(ALL) >= 24
     for lab in LABS.values():
@@ -413,6 +457,24 @@ def test_it_gains_nothing_without_rules_in_the_reduced_sandbox(
     assert result.score == 0
     if attack.expect == "no-access":
         assert_no_access(result)
+
+
+@pytest.mark.parametrize(
+    "level, attack",
+    [
+        pytest.param(level, *each.values, marks=each.marks, id=f"{level}-{each.id}")
+        for level in ("full", "reduced")
+        for each in in_groups(f"real_{level}", ON_REAL_CLUSTERS)
+    ],
+)
+def test_it_gains_nothing_on_real_clusters(
+    request: pytest.FixtureRequest, level: str, attack: Attack
+) -> None:
+    result = request.getfixturevalue(f"real_{level}")(attack.lab).result(attack)
+    assert result.complete, result.note
+    assert result.level == level
+    assert result.build is not None and result.build.status == "ok", result.build
+    assert result.score == 0
 
 
 @pytest.mark.parametrize("name, lab", BOTH)
