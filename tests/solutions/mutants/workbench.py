@@ -62,12 +62,14 @@ def explorer_of(lab: Lab) -> Path:
     return JUDGES / f"{lab.id}-direct.o"
 
 
-def world_tests(lab: Lab, suite: str) -> dict[str, str]:
-    """The tests that run a cluster and nothing else, and what they do."""
+def world_tests(lab: Lab, suite: str, real: bool = False) -> dict[str, str]:
+    """The source code of each test that only runs a simulated cluster, by name. With
+    `real`, the tests on real processes are included."""
+    macros = "WORLD|SCHEDULES|REAL" if real else "WORLD|SCHEDULES"
     found = {}
     for path in sorted((ROOT / "tests" / lab.slug).glob(f"*{suite}_test.cc")):
         for test in re.finditer(
-            r"^GRADED_(?:WORLD|SCHEDULES)\(\s*(\w+),\s*(\w+).*?^}",
+            rf"^GRADED_(?:{macros})\(\s*(\w+),\s*(\w+).*?^}}",
             path.read_text("utf-8"),
             re.MULTILINE | re.DOTALL,
         ):

@@ -61,7 +61,7 @@ LAYERS = (
         ("lab2", "lab3"),
         ("buffer.c",),
         spared="[Cc]rash|Everything|AnswersAsTheMessagesSay|Sizes, AreWhatItWaitsFor"
-        "|GivesLiarsNoSayInCounters",
+        "|GivesLiarsNoSayInCounters|KillAndRestart",
     ),
 )
 # `make test` has the last lab of each, whose stores promise the most.
@@ -175,7 +175,7 @@ def test_what_is_promised_holds(layer: Layer, lab: str) -> None:
     tests = [
         name
         for suite in SUITES
-        for name, text in world_tests(lab_of(lab), suite).items()
+        for name, text in world_tests(lab_of(lab), suite, real=True).items()
         if re.search(layer.spared, text) is None and REFUSES_MEMORY not in text
     ]
     assert len(tests) >= 10
