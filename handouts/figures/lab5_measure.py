@@ -86,7 +86,7 @@ class Run:
         self.errors.close()
 
     def runs_until(self, seconds: float) -> bool:
-        """Waits until this time after its start. Returns False if it exits first."""
+        """Waits until it has run for this long. Returns False if it exits first."""
         try:
             self.process.wait(max(0, self.began + seconds - time.monotonic()))
         except subprocess.TimeoutExpired:

@@ -75,7 +75,7 @@ class PageReader(HTMLParser):
         if tag == "code" and self.block is None:
             code = one_line(self.text[self.code_start :])
             self.document.code.append(code)
-            # "nothing more: `f` is given" names functions that are not to be written.
+            # The phrase "nothing more: `f` is given" lists provided functions.
             given = self.text[self.cell_start :].startswith("nothing")
             if self.column == self.write_column and not given:
                 self.document.to_write.append(code)

@@ -5,6 +5,7 @@
 #include "dynamo/err.h"
 #include "runtime/options.h"
 #include "runtime/runtime.h"
+#include "runtime/turn.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -14,6 +15,15 @@
 #include <sysexits.h>
 #include <unistd.h>
 #include <uv.h>
+
+/* The node of this process, once it is open. */
+static struct runtime *runtime;
+
+void node_flush_trace(void)
+{
+    if (runtime != NULL)
+        (void)trace_flush(runtime->trace);
+}
 
 static void on_signal(uv_signal_t *handle, int number)
 {
@@ -47,7 +57,6 @@ static void report_bus_errors(node_id self)
 int node_main(int argc, char **argv, program_lookup *lookup)
 {
     struct node_options options;
-    struct runtime *runtime = NULL;
     uv_signal_t terminate, interrupt;
     struct rlimit files;
     uv_loop_t loop;

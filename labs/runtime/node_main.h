@@ -12,4 +12,7 @@ typedef const struct program *program_lookup(const char *name);
  * start or continue. */
 int node_main(int argc, char **argv, program_lookup *lookup);
 
+/* Writes the events of the current turn to the trace. For a handler that will not return. */
+void node_flush_trace(void);
+
 #endif

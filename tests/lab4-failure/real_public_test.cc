@@ -56,7 +56,7 @@ GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
         "a get finds a put that the same nodes have acknowledged");
 }
 
-// A hint that exists only in memory, or is never sent, leaves the owners without the put.
+// If a hint is not persisted, or is never sent, its owner never receives the put.
 GRADED_REAL(
     RealHandoff, DeliversHintsAfterARestart,
     "Hints survive SIGKILL of the real nodes that hold them. When the owners "
@@ -72,9 +72,8 @@ GRADED_REAL(
     std::vector<node_id> running;
 
     store.Put(survivor, key, value);
-    store.Advance(
-        2 *
-        setup.retry_ms); // the coordinator keeps a hint for the third replica
+    // After retry_ms, the coordinator keeps a hint for the replica that nobody confirmed.
+    store.Advance(2 * setup.retry_ms);
     for (const node_id node : store.Nodes())
         if (store.IsRunning(node))
             running.push_back(node);

@@ -96,7 +96,7 @@ def balancer(ports: list[int]) -> Iterator[int]:
 
 
 def load(way: str, ports: list[int], port: int, options: argparse.Namespace) -> Told:
-    """Runs labs/lab5-tail/measure. `port` is the load balancer's."""
+    """Runs labs/lab5-tail/measure. `port` is the load balancer's port."""
     command = [str(PROGRAM), way, f"--rate={options.rate:.0f}", f"--keys={KEYS}"]
     command += [f"--ms={1000 * options.seconds:.0f}", "--warmup-ms=1000"]
     command += [f"--connections={options.users}", *map(str, ports)]

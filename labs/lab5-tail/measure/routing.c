@@ -4,7 +4,8 @@
  * coordinates it. A client-driven get goes to all replicas, and client.c decides when it
  * is complete. A client-driven put goes to the node that client.c chooses.
  *
- * Half of the requests are puts. The loop is open: latency counts from the due time. */
+ * Half of the requests are puts. The load is open-loop: latency is measured from each request's
+ * scheduled send time. */
 #include "network.h"
 
 #include "dynamo/client.h"

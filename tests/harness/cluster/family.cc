@@ -1,12 +1,12 @@
 #include "harness/cluster/family.h"
 
 #include <algorithm>
-#include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <string>
+#include <unistd.h>
 
 namespace judge
 {
@@ -16,6 +16,7 @@ namespace
 struct Process {
     pid_t parent = 0;
     char state = 0;
+    unsigned long user = 0, system = 0; // clock ticks
 };
 
 bool Read(pid_t pid, Process *process)
@@ -25,8 +26,10 @@ bool Read(pid_t pid, Process *process)
     const size_t end = line.rfind(')'); // the name may hold anything
 
     return end != std::string::npos &&
-           std::sscanf(line.c_str() + end + 1, " %c %d", &process->state,
-                       &process->parent) == 2;
+           std::sscanf(line.c_str() + end + 1,
+                       " %c %d %*d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu",
+                       &process->state, &process->parent, &process->user,
+                       &process->system) == 4;
 }
 
 bool Lives(const Process &process)
@@ -67,6 +70,18 @@ std::vector<pid_t> Family(pid_t root)
     }
     std::reverse(family.begin(), family.end());
     return family;
+}
+
+double FamilyCpuSeconds(pid_t root)
+{
+    unsigned long ticks = 0;
+    Process process;
+
+    for (const pid_t pid : Family(root))
+        if (Read(pid, &process))
+            ticks += process.user + process.system;
+    return static_cast<double>(ticks) /
+           static_cast<double>(sysconf(_SC_CLK_TCK));
 }
 
 } // namespace judge

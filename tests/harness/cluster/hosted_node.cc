@@ -1,5 +1,6 @@
 #include "harness/cluster/hosted_node.h"
 
+#include "harness/cluster/family.h"
 #include "harness/cluster/node_process.h"
 #include "harness/idle_hosts.h"
 #include "harness/options.h"
@@ -29,6 +30,9 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::string_view kHostedFlag = "--hosted-node";
 constexpr std::string_view kBudgetFlag = "--budget-mb=";
+
+constexpr int kCpuLimitS =
+    10; // of a node in a test; the reference uses less than 0.1 s
 
 // The sender of messages that the runtime injects for DYN.HELD and DYN.STATUS.
 constexpr node_id kRuntimeSender = UINT32_MAX;
@@ -98,21 +102,22 @@ class HostedProgram
         Replay(host_->Timer(env_now_ms(env), timer, kind, arg), env);
     }
 
-    // Limits the total time in handlers. The host's watchdog sees only one handler at a time, but
-    // a series of slow ones keeps the node from its sockets, which would count as an
-    // infrastructure error (kPatience). The reference needs a few milliseconds.
-    void ChargeTime(Clock::duration time)
+    // Limits the total processor time of the handlers. The host's watchdog sees only one handler
+    // at a time, but a series of slow ones keeps the node from its sockets, which would count as
+    // an infrastructure error. Wall time only decides when to check, since a busy machine
+    // inflates it.
+    void ChargeTime(Clock::duration wall_time)
     {
-        const std::chrono::milliseconds limit =
-            std::chrono::seconds(TheLab().limits.hang_s);
-
-        // One long interval may mean that this process was suspended.
-        spent_time_ += std::min<Clock::duration>(time, limit / 2);
-        if (budget_bytes > 0 && spent_time_ >= limit)
-            throw Violation{"hang", "",
-                            "the node's handlers ran for " +
-                                std::to_string(TheLab().limits.hang_s) +
-                                " seconds in total, and the node was stopped"};
+        unchecked_time_ += wall_time;
+        if (budget_bytes == 0 || unchecked_time_ < std::chrono::seconds(1))
+            return;
+        unchecked_time_ = {};
+        if (FamilyCpuSeconds(getpid()) > kCpuLimitS)
+            throw Violation{
+                "hang", "",
+                "the node's handlers used more than " +
+                    std::to_string(kCpuLimitS) +
+                    " seconds of processor time, and the node was stopped"};
     }
 
   private:
@@ -164,7 +169,7 @@ class HostedProgram
     NodeSetup setup_;
     std::unique_ptr<NodeHost> host_;
     size_t spent_bytes_ = 0;
-    Clock::duration spent_time_{0};
+    Clock::duration unchecked_time_{0};
     slice values_[REPLY_VALUES_MAX];
 };
 
@@ -181,6 +186,7 @@ void Guard(Handler handler)
         handler();
         hosted->ChargeTime(Clock::now() - start);
     } catch (const Violation &violation) {
+        node_flush_trace(); // so that the report shows the event that caused the failure
         ReportFailureAndWait({violation, false});
     } catch (const std::exception &error) {
         ReportFailureAndWait({{"infra", "", error.what()}, true});

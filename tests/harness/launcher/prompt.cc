@@ -205,7 +205,8 @@ class Prompt
         Print(WriteTracePage(interpreter_->Trace(), path, options_.Root()) +
               "\n");
         if (stage_->Cluster().IsTraceTruncated())
-            Print("The session is long, so the page lacks the later events of "
+            Print("The session is too long, so the page omits the later events "
+                  "of "
                   "some nodes.\n");
     }
 

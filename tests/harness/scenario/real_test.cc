@@ -111,7 +111,7 @@ Operation RealTest::Await(int op)
     Settle();
     for (uint32_t ms = 0; IsPending(op); ms += kTickMs) {
         if (ms >= limit_ms)
-            Break("every request is answered, at the latest after give_up_ms",
+            Break("every request is answered within give_up_ms",
                   Told(Operations()[size_t(op)]) + " has no answer after " +
                       std::to_string(ms) + " ms",
                   {op});

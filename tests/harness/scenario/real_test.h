@@ -28,8 +28,8 @@ class RealTest : public RealStage
 {
   public:
     RealTest(Trial &t, const RealSetup &setup);
-    ~RealTest()
-        override; // passes the trace to the trial, if the test failed or asked for it
+    // Passes the trace to the trial, if the test failed or a trace was requested.
+    ~RealTest() override;
 
     // Appends a number that depends on the seed, so that a node cannot guess a value that it has
     // failed to store.

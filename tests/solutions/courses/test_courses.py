@@ -111,7 +111,7 @@ def test_the_end_of_a_run_names_functions_that_students_write(name: str) -> None
     function, file = todos[0]
     assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", said)
 
-    # The handout begins where the judge sends students, and announces any failure.
+    # The handout starts with the function that the judge names, and warns of failures.
     beginning = handout.expand(lab).partition("{#first}")[2].partition("\n# ")[0]
     failures = re.findall(r"(?m)^  FAIL .* (\S+)$", said)
     if failures:
