@@ -116,7 +116,7 @@ def test_a_wrong_line_stops_the_judge(tmp_path: Path) -> None:
     script.write_text("at 120 crash 3\nat 130 crsh 3\n")
     done = judged("Store.LosesNothingWhileNodesCrash", script)
     assert done.returncode == 3
-    assert done.stderr.startswith(f"judge: {script}:2: 'crsh' is nothing"), done.stderr
+    assert done.stderr.startswith(f"judge: {script}:2: expected a command"), done.stderr
     missing = judged("Store.LosesNothingWhileNodesCrash", tmp_path / "none")
     assert missing.returncode == 3
     assert "cannot be read" in missing.stderr
