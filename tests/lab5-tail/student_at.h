@@ -7,7 +7,7 @@
 namespace judge
 {
 
-inline std::string At(uint64_t now_us)
+inline std::string AtTime(uint64_t now_us)
 {
     return ", at " + std::to_string(now_us) + " us)";
 }

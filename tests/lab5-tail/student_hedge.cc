@@ -48,7 +48,7 @@ int StudentHedge::Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
     for (const uint32_t replica : replicas)
         list += (list.empty() ? "" : ", ") + std::to_string(replica);
     const json &answer = t_->Host().Call(
-        "hedge_begin(" + Name() + ", replicas [" + list + "]" + At(now_us),
+        "hedge_begin(" + Name() + ", replicas [" + list + "]" + AtTime(now_us),
         "hedge_begin", json::array({handle_, now_us, replicas, 0}));
 
     return OneNumber(*t_, answer, "hedge_begin", read, {"read ", ""});
@@ -57,7 +57,7 @@ int StudentHedge::Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
 std::optional<Second> StudentHedge::Due(uint64_t now_us)
 {
     const json &answer =
-        t_->Host().Call("hedge_due(" + Name() + At(now_us), "hedge_due",
+        t_->Host().Call("hedge_due(" + Name() + AtTime(now_us), "hedge_due",
                         json::array({handle_, now_us, 0, 0}));
     const int code = AnswerCode(answer, 0);
     const Second seen = {AnswerUint(answer, 1),
@@ -95,7 +95,7 @@ std::optional<uint32_t> StudentHedge::Coordinator() const
 int StudentHedge::Answered(uint64_t read, uint32_t replica, uint64_t now_us)
 {
     return Code("hedge_answered(" + Name() + ", read " + std::to_string(read) +
-                    ", by replica " + std::to_string(replica) + At(now_us),
+                    ", by replica " + std::to_string(replica) + AtTime(now_us),
                 "hedge_answered",
                 json::array({handle_, read, replica, now_us}));
 }
@@ -103,7 +103,7 @@ int StudentHedge::Answered(uint64_t read, uint32_t replica, uint64_t now_us)
 int StudentHedge::GiveUp(uint64_t read, uint64_t now_us)
 {
     return Code("hedge_give_up(" + Name() + ", read " + std::to_string(read) +
-                    At(now_us),
+                    AtTime(now_us),
                 "hedge_give_up", json::array({handle_, read, now_us}));
 }
 

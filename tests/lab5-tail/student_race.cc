@@ -77,7 +77,7 @@ StudentRace::Requests StudentRace::Begin(uint64_t now_us, uint64_t get,
     for (const uint32_t node : nodes)
         list += (list.empty() ? "" : ", ") + std::to_string(node);
     return Tell("race_begin(" + Name() + ", get " + std::to_string(get) +
-                    ", nodes [" + list + "]" + At(now_us),
+                    ", nodes [" + list + "]" + AtTime(now_us),
                 1, now_us, get, nodes);
 }
 
@@ -85,13 +85,13 @@ StudentRace::Requests StudentRace::Answered(uint64_t now_us, uint64_t get,
                                             uint32_t node)
 {
     return Tell("race_answered(" + Name() + ", get " + std::to_string(get) +
-                    ", by node " + std::to_string(node) + At(now_us),
+                    ", by node " + std::to_string(node) + AtTime(now_us),
                 2, now_us, get, {node});
 }
 
 StudentRace::Requests StudentRace::TimePasses(uint64_t now_us)
 {
-    return Tell("race_ask(" + Name() + At(now_us), 0, now_us, 0, {});
+    return Tell("race_ask(" + Name() + AtTime(now_us), 0, now_us, 0, {});
 }
 
 void StudentRace::CloseNull(Trial &t)

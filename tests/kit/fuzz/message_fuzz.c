@@ -43,7 +43,8 @@ static void try_message(struct slice bytes)
     must(first.key.size >= 1 || first.kind == MESSAGE_PING ||
          first.kind == MESSAGE_PONG || first.kind == MESSAGE_ASK_TREE ||
          first.kind == MESSAGE_TREE || first.kind == MESSAGE_ASK_VIEW ||
-         first.kind == MESSAGE_VIEW);
+         first.kind == MESSAGE_VIEW || first.kind == MESSAGE_ASK_STATUS ||
+         first.kind == MESSAGE_STATUS);
     must(first.key.size <= KEY_SIZE_MAX);
     size = message_encode(&first, NULL, 0);
     room = room_for(size);
