@@ -6,6 +6,7 @@ import os
 import shutil
 import signal
 import socket
+import subprocess
 import sys
 from contextlib import closing, contextmanager
 from pathlib import Path
@@ -74,17 +75,30 @@ def test_mistakes_do_not_end_the_session(tmp_path):
         terminal.enter("crash 2")
         for line, words in {
             "crahs 1": "expected a command, not 'crahs'",
+            "alice gte x": "A client's name must be followed by put or get",
+            "join 6": "nodes join and leave in lab 4",
             "get x at 2": "node 2 is down",
             "expect a": "there has been none",
             "skew 1 by 5": "only in the simulator",
             "save": "takes one file name",
             f"save {precious}": "already exists",
-            f"save {tmp_path}/missing/x": "missing/x.scenario",
+            f"save {tmp_path}/missing/x": "missing/x.scenario: No such file",
         }.items():
             printed = terminal.enter(line)
             assert printed.startswith("error: ") and words in printed, line
         assert terminal.enter("put x a") == "OK, stored on nodes 1 3\n"
+        assert terminal.enter("show 3").endswith("type: show node 3\n")
+        assert "show node" not in terminal.enter("show x")
     assert precious.read_text() == "kept"
+
+
+def test_a_scenario_runs_under_the_name_it_was_saved_with(tmp_path):
+    with cluster(tmp_path) as (terminal, _):
+        terminal.enter("put x a")
+        terminal.enter(f"save {tmp_path}/mine")
+    command = ["make", "-s", "scenario", f"SCENARIO={tmp_path}/mine"]
+    printed = subprocess.check_output(command, cwd=ROOT, text=True)
+    assert "> put x a\n" in printed and "No expectation failed." in printed
 
 
 def test_the_page_includes_redis_clients(tmp_path):

@@ -5,8 +5,10 @@
 #include "harness/trace_page.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <fstream>
 #include <sys/stat.h>
 
@@ -48,7 +50,7 @@ void WriteFile(const std::string &path, const std::string &text)
 
     file << text;
     if (!file.flush())
-        throw InfraError("the disk does not take " + path);
+        throw InfraError("cannot write " + path + ": " + std::strerror(errno));
 }
 
 FailureFiles::FailureFiles(const std::string &test) : test_(test)

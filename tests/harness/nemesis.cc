@@ -152,6 +152,10 @@ class Parser
         } else if (const auto step = ParseStep(in)) {
             line.kind = NemesisLine::Kind::Step;
             line.step = *step;
+        } else if (in.AtPrompt()) {
+            in.Refuse("expected a command, not " + in.Here() +
+                      "; type help for the list. A client's name must be "
+                      "followed by put or get");
         } else {
             in.Refuse("expected a command, not " + in.Here() +
                       "; there are put, get, "

@@ -47,10 +47,13 @@ class LineReader
 
     [[noreturn]] void Refuse(const std::string &sentence) const
     {
-        throw NemesisError(file_.empty()
-                               ? sentence
-                               : file_ + ":" + std::to_string(number_) + ": " +
-                                     sentence);
+        throw NemesisError(AtPrompt() ? sentence
+                                      : file_ + ":" + std::to_string(number_) +
+                                            ": " + sentence);
+    }
+    bool AtPrompt() const
+    {
+        return file_.empty();
     }
     bool Ended() const
     {

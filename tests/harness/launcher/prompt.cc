@@ -164,6 +164,7 @@ class Prompt
         const uint64_t idle_ms = (stage_->NowUs() - idle_since_us_) / 1000;
 
         interpreter_->Run(line);
+        SuggestShowNode(line.step);
         // Only background work and scheduled commands depend on the time between commands.
         if ((setup_.HasHints() || has_scheduled_) && !saved_.empty() &&
             idle_ms >= 100)
@@ -178,6 +179,17 @@ class Prompt
             saved_ += "expect " + interpreter_->LastOutcome() + "\n";
         has_scheduled_ = has_scheduled_ || line.scheduled || line.for_us;
         idle_since_us_ = stage_->NowUs();
+    }
+
+    // "show 3" shows the key "3", but the user probably meant node 3.
+    void SuggestShowNode(const ScenarioStep &step)
+    {
+        if (step.kind != ScenarioStep::Kind::ShowKey)
+            return;
+        for (const node_id node : stage_->Nodes())
+            if (step.key == std::to_string(node))
+                Print("This is the key " + step.key +
+                      ". To see the node, type: show node " + step.key + "\n");
     }
 
     // The extension also keeps a slip such as "save starter/ring.c" from destroying work.

@@ -13,6 +13,18 @@ namespace
 
 constexpr uint32_t kSimulatedSettleMs = 20; // a message takes 1 ms
 
+// "save mine" at the prompt writes mine.scenario, so the extension is optional here too.
+std::string ScenarioPath(const std::string &name)
+{
+    std::error_code ignored;
+    const std::string extended = name + ".scenario";
+
+    return !std::filesystem::exists(name, ignored) &&
+                   std::filesystem::exists(extended, ignored)
+               ? extended
+               : name;
+}
+
 Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
 {
     Setup setup;
@@ -71,7 +83,7 @@ int RunScenario(LaunchOptions options)
     if (!options.Has("scenario"))
         throw UsageError(
             "name a file, as in: make scenario SCENARIO=mine.scenario");
-    const Nemesis script = ReadNemesis(options.Text("scenario"));
+    const Nemesis script = ReadNemesis(ScenarioPath(options.Text("scenario")));
     const bool real = options.Text("real", "0") != "0";
     const uint64_t seed = options.Number("seed", 1, 0, UINT64_MAX);
     const std::string name = std::filesystem::path(script.file).stem();

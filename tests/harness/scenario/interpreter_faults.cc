@@ -26,6 +26,9 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
     const bool is_dynamo = program_is_dynamo(setup.program.c_str());
     std::vector<uint32_t> nodes = line.nodes.listed;
 
+    if ((verb == "join" || verb == "leave") && !is_dynamo)
+        throw CommandError("the members of this store are fixed; nodes join "
+                           "and leave in lab 4");
     nodes.insert(nodes.end(), line.others.listed.begin(),
                  line.others.listed.end());
     nodes.push_back(line.step.node);
@@ -38,9 +41,6 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
         throw CommandError("this fault exists only in the simulator; put it in "
                            "a scenario file, "
                            "and run that without REAL=1");
-    if ((verb == "join" || verb == "leave") && !is_dynamo)
-        throw CommandError("the members of this store are fixed; nodes join "
-                           "and leave in lab 4");
     if ((verb == "join" || verb == "leave") && setup.gossip_ms == 0)
         throw CommandError(
             "the members of this cluster are fixed; start it with an option "
