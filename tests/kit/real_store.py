@@ -37,11 +37,13 @@ def free_ports(count: int) -> int:
 class Store:
     """It begins nodes again that have ended. What it keeps is in `folder`."""
 
-    def __init__(self, folder: Path, *flags: str, nodes: int = 5) -> None:
+    def __init__(
+        self, folder: Path, *flags: str, nodes: int = 5, wrapper: tuple[str, ...] = ()
+    ) -> None:
         self.port = free_ports(nodes)
         self.ports = [self.port + number for number in range(nodes)]
         self.log = folder / "log"
-        command = [sys.executable, str(ROOT / "labs/runtime/cluster.py")]
+        command = [*wrapper, sys.executable, str(ROOT / "labs/runtime/cluster.py")]
         command += [f"--node={NODE}", f"--nodes={nodes}", f"--port={self.port}"]
         command += [f"--data={folder / 'stores'}", *flags]
         with self.log.open("w") as log:

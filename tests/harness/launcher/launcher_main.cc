@@ -8,6 +8,7 @@
 
 #include <csignal>
 #include <cstdio>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -16,9 +17,32 @@ namespace judge
 namespace
 {
 
-constexpr uint32_t kStoreMb =
-    65536; // address space only; the file grows as needed
+constexpr uint32_t kStoreMbMin = 256, kStoreMbMax = 65536;
 constexpr uint32_t kSessionTraceMb = 4;
+
+// The size limit of each node's store. LMDB maps the whole size at once, which normally takes
+// only address space. Under QEMU or `ulimit -v` a large mapping fails, so this probes with
+// twice the size, which leaves room for the rest of the node.
+uint32_t StoreSizeMb()
+{
+    FILE *const file = std::tmpfile();
+    uint32_t size_mb = kStoreMbMax;
+
+    if (file == nullptr)
+        return size_mb;
+    for (; size_mb > kStoreMbMin; size_mb /= 2) {
+        const size_t bytes = 2 * (size_t{size_mb} << 20);
+        void *const map =
+            mmap(nullptr, bytes, PROT_READ, MAP_SHARED, fileno(file), 0);
+
+        if (map != MAP_FAILED) {
+            munmap(map, bytes);
+            break;
+        }
+    }
+    std::fclose(file);
+    return size_mb;
+}
 
 // False in a background job, which would be stopped if it read from the terminal.
 bool IsInteractive()
@@ -36,7 +60,7 @@ int StartCluster(const LaunchOptions &options)
     setup.first_port = static_cast<uint16_t>(
         options.Number("port", 7001, 1, UINT16_MAX - setup.nodes));
     setup.data = options.Text("data", "build/cluster");
-    setup.store_mb = kStoreMb;
+    setup.store_mb = StoreSizeMb();
     setup.proxied = setup.traced = interactive;
     setup.trace_mb = kSessionTraceMb;
     if (interactive || setup.node.empty())

@@ -1,4 +1,4 @@
-"""`make cluster` with stores that are missing, damaged, or were never created."""
+"""`make cluster` with stores that are missing, damaged, or hard to create."""
 
 import os
 import shutil
@@ -81,6 +81,16 @@ def test_other_programs_stay_down_until_the_store_is_back(program, tmp_path):
         assert redis.Redis(port=store.ports[1]).ping()
         backup.rename(folder)
         store.wait("it restarts", lambda: "node 1 is up again" in store.said())
+    finally:
+        store.end()
+
+
+def test_stores_fit_into_a_small_address_space(tmp_path):
+    """QEMU also refuses to map more than the machine's memory."""
+    store = Store(tmp_path, nodes=3, wrapper=("prlimit", f"--as={4 << 30}"))
+    try:
+        put(store, 1, "key", "kept")
+        assert versions(store, 2, "key") == [b"kept"]
     finally:
         store.end()
 
