@@ -9,7 +9,8 @@
 namespace judge
 {
 
-int ErrorCodeOf(const RespAnswer &answer)
+// Returns nothing for an error that does not come from the program.
+static std::optional<int> ProgramCodeOf(const RespAnswer &answer)
 {
     if (answer.kind != RespAnswer::Kind::Error)
         return DYN_OK;
@@ -20,7 +21,12 @@ int ErrorCodeOf(const RespAnswer &answer)
         return constant;
     DYN_ERRORS(MATCH_ERROR)
 #undef MATCH_ERROR
-    return DYN_EINVAL;
+    return std::nullopt;
+}
+
+int ErrorCodeOf(const RespAnswer &answer)
+{
+    return ProgramCodeOf(answer).value_or(DYN_EINVAL);
 }
 
 RealClients::RealClients(RealCluster *cluster) : cluster_(cluster)
@@ -79,6 +85,8 @@ void RealClients::Return(int op, const RespAnswer &answer)
     Operation &operation = history_[static_cast<size_t>(op)];
     std::vector<std::string> shown;
 
+    if (!ProgramCodeOf(answer))
+        rejections_[op] = answer.text;
     operation.code = ErrorCodeOf(answer);
     operation.returned = ++position_;
     operation.returned_us = cluster_->NowUs();
@@ -110,6 +118,14 @@ void RealClients::Abandon(int op)
 bool RealClients::IsPending(int op) const
 {
     return pending_.count(op) > 0;
+}
+
+std::optional<std::string> RealClients::Rejection(int op) const
+{
+    const auto found = rejections_.find(op);
+
+    return found == rejections_.end() ? std::nullopt
+                                      : std::optional(found->second);
 }
 
 void RealClients::Poll(int ms)

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,8 @@ class RealClients
     void Poll(int ms);
 
     bool IsPending(int op) const;
+    // The error reply, if the client port rejected the command before the program saw it.
+    std::optional<std::string> Rejection(int op) const;
     // Stops waiting for the reply. The outcome of the operation stays unknown.
     void Abandon(int op);
 
@@ -56,6 +59,7 @@ class RealClients
     History history_;
     uint64_t position_ = 0;
     std::map<int, std::string> contexts_; // of successful gets, in hexadecimal
+    std::map<int, std::string> rejections_;
     std::map<int, Connection> pending_;
     std::multimap<node_id, Connection> idle_;
 };

@@ -60,6 +60,9 @@ bool RandomLoad::Finish(Client *client)
         return false;
     const Operation &operation = Operations()[size_t(client->operation)];
 
+    if (const auto error = connections_.Rejection(operation.id))
+        throw Violation{"expectation", "",
+                        "a node answered a get or put with: " + *error};
     if (setup_.contexts && !operation.is_put && Succeeded(operation))
         client->last_get[operation.key] = operation.id;
     client->operation = -1;

@@ -363,6 +363,16 @@ TEST(Cluster, SweepsNoFolderThatIsInUse)
 
 // ---- Under load ----
 
+// A rejected command must not pass for an operation that merely failed.
+TEST(Cluster, LoadReportsRejectedCommands)
+{
+    RealCluster cluster(ClusterSetup());
+    RandomLoad load(&cluster, {});
+
+    load.Keys({""});
+    EXPECT_THROW(load.Run(1, kPatience), Violation);
+}
+
 // Clients at all nodes at once, and nothing is mixed up.
 TEST(Cluster, IsLinearizableUnderLoad)
 {
