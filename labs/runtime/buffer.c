@@ -52,6 +52,24 @@ bool buffer_add_text(struct buffer *buffer, const char *text)
     return buffer_add(buffer, text, strlen(text));
 }
 
+bool buffer_add_hex(struct buffer *buffer, struct slice bytes)
+{
+    static const char digits[] = "0123456789abcdef";
+    uint8_t *room;
+
+    if (bytes.size == 0)
+        return true;
+    room = buffer_room(buffer, 2 * bytes.size);
+    if (room == NULL)
+        return false;
+    for (size_t i = 0; i < bytes.size; i++) {
+        room[2 * i] = (uint8_t)digits[bytes.data[i] >> 4];
+        room[2 * i + 1] = (uint8_t)digits[bytes.data[i] & 15];
+    }
+    buffer->size += 2 * bytes.size;
+    return true;
+}
+
 bool buffer_print(struct buffer *buffer, const char *format, ...)
 {
     char text[512];

@@ -22,6 +22,8 @@ uint8_t *buffer_room(struct buffer *buffer, size_t more);
 /* Copies bytes to the end. False when there is no memory: nothing changed. */
 bool buffer_add(struct buffer *buffer, const void *bytes, size_t size);
 bool buffer_add_text(struct buffer *buffer, const char *text);
+bool buffer_add_hex(struct buffer *buffer,
+                    struct slice bytes); /* two digits per byte */
 bool buffer_print(struct buffer *buffer, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

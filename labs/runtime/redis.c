@@ -381,21 +381,11 @@ enum redis_outcome redis_command(const struct command *command,
 
 /* ---- Replies ---- */
 
-/* In hexadecimal digits: to be copied from a terminal to a terminal. */
+/* Contexts are hexadecimal, so that users can copy and paste them in a terminal. */
 static void write_context(struct buffer *answer, struct slice context)
 {
-    static const char digits[] = "0123456789abcdef";
-    uint8_t *room;
-
     buffer_print(answer, "$%zu\r\n", 2 * context.size);
-    room = buffer_room(answer, 2 * context.size);
-    if (room == NULL)
-        return; /* the answer says that it has failed */
-    for (size_t i = 0; i < context.size; i++) {
-        room[2 * i] = (uint8_t)digits[context.data[i] >> 4];
-        room[2 * i + 1] = (uint8_t)digits[context.data[i] & 15];
-    }
-    answer->size += 2 * context.size;
+    buffer_add_hex(answer, context);
     buffer_add_text(answer, "\r\n");
 }
 

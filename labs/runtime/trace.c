@@ -74,17 +74,10 @@ static void put_bytes(struct trace *trace, const char *name, struct slice bytes)
  * decodes them, so that versions appear as they do in a simulated run. */
 static void put_raw(struct trace *trace, const char *name, struct slice bytes)
 {
-    static const char digits[] = "0123456789abcdef";
-
     if (bytes.size > RAW_MAX)
         return;
     buffer_print(&trace->text, ",\"%s\":\"", name);
-    for (size_t i = 0; i < bytes.size; i++) {
-        const char pair[] = {digits[bytes.data[i] >> 4],
-                             digits[bytes.data[i] & 15]};
-
-        buffer_add(&trace->text, pair, sizeof pair);
-    }
+    buffer_add_hex(&trace->text, bytes);
     buffer_add_text(&trace->text, "\"");
 }
 
