@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -18,10 +19,8 @@ each_scenario = pytest.mark.parametrize("name", SCENARIOS)
 def run(name: str, out: Path, *options: str) -> tuple[int, str]:
     """Runs the launcher as `make scenario` does, but writes the page to `out`. Returns
     the exit status, and the output without the lines that name the cluster and page."""
-    hosts = ROOT.glob("build/hosts/solution/lab*/host")
-    command = ["build/judge/dynamo-cluster", "scenario", "--node=build/dynamo-node"]
-    command += [f"--host={host.parent.name}={host}" for host in hosts]
-    command += ["--lab=labs/lab1-ring/lab.toml", f"--out={out}", *options]
+    command = [sys.executable, "labs/runtime/cluster.py", "scenario"]
+    command += [f"--out={out}", *options]
     command += [f"--scenario=tests/scenarios/{name}.scenario"]
     done = subprocess.run(
         command, cwd=ROOT, capture_output=True, text=True, timeout=300

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import os
+import subprocess
 import time
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
+
+import pytest
 
 TIMEOUT_S = 120.0  # far more than a slow machine needs
 LISTENING = "0A"  # the state in /proc/net/tcp
@@ -50,6 +53,20 @@ def sockets_of(tmpdir: Path) -> set[str]:
         with suppress(OSError):
             held |= {os.readlink(fd) for fd in Path(f"/proc/{pid}/fd").iterdir()}
     return {inode for inode in listening() if f"socket:[{inode}]" in held}
+
+
+def peak_children(process: subprocess.Popen[bytes]) -> int:
+    """Waits for the process. Returns the most children that it had at one time."""
+    children = Path(f"/proc/{process.pid}/task/{process.pid}/children")
+    if not children.exists():
+        process.kill()
+        process.wait()
+        pytest.skip("this kernel does not list the children of a process")
+    peak = 0
+    while process.poll() is None:
+        peak = max(peak, len(children.read_text().split()))
+        time.sleep(0.005)
+    return peak
 
 
 def check_nothing_is_left(tmpdir: Path, sockets: set[str]) -> None:

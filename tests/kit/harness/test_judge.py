@@ -6,12 +6,17 @@ import os
 import re
 import signal
 import subprocess
+import sys
 import time
 from pathlib import Path
 
 import bad_ring
 import pytest
 from bad_ring import EFFICIENCY, JUDGE, LAB, LEAVE
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from leftovers import peak_children  # noqa: E402
 
 PYTHON = "/usr/bin/python3"
 
@@ -394,14 +399,7 @@ def test_ended_hosts_do_not_pile_up(starter: Path, tmp_path: Path) -> None:
     command = [str(JUDGE), f"--host={starter}", f"--lab={LAB}", "--quiet"]
     command += ["--gtest_filter=-Real*"]  # test_graded_clusters.py covers their nodes
     with subprocess.Popen(command + [f"--steps={tmp_path}/failures"]) as judge:
-        children = Path(f"/proc/{judge.pid}/task/{judge.pid}/children")
-        if not children.exists():
-            judge.kill()
-            pytest.skip("this kernel does not list the children of a process")
-        most = 0
-        while judge.poll() is None:
-            most = max(most, len(children.read_text().split()))
-            time.sleep(0.01)
+        most = peak_children(judge)
     # Two hosts where a test has two processes, and a symbolizer.
     assert 1 <= most <= 4
 

@@ -19,6 +19,7 @@ from labs.lab import lab_of  # noqa: E402
 from leftovers import (  # noqa: E402
     check_nothing_is_left,
     nodes_with,
+    peak_children,
     sockets_of,
     wait_for,
 )
@@ -78,14 +79,6 @@ def test_an_interrupted_judge_leaves_nothing(tmp_path, name):
 
 
 def test_the_hosts_of_killed_nodes_do_not_pile_up(tmp_path):
-    judge = start(tmp_path, "lab3")
-    children = Path(f"/proc/{judge.pid}/task/{judge.pid}/children")
-    if not children.exists():
-        judge.wait()
-        pytest.skip("this kernel does not list the children of a process")
-    most = 0
-    while judge.poll() is None:
-        most = max(most, len(children.read_text().split()))
-        time.sleep(0.005)
+    most = peak_children(start(tmp_path, "lab3"))
     # These tests start 21 nodes, and each leaves two orphans when it is killed.
     assert 3 <= most <= 25
