@@ -477,15 +477,18 @@ void RealCluster::AwaitConnected()
         for (const node_id node : state_->nodes)
             if (Ask(node, {"PING"}))
                 running.push_back(node);
-        return std::all_of(running.begin(), running.end(), [&](node_id from) {
-            if (!state_->proxy)
-                return std::stoull("0" + Info(from)["peers_up"]) + 1 >=
-                       running.size();
-            const auto links = state_->proxy->Connections();
-            return std::all_of(running.begin(), running.end(), [&](node_id to) {
-                return from == to || links.count({from, to}) > 0;
-            });
-        });
+        if (!state_->proxy)
+            return std::all_of(
+                running.begin(), running.end(), [&](node_id node) {
+                    return std::stoull("0" + Info(node)["peers_up"]) + 1 >=
+                           running.size();
+                });
+        const auto links = state_->proxy->Connections();
+        for (const node_id from : running)
+            for (const node_id to : running)
+                if (from != to && links.count({from, to}) == 0)
+                    return false;
+        return true;
     });
 }
 

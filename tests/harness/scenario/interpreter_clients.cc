@@ -120,20 +120,16 @@ void Interpreter::ReportFinished()
 std::string Interpreter::Describe(const Operation &operation)
 {
     const std::string node = "node " + std::to_string(operation.node);
-    std::string text;
 
     if (operation.returned == kNever)
-        text = "no answer" +
+        return "no answer" +
                (stage_.IsPaused(operation.node) ? ": " + node + " is paused"
                 : stage_.IsUp(operation.node)   ? " from " + node
                                                 : ": " + node + " is down");
-    else if (operation.code != DYN_OK)
-        text = DescribeError(operation.code);
-    else if (!operation.is_put)
-        text = DescribeValues(operation.values);
-    else
-        return "OK, " + ShowPlacesOf(stage_, operation);
-    return text;
+    if (operation.code != DYN_OK)
+        return DescribeError(operation.code);
+    return operation.is_put ? "OK, " + ShowPlacesOf(stage_, operation)
+                            : DescribeValues(operation.values);
 }
 
 std::string Interpreter::LastOutcome() const
