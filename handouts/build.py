@@ -7,9 +7,9 @@
 The first makes lab1.html, one file with everything in it, lab1.pdf from that, and
 guide.html, the guide to all labs. The second makes also dynamo-lab1.tar.gz, the package
 that a student unpacks (package.py says what goes in), and the same of lab 2. A package
-has a guide of its own, with only its lab's commands. Each --compiled names a kind of
-machine and the folder with what `make handout` compiled for it. A sentence and exit
-status 1 when it cannot.
+has a guide of its own, with only its lab's commands. Each --compiled names an
+architecture and the folder in which `make handout` built its binaries. On failure, it
+prints an error and exits with status 1.
 """
 
 from __future__ import annotations

@@ -40,7 +40,7 @@ class Cluster:
                 os.kill(self.pids[node], signal.SIGCONT)
 
     def messages(self) -> str:
-        """What the launcher has printed since its banner, such as a node's crash."""
+        """The launcher's output after its banner, such as the report of a crash."""
         return self.log.read_bytes()[self.banner_size :].decode(errors="replace")
 
 

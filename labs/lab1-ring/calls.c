@@ -423,7 +423,7 @@ static void ring_null(struct reader *in, struct writer *out)
     write_bool(out, only);
 }
 
-/* Rings need no node to live in. */
+/* The provided store, which real clusters run on the student's ring. */
 const struct program *const lab_programs[] = {&ring_program, NULL};
 
 static const struct call ring_calls[] = {

@@ -62,7 +62,7 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     uv_loop_t loop;
     int rv;
 
-    /* Also when it stands still, and would not see its parent's channel end. */
+    /* Exit with the parent, even while paused and unable to read the control channel. */
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     signal(SIGPIPE, SIG_IGN);
     options_read(&options, argc, argv);

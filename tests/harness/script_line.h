@@ -31,7 +31,7 @@ inline std::string Said(const std::string &word)
     return "'" + text + (word.size() > 40 ? "...'" : "'");
 }
 
-// One line's words.
+// A cursor over the words of one line.
 class LineReader
 {
   public:
@@ -87,7 +87,7 @@ class LineReader
         return at_ + ahead < words_.size() && IsDigit(words_[at_ + ahead][0]);
     }
 
-    // A whole number that follows `before`.
+    // Parses an integer in the given range. Errors name `before`, the preceding keyword.
     uint64_t Number(const std::string &before, uint64_t least, uint64_t most)
     {
         const auto number = Ended() ? std::nullopt : Whole(words_[at_]);
@@ -104,7 +104,7 @@ class LineReader
         const bool minus = !Ended() && words_[at_][0] == '-';
         const auto number =
             Ended() ? std::nullopt : Whole(words_[at_].substr(minus ? 1 : 0));
-        // What is too large for any `most` is cut, and refused.
+        // Clamps huge magnitudes to avoid overflow. The range check then rejects them.
         const int64_t value =
             (minus ? -1 : 1) * static_cast<int64_t>(std::min<uint64_t>(
                                    number.value_or(0), 1ull << 62));
@@ -116,7 +116,8 @@ class LineReader
         at_++;
         return value;
     }
-    // Milliseconds, in microseconds. `things`: may end in "+3".
+    // Parses a time in milliseconds, and returns it in microseconds. If `things` is not null, the
+    // time may have a suffix such as "+3", whose number is stored there.
     uint64_t Time(const std::string &before, uint64_t *things = nullptr)
     {
         const std::string word = Ended() ? "" : words_[at_];
@@ -197,7 +198,7 @@ class LineReader
         return FromHexDigits(rest.substr(1))[0];
     }
 
-    // Digits and nothing else.
+    // Parses a decimal integer. Returns nothing on overflow, or if there are other characters.
     static std::optional<uint64_t> Whole(const std::string &word)
     {
         uint64_t value = 0;

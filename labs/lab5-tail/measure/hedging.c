@@ -25,8 +25,8 @@ static const struct hedge_config config = {
 struct operation {
     enum kind kind;
     uint32_t key;
-    uint64_t
-        sequence;  /* what a put writes, or the oldest that a read may return */
+    /* The sequence number that a put writes, or the lowest that a fresh read returns. */
+    uint64_t sequence;
     uint64_t read; /* hedge.c's number */
     bool done;
 };
@@ -39,8 +39,8 @@ struct run {
     uint64_t begin_us;
     struct operation *operations;
     uint64_t *id_of_read, hedged_reads, second_requests;
-    bool *
-        is_being_written; /* by key; one put at a time keeps its values ordered */
+    /* Indexed by key. One put at a time keeps each key's values ordered. */
+    bool *is_being_written;
     struct operation last_put;
     struct histogram *latency[KINDS];
     uint64_t stale[KINDS];

@@ -34,8 +34,8 @@ struct measure_network {
     struct connection *connections;
     struct pollfd *sockets;
     size_t count, per_target, in_flight;
-    uint64_t
-        active_us; /* the last reply, or the last request to an idle store */
+    /* The time of the last reply, or of the last request to an idle store. */
+    uint64_t active_us;
 };
 
 static _Noreturn void store_failed(const char *text)

@@ -26,8 +26,8 @@ struct Agreement {
 
 // For a cluster of dynamo-node, in which all nodes are members. Nodes may be down.
 Agreement LookAtAgreement(const RealCluster &cluster);
-// For any cluster with these members. Also checks that only the owners of a key hold it. Of
-// hosted nodes, only `keys` are compared.
+// For any cluster with these members. Also checks that only the owners of a key hold it. If
+// the nodes are hosted, only `keys` are compared.
 Agreement LookAtAgreement(const RealCluster &cluster,
                           const std::vector<node_id> &members,
                           const std::vector<std::string> &keys);

@@ -7,7 +7,7 @@
 //
 // A program that starts hosted nodes executes itself once for each node:
 //
-//     PROGRAM --hosted-node [--budget-mb=N] JUDGE-OPTIONS... -- DYNAMO-NODE-OPTIONS...
+//     PROGRAM --hosted-node --budget-mb=N JUDGE-OPTIONS... -- DYNAMO-NODE-OPTIONS...
 #pragma once
 
 #include <cstdint>

@@ -16,8 +16,8 @@ namespace judge
 // Why a node stopped working by itself.
 struct NodeFailure {
     Violation violation;
-    bool is_infra =
-        false; // the machine is at fault; violation.seen has the reason
+    // True if the machine is at fault. violation.seen then has the reason.
+    bool is_infra = false;
 
     [[noreturn]] void Throw() const;
 };

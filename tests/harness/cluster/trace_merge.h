@@ -24,7 +24,7 @@ struct TraceParts {
     std::vector<ProxyEvent> proxy;
     std::vector<OwnEvent> own;
     std::map<std::string, int> calls; // operations by CallName (real_cluster.h)
-    // Of a stepped clock: the time of each step, and the sum of all steps up to it.
+    // For a stepped clock: maps the monotonic time of each step to the sum of all steps so far.
     std::map<uint64_t, uint64_t> steps_us;
 };
 

@@ -68,7 +68,7 @@ DataFolder::DataFolder(const RealSetup &setup)
         if (entry.path().filename().string().rfind("node-", 0) == 0 &&
             fs::exists(entry.path() / "data.mdb"))
             was_empty_ = false;
-    // Settings without any store bind nobody.
+    // If no store exists, the saved settings are ignored, so any cluster may use the folder.
     if (!was_empty_ && fs::exists(settings_file_))
         Load();
 }

@@ -24,7 +24,7 @@ class DataFolder
     DataFolder(const DataFolder &) = delete;
     DataFolder &operator=(const DataFolder &) = delete;
 
-    // Whether no cluster had started in the folder when it was opened.
+    // Whether the folder held no store when it was opened, or has been erased since.
     bool WasEmpty() const
     {
         return was_empty_;

@@ -106,9 +106,9 @@ void Interpreter::ReportFinished()
                 timeout_us)
             continue;
         unreported_.erase(op);
+        // Lets the remaining replicas reply, and read repair finish.
         if (!line->scheduled)
-            stage_
-                .Settle(); // lets the remaining replicas, and read repair, finish
+            stage_.Settle();
         const Operation operation = stage_.Operations()[size_t(op)];
         if (Succeeded(operation) && !operation.is_put)
             ClientNamed(line->step.client).last_get[operation.key] = op;

@@ -61,8 +61,8 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
 {
     std::vector<KeyCopy> replicas;
 
-    if (setup.program ==
-        "ring") { // labs/lab1-ring/store.c stores values as they are
+    if (setup.program == "ring") {
+        // labs/lab1-ring/store.c stores values without any encoding.
         for (const std::string &key : keys)
             if (const auto found = stored.find(key); found != stored.end())
                 replicas.push_back({"=" + found->second,

@@ -21,7 +21,7 @@ std::string ShowNode(Stage &stage, node_id node,
 std::string ShowCluster(Stage &stage,
                         const std::set<std::pair<node_id, node_id>> &cuts);
 
-// Where a put's value is stored, such as "stored on nodes 2 3, and on node 5 as a hint for node 4".
+// Where a put's value is stored, such as "stored on nodes 2 3; node 5 holds a hint for node 4".
 std::string ShowPlacesOf(Stage &stage, const Operation &put);
 
 } // namespace judge

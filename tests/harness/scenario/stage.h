@@ -46,8 +46,8 @@ class Stage
     virtual bool IsPaused(node_id node) const = 0;
     virtual void Crash(node_id node) = 0;   // of a node that is up
     virtual void Restart(node_id node) = 0; // of a node that is down
-    virtual void
-    Wipe(node_id node) = 0; // leaves the node down, with an empty disk
+    // Leaves the node down, with an empty disk.
+    virtual void Wipe(node_id node) = 0;
     virtual void Pause(node_id node) = 0;
     virtual void Resume(node_id node) = 0;
     virtual void SetCut(node_id from, node_id to,
