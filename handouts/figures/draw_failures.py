@@ -88,13 +88,13 @@ class File:
         ]
 
 
-NODE = File("failure.c", "the node", KIT, 6, 30, 88, 258)
+NODE = File("dynamo_node.c", "the node", KIT, 6, 30, 110, 258)
 GOSSIP = File("gossip.c", "part F", YOURS, 136, 30)
 VIEW = File("view.c", "part F", YOURS, 322, 30, 132)
 ANTIENTROPY = File("antientropy.c", "part E", YOURS, 136, 102)
 MERKLE = File("merkle.c", "part D", YOURS, 322, 102, 132)
 COORDINATOR = File("coordinator.c", "get and put", EARLIER, 136, 174)
-OWNERS = File("failure_owners.c", "surroundings.h", KIT, 322, 174, 132)
+OWNERS = File("replica_hooks.c", "surroundings.h", KIT, 322, 174, 132)
 HANDOFF = File("handoff.c", "part C", YOURS, 136, 246)
 SLOPPY = File("sloppy.c", "part B", YOURS, 322, 246, 132)
 DETECTOR = File(

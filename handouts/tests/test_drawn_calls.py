@@ -16,22 +16,24 @@ import draw_failures  # noqa: E402
 # How a call looks, if the functions do not begin with the file's name.
 CALLS = {
     "coordinator.c": r"\bcoordinator_(?:next|merge|drop)\(|\bdvv_program\.",
-    "failure_owners.c": r"->around\.\w+\(",
+    "replica_hooks.c": r"->around\.\w+\(",
 }
 # All files call these two, more or less, so they are drawn without arrows.
 SHARED = {"detector.c", "ring.c"}
 # This arrow would cross others. The handout names the call.
-LEFT_OUT = {("failure.c", "view.c")}
+LEFT_OUT = {("dynamo_node.c", "view.c")}
 
 
 def sources(name: str) -> str:
     """What a box stands for."""
     stem = name.removesuffix(".c")
     paths = [*(ROOT / "solution").glob(f"{stem}*.c")]
-    if stem.startswith("failure"):
-        paths = [*(ROOT / "labs/lab4-failure").glob(f"{stem}*.c")]
-    if stem == "failure":
-        paths = [path for path in paths if path.stem != "failure_owners"]
+    kit = ROOT / "labs/lab4-failure"
+    if name == "replica_hooks.c":
+        paths = [kit / name]
+    if name == "dynamo_node.c":
+        others = ("calls", "replica_hooks")
+        paths = [path for path in kit.glob("*.c") if not path.name.startswith(others)]
     assert paths, name
     text = "\n".join(path.read_text("utf-8") for path in paths)
     return re.sub(r"/\*.*?\*/", "", text, flags=re.DOTALL)
@@ -52,7 +54,7 @@ def test_arrows_are_calls() -> None:
         for called in names:
             prefix = called.removesuffix(".c")
             pattern = CALLS.get(called, rf"\b{prefix}_\w+\(")
-            if called not in (caller, "failure.c") and re.search(pattern, text):
+            if called not in (caller, "dynamo_node.c") and re.search(pattern, text):
                 found.add((caller, called))
     drawn = {(caller.name, called.name) for caller, called, *_ in draw_failures.CALLS}
     assert drawn | LEFT_OUT == found

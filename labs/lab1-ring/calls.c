@@ -5,7 +5,7 @@
 #include "arguments.h"
 #include "calls_node.h"
 #include "dynamo/ring.h"
-#include "nulls.h"
+#include "null_arguments.h"
 #include "store.h"
 
 enum { LIST = 4096 /* nodes */ };
@@ -411,7 +411,7 @@ static void call_imbalance(struct reader *in, struct writer *out)
 }
 
 /* ring_null(number, ring of strategy 1, ring of strategy 3) -> [result, only]: a
- * call with a NULL pointer (nulls.h). Named as the call is: a debugger stops here. */
+ * call with a NULL pointer (null_arguments.h). Named as the call is: a debugger stops here. */
 static void ring_null(struct reader *in, struct writer *out)
 {
     uint64_t number = read_uint(in);

@@ -15,7 +15,7 @@
 #include "dynamo/err.h"
 #include "dynamo/prng.h"
 #include "dynamo/ring.h"
-#include "figures_places.h"
+#include "figures_datacenters.h"
 
 #include <math.h>
 #include <stdarg.h>

@@ -1,11 +1,11 @@
-/* failure_reads.c: what a node answers of keys that are on their way.
+/* transition_reads.c: what a node answers of keys that are on their way.
  *
  * When nodes join and leave, a key has owners to whom nobody has handed it yet. If they
  * answered "versions?" by what they hold, R of them could say that there is no such key. So a
  * node answers at once only if it is an owner of the key by every ring that may be in use
- * (failure_former.c). Else it first reads the key itself: from R owners by each of the rings
+ * (previous_rings.c). Else it first reads the key itself: from R owners by each of the rings
  * by which it is none, the oldest first, as keys move from the older to the newer. */
-#include "failure.h"
+#include "node_common.h"
 
 #include "dynamo/err.h"
 #include "dynamo/surroundings.h"

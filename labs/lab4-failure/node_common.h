@@ -1,4 +1,4 @@
-/* failure.h: the node of lab 4, which failure.c and failure_*.c implement. */
+/* node_common.h: the node of lab 4, which dynamo_node.c and failure_*.c implement. */
 #ifndef LAB4_FAILURE_H
 #define LAB4_FAILURE_H
 
@@ -58,7 +58,7 @@ void STUDENT_FREE(void *address);
  * the result of open is known. */
 int failure_note_error(struct env *env, const char *function, int rv);
 
-/* ---- failure_owners.c ---- */
+/* ---- replica_hooks.c ---- */
 
 /* Has the coordinator ask this node who holds a key (surroundings.h). */
 void failure_surround(struct node *node);
@@ -70,7 +70,7 @@ bool failure_owns(struct node *node, node_id who, struct slice key);
 int failure_keep_for_owners(struct node *node, struct env *env,
                             struct slice key, struct slice set);
 
-/* ---- failure_moves.c ---- */
+/* ---- rebalance.c ---- */
 
 /* Places keys by the present view of the membership. If fewer than n nodes are members,
  * the ring stays as it was. */
@@ -86,7 +86,7 @@ void failure_begin_move(struct node *node);
 /* Hands some of them on. */
 void failure_move_some(struct node *node, struct env *env);
 
-/* ---- failure_former.c ---- */
+/* ---- previous_rings.c ---- */
 
 int failure_open_former(struct node *node);
 void failure_close_former(struct node *node);
@@ -112,7 +112,7 @@ uint64_t failure_answer_ping(struct node *node, struct env *env, node_id from,
 void failure_take_pong(struct node *node, struct env *env, node_id from,
                        uint64_t view);
 
-/* ---- failure_status.c ---- */
+/* ---- node_status.c ---- */
 
 /* Replies to "status?" with lists of nodes, one list per line:
  *     members: 1 2 3
@@ -122,7 +122,7 @@ void failure_take_pong(struct node *node, struct env *env, node_id from,
 void failure_send_status(struct node *node, struct env *env, node_id to,
                          uint64_t operation);
 
-/* ---- failure_reads.c ---- */
+/* ---- transition_reads.c ---- */
 
 /* Whether a client's get has to wait until this node has read the key from others. It then
  * goes on by itself. */

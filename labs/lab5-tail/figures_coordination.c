@@ -1,4 +1,4 @@
-/* figures_ways.c: gets and puts by your client.c, which asks replicas itself, and the same
+/* figures_coordination.c: gets and puts by your client.c, which asks replicas itself, and the same
  * through a load balancer, which sends each to any node: Table 2 of the paper. */
 #include "dynamo/client.h"
 #include "figures.h"

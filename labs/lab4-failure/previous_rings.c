@@ -1,15 +1,15 @@
-/* failure_former.c: by which rings keys may be placed somewhere.
+/* previous_rings.c: by which rings keys may be placed somewhere.
  *
  * A change of the membership does not reach all nodes at once, and new owners receive their
  * keys bit by bit. Two rules keep keys readable meanwhile:
  *
  * - A node places keys by a new view only when all nodes that it does not suspect have heard
  *   of it. So whichever ring the coordinator of a put uses, the owners by all other rings in
- *   use know that they have to ask elsewhere, too (failure_reads.c).
+ *   use know that they have to ask elsewhere, too (transition_reads.c).
  * - A node remembers the rings before the present one until every node of them has confirmed
  *   twice that it uses the same view and keeps nothing for this node. (Twice: the last node
  *   may have handed keys to one that had confirmed before.) */
-#include "failure.h"
+#include "node_common.h"
 
 #include "dynamo/bytes.h"
 #include "dynamo/err.h"

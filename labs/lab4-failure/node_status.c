@@ -1,5 +1,5 @@
-/* failure_status.c: the reply to "status?", which `show` at the cluster's prompt displays. */
-#include "failure.h"
+/* node_status.c: the reply to "status?", which `show` at the cluster's prompt displays. */
+#include "node_common.h"
 
 #include "dynamo/surroundings.h"
 

@@ -1,6 +1,6 @@
-/* failure_moves.c: when the membership changes, a node makes its ring anew and hands on
+/* rebalance.c: when the membership changes, a node makes its ring anew and hands on
  * what belongs to other nodes now. */
-#include "failure.h"
+#include "node_common.h"
 
 #include "dynamo/err.h"
 #include "dynamo/surroundings.h"

@@ -1,6 +1,6 @@
-/* failure_owners.c: what the coordinator asks the rest of its node (surroundings.h): who
+/* replica_hooks.c: what the coordinator asks the rest of its node (surroundings.h): who
  * holds a key, who stands in for an owner, and what is kept for others. */
-#include "failure.h"
+#include "node_common.h"
 
 #include "dynamo/err.h"
 #include "dynamo/sloppy.h"
@@ -72,7 +72,7 @@ static node_id name(void *of)
     return node->handoff == NULL ? node->self : handoff_name(node->handoff);
 }
 
-/* Adds what was read of the key from other nodes (failure_reads.c). */
+/* Adds what was read of the key from other nodes (transition_reads.c). */
 static int add_lent(struct node *node, struct slice key, struct slice *set)
 {
     struct slice merged;

@@ -1,9 +1,9 @@
-/* figures_places.c: what a store loses with a data centre, by ring_preference_list and by
+/* figures_datacenters.c: what a store loses with a data centre, by ring_preference_list and by
  * ring_list_across_places (section 4.6). The latter is voluntary, and a ring.c may lack it.
  *
  * It is compared with a plain rule first: the first node of each place in the order of the
  * walk, then the second of each, and so on. */
-#include "figures_places.h"
+#include "figures_datacenters.h"
 
 #include "dynamo/err.h"
 #include "dynamo/prng.h"

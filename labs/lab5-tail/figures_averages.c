@@ -1,4 +1,4 @@
-/* figures_stores.c: percentiles of ten nodes, their average, and the percentile of all
+/* figures_averages.c: percentiles of ten nodes, their average, and the percentile of all
  * their times together. */
 #include "figures_histogram.h"
 

@@ -1,6 +1,6 @@
-/* figures_places.h: the voluntary part of lab 1's figures. */
-#ifndef LAB1_FIGURES_PLACES_H
-#define LAB1_FIGURES_PLACES_H
+/* figures_datacenters.h: the voluntary part of lab 1's figures. */
+#ifndef LAB1_FIGURES_DATACENTERS_H
+#define LAB1_FIGURES_DATACENTERS_H
 
 #include <stdint.h>
 

@@ -1,4 +1,4 @@
-/* figures_pages.c: pages of many calls, predicted by your fanout.c and drawn at random. */
+/* figures_fanout.c: pages of many calls, predicted by your fanout.c and drawn at random. */
 #include "dynamo/fanout.h"
 #include "figures_histogram.h"
 

@@ -1,10 +1,10 @@
-/* failure.c: the program "dynamo", the node of lab 4: a coordinator, and around it what
+/* dynamo_node.c: the program "dynamo", the node of lab 4: a coordinator, and around it what
  * keeps the store writable while nodes fail, and repairs it afterwards: detector, sloppy
  * quorums, hints, anti-entropy, gossip. This file is given. It hands events to those parts,
- * and does nothing of their work. failure_owners.c answers the coordinator's questions;
- * failure_moves.c follows changes of the membership, and failure_former.c and failure_reads.c
+ * and does nothing of their work. replica_hooks.c answers the coordinator's questions;
+ * rebalance.c follows changes of the membership, and previous_rings.c and transition_reads.c
  * see to it that keys are found meanwhile. */
-#include "failure.h"
+#include "node_common.h"
 
 #include "dynamo/err.h"
 #include "dynamo/program.h"

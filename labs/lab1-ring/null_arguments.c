@@ -1,7 +1,7 @@
-/* nulls.c: calls of ring.h in which one pointer is NULL and all else is sound.
+/* null_arguments.c: calls of ring.h in which one pointer is NULL and all else is sound.
  *
  * The judge knows them by their numbers (tests/lab1-ring/student_nulls.cc). */
-#include "nulls.h"
+#include "null_arguments.h"
 
 #include "calls.h"
 
