@@ -1,11 +1,13 @@
-/* antientropy.h: how replicas find the versions that they have missed, even of keys that no
- * client reads (section 4.7). You write these functions in antientropy.c (lab 4, part E).
+/* antientropy.h: anti-entropy, which lets replicas recover versions that they
+ * missed, even for keys that no client reads (section 4.7). You implement these
+ * functions in antientropy.c (lab 4, part E).
  *
- * Ownership: the caller that opened an antientropy closes it. A function borrows the
- * pointers that it is given until it returns. Only the pointers in the configuration last
- * as long as the antientropy.
- * Errors: every function that returns a code may return DYN_ENOMEM. No pointer is NULL,
- * except for antientropy_close. */
+ * Ownership: the caller must close every anti-entropy object that it opens.
+ * Pointer arguments are borrowed only for the duration of the call, except that
+ * the pointers in the configuration stay valid for the lifetime of the object.
+ *
+ * Errors: any function that returns an error code may return DYN_ENOMEM.
+ * Pointers are never NULL, except in calls to antientropy_close. */
 #ifndef DYNAMO_ANTIENTROPY_H
 #define DYNAMO_ANTIENTROPY_H
 
@@ -19,91 +21,109 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct antientropy; /* yours to define */
+struct antientropy; /* defined by your implementation */
 
 struct antientropy_config {
     node_id self;
-    uint32_t n; /* owners of a key */
+    uint32_t n; /* number of owners of each key */
     const struct ring *ring;
-    struct node *store; /* the coordinator, surroundings.h */
+    struct node *store; /* the coordinator (see surroundings.h) */
     struct detector *detector;
 };
 
 /* ---- Ranges ----
  *
- * A range is all keys that have the same owners (the first N of their preference lists), in
- * any order. Its name is the numbers of these nodes, ascending, each in 4 bytes,
- * big-endian. Names are ordered as by memcmp. A range is a node's own if the node is one of
- * its owners. For each range of its own a node has a Merkle tree (merkle.h) of the keys
- * that it holds in its own name, each with its set, encoded. Hints are in no tree. */
+ * A range consists of all keys that have the same set of owners (the first N
+ * nodes of their preference lists, in any order). The name of a range is the
+ * IDs of its owners in ascending order, each as 4 bytes, big-endian. Names are
+ * sorted in memcmp order.
+ *
+ * A node owns a range if it is one of the range's owners. For each range that
+ * it owns, a node keeps a Merkle tree (merkle.h) of the keys that it holds as
+ * an owner, with each key's encoded set as the value. Hints are not part of any
+ * tree. */
 
-/* Opens the antientropy of a node, with the trees of all keys that its store holds. */
+/* Creates a node's anti-entropy object and builds the trees for all keys in its
+ * store. */
 int antientropy_open(struct antientropy **antientropy,
                      const struct antientropy_config *config, struct env *env);
 
-/* Frees the antientropy. NULL is allowed. */
+/* Frees the anti-entropy object. NULL is allowed. */
 void antientropy_close(struct antientropy *antientropy);
 
-/* Notes a set that is about to be stored in the node's own name (surroundings.h). If the
- * key is not in a range of its own, the function does nothing and returns DYN_OK. After
- * DYN_ENOMEM no tree has changed. */
+/* Records a set that the node is about to store as an owner (surroundings.h).
+ * If the key is not in a range that the node owns, does nothing and returns
+ * DYN_OK. On DYN_ENOMEM, all trees are unchanged. */
 int antientropy_storing(struct antientropy *antientropy, struct slice key,
                         struct slice set);
 
 /* ---- Comparing ----
  *
- * A node compares its ranges with one other owner at a time, its peer. It goes from range
- * to range, and from subtree to subtree. It sends
- *     "tree?"      with the range's name, the subtree's path (a byte for each of its hex
- *                  digits, 0 .. 15), and its own hash of the subtree. The peer answers at
- *                  once, with the same operation, range and path, by
- *     "tree"       with the description of its subtree (merkle_describe), or with no bytes
- *                  if both hashes are the same. A hash of another size is never the same.
- *                  A node without a key of the range describes an empty tree.
- * A "tree?" is not answered if its range is not a range of both nodes, or if its name or
- * path is not valid.
+ * A node compares its ranges with one other owner at a time, called its peer.
+ * It works through the ranges one by one, and through each range subtree by
+ * subtree, using these messages:
+ *     "tree?"      Carries the range's name, the subtree's path (one byte
+ *                  per hex digit, 0 .. 15), and the sender's hash of the
+ *                  subtree.
+ *     "tree"       The peer's immediate reply, which echoes the operation,
+ *                  range and path. It carries the peer's description of the
+ *                  subtree (merkle_describe), or zero bytes if the two
+ *                  hashes match. A hash of the wrong size never matches. A
+ *                  node with no keys in the range describes an empty tree.
+ * A node does not reply to a "tree?" unless both nodes own the range and both
+ * the name and the path are valid.
  *
- * merkle_compare turns the answer into subtrees or keys. Subtrees are asked for next, one
- * question at a time. For keys, the node sends
- *     "versions?"  about each of them, all at once. It merges each answer into the set that
- *                  it holds itself (coordinator_merge, which calls antientropy_storing).
- *                  If it then holds anything else than the answer, it sends its set by
- *     "merge",     and does not wait for an answer to that.
- * It goes on when all "versions?" are answered. Keys that are not in the range are skipped.
+ * merkle_compare turns the reply into either subtrees or keys. Subtrees are
+ * requested next, one request at a time. Keys are synchronised with these
+ * messages:
+ *     "versions?"  Sent for all of the keys at once. The node merges each
+ *                  reply into its own set (coordinator_merge, which calls
+ *                  antientropy_storing).
+ *     "merge"      Sent with the node's set if, after merging, that set
+ *                  differs from the peer's reply. The node does not wait for
+ *                  a reply to this message.
+ * The comparison continues once every "versions?" has been answered. Keys
+ * outside the range are skipped.
  *
- * An answer changes nothing unless its question is open: it must have the question's
- * operation, range and path, and come from the node that was asked. A "tree" that is not a
- * description and a "versions" that is not a set change nothing either, and their questions
- * stay open.
+ * A reply is ignored unless it matches an outstanding request. It must have the
+ * request's operation, range and path, and must come from the node that the
+ * request was sent to. A "tree" without a valid description and a "versions"
+ * without a valid set are also ignored, and their requests remain outstanding.
  *
- * Meanwhile both nodes take puts. It does no harm if a tree changes between two answers:
- * the sets that are merged are those held then, and the next comparison finds the keys that
- * this one has missed.
+ * Both nodes keep accepting puts during a comparison. It is harmless if a tree
+ * changes between two replies. The nodes merge the sets that they hold at that
+ * moment, and the next comparison finds any keys that this comparison missed.
  *
- * Operations have the highest bit set, like all operations that are not the coordinator's.
- * The detector hears of every question (detector_asked), but not of "merge". */
+ * Operation numbers have the highest bit set, like those of all operations that
+ * do not belong to the coordinator. Every request is reported to the detector
+ * (detector_asked), but "merge" is not. */
 
 enum { ANTIENTROPY_AGAIN = 2 };
 
-/* Goes on with the comparison, or begins one. This is called every sync_ms.
+/* Continues the current comparison or starts a new one. This function is called
+ * every sync_ms.
  *
- * If a comparison is in progress, its open questions are asked again, because an answer may
- * be lost. They keep their operation, and carry the hash that the subtree has now. But the
- * comparison is given up if the peer is suspected, or if the peer has been asked again
- * ANTIENTROPY_AGAIN times without an answer to any open question.
+ * If a comparison is in progress, its outstanding requests are retransmitted,
+ * because a reply may have been lost. They keep their operation number and
+ * carry the subtree's current hash. However, the comparison is abandoned if the
+ * peer is suspected, or if there have been ANTIENTROPY_AGAIN retries without a
+ * reply to any outstanding request.
  *
- * If no comparison is in progress then, one begins. Its peer is a node that owns a range
- * together with this node, in which this node holds a key. Of these nodes it is the next
- * one after the last peer, by ascending numbers and then from the lowest again. The first
- * peer of all is the lowest. Suspected nodes are skipped. If no node is left, nothing
- * begins. The comparison covers the ranges that both nodes own and in which this node holds
- * a key, by ascending names. (The peer asks about ranges in which only the peer holds
- * one.) */
+ * If no comparison is in progress after that step, a new one starts. The
+ * candidate peers are the nodes that co-own, with this node, a range in which
+ * this node holds a key. The peer is chosen round-robin: it is the next
+ * candidate after the previous peer in ascending order of ID, wrapping around
+ * to the lowest. The very first peer is the lowest candidate. Suspected nodes
+ * are skipped. If no candidate remains, no comparison starts.
+ *
+ * The comparison covers the ranges that both nodes own and in which this node
+ * holds a key, in ascending order of name. (Ranges in which only the peer holds
+ * keys are covered by the peer's own comparisons.) */
 void antientropy_look(struct antientropy *antientropy, struct env *env);
 
-/* Handles a message of a comparison and returns true, or returns false for any other
- * message. Messages of a comparison are any "tree?", any "tree", and a "versions" whose
- * operation has the highest bit set. */
+/* Handles an anti-entropy message and returns true, or returns false for any
+ * other message. The anti-entropy messages are every "tree?", every "tree", and
+ * any "versions" whose operation has the highest bit set. */
 bool antientropy_take(struct antientropy *antientropy, struct env *env,
                       node_id from, const struct message *message);
 

@@ -1,23 +1,34 @@
-/* buffer.h: a node's write buffer: objects that are in memory and will soon be on the
- * disk (section 6.1). You write these functions in buffer.c (lab 5, part E).
+/* buffer.h: a node's write buffer, which holds objects in memory until they are
+ * written to disk (section 6.1). You implement these functions in buffer.c
+ * (lab 5, part E).
  *
- * A put that waits for the disk is as slow as the disk is at that moment. The paper's
- * nodes keep up to a thousand objects in memory, answer at once, and write the
- * objects in the background. This makes the 99.9th percentile five times shorter. But
- * in a crash, the node loses what is only in its memory. So one of the N replicas of
- * each put does a durable write: it answers when the object is on its disk. The
- * coordinator does not wait for this replica, since it needs only W < N answers.
+ * A put that waits for the disk is as slow as the disk happens to be at that
+ * moment. Dynamo normally accepts this, but offers a write buffer to a few
+ * customer-facing services that trade durability for latency. A node with a
+ * buffer stores the object in memory, replies immediately, and writes the
+ * object to disk in the background. In the paper's measurement, even a very
+ * small buffer of a thousand objects cut the 99.9th percentile latency by a
+ * factor of five.
  *
- * The caller has the clients and the disk, which writes one object at a time. It asks
- * what to write and which put to answer. These are plain functions on plain data.
+ * However, a crash loses any data that is only in memory. For each put, one of
+ * the N replicas therefore performs a durable write, and replies only when the
+ * object is on its disk. The coordinator does not have to wait for that
+ * replica, because it needs only W < N replies.
  *
- * Ownership: the caller that opened a buffer closes it. A function borrows what it is
- * given until it returns. The caller may use what a function hands out until its next
- * call that changes the buffer, unless the function's comment says otherwise.
- * Errors: see err.h. A NULL pointer is refused before anything else: with DYN_EINVAL,
- * or with 0 where the result is a count. Only buffer_close accepts NULL, and an empty
- * slice may have a NULL pointer. Every function that returns a code may return
- * DYN_ENOMEM. A call that fails changes and stores nothing. */
+ * The caller manages the clients and the disk, which writes one object at a
+ * time. It asks the buffer which object to write and which put to acknowledge.
+ * These functions work on in-memory data only.
+ *
+ * Ownership: the caller must close every buffer that it opens. Arguments are
+ * borrowed only for the duration of the call. Data returned by a function stays
+ * valid until the next call that modifies the buffer, unless the function's
+ * comment says otherwise.
+ *
+ * Errors: see err.h. NULL pointers are checked first and rejected with
+ * DYN_EINVAL, or with 0 if the function returns a count. Only buffer_close
+ * accepts NULL, and the data pointer of an empty slice may be NULL. Any
+ * function that returns an error code may return DYN_ENOMEM. A call that fails
+ * changes no state and writes no output. */
 #ifndef DYNAMO_BUFFER_H
 #define DYNAMO_BUFFER_H
 
@@ -29,58 +40,66 @@
 
 enum { BUFFER_OBJECTS_MAX = 100000 };
 
-struct buffer; /* yours to define */
+struct buffer; /* defined by your implementation */
 
-/* Opens an empty buffer. It is stored in *buffer, and the caller closes it. It has
- * room for `most` objects, 1 .. BUFFER_OBJECTS_MAX (1,000 in the paper).
- * DYN_EINVAL: `most` is out of its range. */
+/* Creates an empty buffer and stores it in *buffer. The caller must close it.
+ * The capacity is `most` objects, 1 .. BUFFER_OBJECTS_MAX (1,000 in the paper's
+ * measurement).
+ * DYN_EINVAL: `most` is out of range. */
 int buffer_open(struct buffer **buffer, uint32_t most);
 
-/* Frees the buffer with everything in it, as a crash does. NULL is allowed. */
+/* Frees the buffer and discards its contents, as a crash would. NULL is
+ * allowed. */
 void buffer_close(struct buffer *buffer);
 
 /* ---- Puts and gets ---- */
 
-/* Sets the value of a key. An object takes one place in the buffer, however often it
- * is put. *put is the put's number. Puts are numbered from 0. The caller answers a
- * put that is not durable at once, and a durable one when buffer_answer names it.
+/* Sets the value of a key. An object occupies one slot in the buffer, no matter
+ * how often it is put. Stores the put's number in *put. Puts are numbered from
+ * 0. The caller acknowledges a non-durable put immediately, and a durable put
+ * when buffer_answer returns its number.
  * DYN_ERANGE: the key is not in the buffer, and the buffer is full. */
 int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
                bool durable, uint64_t *put);
 
-/* Finds the latest value of a key that is in the buffer.
- * DYN_ENOENT: the key is not in the buffer. The disk may have the object. */
+/* Looks up the latest value of a key in the buffer.
+ * DYN_ENOENT: the key is not in the buffer. The object may still be on disk. */
 int buffer_get(const struct buffer *buffer, struct slice key,
                struct slice *value);
 
 /* ---- The disk ----
  *
- * An object stays in the buffer until its latest value is on the disk. A write takes
- * the value that was the latest when the write began. */
+ * An object stays in the buffer until its latest value is on disk. A disk write
+ * stores the value that was the latest when the write started. */
 
-/* Names the object that the caller begins to write now. Its key and value are
- * borrowed until buffer_written. An object is new if it was put after the last write
- * of it began, or if it was never written. New objects with a durable put since then
- * are written first. Among these, and otherwise among the others, the order is by the
- * number of the object's first put since then, durable or not. So an object that is
- * put again and again waits no longer than the others.
- * DYN_ENOENT: a write is in progress, or no object is new. */
+/* Selects the object that the caller should start writing now. Its key and
+ * value are borrowed until buffer_written is called.
+ *
+ * An object is *dirty* if it has been put since its last write started, or has
+ * never been written. The puts in that interval are its *pending* puts. Dirty
+ * objects with a pending durable put are written before all other dirty
+ * objects. Within each of these two groups, objects are ordered by the number
+ * of their first pending put, durable or not. An object that is put repeatedly
+ * therefore waits no longer than the others.
+ * DYN_ENOENT: a write is in progress, or no object is dirty. */
 int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value);
 
-/* Reports that the write in progress has ended: the object is on the disk.
+/* Reports that the write in progress has finished and the object is on disk.
  * DYN_ENOENT: no write was in progress. */
 int buffer_written(struct buffer *buffer);
 
-/* Names a durable put that the caller should answer: its value, or a later one of its
- * key, is on the disk. Of several such puts, it is the one with the lowest number.
- * Each is named once.
- * DYN_ENOENT: there is none. */
+/* Selects a durable put that the caller should now acknowledge. A durable put
+ * is ready when its value, or a later value of the same key, is on disk. If
+ * several puts are ready, the put with the lowest number is selected. Each put
+ * is returned only once.
+ * DYN_ENOENT: no durable put is ready. */
 int buffer_answer(struct buffer *buffer, uint64_t *put);
 
-/* The number of objects of which a crash would lose an answered put now. These are
- * the objects with a put that was not durable, and so was answered at once, if
- * neither that put nor a later one of the key is on the disk. It makes no difference
- * whether the disk has the same bytes from an earlier put. */
+/* Returns the number of objects for which a crash now would lose an
+ * acknowledged put. An object is at risk if it has a non-durable (and therefore
+ * already acknowledged) put, and neither that put nor a later put of the key is
+ * on disk. This applies even if the disk holds identical bytes from an earlier
+ * put. */
 size_t buffer_at_risk(const struct buffer *buffer);
 
 #endif

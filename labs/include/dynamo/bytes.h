@@ -1,12 +1,12 @@
-/* bytes.h: reads and writes big-endian numbers, as encodings have them. */
+/* bytes.h: helpers for reading and writing big-endian integers. */
 #ifndef DYNAMO_BYTES_H
 #define DYNAMO_BYTES_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-/* Writes the lowest `size` bytes of a number, most significant byte first. `size` is
- * 1 .. 8, and `at` has room for that many bytes. */
+/* Writes the low `size` bytes of `number` in big-endian order. `size` must be
+ * 1 .. 8, and `at` must point to at least that many bytes. */
 static inline void bytes_write(uint8_t *at, size_t size, uint64_t number)
 {
     while (size > 0) {
@@ -15,7 +15,7 @@ static inline void bytes_write(uint8_t *at, size_t size, uint64_t number)
     }
 }
 
-/* Reads a number that bytes_write wrote. */
+/* Reads a big-endian number of `size` bytes, as written by bytes_write. */
 static inline uint64_t bytes_read(const uint8_t *at, size_t size)
 {
     uint64_t number = 0;

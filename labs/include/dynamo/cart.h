@@ -1,16 +1,19 @@
-/* cart.h: a shopping cart on top of get and put: what the paper calls semantic
- * reconciliation (section 4.4). You write these functions in cart.c (lab 3, part F).
+/* cart.h: a shopping cart built on get and put, as an example of semantic
+ * reconciliation (section 4.4). You implement these functions in cart.c (lab 3,
+ * part F).
  *
- * The store returns all siblings of a key, because it cannot know what they mean. The
- * cart does: a client merges them, changes the result, and puts it with the context of
- * its get. So no item that was added is lost. Two things can still go wrong: when two
- * clients add the same item at the same time, the cart may hold too few of it, and a
- * deleted item can come back.
+ * The store returns all siblings of a key because it cannot interpret their
+ * values, but the application can. A client merges the sibling carts, modifies
+ * the result, and puts it with the context from its get. As a result, an added
+ * item is never lost. Two anomalies remain: the count of an item may be too low
+ * if two clients add it concurrently, and a deleted item can resurface.
  *
- * Ownership: the caller that opened or decoded a cart closes it. Pointers that a function
- * is given are borrowed until it returns, and do not point into the cart that it changes.
- * Errors: see err.h. NULL pointers and DYN_ENOMEM: as in vclock.h. A function that fails
- * changes nothing. */
+ * Ownership: the caller must close every cart that it opens or decodes. Pointer
+ * arguments are borrowed only for the duration of the call, and do not point
+ * into the cart that is being modified.
+ *
+ * Errors: see err.h. NULL pointers and DYN_ENOMEM are handled as in vclock.h. A
+ * function that fails has no effect. */
 #ifndef DYNAMO_CART_H
 #define DYNAMO_CART_H
 
@@ -21,79 +24,92 @@
 
 /* ---- A cart ----
  *
- * A cart holds items, and of each a count, 1 .. UINT32_MAX. An item's name has 1 ..
- * CART_ITEM_MAX bytes, each of '!' .. '~' except '='. A function that is given another
- * name returns DYN_EINVAL. */
+ * A cart holds items, each with a count of 1 .. UINT32_MAX. An item's name is
+ * 1 .. CART_ITEM_MAX bytes long, and each byte is in '!' .. '~' but is not '='.
+ * Functions reject any other name with DYN_EINVAL. */
 
-struct cart; /* yours to define */
+struct cart; /* defined by your implementation */
 
-enum { CART_ITEM_MAX = 64 }; /* bytes */
+enum { CART_ITEM_MAX = 64 }; /* in bytes */
 
-/* Opens an empty cart, stored in *cart, which the caller closes. */
+/* Creates an empty cart and stores it in *cart. The caller must close it. */
 int cart_open(struct cart **cart);
 
 /* Frees the cart. NULL is allowed. */
 void cart_close(struct cart *cart);
 
-/* Puts `count` more of an item into the cart.
- * DYN_EINVAL: count is 0. DYN_ERANGE: there would be more than UINT32_MAX. */
+/* Adds `count` units of an item to the cart.
+ * DYN_EINVAL: `count` is 0.
+ * DYN_ERANGE: the item's count would exceed UINT32_MAX. */
 int cart_add(struct cart *cart, struct slice item, uint32_t count);
 
-/* Takes an item out, all of it.
- * DYN_EINVAL: an item cannot have such a name. DYN_ENOENT: it is not in the cart. */
+/* Removes all units of an item from the cart.
+ * DYN_EINVAL: the name is not a valid item name.
+ * DYN_ENOENT: the item is not in the cart. */
 int cart_remove(struct cart *cart, struct slice item);
 
-/* Returns the number of different items. */
+/* Returns the number of distinct items. */
 size_t cart_count(const struct cart *cart);
 
-/* Finds the item numbered `index`, from 0, and its count. Items are in ascending order,
- * as by memcmp, a prefix first. *item is borrowed until the cart is changed.
- * DYN_ENOENT: there are no more than `index` items. */
+/* Finds the name and count of the item at `index`, counting from 0. Items are
+ * sorted in ascending memcmp order, with a prefix sorting first. *item is
+ * borrowed until the cart is modified.
+ * DYN_ENOENT: `index` is not less than the number of items. */
 int cart_at(const struct cart *cart, size_t index, struct slice *item,
             uint32_t *count);
 
 /* ---- Reconciliation ---- */
 
-/* Merges another cart into this one: the result has the items of both, and of an item
- * that both have the larger count. (The sum would count twice what both have from a
- * common ancestor; the larger count misses what one of them has added since.) The result
- * is the same in whatever order carts are merged, and however often. Both arguments may
- * be the same cart. */
+/* Merges another cart into this cart. The result contains the items of both
+ * carts, and an item that is in both gets the larger count. (Adding the counts
+ * would double-count units inherited from a common ancestor. Taking the larger
+ * count instead misses units that one side has added since then.) Merging is
+ * order-independent and idempotent. The two arguments may be the same cart. */
 int cart_merge(struct cart *into, const struct cart *from);
 
-/* Opens the cart that the values of a get stand for. Each value is what cart_encode wrote
- * of a cart; the result, in *cart, which the caller closes, is all of them merged, and
- * without values an empty cart. If cart_decode refuses a value, the function returns what
- * cart_decode returned for the first such value. */
+/* Creates a cart by merging the values returned by a get. Each value is the
+ * output of cart_encode. With no values, the result is an empty cart. The
+ * result is stored in *cart, and the caller must close it. If cart_decode
+ * rejects any value, this function returns the error for the first rejected
+ * value. */
 int cart_reconcile(struct cart **cart, const struct slice *values,
                    size_t count);
 
 /* ---- Bytes ----
  *
- * "book=2 pen=1": of each item its name, '=', and its count in decimal digits without
- * leading zeros; a space between items; in the order of cart_at. An empty cart has no
- * bytes. */
+ * A cart is encoded as text, such as "book=2 pen=1". Each item consists of its
+ * name, '=' and its count in decimal without leading zeros. Items are separated
+ * by one space and appear in the order of cart_at. An empty cart is encoded as
+ * zero bytes. */
 
-/* Writes the cart as bytes. *length becomes their number, also with DYN_ERANGE.
- * DYN_ERANGE: there are more than `capacity`, and nothing is written to bytes[]. */
+/* Serialises the cart. Sets *length to the length of the encoding in bytes,
+ * even on DYN_ERANGE.
+ * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
 int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
                 size_t *length);
 
-/* Opens the cart that cart_encode wrote. Stores it in *cart, which the caller closes. The
- * bytes come from a client: trust nothing in them.
- * DYN_ECORRUPT: cart_encode cannot have written them. */
+/* Creates a cart from the output of cart_encode and stores it in *cart. The
+ * caller must close it. The input comes from a client and must be treated as
+ * untrusted.
+ * DYN_ECORRUPT: cart_encode could not have produced the input. */
 int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length);
 
-/* ---- What comes back ---- */
+/* ---- Resurfacing items ---- */
 
 enum cart_change { CART_ADDS = 1, CART_REMOVES = 2 };
 
-/* Write number i of a history, counted from 0: a client merges the carts that it has
- * read, adds one of an item or removes the item, and puts the result. */
+/* Write number i of a history, counting from 0. A client merges the carts that
+ * it has read, either adds one unit of an item or removes the item, and puts
+ * the result. */
 struct cart_write {
-    uint32_t read;   /* bit k: it has read the cart that write k < i put */
-    uint32_t change; /* an enum cart_change; a removed item is in the cart */
-    uint32_t item;   /* 0 .. 255: any numbers, the same for the same item */
+    /* Bit k is set if this write has read the cart of write k, where k < i. */
+    uint32_t read;
+    /* An enum cart_change value. An item can be removed only if it is in the
+     * cart. */
+    uint32_t change;
+    /* The item's ID, 0 .. 255. You may assign IDs freely, as long as an item
+     * always has the same ID. */
+    uint32_t item;
 };
 
 enum { CART_WRITES_MAX = 32 };
@@ -101,13 +117,15 @@ enum { CART_WRITES_MAX = 32 };
 struct cart_history {
     struct cart_write writes[CART_WRITES_MAX];
     size_t count;
-    size_t removal; /* the index of a write that removes an item */
+    size_t removal; /* index of a write that removes an item */
 };
 
-/* Stores a history in which a deleted item comes back. Its write number `removal` removes
- * an item, and has seen every write that adds it (has read its cart, or one that had seen
- * it). No version is lost: a client that then reads gets the carts that no other write
- * has seen, and merges them. The item is in the result. */
+/* Builds a history in which a deleted item resurfaces. Write number `removal`
+ * removes an item, and descends from every write that adds the item. (A write
+ * descends from another if it has read that write's cart or the cart of a
+ * descendant.) No version is lost: a client that reads afterwards gets the
+ * carts of all writes that have no descendant, and merges them. The merged cart
+ * must contain the removed item. */
 int cart_resurfacing(struct cart_history *history);
 
 #endif

@@ -1,12 +1,13 @@
-/* coordinator.h: Dynamo's get and put (sections 4.3 to 4.5). The store loses nothing that
- * it has acknowledged, and keeps concurrent versions side by side until a client
- * reconciles them. You write vclock_program in coordinator.c (lab 3, part C). dvv_program
- * (dvv.c) is the same program with other sets.
+/* coordinator.h: Dynamo's get and put operations (sections 4.3 to 4.5). The
+ * store never loses an acknowledged write, and keeps concurrent versions until
+ * a client reconciles them. You implement vclock_program in coordinator.c
+ * (lab 3, part C). dvv_program (dvv.c) is the same program with a different
+ * kind of version set.
  *
  *     get(key) -> (context, values)     put(key, context, value)
  *
- * For each key a replica holds a set of versions: siblings.h for vclock_program, dvv.h for
- * dvv_program. */
+ * A replica holds a set of versions for each key. vclock_program uses the sets
+ * of siblings.h, and dvv_program uses those of dvv.h. */
 #ifndef DYNAMO_COORDINATOR_H
 #define DYNAMO_COORDINATOR_H
 
@@ -23,170 +24,203 @@
 #include <stdlib.h>
 #include <string.h>
 
-#ifndef __FILE_NAME__ /* which gcc has since version 12 */
+#ifndef __FILE_NAME__ /* predefined by gcc 12 and later */
 #define __FILE_NAME__ (strrchr("/" __FILE__, '/') + 1)
 #endif
 
 /* ---- What the store promises ----
  *
- * Answers to a get:
- *     DYN_OK            the values of all versions that one of the replicas that answered
- *                       holds and none of them has replaced, in any order, with one
- *                       context for them; no values if there is no such version. At least
- *                       R replicas have answered.
- *     DYN_ERANGE        these are more than REPLY_VALUES_MAX
- * Answers to a put:
- *     DYN_OK
- *     DYN_ERANGE        the set would then have more than REPLY_VALUES_MAX versions, or
- *                       encode to more than STORE_VALUE_MAX bytes; or a counter is
- *                       UINT64_MAX already
- *     DYN_ECORRUPT      the context is not valid
- *     DYN_EEXIST        siblings_put refuses the put (siblings.h)
- * Answers to both:
- *     DYN_EINVAL        the key or the value has a size that message.h does not allow
- *     DYN_EUNAVAILABLE  give_up_ms have passed since the request, or nobody can know what
- *                       became of it
- *     DYN_ENOMEM
- * Every request is answered once, unless its coordinator crashes.
+ * Replies to a get:
+ *     DYN_OK            At least R replicas have replied. The reply holds
+ *                       the values, in any order, of all versions that one
+ *                       of those replicas holds and none of them has
+ *                       superseded, and a single context for these values.
+ *                       If there is no such version, it holds no values.
+ *     DYN_ERANGE        There are more than REPLY_VALUES_MAX such values.
+ * Replies to a put:
+ *     DYN_OK            The put succeeded.
+ *     DYN_ERANGE        The resulting set would have more than
+ *                       REPLY_VALUES_MAX versions or encode to more than
+ *                       STORE_VALUE_MAX bytes, or a counter is already
+ *                       UINT64_MAX.
+ *     DYN_ECORRUPT      The context is invalid.
+ *     DYN_EEXIST        siblings_put rejected the put (siblings.h).
+ * Replies to either request:
+ *     DYN_EINVAL        The size of the key or value is outside the limits
+ *                       in message.h.
+ *     DYN_EUNAVAILABLE  The request timed out (give_up_ms have passed since
+ *                       it arrived), or its outcome cannot be determined.
+ *     DYN_ENOMEM        Out of memory.
+ * Every request gets exactly one reply, unless its coordinator crashes.
  *
- * Outcome. A put that was answered DYN_OK has happened, and happened once. A put that was
- * answered DYN_EUNAVAILABLE or DYN_ENOMEM, or never, may have happened, may happen later,
- * or may never happen; but it does not happen twice. After any other error the put has
- * not happened.
+ * Outcome. Puts have at-most-once semantics. A put that returned DYN_OK has
+ * taken effect exactly once. A put that returned DYN_EUNAVAILABLE or
+ * DYN_ENOMEM, or got no reply, may have taken effect, may take effect later, or
+ * may never take effect, but it never takes effect twice. A put that returned
+ * any other error has not taken effect.
  *
- * A put has read the values of the get whose context it carries, and whatever the puts of
- * these values had read. It replaces what it has read, and nothing else.
- * - A get returns only what was put, no put twice, and no value next to one that has
- *   replaced it.
- * - If R + W > N, a get returns every value whose put was answered DYN_OK before the get
- *   was asked, unless it returns a value that has replaced it.
+ * A put has *read* the values returned by the get whose context it carries and,
+ * transitively, everything that the puts of those values had read. A put
+ * supersedes the values that it has read, and no others.
+ * - A get returns only values that were written, never returns the same put
+ *   twice, and never returns a value together with a value that supersedes it.
+ * - If R + W > N, a get returns every value whose put returned DYN_OK before
+ *   the get was issued, unless it returns a value that supersedes that value.
  *
- * dvv_program keeps this promise in whatever order clients use the contexts that gets have
- * returned, old contexts and none included. vclock_program keeps it while
- * - no two clients put a key through the same coordinator;
- * - each client puts what it has just read, with a context that it has not put with before;
- * - no clock is truncated.
- * Where R + W <= N, a put of vclock_program may replace more than it has read.
+ * dvv_program provides these guarantees no matter in which order clients use
+ * the contexts returned by gets, and even if they use an old context or no
+ * context. vclock_program provides them as long as all of the following hold:
+ * - No two clients put the same key through the same coordinator.
+ * - Each client bases its put on the get that it has just completed, and never
+ *   uses a context for a second put.
+ * - No clock is truncated.
+ * If R + W <= N, a put in vclock_program may supersede values that it has not
+ * read.
  *
- * The promise holds while messages are lost, delayed, duplicated and reordered, while nodes
- * crash at any point and restart with nothing but their stores, and while no two clocks
- * agree.
+ * The guarantees hold even if messages are lost, delayed, duplicated or
+ * reordered, nodes crash at any point and restart with only their local stores,
+ * and no two clocks agree.
  *
- * Liveness. Suppose that from some moment on all messages arrive between a node and at
- * least max(R, W) replicas, and between these replicas, and that nodes which are no longer
- * reached do not answer. Then every later request to that node ends with DYN_OK, soon after
- * the next time that the node asks again (retry_ms). */
+ * Liveness. Suppose that from some point on, all messages are delivered between
+ * a node and at least max(R, W) replicas, and among those replicas. Suppose
+ * also that nodes that are no longer reachable do not reply. Then every later
+ * request to that node completes with DYN_OK, soon after the node's next retry
+ * (retry_ms). */
 
-/* ---- What is laid down ----
+/* ---- Required behaviour ----
  *
- * Configuration: as for register_program (register.h), with the placement that is
- * described there. open returns DYN_EINVAL where the register's does.
+ * Configuration. The configuration and placement are the same as for
+ * register_program (register.h), and open returns DYN_EINVAL in the same cases.
  *
- * Contexts. To clients they are opaque. A context is what vclock_encode writes of the
- * context of a set, followed by an MD5 (16 bytes) of the key's length (4 bytes,
- * big-endian), the key, and the clock's bytes. So a context that was changed or cut, or
- * that belongs to another key, is recognised and refused. A client that has read nothing
- * sends a context of no bytes.
+ * Contexts. Contexts are opaque to clients. A context consists of a set's
+ * context clock, encoded by vclock_encode, followed by a 16-byte MD5 checksum.
+ * The checksum covers the key's length (4 bytes, big-endian), the key and the
+ * encoded clock, in that order. A context that has been modified or truncated,
+ * or that belongs to another key, is therefore detected and rejected. A client
+ * that has not read anything sends an empty (zero-length) context.
  *
- * Replicas. A replica holds a set of versions for each key, at first an empty one.
- *     "versions?"  is answered by "versions": the set, encoded (siblings.h,
- *                  dvv.h), or no bytes if the key was never stored here.
- *     "merge"      merges a set into the one that the replica holds, and is answered by
- *                  "merged" when the result is stored. No bytes are an empty set. There is
- *                  no answer if the set cannot be decoded, or if the result would encode
- *                  to more than STORE_VALUE_MAX bytes.
- * A replica answers any node, at once, by one message, with `operation` and `key` as they
- * came. If only empty sets were merged into a key, the replica may answer with no bytes or
- * with an empty set. A node that is no replica of the key need not answer; if it does, its
- * answer is not counted.
+ * Replicas. A replica holds a set of versions for each key, initially empty. It
+ * handles two requests:
+ *     "versions?"  The replica replies "versions" with its encoded set
+ *                  (siblings.h, dvv.h), or with zero bytes if it has never
+ *                  stored the key.
+ *     "merge"      The replica merges the received set into its own, and
+ *                  replies "merged" once the result is stored. Zero bytes
+ *                  represent an empty set. The replica does not reply if the
+ *                  set cannot be decoded, or if the result would encode to
+ *                  more than STORE_VALUE_MAX bytes.
+ * A replica replies to any node immediately, with a single message that echoes
+ * `operation` and `key`. If only empty sets have been merged into a key, the
+ * replica may reply with either zero bytes or an encoded empty set. A node that
+ * is not a replica of the key need not reply, and its replies do not count.
  *
- * Gets. Any node coordinates a get: it asks the N replicas, all at once, merges the answers
- * of R of them, and answers the client. Then comes read repair (section 5). The node
- * remembers the get until all N have answered, or until retry_ms have passed since it
- * answered the client. Until then it merges later answers too. It sends the merged set to
- * every replica whose answer differs from that set: also to itself, also to those that
- * answer later, and once more if a later answer adds to the set.
+ * Gets. Any node can coordinate a get. It queries all N replicas at once,
+ * merges the replies of R of them, and replies to the client. It then performs
+ * read repair (section 5). The node keeps the get's state until all N replicas
+ * have replied, or until retry_ms have passed since its reply to the client.
+ * Until then, it also merges late replies. It sends the merged set to every
+ * replica whose reply differs from that set, including itself and replicas that
+ * reply late. If a late reply adds to the set, it sends the set again.
  *
- * Puts. Only a replica of the key coordinates a put, since a version needs a counter of its
- * coordinator. It makes the version by siblings_put or dvv_put, with its own name and
- * env_now_ms; vclock_program truncates the clock to VCLOCK_PAIRS_MAX pairs. It stores the
- * set, sends the whole set to the other replicas, all at once, by "merge", and answers when
- * W replicas hold it, itself counted. vclock_program may send a set of the new version
- * alone, as the paper's coordinator does (section 4.5): each of its versions has a clock
- * of its own.
+ * Puts. Only a replica of the key can coordinate a put, because a new version
+ * needs a counter from its coordinator. The coordinator creates the version
+ * with siblings_put or dvv_put, passing its own ID and env_now_ms.
+ * vclock_program truncates the clock to VCLOCK_PAIRS_MAX entries. The
+ * coordinator stores the set and sends the whole set in a "merge" to all other
+ * replicas at once. It replies to the client once W replicas, including itself,
+ * have stored the set. Because each of its versions has its own clock,
+ * vclock_program may instead send a set that contains only the new version, as
+ * the paper's coordinator does (section 4.5).
  *
- * Forwarding. A node that is asked to put a key of which it is no replica asks the replicas
- * "versions?". It hands the put to the first that answers, and to no other, by "forward",
- * and gives its client the answer that "forwarded" carries. Until "forwarded" comes, it
- * sends "forward" to that replica again every retry_ms, with the same `operation`, and
- * sends the others nothing. `operation` is a number from 1 on. A node never uses a number
- * for two puts that it forwards, also after a crash, and a put that it was asked for later
- * has a higher number.
+ * Forwarding. A node that receives a put for a key of which it is not a replica
+ * sends "versions?" to the replicas. It sends the put in a "forward" to the
+ * first replica that replies, and to no other replica. It then passes the
+ * result in "forwarded" on to the client. Until "forwarded" arrives, the node
+ * retransmits "forward" to the same replica every retry_ms, with the same
+ * `operation`, and sends nothing to the other replicas. `operation` is at least
+ * 1. A node never uses the same number for two forwarded puts, even across
+ * crashes, and a put that it received later gets a higher number.
  *
- * A coordinator makes one version of a put, however often "forward" comes, or none if it
- * has refused the put once; a crash of the coordinator changes nothing of this. It answers
- * when the put is over: when W replicas hold it, or with DYN_EUNAVAILABLE give_up_ms after
- * "forward" came first. A node that is no replica does not answer.
+ * "forward" is idempotent. The coordinator creates one version for a put, no
+ * matter how often "forward" arrives, or no version if it has ever rejected the
+ * put. This holds even if the coordinator crashes. The coordinator replies when
+ * the put is finished: either when W replicas have stored it, or with
+ * DYN_EUNAVAILABLE give_up_ms after "forward" first arrived. A node that is not
+ * a replica does not reply.
  *
- * For each node that forwards, the coordinator compares the number of a "forward" with all
- * that ever came from that node, before crashes too:
- *     higher than all of them       The put is new: make a version.
- *     fewer than FORWARDS_KEPT      Make a version, unless this put was made or refused
- *     of them are higher            already. If that may have happened before a crash of
- *                                   the coordinator, and it cannot know: make none, and
- *                                   answer DYN_EUNAVAILABLE.
- *     FORWARDS_KEPT of them or      You may make none, and answer DYN_EUNAVAILABLE.
- *     more are higher
+ * To detect duplicates, the coordinator compares the number of a "forward" with
+ * all numbers that it has ever received from the same sender, including before
+ * crashes:
+ *     It is higher than all     The put is new. Create a version.
+ *     of them.
  *
- * Time. Until a request is answered, the replicas among the N that have not answered are
- * asked every retry_ms: again, or for the first time. */
+ *     Fewer than FORWARDS_KEPT  Create a version, unless this put has
+ *     of them are higher.       already been applied or rejected. If that
+ *                               may have happened before a crash and the
+ *                               coordinator cannot tell, create no version
+ *                               and reply DYN_EUNAVAILABLE.
+ *
+ *     At least FORWARDS_KEPT    You may reply DYN_EUNAVAILABLE without
+ *     of them are higher.       creating a version.
+ *
+ * Timing. Until it replies to the client, the coordinator sends its request
+ * every retry_ms to each of the N replicas that has not replied, whether or not
+ * that replica was contacted before. */
 
 enum { FORWARDS_KEPT = 64 };
 
-/* ---- What is yours to choose ----
+/* ---- Implementation choices ----
  *
- * - how the store is laid out, and how operations are numbered and kept;
- * - in which order the replicas are asked;
- * - whether a coordinator that is a replica sends itself messages, or looks into its own
- *   store;
- * - how long a coordinator goes on to send a put that is answered already, and whether it
- *   sends the set as it was made or as it is held by then;
- * - whether a get that was given up repairs anything;
- * - whether a put for which there was no memory counts as refused;
- * - whether vclock_program keeps more than it has to: for instance by a second name for
- *   itself in clocks, where a put's client has not read its latest version. */
+ * The following are up to you:
+ * - The layout of the local store, and how operations are numbered and tracked.
+ * - The order in which the replicas are contacted.
+ * - Whether a coordinator that is also a replica sends messages to itself or
+ *   accesses its local store directly.
+ * - How long a coordinator keeps sending a put after replying to the client,
+ *   and whether it sends the set as originally created or as currently stored.
+ * - Whether a get that has timed out performs read repair.
+ * - Whether a put that failed for lack of memory counts as rejected.
+ * - Whether vclock_program keeps more versions than it has to. For example, a
+ *   node could use a second actor ID in clocks when the client of a put has not
+ *   read the node's latest version. */
 
 /* ---- What the two programs have in common ----
  *
- * The two programs differ in what a set is. If your coordinator uses sets only through the
- * rules below, it serves both, and dvv_program needs no coordinator of its own. Tests open
- * the two programs only, so you may do without all this. */
+ * The two programs differ only in their kind of version set. If your
+ * coordinator accesses sets only through the rules below, it works for both
+ * programs, and dvv_program does not need its own coordinator. The tests use
+ * only the two programs, so this whole section is optional. */
 
-/* Sets are passed in and out encoded; a set of no bytes is empty. Every result is allocated
- * by malloc, and the caller frees it. A set that cannot be decoded gives
- * DYN_ECORRUPT. */
+/* The operations on one kind of version set. Sets are passed in and out in
+ * encoded form, and zero bytes represent an empty set. Every result is
+ * allocated with malloc and must be freed by the caller. The functions return
+ * DYN_ECORRUPT if a set cannot be decoded. */
 struct version_rules {
-    const char *name; /* of the program */
+    const char *name; /* the name of the program */
 
-    /* *made: the set after a put that this node coordinates. DYN_ERANGE: it would have
-     * more than REPLY_VALUES_MAX versions, or a counter is UINT64_MAX. The coordinator, not
-     * this function, checks whether the set is too large for the store. Any error is the
-     * put's answer. */
+    /* Stores in *made the set that results from a put coordinated by this node.
+     * The coordinator, not this function, checks whether the set is too large
+     * for the store. Any error from this function becomes the reply to the put.
+     * DYN_ERANGE: the set would have more than REPLY_VALUES_MAX versions, or a
+     * counter is UINT64_MAX. */
     int (*put)(struct slice set, const struct vclock *context, node_id node,
                uint64_t time_ms, struct slice value, struct slice *made);
 
-    /* *merged: both sets merged. */
+    /* Merges two sets and stores the result in *merged. */
     int (*merge)(struct slice a, struct slice b, struct slice *merged);
 
-    /* *values: an array of *count slices, in the same block as the values. They
-     * point into it. *context: the set's, to be closed by the caller. */
+    /* Extracts the values and the context of a set. *values is an array of
+     * *count slices. The slices point into the same allocation that holds the
+     * array. *context is the set's context, which the caller must close. */
     int (*read)(struct slice set, struct slice **values, size_t *count,
                 struct vclock **context);
 };
 
-/* Checks whether merge and read are written: DYN_ETODO if not, else DYN_OK. It calls both
- * with empty sets. `file` is the file that they belong in, for the message. Without this
- * check, tests would see replicas that do not answer. */
+/* Checks whether merge and read are implemented, by calling both with empty
+ * sets. Returns DYN_ETODO if either is not implemented, and DYN_OK otherwise.
+ * `file` is the source file that should define them, and is used in the log
+ * message. Without this check, a test would only see replicas that never
+ * reply. */
 static inline int version_rules_written(const struct version_rules *rules,
                                         struct env *env, const char *file)
 {
@@ -210,20 +244,21 @@ static inline int version_rules_written(const struct version_rules *rules,
     return rv;
 }
 
-/* Opens a node with such rules, which are borrowed until it is closed. This and the
- * functions below are those of program.h. */
+/* Opens a node that uses the given rules. The rules are borrowed until the node
+ * is closed. This function and the functions below implement the callbacks of
+ * program.h. */
 int coordinator_open(struct node **node, const struct config *config,
                      struct env *env, const struct version_rules *rules);
-/* Begins what a client asks for. */
+/* Starts handling a client request. */
 void coordinator_on_request(struct node *node, struct env *env,
                             request_id request, const struct request *asked);
-/* Takes a message from another node, or from the node itself. */
+/* Handles a message from another node, or from this node itself. */
 void coordinator_on_message(struct node *node, struct env *env, node_id from,
                             const struct message *message);
-/* Takes a timer that has run. */
+/* Handles a timer that has fired. */
 void coordinator_on_timer(struct node *node, struct env *env, timer_id timer,
                           int kind, uint64_t arg);
-/* Frees everything. NULL is ignored. */
+/* Frees all of the node's state. NULL is ignored. */
 void coordinator_close(struct node *node);
 
 #endif

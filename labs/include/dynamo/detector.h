@@ -1,20 +1,23 @@
-/* detector.h: which nodes answer, as far as this node can tell (section 4.8.3).
- * You write these functions in detector.c (lab 4, part A).
+/* detector.h: a local, timeout-based failure detector (section 4.8.3). You
+ * implement these functions in detector.c (lab 4, part A).
  *
- * A node learns of failures from its own traffic. It asks no other node for an opinion.
- * It suspects a node that leaves a question open for too long, until any message comes
- * from that node. It probes a suspected node from time to time, less and less often. So a
- * node that stays away costs next to nothing, and one that comes back is noticed.
+ * A node detects failures from its own traffic and does not consult other
+ * nodes. It suspects a peer that leaves a request unanswered for too long, and
+ * stops suspecting the peer as soon as any message arrives from it. Suspected
+ * peers are probed with exponential backoff. A peer that stays down therefore
+ * costs almost nothing, and a peer that recovers is still noticed.
  *
- * These are plain functions on plain data. Times are those of this node's clock
- * (env_now_ms). They are below 2^63 ms, and no call has an earlier time than the call
- * before.
+ * These functions work on in-memory data only. Times come from this node's
+ * clock (env_now_ms). They are below 2^63 ms and never decrease from one call
+ * to the next.
  *
- * Ownership: the caller that opened a detector closes it. A function borrows the pointers
- * that it is given until it returns.
- * Errors: see err.h. A NULL pointer is refused before anything else, with DYN_EINVAL, or
- * with false. Only detector_close accepts NULL. Every function that returns a code may
- * return DYN_ENOMEM. */
+ * Ownership: the caller must close every detector that it opens. Pointer
+ * arguments are borrowed only for the duration of the call.
+ *
+ * Errors: see err.h. NULL pointers are checked first and rejected with
+ * DYN_EINVAL, or with false if the function returns a bool. Only detector_close
+ * accepts NULL. Any function that returns an error code may return
+ * DYN_ENOMEM. */
 #ifndef DYNAMO_DETECTOR_H
 #define DYNAMO_DETECTOR_H
 
@@ -26,61 +29,74 @@
 
 /* ---- Suspicion ---- */
 
-struct detector; /* yours to define */
+struct detector; /* defined by your implementation */
 
-/* All in milliseconds, 1 .. DETECTOR_MS_MAX. */
+/* All values are in milliseconds, in the range 1 .. DETECTOR_MS_MAX. */
 struct detector_config {
-    uint32_t patience_ms; /* from a question to the suspicion */
-    uint32_t probe_ms;    /* from the suspicion to the first probe */
-    uint32_t
-        probe_most_ms; /* the longest pause between two probes; at least probe_ms */
+    /* The timeout: how long a request may go unanswered before the node is
+     * suspected. */
+    uint32_t patience_ms;
+    /* The delay from the start of the suspicion to the first probe. */
+    uint32_t probe_ms;
+    /* The maximum interval between two probes; at least probe_ms. */
+    uint32_t probe_most_ms;
 };
 
 enum {
-    DETECTOR_MS_MAX = 3600000,  /* an hour */
-    DETECTOR_PATIENCE_MOST = 4, /* times patience_ms */
+    DETECTOR_MS_MAX = 3600000, /* one hour */
+    /* The limit on an adaptive timeout, as a multiple of patience_ms. */
+    DETECTOR_PATIENCE_MOST = 4,
 };
 
-/* Opens a detector that suspects no node, and stores it in *detector. The caller closes
- * it. DYN_EINVAL: a number is out of its range. */
+/* Creates a detector with no suspected nodes and stores it in *detector. The
+ * caller must close it.
+ * DYN_EINVAL: a setting is out of range. */
 int detector_open(struct detector **detector,
                   const struct detector_config *config);
 
 /* Frees the detector. NULL is allowed. */
 void detector_close(struct detector *detector);
 
-/* Notes that a question leaves for a node, which should answer it. If a question to that
- * node is open already, the earlier question is the one that counts. */
+/* Records that a request that expects a reply is being sent to a node. If a
+ * request to that node is already outstanding, the timeout still runs from the
+ * earlier request. */
 int detector_asked(struct detector *detector, node_id node, uint64_t now_ms);
 
-/* Notes that a message came from a node, whether it is an answer or not. No question to
- * that node is open any more. It is no error if none was open. */
+/* Records that a message arrived from a node, whether or not it is a reply.
+ * Afterwards, no request to that node is outstanding. It is not an error if
+ * none was outstanding before. */
 int detector_heard(struct detector *detector, node_id node, uint64_t now_ms);
 
-/* Returns whether the node is suspected: a question to it has been open for patience_ms
- * or longer. A detector may adapt. If a node has once left a question open for more than
- * a tenth of patience_ms before it was heard, the detector may use a longer patience for
- * this node, up to DETECTOR_PATIENCE_MOST times patience_ms. It may choose another one for
- * each question. */
+/* Returns whether a node is suspected. A node is suspected if a request to it
+ * has been outstanding for at least patience_ms.
+ *
+ * A detector may optionally adapt its timeout. This is allowed for a node that
+ * has ever left a request outstanding for more than a tenth of patience_ms
+ * before a message arrived from it. For such a node, the detector may use a
+ * longer timeout, up to DETECTOR_PATIENCE_MOST times patience_ms, and may
+ * choose a different timeout for each request. */
 bool detector_suspects(const struct detector *detector, node_id node,
                        uint64_t now_ms);
 
 /* ---- Probes ----
  *
- * A probe asks a suspected node whether it is there. The first probe is due probe_ms
- * after the suspicion began. After detector_due has named the node, its next probe is due
- * a pause later. The first pause is twice probe_ms, and each later pause is twice the one
- * before, but no pause is longer than probe_most_ms. */
+ * A probe checks whether a suspected node is alive. The first probe is due
+ * probe_ms after the suspicion began. Each later probe is due one backoff
+ * interval after detector_due last returned the node. The first interval is
+ * twice probe_ms, and each later interval is twice the previous one. All
+ * intervals are capped at probe_most_ms. */
 
-/* Names the nodes whose probes are due, in nodes[0 .. *count - 1], in ascending order.
- * They count as probed now. If there are more than `capacity`, the lowest are named, and
- * the others stay due.
- * DYN_EINVAL: capacity is 0. */
+/* Lists the nodes that are due for a probe. Stores them in
+ * nodes[0 .. *count - 1] in ascending order, and treats them as probed at
+ * `now_ms`. If more than `capacity` nodes are due, those with the lowest IDs
+ * are listed and the others remain due.
+ * DYN_EINVAL: `capacity` is 0. */
 int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
                  size_t capacity, size_t *count);
 
-/* Stores the time at which the next probe is due. It may have passed already.
- * DYN_ENOENT: no probe will be due unless another question is asked. */
+/* Stores in *at_ms the time at which the next probe is due. That time may be in
+ * the past.
+ * DYN_ENOENT: no probe will become due unless another request is sent. */
 int detector_next(const struct detector *detector, uint64_t *at_ms);
 
 #endif

@@ -1,10 +1,10 @@
-/* env.h: the functions by which a node reaches the world outside it.
+/* env.h: a node's interface to the network, clients, timers and storage.
  *
- * A node does no I/O. A handler (program.h) calls the functions below. They only
- * *record* effects. When the handler has returned, the runtime carries the effects
- * out, in the order of the calls. The node may crash between any two effects. Then
- * the later ones never happen. Each function copies its arguments before it
- * returns. */
+ * A node performs no I/O itself. Its handlers (program.h) call the functions
+ * below, which only *record* effects. After the handler returns, the runtime
+ * executes the effects in the order in which they were recorded. The node may
+ * crash between any two effects, in which case the remaining effects never
+ * happen. Every function copies its arguments before it returns. */
 #ifndef DYNAMO_ENV_H
 #define DYNAMO_ENV_H
 
@@ -16,62 +16,74 @@
 
 struct env;
 
-typedef uint64_t request_id; /* chosen by the runtime, never used twice */
-typedef uint64_t timer_id;   /* never 0, never used twice while a node runs */
+typedef uint64_t request_id; /* assigned by the runtime; never reused */
+typedef uint64_t timer_id;   /* never 0; not reused while the node is running */
 
-/* This node's clock, in milliseconds. It never goes backwards while the node
- * runs, and need not agree with the clock of any other node. It stands still during
- * a handler. */
+/* Returns the time on this node's clock, in milliseconds. The clock never goes
+ * backwards while the node is running, and does not advance during a handler.
+ * It need not agree with the clock of any other node. */
 uint64_t env_now_ms(const struct env *env);
 
-/* A random number in [0, bound); 0 when bound is 0. */
+/* Returns a random number in [0, bound), or 0 if `bound` is 0. */
 uint64_t env_random(struct env *env, uint64_t bound);
 
-/* Sends a message. It may be lost, delayed, duplicated and reordered. A message to
- * the node itself arrives once, after the handler has returned. */
+/* Sends a message to a node. The message may be lost, delayed, duplicated or
+ * reordered. A message that a node sends to itself is delivered exactly once,
+ * after the handler returns. */
 void env_send(struct env *env, node_id to, const struct message *message);
 
-/* Answers a client. Only the first answer to a request counts. */
+/* Replies to a client. Only the first reply to a request has any effect. */
 void env_reply(struct env *env, request_id request, const struct reply *reply);
 
-/* Sets a timer: on_timer is called once, `after_ms` from now, with `kind` and `arg`. */
+/* Sets a one-shot timer. The runtime calls on_timer once, `after_ms` from now,
+ * with `kind` and `arg`. */
 timer_id env_timer(struct env *env, uint64_t after_ms, int kind, uint64_t arg);
 
-/* Cancels a timer. Does nothing if the timer has run or was cancelled, or if it is 0. */
+/* Cancels a timer. Does nothing if the timer has already fired or been
+ * cancelled, or if `timer` is 0. */
 void env_cancel(struct env *env, timer_id timer);
 
-/* ---- This node's own store: what outlives a crash ----
+/* ---- Durable local storage ----
  *
- * Keys have 1 to STORE_KEY_MAX bytes and are ordered as by memcmp, a prefix
- * first. env_get sees a put at once. A put is durable before any later send or reply
- * of this node leaves. A crash may lose the puts and deletes since the last send or
- * reply, the latest ones first. It never leaves one half done.
+ * Each node has a local key-value store that survives crashes. Keys are 1 to
+ * STORE_KEY_MAX bytes long and are sorted in memcmp order, with a prefix
+ * sorting before any longer key. A put is visible to env_get immediately, and
+ * becomes durable before any later message or reply leaves this node. A crash
+ * may lose the puts and deletes made since the last send or reply, starting
+ * with the most recent. Each put or delete is atomic.
  *
- * A disk may be full, or fail. Then the node ends, as in a crash, with the data that
- * was durable. Either no effect of the handler happens, or none from the first send or
- * reply on that could not be made durable. No handler can repair that, or has to. */
+ * If the disk fills up or fails, the node terminates as if it had crashed, and
+ * keeps the data that was already durable. Either none of the handler's effects
+ * happen, or they stop at the first send or reply whose preceding writes could
+ * not be made durable. Handlers cannot recover from this and are not expected
+ * to. */
 
-enum { STORE_KEY_MAX = 511, STORE_VALUE_MAX = 4 << 20 }; /* bytes */
+enum { STORE_KEY_MAX = 511, STORE_VALUE_MAX = 4 << 20 }; /* in bytes */
 
-/* Finds the value of `key`. It is borrowed until the handler returns or changes this
- * key. DYN_ENOENT: there is none, and *value is not changed. */
+/* Looks up the value of `key`. The value is borrowed until the handler returns
+ * or modifies this key.
+ * DYN_ENOENT: the key does not exist; *value is left unchanged. */
 int env_get(struct env *env, struct slice key, struct slice *value);
 
-/* Stores a value under a key, in place of an earlier one. DYN_EINVAL: the size of the key
- * or the value is out of range. Any other error (DYN_EIO, DYN_ENOMEM, DYN_ERANGE): the
- * node ends after this handler. */
+/* Stores a value under a key, replacing any previous value.
+ * DYN_EINVAL: the size of the key or the value is out of range.
+ * After any other error (DYN_EIO, DYN_ENOMEM, DYN_ERANGE), the node terminates
+ * when this handler returns. */
 int env_put(struct env *env, struct slice key, struct slice value);
 
-/* Removes the key. Returns DYN_OK also if there is none. DYN_EINVAL as above. */
+/* Deletes a key. Returns DYN_OK even if the key does not exist.
+ * DYN_EINVAL: as for env_put. */
 int env_delete(struct env *env, struct slice key);
 
-/* Finds the first key greater than `after`, and its value. If `after` is empty, this is
- * the first key of all. Both are borrowed until the handler returns or changes the store.
- * DYN_ENOENT: there is none, and nothing is written. */
+/* Finds the first key greater than `after`, and its value. If `after` is empty,
+ * finds the first key in the store. The key and value are borrowed until the
+ * handler returns or modifies the store.
+ * DYN_ENOENT: there is no such key; the outputs are left unchanged. */
 int env_next(struct env *env, struct slice after, struct slice *key,
              struct slice *value);
 
-/* Writes a line on the trace, with a format as for printf. At most 500 bytes are kept. */
+/* Writes a printf-style log line to the trace. The line is truncated to 500
+ * bytes. */
 void env_note(struct env *env, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

@@ -1,17 +1,19 @@
-/* fanout.h: how slow calls affect a page that makes many of them (section 2.2: a page
- * asks over 150 services). You write these functions in fanout.c (lab 5, part G).
+/* fanout.h: the effect of tail latency on a page that fans out to many
+ * services. In the paper, one page calls over 150 services (section 2.2). You
+ * implement these functions in fanout.c (lab 5, part G).
  *
- * A page makes all its calls at once, and is ready when the slowest call is. The
- * times of calls are independent of each other, and distributed as in a given
- * histogram. So if one call in a thousand is slow, one page in ten is slow when it
- * makes a hundred calls.
+ * A page issues all of its calls in parallel, and is ready when the slowest
+ * call returns. Call latencies are independent of each other and follow the
+ * distribution in a given histogram. For example, if one call in a thousand is
+ * slow and each page makes a hundred calls, one page in ten is slow.
  *
- * These are plain functions on plain data. Times are in microseconds, and shares in
- * millionths.
+ * These functions work on in-memory data only. Times are in microseconds, and
+ * fractions are in millionths.
  *
- * Ownership: a function borrows the pointers that it is given until it returns.
- * Errors: see err.h. A NULL pointer is refused with DYN_EINVAL before anything else.
- * A call that fails stores nothing. */
+ * Ownership: pointer arguments are borrowed only for the duration of the call.
+ *
+ * Errors: see err.h. NULL pointers are checked first and rejected with
+ * DYN_EINVAL. A call that fails writes no output. */
 #ifndef DYNAMO_FANOUT_H
 #define DYNAMO_FANOUT_H
 
@@ -21,29 +23,32 @@
 
 enum { FANOUT_CALLS_MAX = 1000000 };
 
-/* Finds the share of pages that take longer than `us`, 0 .. 1. A page makes `calls`
- * calls, 1 .. FANOUT_CALLS_MAX. It takes longer if at least one call is in a bucket
- * above the bucket of `us` (histogram_over). The relative error of the share is at
- * most one part in 1,000,000, even if hardly any page takes longer.
- * DYN_EINVAL: calls is out of its range.
+/* Computes the fraction of pages that take longer than `us`, in 0 .. 1. Each
+ * page makes `calls` calls, 1 .. FANOUT_CALLS_MAX. A page takes longer if at
+ * least one of its calls falls in a bucket above the bucket that contains `us`
+ * (histogram_over). The relative error of the result must be at most one
+ * part in 1,000,000, even if the fraction is very small.
+ * DYN_EINVAL: `calls` is out of range.
  * DYN_ENOENT: the histogram is empty. */
 int fanout_over(const struct histogram *call, uint32_t calls, uint64_t us,
                 double *share);
 
-/* Finds a percentile of the page's time, to within 1 %. The exact percentile is the
- * shortest time of a call such that at least this share of pages, 1 .. 999,999
- * millionths, take no longer. If exactly this share of pages takes no longer,
- * rounding errors decide: then the next longer time of a call is also right.
- * DYN_EINVAL: calls or per_million is out of its range.
+/* Estimates a percentile of the page latency to within 1 %. `per_million` is a
+ * fraction of pages, 1 .. 999,999 millionths. The exact percentile is the
+ * smallest call latency such that at least this fraction of pages take no
+ * longer. If the fraction of pages that take no longer is exactly
+ * `per_million`, the outcome depends on rounding errors, so the next larger
+ * call latency is also accepted.
+ * DYN_EINVAL: `calls` or `per_million` is out of range.
  * DYN_ENOENT: the histogram is empty. */
 int fanout_percentile(const struct histogram *call, uint32_t calls,
                       uint32_t per_million, uint64_t *us);
 
-/* Finds how many calls in a million may be slow. A page makes `calls` calls, and is
- * slow if at least one of them is slow. Of a million pages, at most `per_million` may
- * be slow, 1 .. 999,999. The result is the largest whole number of slow calls in a
- * million that keeps this limit.
- * DYN_EINVAL: calls or per_million is out of its range. */
+/* Computes how many calls per million may be slow. A page makes `calls` calls,
+ * and is slow if at least one of them is slow. At most `per_million` pages per
+ * million may be slow, 1 .. 999,999. The result is the largest whole number of
+ * slow calls per million that stays within this limit.
+ * DYN_EINVAL: `calls` or `per_million` is out of range. */
 int fanout_budget(uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million);
 

@@ -1,11 +1,12 @@
-/* gossip.h: how nodes inform each other about the members of the store (section 4.8.1).
- * You write these functions in gossip.c (lab 4, part F).
+/* gossip.h: the gossip protocol that spreads membership changes between nodes
+ * (section 4.8.1). You implement these functions in gossip.c (lab 4, part F).
  *
- * Ownership: the caller that opened a gossip closes it. A function borrows the pointers
- * that it is given until it returns. Only the pointers in the configuration last as long
- * as the gossip.
- * Errors: every function that returns a code may return DYN_ENOMEM. No pointer is NULL,
- * except for gossip_close. */
+ * Ownership: the caller must close every gossip object that it opens. Pointer
+ * arguments are borrowed only for the duration of the call, except that the
+ * pointers in the configuration stay valid for the lifetime of the object.
+ *
+ * Errors: any function that returns an error code may return DYN_ENOMEM.
+ * Pointers are never NULL, except in calls to gossip_close. */
 #ifndef DYNAMO_GOSSIP_H
 #define DYNAMO_GOSSIP_H
 
@@ -17,68 +18,73 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct gossip; /* yours to define */
+struct gossip; /* defined by your implementation */
 
 struct gossip_config {
     node_id self;
-    /* The first members of the store, all different. Every node knows them. This node may
-     * be one of them. */
+    /* The initial members of the cluster, with no duplicates. Every node is
+     * configured with this list, which may include this node. */
     const node_id *seeds;
     size_t seed_count; /* at least 1 */
 };
 
-/* ---- What a node knows ----
+/* ---- The local view ----
  *
- * A node has one view (view.h). It keeps the view in its store under GOSSIP_VIEW_KEY (a
- * key of 1 byte), in the bytes that view_encode writes. After a change, the node stores its
- * view before it sends or answers anything. So no other node learns a change that this one
- * may forget in a crash. If the new view cannot be stored, the node keeps the old one. */
+ * Each node has one view (view.h). It keeps the view in its local store under
+ * GOSSIP_VIEW_KEY (a 1-byte key), encoded by view_encode. After a change, the
+ * node must store its view before it sends any message or reply. This ensures
+ * that no other node learns of a change that this node could lose in a crash.
+ * If the new view cannot be stored, the node keeps the old view. */
 
 enum { GOSSIP_VIEW_KEY = 0xf3 };
 
-/* Opens the gossip of a node, with the view that its store holds. If the store holds none,
- * the view begins with the joins of the seeds, in their order, each said to that seed
- * itself, with weight 1. This is the same on all nodes, and it is not stored yet.
- * DYN_ECORRUPT: the stored bytes are not a view. */
+/* Creates a node's gossip object and loads the view from the local store. If no
+ * view is stored, the initial view consists of one join for each seed, in
+ * order, with weight 1 and with `by` set to that seed. This initial view is the
+ * same on all nodes and is not stored yet.
+ * DYN_ECORRUPT: the stored bytes are not a valid view. */
 int gossip_open(struct gossip **gossip, const struct gossip_config *config,
                 struct env *env);
 
-/* Frees the gossip. NULL is allowed. */
+/* Frees the gossip object. NULL is allowed. */
 void gossip_close(struct gossip *gossip);
 
-/* Returns the view, borrowed until a function changes it. */
+/* Returns the current view, which is borrowed until a function modifies it. */
 const struct view *gossip_view(const struct gossip *gossip);
 
-/* Adds a change that an administrator says to this node: `node` joins, or leaves. After
- * DYN_OK the change is in the view and in the store. After any other code, which is that of
- * view_join, view_leave or env_put, nothing has changed. The function sends nothing: other
- * nodes ask for the change. */
+/* Applies a join or leave of `node` that an administrator has submitted to this
+ * node. On DYN_OK, the change is in both the view and the store. Any other
+ * result is an error from view_join, view_leave or env_put, and means that
+ * nothing has changed. These functions send no messages; other nodes learn of
+ * the change by requesting the view. */
 int gossip_join(struct gossip *gossip, struct env *env, node_id node,
                 uint32_t weight);
 int gossip_leave(struct gossip *gossip, struct env *env, node_id node);
 
-/* ---- Telling each other ----
+/* ---- Exchanging views ----
  *
- *     "view?"   carries the hash of the asker's view (view_hash). A node whose view has the
- *               same hash does not answer, and the asker does not wait for it. Any other
- *               node answers with
- *     "view"    which carries the whole view, encoded. The receiver merges it into its own
- *               view. If the merged view has changes that the received bytes lacked, the
- *               receiver answers with a "view" too.
- * So both nodes know the same when the third message has arrived, and each answer has more
- * changes than the one before. A "view" may come late, twice, or unasked, and is treated
- * like any other. Bytes that are not a view are dropped. A view that cannot be stored is
- * dropped too. Neither is answered. */
+ *     "view?"   Carries the hash of the sender's view (view_hash). If the
+ *               receiver's view has the same hash, the receiver does not
+ *               reply, and the sender does not wait for a reply. Otherwise
+ *               the receiver replies with "view".
+ *     "view"    Carries the whole encoded view. The receiver merges it into
+ *               its own view. If the merged view contains changes that the
+ *               message lacked, the receiver replies with another "view".
+ * Both nodes therefore have the same view once the third message has arrived,
+ * and each reply contains more changes than the previous one. A "view" that is
+ * late, duplicated or unsolicited is handled like any other. A "view" that
+ * cannot be decoded or cannot be stored is dropped without a reply. */
 
-/* Sends "view?" to one node, drawn by env_random. This is called every gossip_ms. All nodes
- * that are a member or a seed have the same chance, except this node itself. So a node that
- * has left hears of changes only if it is a seed or asks. If there is no other node,
- * nothing is sent. */
+/* Sends "view?" to one node, chosen with env_random. This function is called
+ * every gossip_ms. Every node that is a member or a seed is equally likely to
+ * be chosen, except this node itself. A node that has left therefore learns of
+ * changes only if it is a seed or sends "view?" itself. If there is no other
+ * node to choose, nothing is sent. */
 void gossip_look(struct gossip *gossip, struct env *env);
 
-/* Handles a "view?" or a "view" and returns true, or returns false for any other message.
- * *changed becomes whether the view has other changes now than before. It is false for any
- * other message. */
+/* Handles a "view?" or "view" and returns true, or returns false for any other
+ * message. Sets *changed to whether the view's set of changes is different
+ * afterwards. *changed is false for any other message. */
 bool gossip_take(struct gossip *gossip, struct env *env, node_id from,
                  const struct message *message, bool *changed);
 

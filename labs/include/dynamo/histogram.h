@@ -1,22 +1,24 @@
-/* histogram.h: a small record of how long many requests took, and its percentiles
- * (section 6: the 99.9th is the one that counts). You write these functions in
- * histogram.c (lab 5, part A).
+/* histogram.h: a compact latency histogram with percentile queries. Dynamo's
+ * SLAs are stated at the 99.9th percentile (section 6). You implement these
+ * functions in histogram.c (lab 5, part A).
  *
- * A list of all times grows with every request, and an average hides the slowest
- * request in a thousand. A histogram counts times in buckets. Buckets are narrow for
- * short times and wide for long ones, so the error of an answer is always the same
- * small percentage.
+ * A list of all latencies grows with every request, and an average hides the
+ * slowest request in a thousand. A histogram instead counts latencies in
+ * buckets. The buckets are narrow for short latencies and wide for long ones,
+ * so every result has the same small bound on its relative error.
  *
- * These are plain functions on plain data. Times are in microseconds and use all 64
- * bits. Shares are in millionths: the 99.9th percentile is 999,000.
+ * These functions work on in-memory data only. Latencies are in microseconds
+ * and use the full 64-bit range. Fractions are in millionths, so the 99.9th
+ * percentile is 999,000.
  *
- * Ownership: the caller that opened a histogram closes it. A function borrows the
- * pointers that it is given until it returns.
- * Errors: see err.h. A NULL pointer is refused before anything else: with DYN_EINVAL,
- * or with 0 where the result is a count. There are two exceptions: histogram_close
- * accepts NULL, and `bytes` may be NULL if its length or capacity is 0. Every
- * function that returns a code may return DYN_ENOMEM. A call that fails changes
- * nothing. */
+ * Ownership: the caller must close every histogram that it opens. Pointer
+ * arguments are borrowed only for the duration of the call.
+ *
+ * Errors: see err.h. NULL pointers are checked first and rejected with
+ * DYN_EINVAL, or with 0 if the function returns a count. There are two
+ * exceptions: histogram_close accepts NULL, and `bytes` may be NULL if its
+ * length or capacity is 0. Any function that returns an error code may return
+ * DYN_ENOMEM. A call that fails has no effect. */
 #ifndef DYNAMO_HISTOGRAM_H
 #define DYNAMO_HISTOGRAM_H
 
@@ -25,98 +27,106 @@
 
 /* ---- Buckets ----
  *
- * Below 128 us, each time has its own bucket, whose number is the time. From 128 us
- * on, each range from one power of two to the next is divided into 64 buckets of
- * equal width. Buckets are numbered in the order of their times, without gaps. */
+ * Each latency below 128 us has its own bucket, whose number equals the
+ * latency. From 128 us up, each range from one power of two to the next is
+ * divided into 64 buckets of equal width. Buckets are numbered consecutively in
+ * order of increasing latency. */
 
 enum {
-    HISTOGRAM_SINGLE = 128,            /* buckets of one time each */
+    HISTOGRAM_SINGLE = 128,            /* buckets that hold a single value */
     HISTOGRAM_HALVES = 64,             /* buckets from 2^k to 2^(k+1), k >= 7 */
-    HISTOGRAM_BUCKETS = 128 + 57 * 64, /* all of them: 3,776 */
+    HISTOGRAM_BUCKETS = 128 + 57 * 64, /* total number of buckets: 3,776 */
 };
 
-/* The number of the bucket that a time belongs to. */
+/* Returns the number of the bucket that contains a latency. */
 size_t histogram_bucket(uint64_t us);
 
-/* Finds the shortest and the longest time of a bucket.
+/* Finds the smallest and the largest latency that belong to a bucket.
  * DYN_EINVAL: there is no such bucket. */
 int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us);
 
 /* ---- What was recorded ---- */
 
-struct histogram; /* yours to define */
+struct histogram; /* defined by your implementation */
 
-/* Opens an empty histogram. It is stored in *histogram, and the caller closes it. */
+/* Creates an empty histogram and stores it in *histogram. The caller must close
+ * it. */
 int histogram_open(struct histogram **histogram);
 
 /* Frees the histogram. NULL is allowed. */
 void histogram_close(struct histogram *histogram);
 
-/* Records that a number of requests took `us` each. Its running time does not depend
- * on the numbers.
- * DYN_EINVAL: requests is 0.
+/* Records `requests` requests that each took `us`. The running time must not
+ * depend on either argument.
+ * DYN_EINVAL: `requests` is 0.
  * DYN_ERANGE: the histogram would hold more than 2^64 - 1 requests. */
 int histogram_record(struct histogram *histogram, uint64_t us,
                      uint64_t requests);
 
-/* The number of requests that were recorded. */
+/* Returns the number of recorded requests. */
 uint64_t histogram_count(const struct histogram *histogram);
 
-/* The number of requests in buckets above the bucket of `us`. */
+/* Returns the number of requests in buckets above the bucket that contains
+ * `us`. */
 uint64_t histogram_over(const struct histogram *histogram, uint64_t us);
 
-/* Finds a percentile, to within 1 %. The exact percentile is the shortest recorded
- * time such that at least the given share of all requests took no longer. For a share
- * of 0 it is the shortest time of all. The result *us differs from the exact
- * percentile by at most 1 % of it, and is never below the shortest or above the
- * longest recorded time. For the shares 0 and 1,000,000, it is exactly the shortest
- * and the longest time.
- * DYN_EINVAL: the share exceeds 1,000,000.
- * DYN_ENOENT: there are no requests. */
+/* Estimates a percentile to within 1 %. The exact percentile is the smallest
+ * recorded latency such that at least the given fraction of all requests took
+ * no longer. For a fraction of 0, it is the minimum recorded latency.
+ *
+ * The result *us differs from the exact percentile by at most 1 % of the exact
+ * value, and is never below the minimum or above the maximum recorded latency.
+ * For the fractions 0 and 1,000,000, the result is exactly the minimum and the
+ * maximum, respectively.
+ * DYN_EINVAL: `per_million` exceeds 1,000,000.
+ * DYN_ENOENT: the histogram is empty. */
 int histogram_percentile(const struct histogram *histogram,
                          uint32_t per_million, uint64_t *us);
 
-/* Finds the average of all times, to within 1 % of the exact average.
- * DYN_ENOENT: there are no requests. */
+/* Estimates the mean latency to within 1 % of the exact mean.
+ * DYN_ENOENT: the histogram is empty. */
 int histogram_mean(const struct histogram *histogram, double *us);
 
-/* ---- From many nodes ----
+/* ---- Merging and encoding ----
  *
- * A store's percentile lies somewhere between the smallest and the largest percentile
- * of its nodes. The nodes' percentiles do not show where, and neither does their
- * average. So nodes send whole histograms, and the percentile is taken of the merged
+ * A percentile for the whole cluster lies somewhere between the smallest and
+ * the largest value of that percentile on its nodes. It cannot be computed from
+ * the per-node percentiles, by averaging or otherwise. Nodes therefore send
+ * whole histograms, and the percentile is computed from the merged
  * histogram. */
 
-/* Adds to `into` everything that is recorded in `from`. Both may be the same
- * histogram.
+/* Adds everything recorded in `from` to `into`. The two arguments may be the
+ * same histogram.
  * DYN_ERANGE: as for histogram_record. */
 int histogram_merge(struct histogram *into, const struct histogram *from);
 
-/* Writes a histogram as bytes. All numbers are big-endian:
- *     8 bytes   the shortest time, 0 if there is none
- *     8         the longest time, 0 if there is none
- *     4         the number of buckets that are not empty
- *     then for each of these buckets, in ascending order:
- *     2         its number
- *     8         the number of requests in it
- * So two histograms of the same times have the same bytes. *length becomes the number
- * of bytes, also with DYN_ERANGE.
- * DYN_ERANGE: the bytes need more than `capacity`. Nothing is written to bytes[]. */
+/* Serialises a histogram. All numbers are big-endian:
+ *     8 bytes   the minimum latency, or 0 if the histogram is empty
+ *     8         the maximum latency, or 0 if the histogram is empty
+ *     4         the number of non-empty buckets
+ *     then, for each non-empty bucket in ascending order:
+ *     2         the bucket number
+ *     8         the number of requests in the bucket
+ * Two histograms of the same latencies therefore have the same encoding. Sets
+ * *length to the length of the encoding in bytes, even on DYN_ERANGE.
+ * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
 int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
                      size_t capacity, size_t *length);
 
-/* Opens the histogram that histogram_encode wrote. It is stored in *histogram, and
- * the caller closes it. The bytes come from the network: check every number in them.
- * DYN_ECORRUPT: no histogram has these bytes. One of these is true:
- * - there are too few or too many bytes;
- * - buckets are not in ascending order, have a number of HISTOGRAM_BUCKETS or above,
- *   or are empty;
+/* Creates a histogram from the output of histogram_encode. Stores it in
+ * *histogram, and the caller must close it. The input comes from the network,
+ * so every number in it must be validated.
+ * DYN_ECORRUPT: the input is not the encoding of any histogram, for one of
+ * these reasons:
+ * - it is too short or too long;
+ * - the buckets are not in ascending order, a bucket number is
+ *   HISTOGRAM_BUCKETS or higher, or a listed bucket is empty;
  * - there are more than 2^64 - 1 requests;
- * - the shortest time is not in the first of these buckets, or the longest time is
- *   not in the last;
- * - the shortest time is longer than the longest;
- * - there is one request, and the two times differ;
- * - there are no requests, and one of the two times is not 0. */
+ * - the minimum is not in the first listed bucket, or the maximum is not in the
+ *   last;
+ * - the minimum is greater than the maximum;
+ * - there is exactly one request, but the minimum and maximum differ;
+ * - there are no requests, but the minimum or maximum is not 0. */
 int histogram_decode(struct histogram **histogram, const uint8_t *bytes,
                      size_t length);
 

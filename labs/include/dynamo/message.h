@@ -1,9 +1,9 @@
-/* message.h: the messages between nodes, and the requests of clients.
+/* message.h: messages between nodes, and client requests and replies.
  *
- * There is one struct for all kinds of messages. message.def lists the fields of each
- * kind. Slices in a message that a handler receives are borrowed until the handler
- * returns. Slices in a message that it sends are copied. A message with a size outside
- * the ranges below is lost: no handler gets it. */
+ * A single struct represents every kind of message, and message.def lists the
+ * fields that each kind uses. Slices in a received message are borrowed until
+ * the handler returns. Slices in an outgoing message are copied. A message with
+ * a size outside the limits below is dropped and never reaches a handler. */
 #ifndef DYNAMO_MESSAGE_H
 #define DYNAMO_MESSAGE_H
 
@@ -14,13 +14,13 @@
 #include <stdint.h>
 
 enum {
-    KEY_SIZE_MAX = 256,       /* bytes of a client's key, at least 1 */
-    VALUE_SIZE_MAX = 1 << 20, /* bytes of a value or a context, at least 0 */
+    KEY_SIZE_MAX = 256,       /* in bytes; a client's key cannot be empty */
+    VALUE_SIZE_MAX = 1 << 20, /* in bytes; a value or context may be empty */
 };
 
-/* The version of a register. Versions are ordered by counter, then by writer, which is
- * the node that coordinated the write. A key that was never written has the version
- * {0, 0}. Counters of writes begin at 1. */
+/* The version of a register. Versions are ordered by counter and then by
+ * writer, the node that coordinated the write. A key that has never been
+ * written has version {0, 0}. Writes use counters from 1 up. */
 struct version {
     uint64_t counter;
     node_id writer;
@@ -40,14 +40,15 @@ struct message {
     struct slice versions; /* at most STORE_VALUE_MAX bytes (env.h) */
     struct slice context;
     int code;
-    /* From lab 4 on: */
+    /* Used from lab 4 on: */
     node_id owner;
     struct slice range, path, hash, tree, view;
     uint64_t disk;
 };
 
-/* The requests of clients, and from lab 4 on also those of administrators, by which a node
- * joins the store or leaves it. Before lab 4, no node gets a join or a leave. */
+/* The kinds of request. Clients send gets and puts. From lab 4 on,
+ * administrators also send joins and leaves, which add a node to the cluster or
+ * remove it. Nodes of earlier labs never receive a join or a leave. */
 enum request_kind {
     REQUEST_GET = 1,
     REQUEST_PUT = 2,
@@ -58,21 +59,23 @@ enum request_kind {
 struct request {
     enum request_kind kind;
     struct slice key;
-    struct slice value;   /* of a put */
-    struct slice context; /* of a put, from the get before it; from lab 3 on */
-    node_id node;         /* of a join or a leave, which have no key */
-    uint32_t weight;      /* of a join */
+    struct slice value; /* put only */
+    /* put only, from lab 3 on: the context returned by the preceding get */
+    struct slice context;
+    node_id node;    /* join and leave only, which do not use `key` */
+    uint32_t weight; /* join only */
 };
 
-/* get(key) -> (context, values), put(key, context, value) (§4.4). */
+/* The reply to get(key) -> (context, values) or to put(key, context, value)
+ * (section 4.4). */
 struct reply {
-    int code; /* DYN_OK, or why there is no answer */
-    /* The values that a get found, an array of `count`. None if the key was never
-     * written. In lab 2 there is at most one; from lab 3 on there are all that are
-     * concurrent. A put has none. */
+    int code; /* DYN_OK, or the reason why the request failed */
+    /* The values that a get found, as an array of `count` slices. The array is
+     * empty for a put, and for a key that has never been written. In lab 2 it
+     * holds at most one value. From lab 3 on it holds all concurrent values. */
     const struct slice *values;
     size_t count;         /* at most REPLY_VALUES_MAX */
-    struct slice context; /* from lab 3 on */
+    struct slice context; /* used from lab 3 on */
 };
 
 enum { REPLY_VALUES_MAX = 1024 };

@@ -1,8 +1,10 @@
-/* program.h: the program of a node: a state, and five functions that the runtime calls.
+/* program.h: the interface of a node's program, which consists of its state and
+ * five callbacks.
  *
- * The runtime calls one function at a time. All state is in struct node, which the
- * program defines, and in the node's store (env.h). Nothing else outlives a call.
- * A function borrows the data that it receives until it returns. */
+ * The runtime calls one function at a time. All state must be kept in struct
+ * node, which the program defines, or in the node's local store (env.h).
+ * Nothing else persists between calls. Data passed to a function is borrowed
+ * until the function returns. */
 #ifndef DYNAMO_PROGRAM_H
 #define DYNAMO_PROGRAM_H
 
@@ -14,41 +16,47 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct node; /* yours to define */
+struct node; /* defined by your implementation */
 
-/* The configuration of a node. Only `self` and `disk` differ between the nodes of a
- * cluster. */
+/* The configuration of a node. Only `self` and `disk` differ between the nodes
+ * of a cluster. */
 struct config {
     node_id self;
-    /* All nodes, `self` among them, in ascending order. */
+    /* All nodes, including `self`, in ascending order. */
     const node_id *members;
     size_t member_count;
-    struct ring_config ring; /* what ring_open gets; all members join in the
-                                order of `members`, with weight 1 */
-    /* uint32_t n, r, w, f, retry_ms, give_up_ms, and from lab 4 on others: config.def
-     * has the meaning and the range of each. */
+    /* The argument for ring_open. All members join with weight 1, in the order
+     * of `members`. */
+    struct ring_config ring;
+    /* The uint32_t fields n, r, w, f, retry_ms and give_up_ms, plus the
+     * settings introduced in lab 4. See config.def for their meanings and
+     * ranges. */
 #define CONFIG_VALUE(name, least, most, usual, text) uint32_t name;
 #include "dynamo/config.def"
-    /* From lab 4 on. 1 for the first store of this node. If the node restarts without
-     * its store, the number is higher than any before. */
+    /* The disk number, used from lab 4 on. It is 1 for the node's first local
+     * store. If the node restarts without its store, it gets a higher number
+     * than any it has had before. */
     uint32_t disk;
 };
 
 struct program {
     const char *name;
 
-    /* Starts the node, and restarts it after a crash. After a crash the store holds the
-     * data that was durable, and everything else is new. `config` is borrowed until open
-     * returns. Stores the new state in *node. The runtime passes it to the other
-     * functions, and ends it by close. Returns DYN_OK, DYN_EINVAL for a config outside
-     * its ranges, DYN_ENOMEM, or DYN_ECORRUPT for a store that this program cannot have
-     * written. So the program marks its store, to recognise it. open may call all
-     * functions of env.h. */
+    /* Starts the node, or restarts it after a crash. After a crash, the local
+     * store holds the data that was durable, and all other state is lost.
+     * `config` is borrowed until open returns. Stores the new state in *node;
+     * the runtime passes that state to the other functions and releases it by
+     * calling close. open may call any function in env.h.
+     *
+     * Returns DYN_OK, DYN_EINVAL if the configuration is out of range,
+     * DYN_ENOMEM, or DYN_ECORRUPT if this program could not have written the
+     * store. The program therefore marks its store so that it can recognise it
+     * later. */
     int (*open)(struct node **node, const struct config *config,
                 struct env *env);
 
-    /* A client's request. This node is its coordinator (§4.5), and must call env_reply
-     * once, now or in a later handler. */
+    /* Handles a client request. This node is the request's coordinator (section
+     * 4.5) and must call env_reply once, either now or from a later handler. */
     void (*on_request)(struct node *node, struct env *env, request_id request,
                        const struct request *asked);
 
@@ -58,15 +66,16 @@ struct program {
     void (*on_timer)(struct node *node, struct env *env, timer_id timer,
                      int kind, uint64_t arg);
 
-    /* Frees everything. NULL is ignored. Not called in a crash. */
+    /* Frees all of the node's state. NULL is ignored. This function is not
+     * called when the node crashes. */
     void (*close)(struct node *node);
 };
 
-/* The programs of the labs, each defined in the file of its name. */
+/* The programs of the labs, and the files that define them. */
 extern const struct program register_program; /* lab 2, register.c */
 extern const struct program masking_program;  /* lab 2, masking.c */
 extern const struct program vclock_program;   /* lab 3, coordinator.c */
 extern const struct program dvv_program;      /* lab 3, dvv.c */
-extern const struct program failure_program;  /* lab 4, given */
+extern const struct program failure_program;  /* lab 4, provided */
 
 #endif

@@ -1,14 +1,16 @@
-/* quorum.h: counting votes, and what the sizes of quorums promise. You write
- * these functions in quorum.c (lab 2, part A).
+/* quorum.h: vote counting, and the guarantees that follow from quorum sizes.
+ * You implement these functions in quorum.c (lab 2, part A).
  *
- * Both are plain data: no messages, no clock. The registers are built on them.
+ * These functions work on in-memory data only and use no messages or clock. The
+ * registers are built on top of them.
  *
- * Ownership: the caller that opened a quorum closes it. A function borrows the
- * pointers that it is given until it returns.
- * Errors: see err.h. A NULL pointer is refused before anything else, with
- * DYN_EINVAL, or with 0 where the result is a count. There are two exceptions:
- * quorum_close accepts NULL, and an array may be NULL if its count or capacity
- * is 0. */
+ * Ownership: the caller must close every quorum that it opens. Pointer
+ * arguments are borrowed only for the duration of the call.
+ *
+ * Errors: see err.h. NULL pointers are checked first and rejected with
+ * DYN_EINVAL, or with 0 if the function returns a count. There are two
+ * exceptions: quorum_close accepts NULL, and an array may be NULL if its count
+ * or capacity is 0. */
 #ifndef DYNAMO_QUORUM_H
 #define DYNAMO_QUORUM_H
 
@@ -20,78 +22,86 @@
 
 /* ---- Votes ----
  *
- * An operation asks some nodes, the voters, and goes on when any `needed` of them
- * have said yes. A network loses, duplicates and delays answers. So each voter
- * counts once, and an answer that comes after the decision does no harm. */
+ * An operation sends a request to a set of nodes, the voters, and proceeds once
+ * any `needed` of them have voted yes. The network can lose, duplicate and
+ * delay replies, so each voter is counted only once, and a reply that arrives
+ * after the decision is harmless. */
 
-struct quorum; /* yours to define */
+struct quorum; /* defined by your implementation */
 
 enum {
-    QUORUM_PENDING = 1,   /* not decided yet: neither of the others */
-    QUORUM_REACHED = 2,   /* `needed` voters or more have said yes */
-    QUORUM_IMPOSSIBLE = 3 /* so many have said no that fewer than `needed` are
-                             left: no later answer can change this */
+    QUORUM_PENDING = 1, /* Undecided: neither reached nor impossible. */
+    QUORUM_REACHED = 2, /* At least `needed` voters have voted yes. */
+    /* So many voters have voted no that fewer than `needed` remain. No later
+     * vote can change this outcome. */
+    QUORUM_IMPOSSIBLE = 3
 };
 
-/* Opens a vote in which no node has voted yet. Stores it in *quorum, which the
- * caller closes. `voters` has `count` nodes and is copied. There may be any
- * number of voters.
- * DYN_EINVAL: `count` or `needed` is 0, `needed` is more than `count`, or a node
- * occurs twice in `voters`. DYN_ENOMEM. */
+/* Creates a quorum with no votes and stores it in *quorum. The caller must
+ * close it. `voters` is an array of `count` nodes and is copied. There is no
+ * limit on the number of voters.
+ * DYN_EINVAL: `count` or `needed` is 0, `needed` exceeds `count`, or `voters`
+ * contains a node twice.
+ * DYN_ENOMEM: out of memory. */
 int quorum_open(struct quorum **quorum, const node_id *voters, size_t count,
                 size_t needed);
 
-/* Frees the vote. NULL is allowed. */
+/* Frees the quorum. NULL is allowed. */
 void quorum_close(struct quorum *quorum);
 
-/* Records a node's vote, before or after the decision.
- * DYN_ENOENT: the node is not one of the voters. DYN_EEXIST: it has voted
- * before. Its first vote stands, whatever this one is. */
+/* Records a node's vote, whether or not the quorum is already decided.
+ * DYN_ENOENT: the node is not one of the voters.
+ * DYN_EEXIST: the node has already voted. Its first vote stands, even if this
+ * vote differs. */
 int quorum_vote(struct quorum *quorum, node_id voter, bool yes);
 
-/* The decision: QUORUM_PENDING, QUORUM_REACHED or QUORUM_IMPOSSIBLE. Once it is not
- * pending, it never changes. */
+/* Returns QUORUM_PENDING, QUORUM_REACHED or QUORUM_IMPOSSIBLE. Once the
+ * decision is no longer pending, it never changes. */
 int quorum_decision(const struct quorum *quorum);
 
-/* How many voters have said yes, or no. */
+/* Returns the number of yes votes, or the number of no votes if `yes` is
+ * false. */
 size_t quorum_count(const struct quorum *quorum, bool yes);
 
-/* How many voters have not voted. Stores the first min(capacity, that number)
- * of them, in the order of `voters`. These are the nodes to ask again. */
+/* Returns the number of voters that have not voted yet. Stores up to `capacity`
+ * of them in nodes[], starting with the first, in the order of `voters`. These
+ * are the nodes to retry. */
 size_t quorum_silent(const struct quorum *quorum, node_id *nodes,
                      size_t capacity);
 
 /* ---- Sizes ----
  *
- * The promises that follow from N, R and W alone: two sets drawn from the same N
- * nodes must overlap if they are large enough. */
+ * Some guarantees follow from N, R and W alone, because two subsets of the same
+ * N nodes must intersect if they are large enough. */
 
 struct quorum_sizes {
-    uint32_t n; /* replicas of a key: at least 1 */
-    uint32_t r; /* answers that a read waits for: 1 .. n */
-    uint32_t w; /* answers that a write waits for: 1 .. n */
-    uint32_t f; /* replicas that may lie: 0 .. n */
+    uint32_t n; /* replicas of each key: at least 1 */
+    uint32_t r; /* replies that a read waits for: 1 .. n */
+    uint32_t w; /* replies that a write waits for: 1 .. n */
+    uint32_t f; /* replicas that may be Byzantine: 0 .. n */
 };
 
 struct quorum_facts {
-    /* The smallest number of nodes that two sets can have in common: a set of R and
-     * a set of W of the N nodes, two sets of R, two sets of W. 0: the sets may miss
-     * each other. */
+    /* The minimum overlap between two subsets of the N nodes: a set of R and a
+     * set of W, two sets of R, and two sets of W, respectively. 0 means that
+     * the sets can be disjoint. */
     uint32_t read_write_shared, read_read_shared, write_write_shared;
 
-    /* How many of the N may be down while R still answer, while W still answer, and
-     * while a register (register.h) can both read and write. */
+    /* The number of the N nodes that can be down while, respectively, R nodes
+     * can still reply, W nodes can still reply, and a register (register.h) can
+     * still both read and write. */
     uint32_t read_survives, write_survives, register_survives;
 
-    /* Masking quorums (masking.h). Safe: any R and any W replicas share so many
-     * correct ones that the liars are outvoted, R + W - N >= 2f + 1.
-     * Live: R and W replicas answer even if all f liars keep silent. */
+    /* Properties of masking quorums (masking.h). The sizes are safe if any R
+     * and any W replicas share enough correct replicas to outvote the Byzantine
+     * nodes: R + W - N >= 2f + 1. They are live if R replicas and W replicas
+     * can reply even when all f Byzantine nodes stay silent. */
     bool masking_safe, masking_live;
 };
 
-/* Computes the facts that follow from the sizes.
- * DYN_EINVAL: a number is out of its range. All values in range are legal, also
- * those near 2^32. */
+/* Computes the guarantees that follow from the quorum sizes. Every value within
+ * its range is valid, including values close to 2^32.
+ * DYN_EINVAL: a size is out of range. */
 int quorum_facts(const struct quorum_sizes *sizes, struct quorum_facts *facts);
 
 #endif

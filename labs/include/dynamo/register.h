@@ -1,13 +1,15 @@
-/* register.h: a value for each key, on N replicas: the lecture's versioned
- * register, as a program (program.h). You write register_program in register.c
- * (lab 2, part B).
+/* register.h: the versioned register from the lecture, which stores one value
+ * per key on N replicas. The register is a program (program.h). You implement
+ * register_program in register.c (lab 2, part B).
  *
- * The node that gets a client's request coordinates it, whether it is a replica
- * of the key or not.
- *     put: ask R replicas for their versions; choose a higher one; send it
- *          with the value to all N; answer when W hold it.
- *     get: ask for version and value; take the highest of R answers; make sure
- *          that enough replicas hold it; answer. */
+ * The node that receives a client's request coordinates it, whether or not that
+ * node is a replica of the key.
+ *     put: query R replicas for their versions, choose a higher version,
+ *          send it with the value to all N replicas, and reply to the client
+ *          once W replicas have stored it.
+ *     get: query the replicas for their versions and values, take the
+ *          highest version among R replies, make sure that enough replicas
+ *          have stored it, and reply to the client. */
 #ifndef DYNAMO_REGISTER_H
 #define DYNAMO_REGISTER_H
 
@@ -23,75 +25,93 @@
 
 /* ---- What the register promises ----
  *
- * Answers. To a put: DYN_OK, no values. To a get: DYN_OK and the one value, or
- * no values if the key was never written (a value of 0 bytes is a value).
- * DYN_EUNAVAILABLE when give_up_ms have passed since the request; DYN_ENOMEM.
- * Every request is answered once, unless its coordinator crashes.
+ * Replies. A successful put returns DYN_OK and no values. A successful get
+ * returns DYN_OK and a single value, or no values if the key has never been
+ * written (an empty value still counts as a value). Either request fails with
+ * DYN_EUNAVAILABLE when its timeout expires, give_up_ms after the request, and
+ * may fail with DYN_ENOMEM. Every request gets exactly one reply, unless its
+ * coordinator crashes.
  *
- * Outcome. A put that was answered DYN_OK has happened. A put that was answered
- * with an error, or not at all, may have happened, may happen later, or never.
+ * Outcome. A put that returned DYN_OK has taken effect. If a put returned an
+ * error or got no reply, its outcome is unknown: it may have taken effect, may
+ * take effect later, or may never take effect.
  *
- * For any N, R and W, a get returns only a value that some put of that key wrote.
- * If R + W > N, the register is linearizable. This means that there is one order
- * of all puts that happened and all gets that were answered DYN_OK, with these
- * two properties. Each get returns the value of the last put before it. And if an
- * operation was answered before another was asked, it comes first. (Two puts need
- * not meet in a replica: 2W > N is not required.)
- * If R + W <= N, a get may miss puts that were answered DYN_OK.
+ * For any N, R and W, a get returns only a value that some put wrote to that
+ * key.
  *
- * All this holds while messages are lost, delayed, duplicated and reordered, while
- * nodes crash at any point and restart with nothing but their stores, and while no
- * two clocks agree.
+ * If R + W > N, the register is linearizable. That is, all puts that took
+ * effect and all gets that returned DYN_OK can be arranged in one total order
+ * with two properties:
+ * - Each get returns the value of the last put before it.
+ * - If one operation returned before another was issued, it comes first.
+ * The write quorums of two puts need not intersect: 2W > N is not required.
  *
- * Liveness. Suppose that from some moment on, all messages between the coordinator
- * and max(R, W) replicas or more arrive. Then its operations end, answered DYN_OK.
- * Each of their two phases ends soon after the next time it asks, see retry_ms. */
+ * If R + W <= N, a get may miss puts that returned DYN_OK.
+ *
+ * These guarantees hold even if messages are lost, delayed, duplicated or
+ * reordered, nodes crash at any point and restart with only their local stores,
+ * and no two clocks agree.
+ *
+ * Liveness. Suppose that from some point on, all messages between the
+ * coordinator and at least max(R, W) replicas are delivered. Then the
+ * coordinator's operations complete with DYN_OK. Each of an operation's two
+ * phases completes soon after the coordinator next sends its requests (see
+ * retry_ms). */
 
-/* ---- What is laid down ----
+/* ---- Required behaviour ----
  *
- * Configuration: the ranges are those of config.def; `f` is ignored. open returns
- * DYN_EINVAL if a value is out of its range, if `members` does not ascend or lacks
- * `self`, or if no ring can have such members.
+ * Configuration. The valid ranges are in config.def, and `f` is ignored. The
+ * open function returns DYN_EINVAL if a setting is out of range, if `members`
+ * is not in strictly ascending order or does not contain `self`, or if no ring
+ * can be built with these members.
  *
- * Placement: the replicas of a key are the first n nodes of its preference list,
- * ring_preference_list(ring, ring_position(key), n), in a ring of config.ring
- * that all members joined in their order with weight 1.
+ * Placement. The replicas of a key are the first n nodes of its preference
+ * list, ring_preference_list(ring, ring_position(key), n). The ring is created
+ * from config.ring, and all members join it in order with weight 1.
  *
- * Messages: message.def has a replica's answer to each question. A replica answers
- * any node, at once, by one message. The answer repeats `operation` and `key`, and
- * "stored" also repeats `version`. A node that is not a replica of the key need not
- * answer, and its answers do not count. A replica that gets a "store" with a higher
- * version than its own stores the value, and only then answers "stored". Versions are
- * compared by counter, then by writer. A "store" may have another node as the writer of
- * its version only to pass on a value that this other node wrote.
+ * Messages. A replica's reply to each request is listed in message.def. A
+ * replica replies to any node immediately, with a single message. The reply
+ * echoes `operation` and `key`, and "stored" also echoes `version`. A node that
+ * is not a replica of the key need not reply, and its replies do not count.
  *
- * Time: each of the two phases of a request begins to ask at once. Every retry_ms, the
- * coordinator asks those of the N that have not answered, again or for the first time.
- * Each put is sent to all N, if necessary after it is answered. */
+ * A replica that receives a "store" with a higher version than its own must
+ * store the value before it replies "stored". Versions are compared by counter
+ * and then by writer. A node may send a "store" whose version names another
+ * node as the writer only to propagate a value that the other node wrote.
+ *
+ * Timing. Each of the two phases of an operation starts sending requests
+ * immediately. Every retry_ms, the coordinator sends the request to each of the
+ * N replicas that has not replied, whether or not that replica was contacted
+ * before. Every put is sent to all N replicas, if necessary after the reply to
+ * the client. */
 
-/* ---- What is yours to choose ----
+/* ---- Implementation choices ----
  *
- * - The layout of the store.
- * - The numbers of operations, and how a node keeps them.
- * - How versions are made unique, and which counters are skipped for that. (Skip
- *   few: after twenty puts, counters are still below 1,000.)
- * - Which replicas are asked first, and when they are asked more often.
- * - Whether a coordinator that is a replica sends itself messages or looks into its
- *   own store.
- * - How many operations run at the same time, and in which order.
- * - Which answers let a get do without writing back.
+ * The following are up to you:
+ * - The layout of the local store.
+ * - How operations are numbered, and how a node keeps track of those numbers.
+ * - How versions are made unique, and which counter values are skipped to
+ *   achieve that. (Do not skip many: counters must still be below 1,000 after
+ *   twenty puts.)
+ * - Which replicas are contacted first, and when to retry more often than
+ *   required.
+ * - Whether a coordinator that is also a replica sends messages to itself or
+ *   accesses its local store directly.
+ * - How many operations run concurrently, and in which order.
+ * - Which replies allow a get to skip the write-back.
  *
- * The nodes of a cluster may run different implementations. They share nothing but
- * the meaning of the messages. */
+ * The nodes of a cluster may run different implementations. The meaning of the
+ * messages is all that they have in common. */
 
 /* ---- What the two registers have in common ----
  *
- * A masking register (masking.h) differs from this one only in the three functions
- * below. If register_open calls them through its rules, masking.c needs no coordinator
- * of its own. Tests open only the two programs, so you need nothing of this section
- * but struct register_reply. */
+ * A masking register (masking.h) differs from this register only in the three
+ * functions of struct register_rules. If the node created by register_open
+ * calls them through its rules, masking.c does not need its own coordinator.
+ * The tests use only the two programs, so everything in this section except
+ * struct register_reply is optional. */
 
-/* The answer of one replica. The value is borrowed. It is empty in an answer to
+/* The reply of one replica. The value is borrowed, and is empty in a reply to
  * "version?". */
 struct register_reply {
     node_id from;
@@ -99,29 +119,32 @@ struct register_reply {
     struct slice value;
 };
 
-/* `replies` are from `count` different replicas of one key, R or more. If they do not
- * suffice, a function returns DYN_EUNAVAILABLE, and is called again when there are more
- * answers. */
+/* The functions that distinguish one kind of register from another. `replies`
+ * holds the replies of `count` distinct replicas of one key, where `count` is
+ * at least R. If the replies are not sufficient, a function returns
+ * DYN_EUNAVAILABLE and is called again when more replies have arrived. */
 struct register_rules {
-    const char *name; /* of the program */
+    const char *name; /* the name of the program */
 
-    /* Whether N, R, W and f, which are in the ranges of config.def, suit it. */
+    /* Returns whether this register supports the configured N, R, W and f,
+     * which are already within the ranges in config.def. */
     bool (*suits)(const struct config *config);
 
-    /* Stores in *counter the highest counter that the put has to exceed. */
+    /* Stores in *counter the highest counter that the put must exceed. */
     int (*counter)(const struct config *config,
                    const struct register_reply *replies, size_t count,
                    uint64_t *counter);
 
-    /* Stores in *chosen the index of the reply that the get returns, and in *needed the
-     * number of replicas that must hold it before the get is answered. 0: none has to. */
+    /* Stores in *chosen the index of the reply whose value the get returns.
+     * Stores in *needed the number of replicas that must hold that value before
+     * the get completes, or 0 if none is required to. */
     int (*choose)(const struct config *config,
                   const struct register_reply *replies, size_t count,
                   size_t *chosen, uint32_t *needed);
 };
 
-/* The functions of program.h for a register with any rules. The rules are borrowed as
- * long as the node runs. */
+/* Implements the callbacks of program.h for a register with the given rules.
+ * The rules are borrowed for as long as the node runs. */
 int register_open(struct node **node, const struct config *config,
                   struct env *env, const struct register_rules *rules);
 void register_on_request(struct node *node, struct env *env, request_id request,

@@ -1,4 +1,4 @@
-/* setup.h: what the nodes of labs 2 and 3 have in common when they open. Provided. */
+/* setup.h: provided start-up helpers shared by the nodes of labs 2 and 3. */
 #ifndef DYNAMO_SETUP_H
 #define DYNAMO_SETUP_H
 
@@ -18,8 +18,9 @@ static inline bool setup_in_range(uint64_t value, uint64_t least, uint64_t most)
     return value >= least && value <= most;
 }
 
-/* Whether the values that count in labs 2 and 3 are within their ranges (config.def), and
- * the members ascend, `self` among them. */
+/* Returns whether the configuration is valid for labs 2 and 3. The settings
+ * that those labs use must be in range (config.def), and `members` must be in
+ * strictly ascending order and include `self`. */
 static inline bool setup_is_legal(const struct config *config)
 {
     const size_t member_count = config->member_count;
@@ -38,8 +39,9 @@ static inline bool setup_is_legal(const struct config *config)
     return legal && self;
 }
 
-/* Opens a ring that all members joined, which the caller closes. DYN_EINVAL if there is no
- * such ring, DYN_ENOMEM. */
+/* Creates a ring that contains all members. The caller must close it.
+ * DYN_EINVAL: no ring can be built from this configuration.
+ * DYN_ENOMEM: out of memory. */
 static inline int setup_ring(struct ring **ring, const struct config *config)
 {
     struct ring *made = NULL;
@@ -54,9 +56,11 @@ static inline int setup_ring(struct ring **ring, const struct config *config)
     return rv == DYN_OK || rv == DYN_ENOMEM ? rv : DYN_EINVAL;
 }
 
-/* Marks an empty store as that of the program `name`, under the key "f", which is then taken.
- * DYN_ECORRUPT if the store is another program's. No crash can lose the mark and keep what
- * was stored after it. */
+/* Marks an empty store as belonging to the program `name`, or checks the
+ * existing mark. The mark is stored under the key "f", which is therefore
+ * reserved. A crash cannot lose the mark while keeping data that was stored
+ * after it.
+ * DYN_ECORRUPT: the store belongs to another program. */
 static inline int setup_store(struct env *env, const char *name)
 {
     const struct slice place = {(const uint8_t *)"f", 1};

@@ -1,13 +1,17 @@
-/* siblings.h: the versions of one key that a replica holds: those that no other version
- * it knows of has replaced (section 4.4). You write these functions in siblings.c (lab 3,
- * part B).
+/* siblings.h: the set of concurrent versions that a replica holds for one key
+ * (section 4.4). The set contains the versions that no other version known to
+ * the replica has superseded. You implement these functions in siblings.c
+ * (lab 3, part B).
  *
- * Ownership: the caller that opened or decoded a set closes it. Pointers that a function
- * is given are borrowed until it returns. Clocks and values are copied; they must not
- * belong to the set that the function changes. A value has at most VALUE_SIZE_MAX bytes
- * (message.h); its data may be NULL if it has none.
- * Errors: see err.h. NULL pointers and DYN_ENOMEM: as in vclock.h. A value that is too
- * long is refused with DYN_EINVAL too, before the set or clock is looked at. */
+ * Ownership: the caller must close every set that it opens or decodes. Pointer
+ * arguments are borrowed only for the duration of the call. Clocks and values
+ * are copied, and must not belong to the set that is being modified. A value
+ * has at most VALUE_SIZE_MAX bytes (message.h). The data pointer of an empty
+ * value may be NULL.
+ *
+ * Errors: see err.h. NULL pointers and DYN_ENOMEM are handled as in vclock.h. A
+ * value that is too long is also rejected with DYN_EINVAL, before the set or
+ * clock is examined. */
 #ifndef DYNAMO_SIBLINGS_H
 #define DYNAMO_SIBLINGS_H
 
@@ -20,78 +24,97 @@
 
 /* ---- A set of siblings ----
  *
- * A version is a value and a clock of the writes that it has seen, its own included. Of
- * two versions with clocks a <= b, b replaces a. So all versions in a set are concurrent
- * with each other: they are siblings.
- * Versions with equal clocks are one version: no two nodes make such clocks, and no node
- * makes one twice. (If two such versions differ all the same, the set keeps the value and
- * the times of the first that came.) */
+ * A version consists of a value and a clock. The clock records the writes that
+ * the version descends from, including its own write. If two versions have
+ * clocks a <= b, then b supersedes a. All versions in a set are therefore
+ * concurrent with each other, and are called siblings.
+ *
+ * Versions with equal clocks are the same version, because no two nodes
+ * generate equal clocks and no node generates the same clock twice. (If two
+ * such versions differ anyway, the set keeps the value and timestamps of the
+ * version that was added first.) */
 
-struct siblings; /* yours to define */
+struct siblings; /* defined by your implementation */
 
-/* Opens an empty set, stored in *set, which the caller closes. */
+/* Creates an empty set and stores it in *set. The caller must close it. */
 int siblings_open(struct siblings **set);
 
 /* Frees the set and all its versions. NULL is allowed. */
 void siblings_close(struct siblings *set);
 
-/* Adds a version, and drops those that it replaces.
- * DYN_EEXIST: a version in the set replaces it, or is the same one. */
+/* Adds a version and removes the versions that it supersedes.
+ * DYN_EEXIST: the set already contains this version or a version that
+ * supersedes it. */
 int siblings_add(struct siblings *set, const struct vclock *clock,
                  struct slice value);
 
-/* Adds all versions of `from` that siblings_add would add. It is no error if some are
- * there, or are replaced, already. Both arguments may be the same set. Two replicas that
- * merge each other's sets then hold the same versions. Any number of sets, merged in
- * any order, give the same result: all versions that no other one replaces. */
+/* Adds every version of `from` that siblings_add would accept. Versions that
+ * are already present or superseded are skipped without an error. The two
+ * arguments may be the same set.
+ *
+ * Two replicas that merge each other's sets end up with the same versions.
+ * Merging any number of sets in any order gives the same result, namely all
+ * versions that no other version supersedes. */
 int siblings_merge(struct siblings *into, const struct siblings *from);
 
 /* Returns the number of versions. */
 size_t siblings_count(const struct siblings *set);
 
-/* Finds the version numbered `index`, from 0. You choose the order, which must stay the
- * same until the set is changed. *clock and *value are borrowed until then.
- * DYN_ENOENT: there are no more than `index` versions. */
+/* Finds the version at `index`, counting from 0. The order is up to you, but
+ * must stay the same until the set is modified. *clock and *value are borrowed
+ * until the set is modified.
+ * DYN_ENOENT: `index` is not less than the number of versions. */
 int siblings_at(const struct siblings *set, size_t index,
                 const struct vclock **clock, struct slice *value);
 
 /* ---- Get and put ---- */
 
-/* Opens the clock that a get returns as its context: the merge of the versions' clocks.
- * Stores it in *context, which the caller closes. A client that puts with it has seen all
- * these versions. */
+/* Creates the context that a get returns, by merging the clocks of all
+ * versions. Stores it in *context, and the caller must close it. A put that
+ * carries this context descends from all of these versions. */
 int siblings_context(const struct siblings *set, struct vclock **context);
 
-/* Makes the version of a put, as its coordinator does, and adds it. The version's
- * clock is the context with one change: the node's counter is raised to one more than the
- * highest that it has in the context and in any version of the set, and its time is set.
- * If `most` is not 0, vclock_truncate then drops the oldest pairs until at most `most` are
- * left; but the new pair stays, however slow the node's clock is. (Without it the version
- * would look as old as those that it is to replace, and be lost.)
- * DYN_ERANGE: that counter is UINT64_MAX already.
- * DYN_EEXIST: where the new pair is the oldest of too many, you may instead refuse the
- * put, and leave the set as it is. */
+/* Creates the version for a put, as its coordinator does, and adds it to the
+ * set. The new version's clock is the context with one entry changed. The
+ * counter of `node` becomes one more than its highest value in the context and
+ * in all versions in the set, and the entry's timestamp is set to `time_ms`.
+ *
+ * If `most` is not 0, the oldest entries are then removed, as by
+ * vclock_truncate, until at most `most` remain. However, the new entry is
+ * always kept, no matter how far behind the node's clock is. (Without that
+ * entry, the version would look as old as the versions that it should
+ * supersede, and would be lost.)
+ * DYN_ERANGE: the node's highest counter is already UINT64_MAX.
+ * DYN_EEXIST (optional): if the clock has too many entries and the new entry is
+ * the oldest, you may reject the put instead and leave the set unchanged. */
 int siblings_put(struct siblings *set, const struct vclock *context,
                  node_id node, uint64_t time_ms, struct slice value,
                  size_t most);
 
 /* ---- Bytes ----
  *
- * All numbers are big-endian. First comes the number of versions (4 bytes), then each
- * version: the length of its clock's bytes (4), these bytes (vclock.h), the length of its
- * value (4), and the value. Versions are in ascending order of their clocks' bytes, as by
- * memcmp, a prefix first. So equal sets have the same bytes. */
+ * All numbers are big-endian. The encoding consists of the number of versions
+ * (4 bytes), followed by the versions. Each version consists of the length of
+ * its encoded clock (4), the encoded clock (vclock.h), the length of its value
+ * (4) and the value. Versions are sorted by their encoded clocks in ascending
+ * memcmp order, with a prefix sorting first. Equal sets therefore have the same
+ * encoding. */
 
-/* Writes the set as bytes. *length becomes their number, also with DYN_ERANGE.
- * DYN_ERANGE: there are more than `capacity`, and nothing is written to bytes[]. */
+/* Serialises the set. Sets *length to the length of the encoding in bytes, even
+ * on DYN_ERANGE.
+ * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
 int siblings_encode(const struct siblings *set, uint8_t *bytes, size_t capacity,
                     size_t *length);
 
-/* Opens the set that siblings_encode wrote. Stores it in *set, which the caller closes.
- * The bytes come from the network: trust nothing in them.
- * DYN_ECORRUPT: too short, too long, a clock that vclock_decode refuses, a value
- * of more than VALUE_SIZE_MAX bytes, versions that do not ascend, or of which one
- * replaces another or has an equal clock. */
+/* Creates a set from the output of siblings_encode and stores it in *set. The
+ * caller must close it. The input comes from the network and must be treated as
+ * untrusted.
+ * DYN_ECORRUPT: any of the following is true:
+ * - the input is too short or too long;
+ * - vclock_decode rejects a clock;
+ * - a value is longer than VALUE_SIZE_MAX bytes;
+ * - the versions are not in ascending order;
+ * - one version supersedes another, or two versions have equal clocks. */
 int siblings_decode(struct siblings **set, const uint8_t *bytes, size_t length);
 
 #endif

@@ -1,17 +1,18 @@
-/* slice.h: borrowed bytes. */
+/* slice.h: a borrowed byte string. */
 #ifndef DYNAMO_SLICE_H
 #define DYNAMO_SLICE_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-/* A pointer to bytes that belong to somebody else. A function may read a slice that it is
- * given until it returns, and copies the bytes that it wants to keep. If a function
- * returns a slice, its comment says how long the caller may read it.
- * `data` may be NULL if `size` is 0. Otherwise the rules for NULL pointers apply to it. */
+/* A non-owning reference to a byte string. A function may read a slice argument
+ * until it returns, and must copy any bytes that it needs to keep. If a
+ * function returns a slice, its comment says how long the slice stays valid.
+ * `data` may be NULL if `size` is 0. Otherwise the usual rules for NULL
+ * pointers apply to `data`. */
 struct slice {
     const uint8_t *data;
-    size_t size; /* bytes */
+    size_t size; /* in bytes */
 };
 
 #endif

@@ -1,5 +1,6 @@
-/* sloppy.h: which nodes hold the replicas of a key while some of its owners do not answer
- * (section 4.6). You write this function in sloppy.c (lab 4, part B). */
+/* sloppy.h: sloppy quorums, which place a key's replicas on other nodes while
+ * its owners are unreachable (section 4.6). You implement this function in
+ * sloppy.c (lab 4, part B). */
 #ifndef DYNAMO_SLOPPY_H
 #define DYNAMO_SLOPPY_H
 
@@ -8,19 +9,21 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Chooses the nodes to ask for the n replicas of a key.
+/* Chooses the nodes to contact for the n replicas of a key.
  *
- * The key's whole preference list is list[0 .. count - 1], all different nodes. Its first
- * `n` nodes are the key's owners. The nodes after them can stand in for owners that fail.
- * suspected[i] says whether list[i] is suspected.
+ * The key's full preference list is list[0 .. count - 1], with no duplicates.
+ * Its first `n` nodes are the key's owners. The remaining nodes can act as
+ * fallback nodes (stand-ins) for owners that have failed. suspected[i] says
+ * whether list[i] is suspected.
  *
- * targets[i] becomes the place of the owner list[i]. An owner that is not suspected holds
- * its place itself. The place of a suspected owner goes to the next node after the owners
- * that is not suspected and does not stand in for an earlier owner. If there is no such
- * node left, the owner holds its place after all: some node has to be asked, and a
- * suspicion may be wrong.
+ * Sets targets[i] to the target for the owner list[i]. An owner that is not
+ * suspected is its own target. A suspected owner is replaced by the first node
+ * after the owners that is neither suspected nor already the fallback node for
+ * an earlier owner. If no such node remains, the owner is its own target
+ * anyway, because some node has to be contacted and the suspicion may be wrong.
  *
- * DYN_EINVAL: a pointer is NULL, or n is 0 or more than count. Nothing is written. */
+ * DYN_EINVAL: a pointer is NULL, or n is 0 or greater than `count`. Nothing is
+ * written in that case. */
 int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
                    size_t n, struct target *targets);
 

@@ -1,6 +1,7 @@
-/* surroundings.h: the questions that a coordinator asks the rest of its node: which nodes
- * stand in for others, and what this node keeps for others. Lab 4 adds them to your
- * coordinator.c of lab 3. */
+/* surroundings.h: the interface between a coordinator and the rest of its node.
+ * The coordinator uses it to find fallback nodes (stand-ins) and to access the
+ * hints that this node keeps for other nodes. In lab 4, you add this interface
+ * to your coordinator.c from lab 3. */
 #ifndef DYNAMO_SURROUNDINGS_H
 #define DYNAMO_SURROUNDINGS_H
 
@@ -12,108 +13,134 @@
 
 /* ---- Which nodes to ask ---- */
 
-/* A node that the coordinator asks for a replica of a key, and the replica's owner. The owner
- * is one of the first N nodes of the preference list. The node is the owner itself, or a
- * stand-in (section 4.6). */
+/* A node that the coordinator contacts for one replica of a key, and the owner
+ * of that replica. The owner is one of the first N nodes of the preference
+ * list. The node is either the owner itself or a fallback node (section
+ * 4.6). */
 struct target {
     node_id node, owner;
 };
 
-/* ---- What a coordinator asks ---- */
+/* ---- Callbacks ---- */
 
-/* Functions of the rest of the node; `of` is the first argument of each. The coordinator does
- * not call a function that is NULL, as all are in lab 3; the comment says what it does
- * instead. Functions with a code return DYN_OK, DYN_ENOMEM, or a code of env_put. */
+/* Callbacks into the rest of the node. `of` is passed as the first argument to
+ * each callback. The coordinator does not call a callback that is NULL, as all
+ * of them are in lab 3; the comments below describe what it does instead.
+ * Callbacks that return an error code return DYN_OK, DYN_ENOMEM or an error
+ * from env_put. */
 struct surroundings {
     void *of;
 
-    /* Stores in targets[0 .. N - 1] the nodes to ask for the N replicas of a key now. They are
-     * different. NULL: the owners themselves. */
+    /* Stores in targets[0 .. N - 1] the distinct nodes that should currently be
+     * contacted for the N replicas of a key. If this callback is NULL, the
+     * targets are the owners themselves. */
     int (*targets)(void *of, struct env *env, struct slice key,
                    struct target *targets);
 
-    /* The coordinator is about to send a question to this node. */
+    /* Called just before the coordinator sends a request to `node`. */
     void (*asked)(void *of, struct env *env, node_id node);
 
-    /* This node's name in clocks. NULL: its own number. */
+    /* Returns this node's actor ID, which identifies it in clocks. If this
+     * callback is NULL, the actor ID is the node ID. */
     node_id (*name)(void *of);
 
-    /* *set: everything that this node keeps of a key for other nodes, merged, as an encoded
-     * set that the caller frees. No bytes, or a NULL function: nothing. */
+    /* Merges all hints that this node keeps for a key, and stores the encoded
+     * set in *set. The caller must free it. A zero-length result or a NULL
+     * callback means that there are no hints. */
     int (*held)(void *of, struct env *env, struct slice key, struct slice *set);
 
-    /* Merges a set into what this node keeps for another node, the owner. */
+    /* Merges a set into the hint that this node keeps for `owner`, another
+     * node. */
     int (*hold)(void *of, struct env *env, node_id owner, struct slice key,
                 struct slice set);
 
-    /* The coordinator is about to replace the set that this node holds as an owner by this
-     * one, which has room there. If the function returns an error, the coordinator does not
-     * store the set. NULL: it stores every set. */
+    /* Called just before the coordinator replaces the set that this node holds
+     * as an owner with `set`, which is known to fit in the store. If the
+     * callback returns an error, the coordinator does not store the set. If the
+     * callback is NULL, every set is stored. */
     int (*storing)(void *of, struct env *env, struct slice key,
                    struct slice set);
 
-    /* A put was answered DYN_OK retry_ms ago, and no node has confirmed that it holds the set
-     * for this owner. NULL: a put is over when it is answered. */
+    /* Called retry_ms after a put returned DYN_OK, if no node has acknowledged
+     * storing the set for `owner`. If this callback is NULL, a put is finished
+     * as soon as the client gets its reply. */
     int (*missed)(void *of, struct env *env, node_id owner, struct slice key,
                   struct slice set);
 };
 
-/* ---- How a coordinator grows ----
+/* ---- Changes to the coordinator ----
  *
- * Targets. The coordinator calls `targets` for the nodes to ask for the N replicas, and again
- * whenever it repeats its questions. It then asks the present stand-in of an owner, and no
- * node that is no target any more. R and W count different nodes that have answered,
- * whichever owners they stand for. The coordinator does not ask a node again, for another
- * owner, once it has answered. A node that is among the targets of a key coordinates its puts,
- * for the owner of that target. After the answer to a put, the coordinator asks no node again;
- * late confirmations still count for `missed`.
+ * Targets. The coordinator calls `targets` to find the nodes to contact for the
+ * N replicas, and calls it again on every retry. It then contacts each owner's
+ * current fallback node, and stops contacting nodes that are no longer targets.
+ * R and W count the distinct nodes that have replied, regardless of which
+ * owners they represent. Once a node has replied, the coordinator does not
+ * contact it again on behalf of another owner.
  *
- * Stand-ins. A target that is not the owner gets
- *     "hint", with the owner, instead of "merge"; it answers "hinted";
- *     "stand in", with the owner, instead of "forward"; it answers "forwarded".
- * "versions?" is the same for all targets. The coordinator calls `asked` for each of these
- * messages, and for read repair, which goes to stand-ins too.
+ * A node that is one of a key's targets coordinates puts of that key itself, on
+ * behalf of that target's owner. After replying to a put, the coordinator sends
+ * no more retries, but late acknowledgements still count for `missed`.
  *
- * Replicas. A node answers "versions?" with what it holds of the key and what it keeps for
- * others, merged, and makes a put on the same set. It merges a "hint" into what it keeps for
- * the owner, or into what it holds if it is the owner. After "stand in", it coordinates a put
- * for the owner, even if it does not suspect that owner itself. It keeps its own copy for the
- * owner, and asks the other targets as for any put.
+ * Fallback nodes. A target that is not the owner receives different messages,
+ * both of which carry the owner:
+ *     "hint" instead of "merge", to which it replies "hinted";
+ *     "stand in" instead of "forward", to which it replies "forwarded".
+ * "versions?" is the same for all targets. The coordinator calls `asked` for
+ * each of these messages. It also calls `asked` for read repair, which is sent
+ * to fallback nodes too.
  *
- * Operations have numbers below 2^63. Higher numbers belong to other parts of the node. */
+ * Replicas. A node replies to "versions?" with its own set for the key merged
+ * with its hints for the key, and applies a put to the same merged set. It
+ * merges a "hint" into its hint for the owner, or into its own set if it is the
+ * owner. On receiving "stand in", it coordinates the put on behalf of the
+ * owner, even if it does not suspect that owner itself. It keeps its own copy
+ * as a hint for the owner, and contacts the other targets as for any other put.
+ *
+ * The coordinator's operation numbers are below 2^63. Higher numbers are
+ * reserved for other parts of the node. */
 
-/* Call it once, right after coordinator_open. It copies what `around` points to. */
+/* Installs the coordinator's callbacks. Call this function once, right after
+ * coordinator_open. It copies *around. */
 void coordinator_surround(struct node *node, const struct surroundings *around);
 
-/* The rules with which the coordinator was opened. */
+/* Returns the rules that the coordinator was opened with. */
 const struct version_rules *coordinator_rules(const struct node *node);
 
 /* ---- New disks, and access to stored keys ----
  *
- * Disks. A node that has lost its store runs with a higher `disk` (program.h), and has
- * forgotten which operations it has begun. Their numbers must not come again: a node that
- * knows the number of a forwarded put takes the put for one that it has made. So all
- * operations of a disk have higher numbers than all of the disks before it. (No disk lasts for
- * 2^44 operations.)
- *     The node has also forgotten which puts it has made for others. So its "versions" carries
- * its `disk`, and "forward" and "stand in" to this node repeat that number; 0 stands for the
- * first disk. If the number is not that of the node's present disk, an earlier disk may have
- * made the put: the node makes no version, and answers DYN_EUNAVAILABLE. */
+ * Disks. A node that has lost its local store restarts with a higher `disk`
+ * number (program.h) and has no record of the operations that it started. It
+ * must not reuse their numbers, because a node that recognises the number of a
+ * forwarded put treats the put as a duplicate. All operation numbers used with
+ * one disk must therefore be higher than all numbers used with earlier disks.
+ * (You may assume fewer than 2^44 operations per disk.)
+ *
+ * The node also has no record of the puts that other nodes forwarded to it. Its
+ * "versions" replies therefore carry its `disk` number, and any "forward" or
+ * "stand in" sent to it echoes that number, where 0 means the first disk. If
+ * the number does not match the node's current disk, the put may have been
+ * applied on an earlier disk. In that case the node creates no version and
+ * replies DYN_EUNAVAILABLE. */
 
-/* Finds the first key after `after` (no bytes: the first of all), in the order of env.h, of
- * which this node holds a set as an owner. Key and set are borrowed until the handler returns
- * or changes the store. DYN_ENOENT: there is none. */
+/* Finds the first key after `after` for which this node holds a set as an
+ * owner. Keys are ordered as in env.h, and an empty `after` finds the first
+ * such key. The key and set are borrowed until the handler returns or modifies
+ * the store.
+ * DYN_ENOENT: there is no such key. */
 int coordinator_next(struct node *node, struct env *env, struct slice after,
                      struct slice *key, struct slice *set);
 
-/* Merges a set into the one that this node holds as an owner, as "merge" does. *held: the
- * result, borrowed likewise. DYN_ENOMEM; DYN_ECORRUPT: the bytes are no set; DYN_EINVAL: the
- * result is too large. */
+/* Merges a set into the set that this node holds as an owner, as "merge" does.
+ * Stores the result in *held, which is borrowed as for coordinator_next.
+ * DYN_ENOMEM: out of memory.
+ * DYN_ECORRUPT: `set` is not a valid encoded set.
+ * DYN_EINVAL: the result is too large. */
 int coordinator_merge(struct node *node, struct env *env, struct slice key,
                       struct slice set, struct slice *held);
 
-/* Removes the set that this node holds of a key as an owner; DYN_OK also if there is none.
- * (After a change of membership, a former owner keeps the set as hints for the new ones.) */
+/* Removes the set that this node holds for a key as an owner. Returns DYN_OK
+ * even if there is no such set. (After a membership change, a former owner
+ * keeps the set as hints for the new owners.) */
 int coordinator_drop(struct node *node, struct env *env, struct slice key);
 
 #endif

@@ -1,14 +1,17 @@
-/* vclock.h: vector clocks. A clock records which writes a version has seen (section
- * 4.4). You write these functions in vclock.c (lab 3).
+/* vclock.h: vector clocks, which record the writes that a version descends from
+ * (section 4.4). You implement these functions in vclock.c (lab 3).
  *
- * They are plain functions on plain data: times come in as arguments.
+ * These functions work on in-memory data only. Timestamps are passed in as
+ * arguments.
  *
- * Ownership: the caller that opened, copied or decoded a clock closes it. Pointers that
- * a function is given are borrowed until it returns.
- * Errors: see err.h. A NULL pointer is refused before anything else is checked, with
- * DYN_EINVAL, or with 0 where the result is a count. Two exceptions: vclock_close takes
- * NULL, and an array may be NULL where its capacity or length is 0. Every function that
- * returns a code may return DYN_ENOMEM. */
+ * Ownership: the caller must close every clock that it opens, copies or
+ * decodes. Pointer arguments are borrowed only for the duration of the call.
+ *
+ * Errors: see err.h. NULL pointers are checked first and rejected with
+ * DYN_EINVAL, or with 0 if the function returns a count. There are two
+ * exceptions: vclock_close accepts NULL, and an array may be NULL if its
+ * capacity or length is 0. Any function that returns an error code may return
+ * DYN_ENOMEM. */
 #ifndef DYNAMO_VCLOCK_H
 #define DYNAMO_VCLOCK_H
 
@@ -19,127 +22,147 @@
 
 /* ---- Clocks ----
  *
- * A clock has one pair (node, counter) for each node that coordinated a write which the
- * version has seen. The pair says: this version has seen the first `counter` writes of
- * that node. A node without a pair has the counter 0. */
+ * A clock has one entry, a (node, counter) pair, for each node that coordinated
+ * a write in the version's causal history. The entry means that this history
+ * includes the first `counter` writes coordinated by that node. A node with no
+ * entry has counter 0. */
 
-struct vclock; /* yours to define */
+struct vclock; /* defined by your implementation */
 
 struct vclock_pair {
     node_id node;
     uint64_t counter; /* at least 1 */
-    uint64_t time_ms; /* of that write, by its node's clock. Only truncation
-                         uses it: it says nothing about what was seen */
+    /* The time of write number `counter`, according to the node's own clock. It
+     * is used only for truncation, and carries no information about
+     * causality. */
+    uint64_t time_ms;
 };
 
-/* Opens a clock without pairs: that of a version that has seen nothing. Stores it in
- * *clock, which the caller closes. */
+/* Creates an empty clock and stores it in *clock. An empty clock represents an
+ * empty causal history. The caller must close it. */
 int vclock_open(struct vclock **clock);
 
-/* Opens a second clock with the same pairs, which the caller closes. */
+/* Creates a copy of a clock, with the same entries. The caller must close the
+ * copy. */
 int vclock_copy(struct vclock **copy, const struct vclock *clock);
 
 /* Frees the clock. NULL is allowed. */
 void vclock_close(struct vclock *clock);
 
-/* Raises the node's counter to `counter` and sets its time.
- * DYN_EINVAL: the counter is not higher than the node's present one. */
+/* Raises the node's counter to `counter` and sets the entry's timestamp.
+ * DYN_EINVAL: `counter` is not higher than the node's current counter. */
 int vclock_raise(struct vclock *clock, node_id node, uint64_t counter,
                  uint64_t time_ms);
 
-/* Raises the node's counter by 1 and sets its time.
- * DYN_ERANGE: the counter is UINT64_MAX already. */
+/* Increments the node's counter and sets the entry's timestamp.
+ * DYN_ERANGE: the counter is already UINT64_MAX. */
 int vclock_increment(struct vclock *clock, node_id node, uint64_t time_ms);
 
-/* Returns the node's counter: 0 if it has no pair. */
+/* Returns the node's counter, or 0 if the node has no entry. */
 uint64_t vclock_counter(const struct vclock *clock, node_id node);
 
-/* Returns the number of pairs, and stores the first of them: min(capacity, that
- * number), in ascending order of the node. It needs no memory. */
+/* Returns the number of entries and copies them to pairs[] in ascending order
+ * of node. If there are more than `capacity` entries, only the first `capacity`
+ * are copied. This function does not allocate memory. */
 size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
                     size_t capacity);
 
 /* ---- Order ----
  *
- * a <= b if no node's counter is higher in a than in b. Then a replica that has the
- * version of b can forget the version of a. */
+ * Vector clocks form a partial order, which represents the happens-before
+ * relation: a <= b if no node has a higher counter in a than in b. In that
+ * case, a replica that has the version with clock b can discard the version
+ * with clock a. */
 
 enum vclock_order {
     VCLOCK_EQUAL = 1,     /* a <= b and b <= a */
     VCLOCK_BEFORE = 2,    /* a <= b only: a is an ancestor of b */
     VCLOCK_AFTER = 3,     /* b <= a only */
-    VCLOCK_CONCURRENT = 4 /* neither has seen all of the other: a conflict */
+    VCLOCK_CONCURRENT = 4 /* neither a <= b nor b <= a: a conflict */
 };
 
-/* Compares two clocks: returns one of the four, whatever the times are, or DYN_EINVAL. */
+/* Compares two clocks, ignoring their timestamps. Returns an enum vclock_order
+ * value, or DYN_EINVAL. */
 int vclock_compare(const struct vclock *a, const struct vclock *b);
 
-/* Changes *into to the smallest clock that is >= both. For each node it takes the pair
- * with the higher counter; of two pairs with the same counter, the one with the later
- * time. Both arguments may be the same clock. */
+/* Sets *into to the smallest clock that is >= both clocks. For each node, the
+ * entry with the higher counter wins. If the counters are equal, the entry with
+ * the later timestamp wins. The two arguments may be the same clock. */
 int vclock_merge(struct vclock *into, const struct vclock *from);
 
 /* ---- Bytes ----
  *
- * All numbers are big-endian. First comes the number of pairs (4 bytes), then each pair,
- * in ascending order of the node: node (4), counter (8), time in ms (8). So clocks with
- * the same pairs have the same bytes. */
+ * All numbers are big-endian. The encoding consists of the number of entries (4
+ * bytes), followed by the entries in ascending order of node. Each entry
+ * consists of the node (4), the counter (8) and the timestamp in ms (8). Clocks
+ * with the same entries therefore have the same encoding. */
 
-/* Writes the clock as bytes. *length becomes their number, also with DYN_ERANGE.
- * DYN_ERANGE: there are more than `capacity`, and nothing is written to bytes[]. */
+/* Serialises the clock. Sets *length to the length of the encoding in bytes,
+ * even on DYN_ERANGE.
+ * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
 int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
                   size_t *length);
 
-/* Opens the clock that vclock_encode wrote. Stores it in *clock, which the caller
- * closes. The bytes come from the network: trust nothing in them.
- * DYN_ECORRUPT: too short, too long, a counter of 0, or nodes that do not
- * ascend. */
+/* Creates a clock from the output of vclock_encode and stores it in *clock. The
+ * caller must close it. The input comes from the network and must be treated as
+ * untrusted.
+ * DYN_ECORRUPT: the input is too short or too long, a counter is 0, or the
+ * nodes are not in strictly ascending order. */
 int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length);
 
 /* ---- Truncation (part D) ----
  *
- * A clock grows with each node that ever coordinated a write of its key. When the number
- * of pairs reaches a threshold, Dynamo drops the oldest pair, and with it information
- * that the comparison needs. Here a clock may have 10 pairs. */
+ * A clock gains an entry for every node that ever coordinates a write of its
+ * key. When the number of entries reaches a threshold, Dynamo drops the oldest
+ * entry, and so loses information that comparisons need. In this lab, a clock
+ * may have up to 10 entries. */
 
 enum { VCLOCK_PAIRS_MAX = 10 };
 
-/* Drops pairs until at most `most` are left. The pair with the earliest time goes first;
- * of several such pairs, that of the smallest node. (So all replicas that truncate the
- * same clock keep the same pairs.) With 0 no pair is left. */
+/* Removes the oldest entries until at most `most` remain. The entry with the
+ * earliest timestamp is removed first. Among entries with equal timestamps, the
+ * entry with the smallest node ID is removed first, so all replicas that
+ * truncate the same clock keep the same entries. If `most` is 0, all entries
+ * are removed. */
 int vclock_truncate(struct vclock *clock, size_t most);
 
-/* Write number i of a history, counted from 0. Its clock is made in three steps:
- * - merge the clocks of the versions that it has read;
- * - raise the counter of its node to one more than any earlier write of the history
- *   through that node has got;
- * - truncate to `most` pairs by vclock_truncate. (That may drop the new pair too, which
- *   siblings_put of siblings.h avoids.) */
+/* Write number i of a history, counting from 0. Its clock is built in three
+ * steps:
+ * - Merge the clocks of the versions that the write has read.
+ * - Raise its node's counter to one more than the highest counter assigned to
+ *   any earlier write in the history through that node.
+ * - Truncate the clock to `most` entries with vclock_truncate. (This can remove
+ *   the new entry too, which siblings_put in siblings.h avoids.) */
 struct vclock_write {
-    node_id node;     /* its coordinator */
-    uint64_t time_ms; /* by the coordinator's clock, which need not agree with
-                         any other node's */
-    uint32_t read;    /* bit k: it has read the version of write k < i */
+    node_id node; /* the coordinator of the write */
+    /* The time on the coordinator's clock, which need not agree with the clock
+     * of any other node. */
+    uint64_t time_ms;
+    /* Bit k is set if this write has read the version of write k, where
+     * k < i. */
+    uint32_t read;
 };
 
 enum { VCLOCK_WRITES_MAX = 32 };
 
-/* A history, and two of its writes that show what truncation does. */
+/* A history of writes, two of which demonstrate an effect of truncation. */
 struct vclock_history {
     struct vclock_write writes[VCLOCK_WRITES_MAX];
     size_t count;
-    size_t first, second; /* the indexes of these two writes */
+    size_t first, second; /* indexes of those two writes */
 };
 
-/* Stores a history with a false conflict: `second` has seen `first` (it has read its
- * version, or one that had seen it), yet their clocks are concurrent. `most` is
+/* Builds a history in which truncation causes a false conflict. `second`
+ * descends from `first`, meaning that it has read the version of `first` or a
+ * descendant of that version, and yet their clocks are concurrent. `most` is
  * 1 .. VCLOCK_PAIRS_MAX.
  * DYN_EINVAL: `most` is out of range. */
 int vclock_false_conflict(struct vclock_history *history, size_t most);
 
-/* Stores a history with a lost write: neither of the two has seen the other, yet the
- * clock of `first` is before that of `second`. A replica that gets both drops `first`.
- * Without truncation the two clocks would be concurrent.
+/* Builds a history in which truncation causes a lost write. Neither `first` nor
+ * `second` descends from the other, and yet the clock of `first` is before the
+ * clock of `second`. A replica that receives both therefore discards `first`.
+ * Without truncation, the two clocks would be concurrent.
  * DYN_EINVAL: `most` is out of range. */
 int vclock_lost_write(struct vclock_history *history, size_t most);
 

@@ -1,20 +1,25 @@
-/* view.h: which nodes belong to the store, as a history of joins and leaves that nodes
- * send each other (section 4.8.1). You write these functions in view.c (lab 4, part F).
+/* view.h: cluster membership, represented as a history of joins and leaves that
+ * nodes exchange (section 4.8.1). You implement these functions in view.c
+ * (lab 4, part F).
  *
- * No node is taken out because it does not answer. Nodes join and leave because an
- * administrator says so, to any node of the store. Several administrators may say different
- * things to several nodes at the same time. All nodes must end with the same members and
- * the same placement all the same. So a view is a set of changes, and everything else
- * follows from that set.
+ * A node is never removed just because it is unreachable. Nodes join and leave
+ * only on an administrator's command, which can be submitted to any node in the
+ * cluster. Several administrators may submit conflicting commands to different
+ * nodes concurrently, and all nodes must still converge on the same members and
+ * the same placement. A view is therefore a set of changes, and everything else
+ * is derived from that set.
  *
- * These are plain functions on plain data.
+ * These functions work on in-memory data only.
  *
- * Ownership: the caller that opened or decoded a view closes it. A function borrows the
- * pointers that it is given until it returns.
- * Errors: see err.h. A NULL pointer is refused before anything else, with DYN_EINVAL, or
- * with 0 where the result is a count. But view_close accepts NULL, and an array may be
- * NULL where its capacity or length is 0. If several errors hold, the one that is listed
- * first is returned. Every function that returns a code may return DYN_ENOMEM. */
+ * Ownership: the caller must close every view that it opens or decodes. Pointer
+ * arguments are borrowed only for the duration of the call.
+ *
+ * Errors: see err.h. NULL pointers are checked first and rejected with
+ * DYN_EINVAL, or with 0 if the function returns a count. There are two
+ * exceptions: view_close accepts NULL, and an array may be NULL if its capacity
+ * or length is 0. If several errors apply, a function returns the error that is
+ * listed first. Any function that returns an error code may return
+ * DYN_ENOMEM. */
 #ifndef DYNAMO_VIEW_H
 #define DYNAMO_VIEW_H
 
@@ -30,56 +35,65 @@
 enum view_kind { VIEW_JOIN = 1, VIEW_LEAVE = 2 };
 
 struct view_change {
-    uint64_t stamp;  /* at least 1 */
-    node_id by;      /* the node that the administrator said it to */
-    node_id node;    /* the node that joins or leaves */
-    uint32_t kind;   /* of enum view_kind */
-    uint32_t weight; /* of a join 1 .. RING_WEIGHT_MAX (ring.h), of a leave 0 */
+    uint64_t stamp; /* logical timestamp; at least 1 */
+    node_id by;     /* the node that received the administrator's command */
+    node_id node;   /* the node that joins or leaves */
+    uint32_t kind;  /* an enum view_kind value */
+    /* 1 .. RING_WEIGHT_MAX (ring.h) for a join, 0 for a leave */
+    uint32_t weight;
 };
 
-/* Changes are ordered by `stamp`, then by `by`, `node`, `kind` and `weight`, each as a
- * number. Two changes that are equal in all five are one change, and a view has it once. */
+/* Changes are ordered numerically by `stamp`, then by `by`, `node`, `kind` and
+ * `weight`. Two changes that are equal in all five fields are the same change,
+ * which a view contains only once. */
 
-struct view; /* yours to define */
+struct view; /* defined by your implementation */
 
-/* Opens a view without changes and stores it in *view. The caller closes it. */
+/* Creates a view with no changes and stores it in *view. The caller must close
+ * it. */
 int view_open(struct view **view);
 
 /* Frees the view. NULL is allowed. */
 void view_close(struct view *view);
 
-/* Adds a change that is said to node `by` now: `node` joins, or leaves. The change's stamp
- * is one more than the highest stamp in the view, whichever node that one was said to. In a
- * view without changes it is 1.
- * DYN_EINVAL: the weight is out of range. DYN_EEXIST: the node that joins is a member
- * already (see view_members). DYN_ENOENT: the node that leaves is not a member.
+/* Adds a join or leave of `node` that an administrator has just submitted to
+ * node `by`. The change's stamp is one more than the highest stamp in the view,
+ * regardless of which node received that earlier change. In an empty view, the
+ * stamp is 1.
+ * DYN_EINVAL: the weight is out of range.
+ * DYN_EEXIST: the joining node is already a member (see view_members).
+ * DYN_ENOENT: the leaving node is not a member.
  * DYN_ERANGE: the highest stamp is UINT64_MAX. */
 int view_join(struct view *view, node_id by, node_id node, uint32_t weight);
 int view_leave(struct view *view, node_id by, node_id node);
 
-/* Adds to `into` all changes of `from`. Both may be the same view. */
+/* Adds all changes in `from` to `into`. The two arguments may be the same
+ * view. */
 int view_merge(struct view *into, const struct view *from);
 
-/* Returns how many changes there are, and stores the first min(capacity, that number) of
- * them, in their order. */
+/* Returns the number of changes and copies them to changes[] in order. If there
+ * are more than `capacity` changes, only the first `capacity` are copied. */
 size_t view_changes(const struct view *view, struct view_change *changes,
                     size_t capacity);
 
-/* ---- What follows from them ----
+/* ---- Members and ring ----
  *
- * The members follow from the changes, which are applied in their order to a store without
- * members. The join of a node that is a member already is skipped, and so is the leave of a
- * node that is not a member. So if a node joins twice at the same time, the first join in
- * that order counts, with its weight, and the other one does not. */
+ * The members are computed by applying the changes in order to an empty
+ * cluster. A join is skipped if the node is already a member, and a leave is
+ * skipped if the node is not a member. If a node joins twice concurrently, the
+ * join that sorts first therefore takes effect, with its weight, and the other
+ * join is ignored. */
 
-/* Returns how many members there are in the end, and stores the first min(capacity, that
- * number) of them, in ascending order. */
+/* Returns the number of members after all changes and lists them in ascending
+ * order. If there are more than `capacity` members, only the first `capacity`
+ * are stored. */
 size_t view_members(const struct view *view, node_id *members, size_t capacity);
 
-/* Makes the ring of a view. It opens a ring and calls ring_join or ring_leave for every
- * change, in their order, including the changes that are skipped here. If these calls
- * refuse a change, that is no error, whatever the reason. The exception is DYN_ENOMEM: then
- * there is no ring. The ring is stored in *ring, and the caller closes it.
+/* Builds the ring for a view. Opens a ring and calls ring_join or ring_leave
+ * for every change in order, including the changes that the view itself skips.
+ * If one of those calls rejects a change, the error is ignored, except that
+ * DYN_ENOMEM makes this function fail without a ring. The ring is stored in
+ * *ring, and the caller must close it.
  * DYN_EINVAL: as for ring_open. */
 int view_ring(const struct view *view, const struct ring_config *config,
               struct ring **ring);
@@ -87,28 +101,31 @@ int view_ring(const struct view *view, const struct ring_config *config,
 /* ---- Bytes ----
  *
  * All numbers are big-endian:
- *     4 bytes   how many changes there are
- *     of each, in their order:
+ *     4 bytes   the number of changes
+ *     then, for each change in order:
  *     8         stamp
  *     4         by
  *     4         node
  *     1         kind
  *     4         weight
- * So views with the same changes have the same bytes. */
+ * Views with the same changes therefore have the same encoding. */
 
-/* Writes the view as bytes. *length becomes their number, also with DYN_ERANGE.
- * DYN_ERANGE: the length exceeds `capacity`. Nothing is written to bytes[]. */
+/* Serialises the view. Sets *length to the length of the encoding in bytes,
+ * even on DYN_ERANGE.
+ * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
 int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
                 size_t *length);
 
-/* Computes the MD5 of these bytes. Two nodes with the same hash have nothing to send each
- * other. */
+/* Computes the MD5 of the view's encoding. Two nodes with the same hash have no
+ * changes to exchange. */
 int view_hash(const struct view *view, struct digest *hash);
 
-/* Opens the view that view_encode wrote and stores it in *view. The caller closes it. The
- * bytes come from the network: trust nothing in them.
- * DYN_ECORRUPT: the bytes are too short or too long, their changes do not ascend, or a
- * change breaks a rule of struct view_change. */
+/* Creates a view from the output of view_encode and stores it in *view. The
+ * caller must close it. The input comes from the network and must be treated as
+ * untrusted.
+ * DYN_ECORRUPT: the input is too short or too long, the changes are not in
+ * strictly ascending order, or a change violates a rule of struct
+ * view_change. */
 int view_decode(struct view **view, const uint8_t *bytes, size_t length);
 
 #endif
