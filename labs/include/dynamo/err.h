@@ -1,28 +1,31 @@
-/* err.h: the results that every function of the contracts returns.
+/* err.h: the error codes and error conventions shared by all headers.
  *
- * A function that can fail returns an int: DYN_OK (0), or one of the negative codes below.
- * A function that fails changes nothing and writes no result, unless its own comment says
- * more. If an array has more room than the result needs, the function does not write to
- * the rest. The entries of a struct's array beyond its `count` may have any value.
+ * A function that can fail returns an int: DYN_OK (0) or one of the negative
+ * codes below. Unless its comment says otherwise, a function that fails changes
+ * no state and writes no output. If an output array is larger than the result,
+ * the function leaves the remaining elements untouched. In a struct, array
+ * elements beyond `count` may have any value.
  *
- * If several errors apply, the function returns the one that its comment lists first,
- * unless the comment says otherwise. A NULL pointer is reported before all other errors.
+ * If several errors apply, a function returns the error that its comment lists
+ * first, unless the comment says otherwise. A NULL pointer is reported before
+ * any other error.
  *
- * DYN_ENOMEM may come before the rest: a function that decodes bytes may allocate memory
- * before it has found all damage, but never more than those bytes can hold. */
+ * DYN_ENOMEM may take precedence over the remaining errors. A decoder may
+ * allocate memory before it has fully validated its input, but never more
+ * memory than an input of that size could require. */
 #ifndef DYNAMO_ERR_H
 #define DYNAMO_ERR_H
 
 #define DYN_ERRORS(X)                                                          \
-    X(DYN_EINVAL, -1, "an argument is outside the range its contract states")  \
-    X(DYN_ENOMEM, -2, "no memory could be had")                                \
-    X(DYN_EEXIST, -3, "it is there already")                                   \
-    X(DYN_ENOENT, -4, "it is not there")                                       \
-    X(DYN_ERANGE, -5, "more was asked for than there is room or nodes for")    \
-    X(DYN_ECORRUPT, -6, "the encoded bytes are damaged or inconsistent")       \
-    X(DYN_ETODO, -7, "the function is not written yet")                        \
+    X(DYN_EINVAL, -1, "an argument is outside its documented range")           \
+    X(DYN_ENOMEM, -2, "out of memory")                                         \
+    X(DYN_EEXIST, -3, "the item already exists")                               \
+    X(DYN_ENOENT, -4, "the item was not found")                                \
+    X(DYN_ERANGE, -5, "a size limit was exceeded or there are too few nodes")  \
+    X(DYN_ECORRUPT, -6, "the encoded data is corrupt or inconsistent")         \
+    X(DYN_ETODO, -7, "the function is not implemented yet")                    \
     X(DYN_EUNAVAILABLE, -8, "too few nodes answered in time")                  \
-    X(DYN_EUNKNOWN, -9, "it is of a kind that is not known here")              \
+    X(DYN_EUNKNOWN, -9, "the message or request type is unknown")              \
     X(DYN_EIO, -10, "the store could not be read or written")
 
 enum dyn_error {
@@ -32,8 +35,9 @@ enum dyn_error {
 #undef DYN_ERROR_ENTRY
 };
 
-/* The name of an error, such as "DYN_EINVAL", and its meaning in words. Both are constant
- * strings. For an unknown code they are "DYN_E?" and "an unknown error". */
+/* Returns an error code's name, such as "DYN_EINVAL", or its description. Both
+ * are constant strings. For an unknown code, the name is "DYN_E?" and the
+ * description is "an unknown error". */
 const char *dyn_error_name(int code);
 const char *dyn_error_text(int code);
 
