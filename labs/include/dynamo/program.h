@@ -71,11 +71,12 @@ struct program {
     void (*close)(struct node *node);
 };
 
-/* The programs of the labs, and the files that define them. */
+/* The programs of the labs, and the files that define them. The lab 4 program
+ * is provided. */
 extern const struct program register_program; /* lab 2, register.c */
 extern const struct program masking_program;  /* lab 2, masking.c */
 extern const struct program vclock_program;   /* lab 3, coordinator.c */
 extern const struct program dvv_program;      /* lab 3, dvv.c */
-extern const struct program failure_program;  /* lab 4, provided */
+extern const struct program failure_program;  /* lab 4, dynamo_node.c */
 
 #endif
