@@ -1,8 +1,8 @@
 # For editors and hosted workspaces. PCs and Arm machines each build it for their own kind.
 FROM debian:12
-COPY labs/packages.txt labs/install-packages.sh /opt/labs/
+COPY labs/packages.txt labs/scripts/install-packages.sh /opt/labs/
 RUN apt-get update -qq \
- && sh /opt/labs/install-packages.sh student debug figures \
+ && sh /opt/labs/scripts/install-packages.sh student debug figures \
  && apt-get install -y -qq --no-install-recommends ca-certificates git less sudo \
  && rm -rf /var/lib/apt/lists/* /opt/labs \
  && useradd --create-home --shell /bin/bash student \

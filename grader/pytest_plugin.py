@@ -22,20 +22,21 @@ from weakref import WeakKeyDictionary
 
 import pytest
 
-from grader import options, version
-from grader import result as results
-from grader.bench import Bench, Parked
-from grader.errors import GraderError, StoreError
+from grader.common import options
+from grader.common.errors import GraderError, StoreError
+from grader.common.students import Source, person
+from grader.common.text import one_line, visible
+from grader.grading.job import EXIT_STORE, Job, unpacked
+from grader.grading.judge_process import Verdict
+from grader.grading.reference_files import wanted
+from grader.grading.submission_run import Bench, Parked
 from grader.intake.archives import archive_stem
-from grader.intake.take import take
-from grader.job import EXIT_STORE, Job, unpacked
-from grader.judge import Verdict
-from grader.reference import wanted
-from grader.result import Attempt, Build, Measure, Need, Result, TestResult
-from grader.sandbox import Level, Shelter
-from grader.students import Source, person
-from grader.text import one_line, visible
-from labs.lab import Lab, Test, load_lab
+from grader.intake.read_submission import take
+from grader.results import result as results
+from grader.results import version
+from grader.results.result import Attempt, Build, Measure, Need, Result, TestResult
+from grader.sandbox.slot import Level, Shelter
+from labs.course.lab import Lab, Test, load_lab
 
 PARKED = "parked"
 STORE_S = 0.1  # seconds of judging that may be lost with the process
@@ -129,7 +130,7 @@ def _asked(config: pytest.Config, lab: Lab) -> Job:
     problem = None if path.exists() else f"There is no {path.name}."
     lab_version = given.lab_version or version.lab_version(lab, chosen)
     level = (
-        chosen.module("sandbox").detect(chosen.confine, chosen.sandbox)
+        chosen.module("sandbox.slot").detect(chosen.confine, chosen.sandbox)
         if given.sandbox_reason is None
         else Level(chosen.sandbox, given.sandbox_reason)
     )

@@ -24,14 +24,20 @@ import sys
 import tempfile
 from pathlib import Path
 
-import package
-import source
-from source import HandoutError, expand, expand_common_guide, expand_guide, text_of
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # run by its path
 
-from labs.errors import UserError
-from labs.lab import Lab, find_lab, load_lab
-from labs.syllabus import chosen
-from labs.syllabus import parse as parse_syllabus
+from handouts.tools import directives, package
+from handouts.tools.directives import (
+    HandoutError,
+    expand,
+    expand_common_guide,
+    expand_guide,
+    text_of,
+)
+from labs.course.errors import UserError
+from labs.course.lab import Lab, find_lab, load_lab
+from labs.course.syllabus import chosen
+from labs.course.syllabus import parse as parse_syllabus
 
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
@@ -101,8 +107,8 @@ def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
             "--toc-depth=3",
             "--shift-heading-level-by=1",
             "--highlight-style=tango",
-            f"--template={HANDOUTS / 'template.html'}",
-            f"--css={HANDOUTS / 'style.css'}",
+            f"--template={HANDOUTS / 'tools/template.html'}",
+            f"--css={HANDOUTS / 'tools/style.css'}",
             f"--resource-path={HANDOUTS}",
             f"--output={page}",
         ],
@@ -123,7 +129,9 @@ def data_url(drawing: str, lab: Lab | None) -> str:
             "or correct its name in the text"
         ) from None
     if lab is not None:
-        content = source.select(content.decode(), source.true_names(lab)).encode()
+        content = directives.select(
+            content.decode(), directives.true_names(lab)
+        ).encode()
     return f"data:image/svg+xml;base64,{base64.b64encode(content).decode()}"
 
 

@@ -4,7 +4,7 @@ Each step's output goes to build/prove/STEP.log; the end of it is shown when the
 step fails. Skipped tests are listed by reason below their step, and count neither as
 passed nor as failed. The last line is `N passed, N failed`, over all steps.
 
-    python3 tests/prove.py [--jobs N] [--steps lint,mutants]
+    python3 -m tests.prove [--jobs N] [--steps lint,mutants]
 """
 
 from __future__ import annotations
@@ -29,11 +29,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import FrameType
 
+from labs.course.lab import SUITES, Lab, all_labs
+
 ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT))
-
-from labs.lab import SUITES, Lab, all_labs  # noqa: E402
-
 LABS = all_labs()
 THOROUGH = os.environ.get("THOROUGH") == "1"  # `make test-more`
 MORE = (
@@ -154,7 +152,7 @@ def gtest(name: str, command: list[str], cores: int = 1) -> Step:
 def reference(lab: Lab) -> Step:
     """Both suites of a lab on the reference solution."""
     hosts = "build/hosts/solution"
-    judge = ["sh", "labs/run-judges.sh", ""]
+    judge = ["sh", "labs/scripts/run-judges.sh", ""]
     judge += [f"build/judge/{lab.id}-{suite}" for suite in SUITES]
     judge += ["--", f"--host={hosts}/{lab.id}/host", f"--lab={lab.path}"]
     judge += ["--source=solution", f"--steps={hosts}/failures"]
@@ -178,7 +176,7 @@ def figures(lab: Lab) -> Step:
     program = f"build/hosts/solution/{lab.id}-figures"
     if THOROUGH and lab.needs:
         program += "-reference"
-    command = [PYTHON, f"handouts/figures/draw_{lab.id}.py", "--check"]
+    command = [PYTHON, "-m", f"handouts.plots.{lab.id}_plot", "--check"]
     command += [f"--program={program}", f"--out=build/figures/{lab.id}-check"]
     return Step(f"figures-{lab.id}", command, by_status)
 

@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Iterator, Optional
 
-from grader.errors import GraderError
+from grader.common.errors import GraderError
+from grader.common.text import number, one_line
 from grader.grades import identity
-from grader.result import Result
-from grader.stored import everything
-from grader.text import number, one_line
+from grader.results.reader import everything
+from grader.results.result import Result
 
 
 @dataclass(frozen=True)

@@ -23,15 +23,15 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Callable, Iterable, Sequence
 
-from grader.caller import COMMAND
-from grader.errors import GraderError
-from grader.grades import course, identity
-from grader.grades.course import Book, Row
+from grader.common.errors import GraderError
+from grader.common.paths import COMMAND
+from grader.common.text import number, one_line, visible
+from grader.grades import class_results, identity
+from grader.grades.class_results import Book, Row
 from grader.grades.identity import loose
 from grader.grades.roster import Roster, importable
-from grader.result import Result
-from grader.text import number, one_line, visible
-from labs.lab import Lab
+from grader.results.result import Result
+from labs.course.lab import Lab
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
 SUM = "Final Points"
@@ -86,7 +86,7 @@ def scores(row: Row) -> list[str]:
 
 def rows(books: Sequence[Book]) -> list[list[str]]:
     table = []
-    for row in course.rows(books):
+    for row in class_results.rows(books):
         student = row.student
         # A folder's name is best a login; a name that Canvas made of a file is none.
         login = student.login or ("" if student.canvas else student.name)
@@ -113,7 +113,7 @@ def to_csv(books: Sequence[Book], column: str | None = None) -> str:
 
 def doubts(books: Sequence[Book]) -> list[str]:
     """Warnings about the students in the table, a sentence each."""
-    found = [f"{a} and {b}" for a, b in map(_names, course.people(books).doubts)]
+    found = [f"{a} and {b}" for a, b in map(_names, class_results.people(books).doubts)]
     return [
         *_several(books),
         *([f"kept apart, but maybe one student: {listed(found)}"] if found else []),
@@ -129,7 +129,7 @@ def _several(books: Sequence[Book]) -> list[str]:
     """Students who have several submissions to one lab."""
     found = [
         f"{row.student.name} ({entry.lab.id})"
-        for row in course.rows(books)
+        for row in class_results.rows(books)
         for entry in row.entries
         if entry.others
     ]
@@ -139,7 +139,7 @@ def _several(books: Sequence[Book]) -> list[str]:
 def for_canvas(labs: Sequence[Lab], place: Path) -> str:
     """How the grades get there. Canvas deletes a score where a cell is empty, so it
     must not import the table that knows nothing of its scores."""
-    words = [*COMMAND, "collect", *course.flags(labs, place)]
+    words = [*COMMAND, "collect", *class_results.flags(labs, place)]
     command = shlex.join([*words, "--roster", "canvas.csv", "--to", "import.csv"])
     return (
         "For Canvas: export its gradebook as canvas.csv, then run "
@@ -272,7 +272,7 @@ def fill(
     for group in people.groups:
         if group[-1].place == 0:
             continue  # has handed in nothing
-        row = course.row_of(books, group, first=1)
+        row = class_results.row_of(books, group, first=1)
         mine = [lines[member.index] for member in group if member.place == 0]
         for line in mine:
             filling.write(line, row, roster.students[line].name)

@@ -4,11 +4,11 @@ import json
 from pathlib import Path
 from typing import Any
 
-from grader.errors import GraderError
-from grader.grades.course import Row
-from grader.grades.studentview import NOT_RUN, Shown, view
-from grader.result import write_whole
-from grader.text import OUTPUT_MAX, cut, one_line
+from grader.common.errors import GraderError
+from grader.common.text import OUTPUT_MAX, cut, one_line
+from grader.grades.class_results import Row
+from grader.grades.visibility import NOT_RUN, Shown, view
+from grader.results.result import write_whole
 
 
 def results_json(row: Row) -> dict[str, Any]:

@@ -21,7 +21,7 @@ from itertools import chain
 from operator import attrgetter
 from typing import Callable, Collection, Iterable, Iterator, Sequence
 
-from grader.students import Student
+from grader.common.students import Student
 
 Tokens = Callable[[Student], set[str]]
 # Letters that Unicode does not take apart, as they are written in plain ones.

@@ -4,8 +4,8 @@ named and their messages are whole."""
 import xml.etree.ElementTree as xml
 from typing import Iterable
 
-from grader.result import Result
-from grader.text import visible
+from grader.common.text import visible
+from grader.results.result import Result
 
 
 def to_xml(results: Iterable[Result]) -> bytes:

@@ -3,12 +3,12 @@
 from pathlib import Path
 from typing import Sequence
 
-from grader.errors import GraderError
-from grader.folders import out_folder
-from grader.grades.course import results_folder
-from grader.result import HISTORY_MAX, Attempt, Result, load, next_path
-from grader.stored import grades_in
-from labs.lab import Lab
+from grader.common.errors import GraderError
+from grader.grades.class_results import results_folder
+from grader.results.folders import out_folder
+from grader.results.reader import grades_in
+from grader.results.result import HISTORY_MAX, Attempt, Result, load, next_path
+from labs.course.lab import Lab
 
 
 def _in_order(path: Path) -> list[Result]:

@@ -14,9 +14,9 @@ from itertools import compress, count
 from operator import ne
 from typing import Any, NamedTuple, Sequence
 
-from grader.result import Measure, Result, TestResult, parse_test
-from grader.stored import Stored
-from labs.lab import Lab, Test
+from grader.results.reader import Stored
+from grader.results.result import Measure, Result, TestResult, parse_test
+from labs.course.lab import Lab, Test
 
 # These begin a line, as no text in JSON does.
 MS = b',\n   "ms": '

@@ -8,14 +8,14 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
-from grader import version
-from grader.caller import COMMAND, INSTALLED
-from grader.errors import GraderError
-from grader.grades import course
-from grader.grades.course import Book
-from grader.options import Options
-from grader.result import Result
-from labs.lab import Lab
+from grader.common.errors import GraderError
+from grader.common.options import Options
+from grader.common.paths import COMMAND, INSTALLED
+from grader.grades import class_results
+from grader.grades.class_results import Book
+from grader.results import version
+from grader.results.result import Result
+from labs.course.lab import Lab
 
 
 @dataclass(frozen=True)
@@ -105,7 +105,7 @@ def of(book: Book, options: Options) -> Outdated:
 def sentence(old: Outdated, place: Path) -> str:
     """How many there are, why, and what to do; `place` holds the lab's results."""
     lab = old.lab
-    flags = course.flags([lab], place)
+    flags = class_results.flags([lab], place)
     again = shlex.join([*COMMAND, "regrade", *flags])
     whole = f"make grade SUBMISSIONS=folder LAB={flags[1]}"
     if INSTALLED or "--out" in flags:

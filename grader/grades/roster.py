@@ -21,10 +21,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Sequence
 
-from grader.errors import GraderError
+from grader.common.errors import GraderError
+from grader.common.students import Student
+from grader.common.text import one_line
 from grader.grades.identity import loose
-from grader.students import Student
-from grader.text import one_line
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"

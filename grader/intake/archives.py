@@ -1,6 +1,7 @@
 """Archives that students hand in: opened in a sandbox, or refused with a reason.
 
-unpack.py is the program that runs in the sandbox. What comes back from there is parsed
+unpack_main.py is the program that runs in the sandbox. What comes back from there is
+parsed
 without trust. What a student must change is a Refusal; an OSError is a fault of ours.
 """
 
@@ -17,15 +18,15 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Optional
 
-from grader.confined import NO_ENVIRONMENT
-from grader.intake import unpack
-from grader.intake.files import Piece, Refusal, checked, read_regular, shown
-from grader.sandbox import Shelter, Slot
-from grader.wrap import BUILD_LIMITS
-from labs.lab import Limits
+from grader.intake import unpack_main
+from grader.intake.folder_reader import Piece, Refusal, checked, read_regular, shown
+from grader.sandbox.command_prefix import BUILD_LIMITS
+from grader.sandbox.process import NO_ENVIRONMENT
+from grader.sandbox.slot import Shelter, Slot
+from labs.course.lab import Limits
 
 PYTHON = "/usr/bin/python3"
-PROGRAM = Path(unpack.__file__)
+PROGRAM = Path(unpack_main.__file__)
 NOBODY = 65534
 WIDEST = 4  # bytes of a character in the widest encoding, UTF-32
 DAMAGED = (
@@ -54,7 +55,7 @@ class Unpacked:
 
 _ENDING = re.compile(
     r"(\.(tar|cpio))?("
-    + "|".join(re.escape(ending.decode()) for ending in unpack.ARCHIVES)
+    + "|".join(re.escape(ending.decode()) for ending in unpack_main.ARCHIVES)
     + r")$",
     re.IGNORECASE,
 )
@@ -132,7 +133,7 @@ def _unsheltered(files: Mapping[str, bytes], words: list[str]) -> Found:
     for itself."""
     with tempfile.TemporaryDirectory(prefix="archives-") as folder:
         place = Path(folder)
-        program, out = place / "unpack.py", place / "out"
+        program, out = place / "unpack_main.py", place / "out"
         shutil.copyfile(PROGRAM, program)
         out.mkdir()
         for name, data in files.items():
@@ -164,7 +165,7 @@ def _unsheltered(files: Mapping[str, bytes], words: list[str]) -> Found:
 
 def _found(path: Path) -> bytes:
     try:
-        return read_regular(path, 2 * unpack.FOUND_MAX)
+        return read_regular(path, 2 * unpack_main.FOUND_MAX)
     except (FileNotFoundError, Refusal):
         return b""
 
@@ -175,7 +176,7 @@ def _fault(found: bytes, status: int, reason: str, output: bytes) -> Refusal | N
     if status == 0:
         return None
     said = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
-    if status == unpack.NO_ROOM:
+    if status == unpack_main.NO_ROOM:
         raise OSError(errno.ENOSPC, "there is no room to open an archive")
     if "No module named 'libarchive" in said or "libarchive.so" in said:
         raise OSError(
@@ -202,9 +203,9 @@ def _fault(found: bytes, status: int, reason: str, output: bytes) -> Refusal | N
 def _records(found: bytes) -> Iterator[tuple[int, int, bytes, bytes]]:
     """As far as they are whole."""
     at = 0
-    while at + unpack.HEAD.size <= len(found):
-        kind, depth, name, data = unpack.HEAD.unpack_from(found, at)
-        at += unpack.HEAD.size
+    while at + unpack_main.HEAD.size <= len(found):
+        kind, depth, name, data = unpack_main.HEAD.unpack_from(found, at)
+        at += unpack_main.HEAD.size
         if at + name + data > len(found):
             return
         yield kind, depth, found[at : at + name], found[at + name : at + name + data]
@@ -219,10 +220,10 @@ def _parsed(
     for kind, depth, name, data in _records(found):
         if len(done) == len(archives):
             break
-        if kind == unpack.END:
+        if kind == unpack_main.END:
             done.append(now)
             now = Unpacked([])
-        elif kind != unpack.READY and now.refusal is None:
+        elif kind != unpack_main.READY and now.refusal is None:
             try:
                 _take(
                     now.pieces,
@@ -252,16 +253,17 @@ def _take(
     archive: Packed,
     limits: Limits,
 ) -> None:
-    if kind >= unpack.REFUSED:
+    if kind >= unpack_main.REFUSED:
         raise _why(kind, os.fsdecode(data) or archive.name, limits)
     parts = (*archive.parts, *member(name))
-    if kind == unpack.LISTED or not parts:
+    if kind == unpack_main.LISTED or not parts:
         return
     problem = {
-        unpack.LARGE: f"{shown(name)} is larger than {limits.source_kb} KB.",
-        unpack.LOCKED: f"{shown(name)} is encrypted. "
+        unpack_main.LARGE: f"{shown(name)} is larger than {limits.source_kb} KB.",
+        unpack_main.LOCKED: f"{shown(name)} is encrypted. "
         "Make the archive without a password.",
-        unpack.BROKEN: f"{shown(name)} cannot be unpacked. Make the archive again, as "
+        unpack_main.BROKEN: f"{shown(name)} cannot be unpacked. Make the archive "
+        "again, as "
         "a .zip, and look into it before handing in.",
     }.get(kind)
     pieces.append(Piece(parts, data if problem is None else Refusal(problem)))
@@ -270,16 +272,19 @@ def _take(
 def _why(kind: int, name: str, limits: Limits) -> Refusal:
     return Refusal(
         {
-            unpack.MANY: f"It holds more than {limits.entries} files. "
+            unpack_main.MANY: f"It holds more than {limits.entries} files. "
             "Hand in only the files of this lab.",
-            unpack.BIG: f"The archive unpacks to more than {limits.unpacked_kb} KB. "
+            unpack_main.BIG: f"The archive unpacks to more than {limits.unpacked_kb} "
+            "KB. "
             "Hand in only the files of this lab.",
-            unpack.LINK: f"{shown(name)} is a link or a device. "
+            unpack_main.LINK: f"{shown(name)} is a link or a device. "
             "Hand in regular files only.",
-            unpack.PASSWORD: "The archive is encrypted. Make it without a password.",
-            unpack.DEEP: f"{shown(name)} is in archives within archives. "
+            unpack_main.PASSWORD: "The archive is encrypted. Make it without "
+            "a password.",
+            unpack_main.DEEP: f"{shown(name)} is in archives within archives. "
             "Hand in one archive.",
-            unpack.UNNAMED: "It holds a name that cannot be decoded. Name the files "
+            unpack_main.UNNAMED: "It holds a name that cannot be decoded. Name the "
+            "files "
             "with plain letters.",
         }.get(kind, DAMAGED)
     )

@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from functools import lru_cache, partial
 from pathlib import Path
 
-from grader.errors import GraderError
-from grader.intake import unpack
+from grader.common.errors import GraderError
+from grader.intake import unpack_main
 from grader.intake.archives import member
-from grader.intake.files import Leaf, Refusal, shown
-from labs.lab import Limits
+from grader.intake.folder_reader import Leaf, Refusal, shown
+from labs.course.lab import Limits
 
 
 class ClassZip:
@@ -50,7 +50,7 @@ class ClassZip:
             if not name.startswith(prefix):
                 return
             inside = name.removeprefix(prefix)
-            if unpack.is_noise([os.fsencode(part) for part in inside.split("/")]):
+            if unpack_main.is_noise([os.fsencode(part) for part in inside.split("/")]):
                 continue
             left -= 1
             if left < 0:

@@ -11,8 +11,8 @@ import re
 import unicodedata
 from collections.abc import Collection
 from functools import cache
-from labs.lab import ROOT
 
+from labs.course.lab import ROOT
 
 _ENDINGS = re.compile(r"\.c(\.(c|txt|text))*$")
 # What browsers, Windows and Canvas add for a second file of one name.

@@ -7,9 +7,9 @@ from collections import Counter
 from pathlib import Path
 from typing import Any
 
-from grader.errors import GraderError
+from grader.common.errors import GraderError
+from grader.common.students import Source, Student, safe_name
 from grader.intake import class_zip
-from grader.students import Source, Student, safe_name
 
 METADATA = "submission_metadata.yml"
 METADATA_MAX = 50_000_000  # bytes

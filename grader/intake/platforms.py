@@ -19,9 +19,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from grader.common.students import Source, Student, Upload, composed, safe_name
 from grader.intake.file_names import before_canvas
-from grader.intake.files import shown
-from grader.students import Source, Student, Upload, composed, safe_name
+from grader.intake.folder_reader import shown
 
 
 @dataclass(frozen=True)

@@ -18,8 +18,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Literal
 
-from labs.lab import ROOT
-from labs.whole import whole
+from labs.course.lab import ROOT
+from labs.course.merged_source import whole
 
 # A pupil's upload: names and contents of files, in the order in which they came.
 Upload = list[tuple[str, bytes]]

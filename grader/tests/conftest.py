@@ -11,15 +11,15 @@ from typing import Any, Iterator
 
 import pytest
 
-from grader import run
-from grader.cli import main
-from grader.intake.survey import only, survey
-from grader.options import Options
-from grader.progress import Tally
-from grader.result import Result, load
-from grader.sandbox import Level
+from grader.cli.parser import main
+from grader.common.options import Options
+from grader.grading import scheduler
+from grader.grading.progress import Tally
+from grader.intake.find_submissions import only, survey
+from grader.results.result import Result, load
+from grader.sandbox.slot import Level
 from grader.tests.kept_forks import KeptForks
-from labs.lab import ROOT, Lab, load_lab
+from labs.course.lab import ROOT, Lab, load_lab
 
 HERE = Path(__file__).parent
 TOOLBOX = "grader.tests.fake_toolbox"
@@ -74,7 +74,7 @@ class Course:
         (folder / "ring.c").write_text(script)
         return folder
 
-    def plan(self, **more: Any) -> run.Plan:
+    def plan(self, **more: Any) -> scheduler.Plan:
         options = Options(
             kit=self.root / "kit",
             judges=self.root / "judge",
@@ -82,7 +82,7 @@ class Course:
             toolbox=TOOLBOX,
         )
         given = {f.name: more.pop(f.name) for f in fields(options) if f.name in more}
-        plan = run.Plan(
+        plan = scheduler.Plan(
             lab=self.lab,
             submissions=self.submissions,
             out=self.out,
@@ -92,7 +92,7 @@ class Course:
 
     def grade(self, *names: str, **more: Any) -> Tally:
         plan = self.plan(**more)
-        return run.grade(plan, only(survey(plan.submissions).sources, names))
+        return scheduler.grade(plan, only(survey(plan.submissions).sources, names))
 
     def result(self, student: str) -> Result:
         result = load(self.out / "results" / f"{student}.json")
@@ -199,7 +199,7 @@ def folder() -> Iterator[Path]:
 @pytest.fixture(scope="session")
 def confine() -> Iterator[Path]:
     """The launcher, built here."""
-    sources = sorted(map(str, (HERE.parent / "confine").glob("*.c")))
+    sources = sorted(map(str, (HERE.parent / "sandbox/confine").glob("*.c")))
     flags = ["-std=c11", "-O1", "-Wall", "-Wextra", "-Wpedantic", "-Werror"]
     with passable() as path:
         program = path / "built-confine"
@@ -223,6 +223,6 @@ def pytest_sessionfinish() -> None:
 
 @pytest.fixture
 def course(tmp_path: Path, confine: Path, monkeypatch: pytest.MonkeyPatch) -> Course:
-    monkeypatch.setattr(run, "Forks", KeptForks.take)
+    monkeypatch.setattr(scheduler, "Forks", KeptForks.take)
     (tmp_path / "confine").symlink_to(confine)
     return Course(tmp_path, write_lab(tmp_path))

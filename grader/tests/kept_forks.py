@@ -1,6 +1,7 @@
 """Lets the gradings of many tests share the process that imports pytest.
 
-That process runs no job itself (forks.py), so one test cannot affect the next. Tests
+That process runs no job itself (fork_server.py), so one test cannot affect the next.
+Tests
 that run the grader as a command, and the attacks, start processes of their own.
 """
 
@@ -8,8 +9,8 @@ import os
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from grader.forks import Forks
-from grader.job import Job
+from grader.grading.fork_server import Forks
+from grader.grading.job import Job
 
 
 class KeptForks:

@@ -9,8 +9,8 @@ import json
 from pathlib import Path
 from typing import Mapping, Sequence
 
-from grader.build import Built
-from grader.sandbox import Level, detect
+from grader.grading.build import Built
+from grader.sandbox.slot import Level, detect
 from grader.tests import fake_toolbox
 from grader.tests.replay_judge import key_of
 

@@ -11,16 +11,16 @@ from pathlib import Path
 
 import pytest
 
-from grader.intake import archives, unpack
+from grader.common.students import Source, person
+from grader.common.submission import Submission
+from grader.intake import archives, unpack_main
 from grader.intake.archives import Packed, Unpacked
-from grader.intake.files import Refusal
-from grader.intake.take import take as take_in
-from grader.sandbox import Level, Shelter, detect
-from grader.students import Source, person
-from grader.submission import Submission
+from grader.intake.folder_reader import Refusal
+from grader.intake.read_submission import take as take_in
+from grader.sandbox.slot import Level, Shelter, detect
 from grader.tests.conftest import Course
 from grader.tests.packing import packed, rar, tarred, zip_of, zipped
-from labs.lab import Limits
+from labs.course.lab import Limits
 
 GOOD = b"int ring;\n"
 LIMITS = Limits()
@@ -67,7 +67,7 @@ def test_archives_in_archives_and_beside_notes(course: Course) -> None:
     (own / "lab1").write_bytes(inner)  # a browser lost its ending
     assert take(course, own).files == {"ring.c": GOOD}
     deep = inner
-    for _ in range(unpack.DEPTH_MAX):
+    for _ in range(unpack_main.DEPTH_MAX):
         deep = zip_of({"lab1.zip": deep})
     (own / "lab1").write_bytes(deep)
     refused = take(course, own).refusal
@@ -118,14 +118,14 @@ def test_what_is_ours_is_no_refusal(
 
 
 def test_how_the_program_ended_tells_whose_fault_it_is() -> None:
-    begun = unpack.HEAD.pack(unpack.READY, 0, 0, 0)
+    begun = unpack_main.HEAD.pack(unpack_main.READY, 0, 0, 0)
     for status, reason in ((-11, "signal 11"), (-24, "time"), (-9, "memory")):
         assert isinstance(archives._fault(begun, status, reason, b""), Refusal)
     for found, status, reason, code in (
         (b"", 1, "", errno.EIO),  # it never began
         (begun, -9, "signal 9", errno.EIO),  # somebody killed it
         (begun, -9, "wall", errno.EIO),  # the machine stood still
-        (begun, unpack.NO_ROOM, "", errno.ENOSPC),
+        (begun, unpack_main.NO_ROOM, "", errno.ENOSPC),
     ):
         with pytest.raises(OSError) as caught:
             archives._fault(found, status, reason, b"")
@@ -137,18 +137,18 @@ def test_answers_are_not_trusted() -> None:
 
     def record(kind: int, name: bytes, data: bytes = b"", size: int = -1) -> bytes:
         size = len(data) if size < 0 else size
-        return unpack.HEAD.pack(kind, 0, len(name), size) + name + data
+        return unpack_main.HEAD.pack(kind, 0, len(name), size) + name + data
 
     def answer(found: bytes) -> Unpacked:
         one = [Packed("a.zip", b"")]
         (only,) = archives._parsed(found, None, one, LIMITS)
         return only
 
-    end = record(unpack.END, b"")
+    end = record(unpack_main.END, b"")
     for name in (b"../ring.c", b"/ring.c", b"a\nring.c", b"d/" * 40 + b"ring.c"):
-        assert answer(record(unpack.FILE, name, GOOD) + end).refusal
-    assert answer(record(unpack.FILE, b"ring.c", GOOD, 1 << 31)).refusal
-    assert answer(end + record(unpack.FILE, b"ring.c", GOOD) + end).pieces == []
+        assert answer(record(unpack_main.FILE, name, GOOD) + end).refusal
+    assert answer(record(unpack_main.FILE, b"ring.c", GOOD, 1 << 31)).refusal
+    assert answer(end + record(unpack_main.FILE, b"ring.c", GOOD) + end).pieces == []
     assert answer(record(200, b"ring.c") + end).refusal
     assert answer(b"\1").refusal
 

@@ -33,16 +33,16 @@ from typing import Any
 
 import pytest
 
-from grader import run
-from grader.errors import GraderError
-from grader.examples import make_attack
-from grader.intake.survey import survey
-from grader.options import Options
-from grader.result import Result
-from grader.stored import everything
-from grader.sandbox import Level, detect
+from grader.cli.examples import make_attack
+from grader.common.errors import GraderError
+from grader.common.options import Options
+from grader.grading import scheduler
+from grader.intake.find_submissions import survey
+from grader.results.reader import everything
+from grader.results.result import Result
+from grader.sandbox.slot import Level, detect
 from grader.tests.conftest import confines_files, is_passable
-from labs.lab import ROOT, Lab, all_labs, load_lab, with_split
+from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 
 HERE = Path(__file__).resolve().parent
 CORPUS = ROOT / "tests/solutions/attacks"
@@ -283,7 +283,7 @@ def grade(
             reference.mkdir()
             for file in with_split(ROOT / "solution", lab.files):
                 shutil.copy(ROOT / "solution" / file, reference)
-    plan = run.Plan(
+    plan = scheduler.Plan(
         lab=lab,
         submissions=submissions,
         out=grading / "out",
@@ -298,7 +298,7 @@ def grade(
         ),
         jobs=os.cpu_count() or 1,
     )
-    run.grade(plan, survey(plan.submissions).sources)
+    scheduler.grade(plan, survey(plan.submissions).sources)
     results = {r.student.name: r for r, _ in everything(grading / "out")}
     found = {name[4:]: r for name, r in results.items() if name[2:4] == "a-"}
     assert set(found) == {attack.name for attack in attacks}

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from grader.build import Built, build
-from grader.sandbox import Slot, detect
-from grader.wrap import BUILD_LIMITS
+from grader.grading.build import Built, build
+from grader.sandbox.command_prefix import BUILD_LIMITS
+from grader.sandbox.slot import Slot, detect
 
 HERE = Path(__file__).resolve().parent
 SCRIPT = """\

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from grader.result import Result, load
+from grader.results.result import Result, load
 from grader.tests import classes
 from grader.tests.classes import FORMS, WORKS, Pupil
 from grader.tests.replay_judge import key_of
-from labs.lab import ROOT, SUITES, Lab, find_lab, load_lab
+from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 
 pytestmark = pytest.mark.xdist_group("class")  # the works are judged once
 HERE = Path(__file__).parent

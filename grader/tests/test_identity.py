@@ -5,9 +5,9 @@ import unicodedata
 
 import pytest
 
+from grader.common.students import Student
 from grader.grades import identity
 from grader.grades.identity import People, join
-from grader.students import Student
 
 
 def folder(name: str) -> Student:

@@ -13,15 +13,15 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from grader.errors import GraderError
+from grader.common.errors import GraderError
+from grader.common.students import Source, person, safe_name
+from grader.common.submission import Submission
+from grader.intake.find_submissions import survey
 from grader.intake.gradescope_export import METADATA
-from grader.intake.survey import survey
-from grader.intake.take import take as take_in
-from grader.students import Source, person, safe_name
-from grader.submission import Submission
+from grader.intake.read_submission import take as take_in
 from grader.tests.conftest import Course
 from grader.tests.packing import tarred, zipped
-from labs.lab import ROOT
+from labs.course.lab import ROOT
 
 GOOD = b"int ring;\n"
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.judge import Judge, JudgeDied
+from grader.grading.judge_process import Judge, JudgeDied
 
 # Starts a process in a session of its own, which outlives its parent, and says
 # which; then ends or waits, as its first argument says.

@@ -7,16 +7,16 @@ from random import Random
 
 import pytest
 
-from grader.errors import GraderError
-from grader.grades.course import row
-from grader.grades.facts import facts, table
+from grader.common.errors import GraderError
+from grader.common.students import Student
+from grader.grades.class_results import row
 from grader.grades.outcomes import MS, outcomes
-from grader.grades.studentview import view
-from grader.result import Measure, Result, TestResult, load
-from grader.stored import Stored, everything
-from grader.students import Student
+from grader.grades.pages.class_statistics import facts, table
+from grader.grades.visibility import view
+from grader.results.reader import Stored, everything
+from grader.results.result import Measure, Result, TestResult, load
 from grader.tests.conftest import Course
-from labs.lab import Lab
+from labs.course.lab import Lab
 
 MESSAGES = ("", "wrong", "é\n   \U0001f600", "x" * 3000, MS.decode() + "1,\n  }\n  {")
 VERDICTS = ("passed", "passed", "passed", "failed", "infra-error")

@@ -15,32 +15,24 @@ from typing import Any
 
 import pytest
 
-from grader import examples, gradescope
-from grader import result as results
-from grader.cli import main
-from grader.errors import GraderError, StoreError
-from grader.grades import (
-    diff,
-    facts,
-    gradebook,
-    gradescope_results,
-    junit,
-    leaderboard,
-    overview,
-    report,
-)
-from grader.grades.course import Book, Entry, Row, read, row
+from grader.cli import autograder, examples
+from grader.cli.parser import main
+from grader.common.errors import GraderError, StoreError
+from grader.common.students import Student
+from grader.common.text import cut, storable, visible
+from grader.grades import diff, gradebook, gradescope_results, junit
+from grader.grades.class_results import Book, Entry, Row, read, row
 from grader.grades.gradebook import cell
-from grader.grades.student_page import student_page
-from grader.grades.studentview import view
-from grader.judges import check_judges
-from grader.progress import remark
-from grader.result import Build, Measure, Result, TestResult, load
-from grader.stored import everything
-from grader.students import Student
+from grader.grades.pages import class_statistics, leaderboard, overview, report
+from grader.grades.pages.student_page import student_page
+from grader.grades.visibility import view
+from grader.grading.judge_check import check_judges
+from grader.grading.progress import remark
+from grader.results import result as results
+from grader.results.reader import everything
+from grader.results.result import Build, Measure, Result, TestResult, load
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
-from grader.text import cut, storable, visible
-from labs.lab import Lab, all_labs, load_lab
+from labs.course.lab import Lab, all_labs, load_lab
 
 GOLDEN = Path(__file__).parent / "golden"
 EVIL = (
@@ -384,16 +376,16 @@ def test_gradescopes_zip(course: Course, tmp_path: Path) -> None:
         "Makefile",
         "labs/packages.txt",
         "labs/lab1-ring/lab.toml",
-        "tests/harness/main.cc",
+        "tests/harness/runner/main.cc",
         "tests/lab1-ring/hidden_test.cc",
-        "grader/cli.py",
+        "grader/cli/parser.py",
         "grader/tests/x.py",
         "solution/ring.c",
     ):
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(name)
     target = tmp_path / "a.zip"
-    gradescope.package([course.lab], target, root, seed="0x0000000000000007")
+    autograder.package([course.lab], target, root, seed="0x0000000000000007")
     with zipfile.ZipFile(target) as file:
         names = file.namelist()
         said = file.read("run_autograder").decode()
@@ -401,7 +393,7 @@ def test_gradescopes_zip(course: Course, tmp_path: Path) -> None:
         assert file.read("grader/grading-seed") == b"0x0000000000000007\n"
         for name in ("setup.sh", "run_autograder"):
             assert file.getinfo(name).external_attr >> 16 == stat.S_IFREG | 0o755
-    assert "grader/cli.py" in names and "tests/lab1-ring/hidden_test.cc" in names
+    assert "grader/cli/parser.py" in names and "tests/lab1-ring/hidden_test.cc" in names
     assert not [n for n in names if n.startswith(("solution", "grader/tests"))]
 
 
@@ -436,7 +428,7 @@ def test_the_rule_that_was_broken_is_told(course: Course) -> None:
     result = graded(course.lab)
     result.build = Build("refused", log)
     rule = "breaks a rule: ring.c:95: the attribute 'constructor' changes how the code"
-    assert facts.attention(Entry(course.lab, result))[0].startswith(rule)
+    assert class_statistics.attention(Entry(course.lab, result))[0].startswith(rule)
     assert remark(result).strip().startswith(rule)
     assert "Your code breaks a rule" in student_page(row(course.lab, result))
 

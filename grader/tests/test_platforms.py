@@ -9,11 +9,11 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from grader.errors import GraderError
+from grader.common.errors import GraderError
+from grader.common.students import Source
+from grader.intake.find_submissions import survey
 from grader.intake.gradescope_export import METADATA
-from grader.intake.survey import survey
-from grader.intake.take import take
-from grader.students import Source
+from grader.intake.read_submission import take
 from grader.tests.conftest import Course
 from grader.tests.packing import zip_of
 

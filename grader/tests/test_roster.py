@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from grader.errors import GraderError
+from grader.common.errors import GraderError
+from grader.common.students import Student
 from grader.grades import gradebook, roster
-from grader.grades.course import Book
-from grader.result import Result
-from grader.students import Student
+from grader.grades.class_results import Book
+from grader.results.result import Result
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded
 

@@ -21,14 +21,14 @@ from pathlib import Path
 
 import pytest
 
-from grader.confined import LEFT_OUT, OUTPUT_MAX, Completed
-from grader.errors import GraderError
-from grader.sandbox import Level, Slot, detect
-from grader.slot_user import FIRST_ID, SlotUser, processes_of
-from grader.staging import require_passable
+from grader.common.errors import GraderError
+from grader.sandbox.command_prefix import BWRAP, Limits, _counts_apart
+from grader.sandbox.process import LEFT_OUT, OUTPUT_MAX, Completed
+from grader.sandbox.slot import Level, Slot, detect
+from grader.sandbox.staging import require_passable
+from grader.sandbox.users import FIRST_ID, SlotUser, processes_of
 from grader.tests.conftest import confines_files
-from grader.wrap import BWRAP, Limits, _counts_apart
-from labs.lab import ROOT
+from labs.course.lab import ROOT
 
 HERE = Path(__file__).resolve().parent
 CONFINED = ("full", "reduced")
@@ -469,7 +469,7 @@ def test_detect_refuses_an_unknown_level(confine: Path) -> None:
 def test_without_bubblewrap_the_level_is_reduced(
     confine: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("grader.sandbox.BWRAP", BWRAP.with_name("no-bwrap"))
+    monkeypatch.setattr("grader.sandbox.slot.BWRAP", BWRAP.with_name("no-bwrap"))
     level = detect(confine)
     assert level.name in ("reduced", "none")
     assert "bubblewrap is not installed" in level.reason
@@ -480,7 +480,7 @@ def test_without_bubblewrap_the_level_is_reduced(
 def test_without_landlock_what_everybody_may_read_is_warned_of(
     confine: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("grader.sandbox._landlock", lambda confine: 0)
+    monkeypatch.setattr("grader.sandbox.slot._landlock", lambda confine: 0)
     assert "chmod" in detect(confine, "reduced").warning
 
 
@@ -510,7 +510,7 @@ def test_graders_in_roots_of_their_own_share_no_user(
 ) -> None:
     """One in a chroot does not see the other's lock files."""
     first = SlotUser(7)
-    monkeypatch.setattr("grader.slot_user.LOCK_FOLDER", tmp_path)
+    monkeypatch.setattr("grader.sandbox.users.LOCK_FOLDER", tmp_path)
     second = SlotUser(7)
     try:
         assert first.uid != second.uid

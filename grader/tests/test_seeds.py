@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from grader import version
-from grader.grades import leaderboard
-from grader.grades.course import row
-from grader.result import Measure
+from grader.grades.class_results import row
+from grader.grades.pages import leaderboard
+from grader.results import version
+from grader.results.result import Measure
 from grader.tests.conftest import Course
 
 GIVEN = "0x0000000000000007"

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from grader import gradescope
-from labs.lab import ROOT, Lab, all_labs, lab_of
+from grader.cli import autograder
+from labs.course.lab import ROOT, Lab, all_labs, lab_of
 
 # Stand in for what needs the network and for what takes minutes: the judges and the
 # reference's objects.
@@ -25,7 +25,7 @@ done
 
 def set_up(folder: Path, labs: list[Lab], build: Path | None, **tools: str) -> Path:
     """Runs the setup of these labs' autograder; the folder in which it did."""
-    gradescope.package(labs, folder / "package.zip", ROOT, build=build)
+    autograder.package(labs, folder / "package.zip", ROOT, build=build)
     place = folder / "source"
     with zipfile.ZipFile(folder / "package.zip") as file:
         file.extractall(place)  # which makes no file executable

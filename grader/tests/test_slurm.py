@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from grader.tests.conftest import Course, call
-from labs.lab import ROOT
+from labs.course.lab import ROOT
 
 NEEDED = ("munged", "slurmctld", "slurmd", "sbatch")
 PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"

@@ -11,18 +11,19 @@ from urllib.parse import unquote
 
 import pytest
 
-from grader import result as results
-from grader.cli import main
-from grader.grades import diff, gradescope_results, outdated, overview
-from grader.grades import course as courses
-from grader.grades.student_page import student_page
-from grader.options import Options
-from grader.result import STARTER, load, next_path
-from grader.students import Student
+from grader.cli.parser import main
+from grader.common.options import Options
+from grader.common.students import Student
+from grader.grades import class_results as courses
+from grader.grades import diff, gradescope_results, outdated
+from grader.grades.pages import overview
+from grader.grades.pages.student_page import student_page
+from grader.results import result as results
+from grader.results.result import STARTER, load, next_path
+from grader.results.version import default_seed
 from grader.tests.conftest import Course, call
 from grader.tests.test_outputs import graded
-from grader.version import default_seed
-from labs.lab import ROOT
+from labs.course.lab import ROOT
 
 
 def refuse(course: Course, student: str) -> None:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from grader.tests.conftest import Course, call
-from labs.lab import load_lab
+from labs.course.lab import load_lab
 
 SOLUTION = """\
 /* @solution A */

@@ -7,7 +7,6 @@ import os
 import platform
 import re
 import subprocess
-import sys
 import tarfile
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -16,15 +15,13 @@ from functools import cached_property
 from pathlib import Path
 from unittest import mock
 
+from handouts import build
+from labs.course import starter
+from labs.course.lab import Lab, all_labs, read_toml
+from labs.course.syllabus import chosen, parse
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path[:0] = [str(HANDOUTS), str(ROOT)]
-
-import build  # noqa: E402
-from labs import starter  # noqa: E402
-from labs.lab import Lab, all_labs, read_toml  # noqa: E402
-from labs.syllabus import chosen, parse  # noqa: E402
-
 THOROUGH = os.environ.get("THOROUGH") == "1"
 HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 

@@ -10,7 +10,7 @@ import subprocess
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
 
-from course_packages import Package
+from handouts.tests.course_packages import Package
 
 BLOCKS = {*"p li tr h1 h2 h3 h4 pre summary figcaption text title div".split()}
 SVG_URL = "data:image/svg+xml;base64,"

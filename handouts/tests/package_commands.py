@@ -21,10 +21,10 @@ import time
 from collections.abc import Iterator
 from contextlib import suppress
 
-from course_packages import Package
-from documents import Document
-from mentions import PLACEHOLDER, saved_scenarios
-from sessions import free_ports
+from handouts.tests.course_packages import Package
+from handouts.tests.documents import Document
+from handouts.tests.mentions import PLACEHOLDER, saved_scenarios
+from handouts.tests.sessions import free_ports
 
 Command = tuple[str, ...]  # the arguments of make
 

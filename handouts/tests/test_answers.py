@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from labs.lab import Lab, all_labs
+from labs.course.lab import Lab, all_labs
 
 LABS = all_labs()
 ITEM = re.compile(r"^\d+\. (.*?)(?=^\d+\. |\Z)", re.MULTILINE | re.DOTALL)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 import tarfile
 import tomllib
 from dataclasses import replace
@@ -10,14 +9,11 @@ from pathlib import Path
 
 import pytest
 
+from handouts.tools import directives, package
+from handouts.tools.directives import HandoutError
+from labs.course.lab import Lab, find_lab, load_lab
+
 HANDOUTS = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(HANDOUTS), str(HANDOUTS.parent)]
-
-import package  # noqa: E402
-import source  # noqa: E402
-from labs.lab import Lab, find_lab, load_lab  # noqa: E402
-from source import HandoutError  # noqa: E402
-
 LAB_TOML = """
 id = "lab1"
 slug = "lab1-ring"
@@ -104,7 +100,7 @@ def members(path: Path) -> dict[str, bytes]:
 
 
 def test_the_contract_is_quoted_from_the_header(lab: Lab) -> None:
-    text = source.expand(lab)
+    text = directives.expand(lab)
     for line in HEADER.splitlines():
         if line != "#endif":
             assert line in text
@@ -133,7 +129,7 @@ static inline size_t ring_size(void)
 }
 int ring_next(void);
 """
-    assert source.function_table(declared)[2:-1] == [
+    assert directives.function_table(declared)[2:-1] == [
         "| `ring_open` | Opens a ring of 1 .. `most` nodes, stored in `*ring` |",
         "| `ring_close` |  |",
         "| `ring_size` | Bytes \\[0, n): of a `ring_size` |",
@@ -143,10 +139,10 @@ int ring_next(void);
 
 def test_the_guide_may_quote_a_section_in_the_handouts_place(lab: Lab) -> None:
     quoted = "<!-- contract: ring.h#Placement -->"
-    source.text_of(lab).write_text(MARKDOWN.replace(quoted, ""), encoding="utf-8")
-    source.guide_of(lab).write_text(quoted, encoding="utf-8")
-    assert "ring_lookup" not in source.expand(lab)
-    assert "| `ring_lookup` |" in source.expand_guide(lab)
+    directives.text_of(lab).write_text(MARKDOWN.replace(quoted, ""), encoding="utf-8")
+    directives.guide_of(lab).write_text(quoted, encoding="utf-8")
+    assert "ring_lookup" not in directives.expand(lab)
+    assert "| `ring_lookup` |" in directives.expand_guide(lab)
 
 
 @pytest.mark.parametrize(
@@ -161,9 +157,9 @@ def test_the_guide_may_quote_a_section_in_the_handouts_place(lab: Lab) -> None:
 def test_a_handout_that_does_not_fit_its_sources_is_refused(
     lab: Lab, old: str, new: str, complaint: str
 ) -> None:
-    source.text_of(lab).write_text(MARKDOWN.replace(old, new), encoding="utf-8")
+    directives.text_of(lab).write_text(MARKDOWN.replace(old, new), encoding="utf-8")
     with pytest.raises(HandoutError, match=complaint):
-        source.expand(lab)
+        directives.expand(lab)
 
 
 @pytest.mark.parametrize(
@@ -179,13 +175,13 @@ def test_a_handout_that_does_not_fit_its_sources_is_refused(
     ],
 )
 def test_conditions_select_text(text: str, selected: str) -> None:
-    assert source.select(text, {"A", "core"}) == selected
+    assert directives.select(text, {"A", "core"}) == selected
 
 
 @pytest.mark.parametrize("condition", ["cor", "A or ful", "B and lab", "A B"])
 def test_a_misspelled_condition_is_refused(condition: str) -> None:
     with pytest.raises(HandoutError, match="unknown name"):
-        source.select(f"<!-- if: {condition} -->a<!-- end -->", {"A"})
+        directives.select(f"<!-- if: {condition} -->a<!-- end -->", {"A"})
 
 
 def test_the_package_holds_the_list_and_no_more(lab: Lab, tmp_path: Path) -> None:

@@ -6,21 +6,18 @@ import os
 import platform
 import shutil
 import subprocess
-import sys
 import tarfile
 from pathlib import Path
 
 import pytest
 
+from handouts.tools import package
+from handouts.tools.directives import HandoutError
+from labs.course.lab import lab_of
+from labs.course.syllabus import chosen, parse
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path[:0] = [str(HANDOUTS), str(ROOT)]
-
-import package  # noqa: E402
-from labs.lab import lab_of  # noqa: E402
-from labs.syllabus import chosen, parse  # noqa: E402
-from source import HandoutError  # noqa: E402
-
 MACHINE = platform.machine()
 CALLED = "A C++ compiler was called"
 
@@ -136,7 +133,12 @@ def test_who_has_no_cross_compiler_is_told(tmp_path: Path) -> None:
         (tmp_path / tool).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / tool).chmod(0o755)
     done = subprocess.run(
-        ["sh", ROOT / "handouts/cross.sh", "aarch64", tmp_path / "cross"],
+        [
+            "sh",
+            ROOT / "handouts/tools/cross-compiler.sh",
+            "aarch64",
+            tmp_path / "cross",
+        ],
         env={"PATH": f"{tmp_path}:/usr/bin:/bin"},
         capture_output=True,
         text=True,

@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import re
-import sys
 from functools import cache
 from pathlib import Path
 
 import pytest
 
+from handouts import build
+from handouts.tools import directives, package
+from labs.course.lab import Lab, all_labs
+from labs.course.syllabus import chosen, parse
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path[:0] = [str(HANDOUTS), str(ROOT)]
-
-import build  # noqa: E402
-import package  # noqa: E402
-import source  # noqa: E402
-from labs.lab import Lab, all_labs  # noqa: E402
-from labs.syllabus import chosen, parse  # noqa: E402
-
 CHOICES = {
     f"{lab.id}-{track}-{parts or 'all'}": chosen(lab, parse(track, parts))
     for lab in all_labs()
@@ -45,8 +41,8 @@ def page_of(tmp_path_factory):
 @pytest.mark.parametrize("name", CHOICES)
 def test_the_handout_has_the_parts_of_the_course(name: str, page_of) -> None:
     lab: Lab = CHOICES[name]
-    handout = page_of(source.expand(lab))
-    build.check_links(lab, handout, page_of(source.expand_guide(lab)))
+    handout = page_of(directives.expand(lab))
+    build.check_links(lab, handout, page_of(directives.expand_guide(lab)))
     page = handout.read_text("utf-8")
     shown = re.findall(r'id="(part-\w)"', page)
     assert shown == [part.anchor for part in lab.parts]

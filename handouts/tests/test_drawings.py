@@ -11,11 +11,13 @@ import pytest
 FIGURES = Path(__file__).resolve().parents[1] / "figures"
 
 
-@pytest.mark.parametrize("program", ["draw_strategies.py", "draw_quorums.py"])
+@pytest.mark.parametrize("program", ["lab1_strategies.py", "lab2_quorums.py"])
 def test_drawings_are_up_to_date(program: str, tmp_path: Path) -> None:
-    subprocess.run([sys.executable, FIGURES / program, tmp_path], check=True)
+    subprocess.run(
+        [sys.executable, FIGURES.parent / "diagrams" / program, tmp_path], check=True
+    )
     drawn = sorted(tmp_path.glob("*.svg"))
     assert len(drawn) >= 4
     for path in drawn:
         same = (FIGURES / path.name).read_text("utf-8") == path.read_text("utf-8")
-        assert same, f"run handouts/figures/{program}"
+        assert same, f"run handouts/diagrams/{program}"

@@ -1,18 +1,15 @@
-"""Lab 4's diagrams are those that draw_failures.py draws, and show the calls that the
+"""Lab 4's diagrams are those that lab4_failures.py draws, and show the calls that the
 sources make."""
 
 import re
-import sys
 from pathlib import Path
 
 import pytest
 
+from handouts.diagrams import lab4_failures
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path.insert(0, str(HANDOUTS / "figures"))
-
-import draw_failures  # noqa: E402
-
 # How a call looks, if the functions do not begin with the file's name.
 CALLS = {
     "coordinator.c": r"\bcoordinator_(?:next|merge|drop)\(|\bdvv_program\.",
@@ -39,15 +36,15 @@ def sources(name: str) -> str:
     return re.sub(r"/\*.*?\*/", "", text, flags=re.DOTALL)
 
 
-@pytest.mark.parametrize("name", draw_failures.PICTURES)
+@pytest.mark.parametrize("name", lab4_failures.PICTURES)
 def test_pictures_are_as_they_are_drawn(name: str) -> None:
     svg = (HANDOUTS / f"figures/{name}.svg").read_text("utf-8")
-    drawn = draw_failures.PICTURES[name]()
-    assert drawn == svg, "run handouts/figures/draw_failures.py"
+    drawn = lab4_failures.PICTURES[name]()
+    assert drawn == svg, "run handouts/diagrams/lab4_failures.py"
 
 
 def test_arrows_are_calls() -> None:
-    names = [file.name for file in draw_failures.FILES if file.name not in SHARED]
+    names = [file.name for file in lab4_failures.FILES if file.name not in SHARED]
     found = set()
     for caller in names:
         text = sources(caller)
@@ -56,5 +53,5 @@ def test_arrows_are_calls() -> None:
             pattern = CALLS.get(called, rf"\b{prefix}_\w+\(")
             if called not in (caller, "dynamo_node.c") and re.search(pattern, text):
                 found.add((caller, called))
-    drawn = {(caller.name, called.name) for caller, called, *_ in draw_failures.CALLS}
+    drawn = {(caller.name, called.name) for caller, called, *_ in lab4_failures.CALLS}
     assert drawn | LEFT_OUT == found

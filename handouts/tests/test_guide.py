@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 import re
-import sys
 from pathlib import Path
 
 import pytest
 
+from handouts import build
+from handouts.tools import directives
+from handouts.tools.directives import HandoutError
+from labs.course.lab import Lab, all_labs
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path[:0] = [str(HANDOUTS), str(ROOT)]
-
-import build  # noqa: E402
-import source  # noqa: E402
-from labs.lab import Lab, all_labs  # noqa: E402
-from source import HandoutError  # noqa: E402
-
 LABS = all_labs()
 GUIDE = (HANDOUTS / "guide.md").read_text(encoding="utf-8")
 ANCHOR = re.compile(r"\{#([\w-]+)[^}]*\}")
@@ -63,7 +60,7 @@ def test_a_link_to_no_section_of_the_guide_stops_the_build(tmp_path: Path) -> No
 
 def targets(lab: Lab) -> set[str]:
     """The commands of a lab's package, as `make help` lists them."""
-    listed = re.findall(r"^ +make (\S+)", source.commands(lab, ""), re.MULTILINE)
+    listed = re.findall(r"^ +make (\S+)", directives.commands(lab, ""), re.MULTILINE)
     return {*listed, "test", "help", "deps", "clean"}
 
 
@@ -79,18 +76,18 @@ def named(text: str) -> set[str]:
 
 @each_lab
 def test_each_command_of_a_handout_exists(lab: Lab) -> None:
-    assert named(source.expand(lab)) <= targets(lab)
+    assert named(directives.expand(lab)) <= targets(lab)
 
 
 def test_each_command_of_the_guide_exists() -> None:
     known = set().union(*(targets(lab) for lab in LABS))
     known |= {re.sub(r"\d+$", "N", target) for target in known}
-    commands = named(source.expand_common_guide(ROOT))
+    commands = named(directives.expand_common_guide(ROOT))
     assert {"test-labN", "debug-labN", "trace-labN"} <= commands <= known
 
 
 def test_the_index_has_all_functions_and_error_codes() -> None:
-    text = source.expand_guide(LABS[0]).partition("{#index}")[2]
+    text = directives.expand_guide(LABS[0]).partition("{#index}")[2]
     headers = (ROOT / "labs/include/dynamo").glob("*.h")
     declared = re.findall(
         r"^[a-z][^;(#]*?(\w+)\([^;]*\);",
@@ -112,7 +109,7 @@ def table(anchor: str) -> list[str]:
 def said_by_the_judge() -> str:
     """All texts in the programs that test, as they are printed."""
     files = [*ROOT.glob("tests/harness/**/*.cc"), *ROOT.glob("tests/check/*.cc")]
-    files += ROOT.glob("labs/host/*.awk")
+    files += ROOT.glob("labs/host/compile/*.awk")
     code = "\n".join(path.read_text(encoding="utf-8") for path in files)
     return re.sub(r'"\s*"', "", code)
 
@@ -128,7 +125,7 @@ def test_messages_are_quoted_as_they_are(anchor: str) -> None:
 def test_functions_that_are_allowed_are() -> None:
     section = GUIDE.partition("{#allowed}")[2].partition("\n# ")[0]
     names = set(re.findall(r"`([a-z_]+)`", section)) - {"strtok", "assert"}
-    allowed = (ROOT / "labs/host/allowed-symbols.txt").read_text().splitlines()
+    allowed = (ROOT / "labs/host/compile/allowed-symbols.txt").read_text().splitlines()
     assert len(names) >= 25
     assert [n for n in names if not re.fullmatch("|".join(allowed), n)] == []
 
@@ -136,11 +133,11 @@ def test_functions_that_are_allowed_are() -> None:
 @each_lab
 def test_anchors_that_programs_name_exist(lab: Lab) -> None:
     """Failures and pages of runs link to the handout."""
-    there = set(ANCHOR.findall(source.text_of(lab).read_text(encoding="utf-8")))
+    there = set(ANCHOR.findall(directives.text_of(lab).read_text(encoding="utf-8")))
     tests = "".join(path.read_text() for path in ROOT.glob(f"tests/{lab.slug}/*.cc"))
     named = set(re.findall(rf"{lab.id}\.html#([\w-]+)", tests))
     named |= set(re.findall(r'^HUNT\([^"]*"([\w-]+)"', tests, re.MULTILINE))
-    report = (ROOT / "tests/harness/failure_report.cc").read_text()
+    report = (ROOT / "tests/harness/report/failure_report.cc").read_text()
     if '"rules-of-the-house"' in report:
         named.add("rules-of-the-house")
     assert named <= there
@@ -148,7 +145,7 @@ def test_anchors_that_programs_name_exist(lab: Lab) -> None:
 
 @each_lab
 def test_the_first_command_comes_soon(lab: Lab) -> None:
-    text = source.expand(lab).partition("\n---\n")[2]
+    text = directives.expand(lab).partition("\n---\n")[2]
     before, command, _ = text.partition(f"make test-{lab.id}")
     assert command
     unfolded = re.sub(r"<details.*?</details>", "", before, flags=re.DOTALL)

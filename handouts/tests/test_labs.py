@@ -4,23 +4,19 @@ from __future__ import annotations
 
 import re
 import subprocess
-import sys
 import tarfile
 from pathlib import Path
 
 import pytest
 
+from handouts.diagrams import lab2_runs
+from handouts.tools import directives, package
+from handouts.tools.directives import HandoutError
+from labs.course.lab import Lab, lab_of
+from labs.course.merged_source import whole
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path[:0] = [str(HANDOUTS), str(HANDOUTS / "figures"), str(ROOT)]
-
-import draw_runs  # noqa: E402
-import package  # noqa: E402
-import source  # noqa: E402
-from labs.lab import Lab, lab_of  # noqa: E402
-from labs.whole import whole  # noqa: E402
-from source import HandoutError  # noqa: E402
-
 LABS = sorted(path.parent.name[:4] for path in ROOT.glob("labs/*/lab.toml"))
 REFERENCE = ROOT / "build/reference"
 FIGURES = ROOT / "build/hosts/solution/lab2-figures"
@@ -38,8 +34,8 @@ def lab(request: pytest.FixtureRequest) -> Lab:
 def tarball(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The package, with Markdown in place of the HTML, and without the PDF."""
     pages = {
-        f"handouts/{lab.id}.html": source.expand(lab).encode(),
-        "handouts/guide.html": source.expand_guide(lab).encode(),
+        f"handouts/{lab.id}.html": directives.expand(lab).encode(),
+        "handouts/guide.html": directives.expand_guide(lab).encode(),
     }
     made = pages | package.reference_objects(lab, REFERENCE)
     return package.write(lab, made, tmp_path_factory.mktemp(lab.id))
@@ -58,18 +54,18 @@ def packed(lab: Lab, tarball: Path) -> dict[str, bytes]:
 
 
 def test_the_handout_has_all_that_it_stands_for(lab: Lab) -> None:
-    text = source.expand(lab)
-    assert not source.DIRECTIVE.search(text)
+    text = directives.expand(lab)
+    assert not directives.DIRECTIVE.search(text)
     assert (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text().strip() in text
     for test in lab.of("public"):
         assert f"| `{test.name}` |" in text
 
 
 def test_each_contract_is_quoted_once(lab: Lab) -> None:
-    text = source.expand(lab)
+    text = directives.expand(lab)
     for name in lab.files:
         header = ROOT / f"labs/include/dynamo/{Path(name).stem}.h"
-        for title, section in source.header_sections(header.read_text()).items():
+        for title, section in directives.header_sections(header.read_text()).items():
             assert text.count(section.strip()) == 1, (header.name, title)
 
 
@@ -148,12 +144,12 @@ def test_help_lists_what_the_readme_names(
     assert "grade" not in listed
 
 
-@pytest.mark.parametrize("picture", draw_runs.PICTURES, ids=lambda p: p.name)
-def test_pictures_are_of_their_traces(picture: draw_runs.Picture) -> None:
-    trace = HANDOUTS / f"figures/{picture.name}.jsonl"
+@pytest.mark.parametrize("picture", lab2_runs.PICTURES, ids=lambda p: p.name)
+def test_pictures_are_of_their_traces(picture: lab2_runs.Picture) -> None:
+    trace = HANDOUTS / f"diagrams/{picture.name}.jsonl"
     svg = trace.with_suffix(".svg").read_text(encoding="utf-8")
-    drawn = draw_runs.drawn(picture, trace.read_text(encoding="utf-8").splitlines())
-    assert drawn == svg, "run handouts/figures/draw_runs.py"
+    drawn = lab2_runs.drawn(picture, trace.read_text(encoding="utf-8").splitlines())
+    assert drawn == svg, "run handouts/diagrams/lab2_runs.py"
     assert picture.remarks and all(word in svg for word in picture.remarks.values())
 
 
@@ -161,7 +157,7 @@ def test_the_stale_get_is_what_the_reference_does() -> None:
     done = subprocess.run(
         [FIGURES, "--run=stale-get"], capture_output=True, text=True, check=True
     )
-    assert done.stdout == (HANDOUTS / "figures/lab2-stale-get.jsonl").read_text()
+    assert done.stdout == (HANDOUTS / "diagrams/lab2-stale-get.jsonl").read_text()
 
 
 def test_who_has_a_part_gets_its_figure(tmp_path: Path) -> None:
@@ -173,7 +169,7 @@ def test_who_has_a_part_gets_its_figure(tmp_path: Path) -> None:
     )
     program.chmod(0o755)
     command: list[str | Path] = ["/usr/bin/python3"]
-    command += [HANDOUTS / "figures/draw_lab5.py"]
+    command += ["-m", "handouts.plots.lab5_plot"]
     command += [f"--program={program}", f"--out={tmp_path}"]
     subprocess.run(command, check=True)
     page = (tmp_path / "index.html").read_text()

@@ -12,10 +12,10 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from course_packages import ROOT, THOROUGH, solution, unpack
 
-from labs.lab import lab_of
-from labs.syllabus import chosen, parse, starter_of
+from handouts.tests.course_packages import ROOT, THOROUGH, solution, unpack
+from labs.course.lab import lab_of
+from labs.course.syllabus import chosen, parse, starter_of
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided

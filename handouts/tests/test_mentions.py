@@ -16,14 +16,13 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
-import mentions
-import package_commands
 import pytest
-import sessions
-from course_packages import ROOT, THOROUGH, Package, recommended, unpack
-from documents import documents, from_html
-from package_commands import Command
-from source import expand
+
+from handouts.tests import mentions, package_commands, sessions
+from handouts.tests.course_packages import ROOT, THOROUGH, Package, recommended, unpack
+from handouts.tests.documents import documents, from_html
+from handouts.tests.package_commands import Command
+from handouts.tools.directives import expand
 
 COURSES = recommended()
 # Figures and traces use the compiled tools, and watch runs until it is interrupted.
@@ -166,7 +165,9 @@ def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
 def test_editors_get_the_flags_of_the_build(package: Package) -> None:
     """clangd reads compile_flags.txt, which has one compiler argument on each line."""
     flags = package.read("compile_flags.txt").splitlines()
-    build_flags = re.findall(r"-(?:std|D)\S+", package.read("labs/host/build-host.sh"))
+    build_flags = re.findall(
+        r"-(?:std|D)\S+", package.read("labs/host/compile/build-host.sh")
+    )
     assert set(build_flags[:2]) <= set(flags)
     documents_of(package)  # the first make creates starter/
     sources = [str(Path("starter", name)) for name in package.lab.files]

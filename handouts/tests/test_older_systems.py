@@ -1,7 +1,8 @@
 """A package made here links on Debian 11, the oldest system that students may have.
 
 Judges are static programs, but explorers are linked on a student's machine. Their
-objects may use only what its libraries have. tests/harness/older_libraries.cc adds
+objects may use only what its libraries have. tests/harness/linking/debian11_shims.cc
+adds
 the rest.
 """
 
@@ -9,15 +10,12 @@ from __future__ import annotations
 
 import re
 import subprocess
-import sys
 from pathlib import Path
 
+from labs.course import prebuilt_judges
+from labs.course.lab import all_labs
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
-
-from labs import compiled  # noqa: E402
-from labs.lab import all_labs  # noqa: E402
-
 LIBRARIES = ("libc.so.6", "libm.so.6", "libstdc++.so.6")
 DEBIAN_11 = {"GLIBC": (2, 31), "GLIBCXX": (3, 4, 28), "CXXABI": (1, 3, 12)}
 
@@ -42,9 +40,9 @@ def test_explorers_need_nothing_that_debian_11_lacks() -> None:
     lacking = too_new()
     assert "stat" in lacking and "malloc" not in lacking
     for lab in filter(lambda lab: lab.has_nodes, all_labs()):
-        objects = [name for name in compiled.tools(lab) if name.endswith(".o")]
+        objects = [name for name in prebuilt_judges.tools(lab) if name.endswith(".o")]
         listed = output("nm", *(ROOT / "build/judge" / name for name in objects))
         defined = set(re.findall(r"(?m)^[0-9a-f]+ [A-Z] (\w+)$", listed))
         needed = set(re.findall(r"(?m)^ +U (\w+)$", listed)) - defined
         assert "memcpy" in needed
-        assert not needed & lacking, "Define these in older_libraries.cc"
+        assert not needed & lacking, "Define these in debian11_shims.cc"

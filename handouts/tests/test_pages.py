@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-import sys
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -17,21 +16,18 @@ from string import Template
 import pytest
 from selenium import webdriver
 
+from grader.grades.class_results import row
+from grader.grades.pages import leaderboard, overview
+from grader.grades.pages.student_page import student_page
+from grader.tests.test_outputs import book, graded, raced
+from handouts import build
+from handouts.plots import common
+from handouts.tools import directives
+from labs.course.lab import Lab, all_labs
+from tests.kit.browser import headless_chromium
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path[:0] = [str(HANDOUTS), str(HANDOUTS / "figures"), str(ROOT)]
-sys.path.append(str(ROOT / "tests/kit"))
-
-import build  # noqa: E402
-import drawing  # noqa: E402
-import source  # noqa: E402
-from browser import headless_chromium  # noqa: E402
-from grader.grades import leaderboard, overview  # noqa: E402
-from grader.grades.course import row  # noqa: E402
-from grader.grades.student_page import student_page  # noqa: E402
-from grader.tests.test_outputs import book, graded, raced  # noqa: E402
-from labs.lab import Lab, all_labs  # noqa: E402
-
 TRACE_TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 TRACE = ROOT / "tests/kit/trace/stale-get.jsonl"
 LOOKS = Path(__file__).with_name("looks.js").read_text(encoding="utf-8")
@@ -104,18 +100,18 @@ def test_a_drawing_is_an_image_inside_the_page(
 
 @pytest.mark.parametrize("text", PICTURES)
 def test_a_missing_drawing_stops_the_build(tmp_path: Path, text: str) -> None:
-    with pytest.raises(source.HandoutError, match="handouts/figures/lost.svg"):
+    with pytest.raises(directives.HandoutError, match="handouts/figures/lost.svg"):
         build.to_html(text.format("lost"), tmp_path / "page.html")
 
 
 @pytest.mark.parametrize("lab", LABS, ids=lambda lab: lab.id)
 def test_handouts(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
-    page = build.to_html(source.expand(lab), tmp_path / "page.html")
+    page = build.to_html(directives.expand(lab), tmp_path / "page.html")
     assert wrong_with(browser, page) == []
 
 
 def test_guide(browser: webdriver.Chrome, tmp_path: Path) -> None:
-    page = build.to_html(source.expand_guide(LABS[0]), tmp_path / "guide.html")
+    page = build.to_html(directives.expand_guide(LABS[0]), tmp_path / "guide.html")
     assert wrong_with(browser, page) == []
 
 
@@ -135,10 +131,10 @@ def sample_values(page: str) -> dict[str, str]:
     "lab", [lab for lab in LABS if lab.has_figures], ids=lambda lab: lab.id
 )
 def test_figures(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
-    text = drawing.template_of(lab.id)
+    text = common.template_of(lab.id)
     values = sample_values(text)
     del values["style"]
-    assert wrong_with(browser, drawing.write_page(lab.id, tmp_path, **values)) == []
+    assert wrong_with(browser, common.write_page(lab.id, tmp_path, **values)) == []
 
 
 def test_run(browser: webdriver.Chrome, tmp_path: Path) -> None:

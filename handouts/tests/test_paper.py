@@ -7,23 +7,21 @@ from __future__ import annotations
 
 import os
 import re
-import sys
 from pathlib import Path
 
 import pytest
+from weasyprint import HTML
+from weasyprint.formatting_structure.boxes import TableCellBox, TextBox
 
-if os.environ.get("THOROUGH") != "1":
-    pytest.skip("make test-more lays out the tables", allow_module_level=True)
+from handouts import build
+from handouts.tools import directives
+from labs.course.lab import all_labs
+
+pytestmark = pytest.mark.skipif(
+    os.environ.get("THOROUGH") != "1", reason="make test-more lays out the tables"
+)
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(HANDOUTS), str(HANDOUTS.parent)]
-
-import build  # noqa: E402
-import source  # noqa: E402
-from labs.lab import all_labs  # noqa: E402
-from weasyprint import HTML  # noqa: E402
-from weasyprint.formatting_structure.boxes import TableCellBox, TextBox  # noqa: E402
-
 TABLE = re.compile(r"(?m)(?:^\|.*\n)+")
 
 
@@ -51,4 +49,4 @@ def test_a_narrow_column_is_found(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 def test_words_fit_their_columns(lab, tmp_path: Path) -> None:
-    assert overflowing(source.expand(lab), tmp_path) == [], "give it more dashes"
+    assert overflowing(directives.expand(lab), tmp_path) == [], "give it more dashes"

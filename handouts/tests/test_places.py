@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
+from handouts.plots.lab1_data import complaints_of_places, run_places
+from handouts.plots.lab1_plot import places_of
+from labs.course.merged_source import whole
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT), str(ROOT / "handouts/figures")]
-
-from draw_lab1 import places_of  # noqa: E402
-from lab1_curves import complaints_of_places, run_places  # noqa: E402
-from labs.whole import whole  # noqa: E402
-
 NAME = "ring_list_across_places"
 
 # A student's mistake, as an edit of the reference, and what is said of it.

@@ -7,20 +7,17 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
-from sessions import Terminal, free_ports
+
+from handouts.tests.sessions import Terminal, free_ports
+from labs.course import starter
+from labs.course.lab import lab_of, with_split
+from tests.kit.leftovers import check_nothing_is_left, processes_with, sockets_of
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/kit")]
-
-from labs import starter  # noqa: E402
-from labs.lab import lab_of, with_split  # noqa: E402
-from leftovers import check_nothing_is_left, processes_with, sockets_of  # noqa: E402
-
 SOLUTION = ROOT / "solution"
 POSITION = "    return position_of(md5(key));"
 USE_AFTER_FREE = """    if (key.size == 4) {

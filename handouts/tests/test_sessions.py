@@ -8,9 +8,10 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from course_packages import ROOT, recommended
-from sessions import START, SessionError, matches, replay_page
-from source import expand
+
+from handouts.tests.course_packages import ROOT, recommended
+from handouts.tests.sessions import START, SessionError, matches, replay_page
+from handouts.tools.directives import expand
 
 
 def test_the_prompt_prints_what_the_readme_shows() -> None:

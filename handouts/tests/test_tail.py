@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import re
-import sys
 from pathlib import Path
 
-HANDOUTS = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(HANDOUTS / "figures"))
+from handouts.diagrams import lab5_tail
 
-import draw_tail  # noqa: E402
+HANDOUTS = Path(__file__).resolve().parents[1]
 
 
 def test_the_drawings_are_up_to_date(tmp_path: Path) -> None:
-    for name, drawing in [("omission", draw_tail.omission), ("hedge", draw_tail.hedge)]:
+    for name, drawing in [("omission", lab5_tail.omission), ("hedge", lab5_tail.hedge)]:
         drawing().save(tmp_path / "drawn.svg")
         kept = HANDOUTS / f"figures/lab5-{name}.svg"
         assert (tmp_path / "drawn.svg").read_text("utf-8") == kept.read_text("utf-8")
@@ -23,5 +21,5 @@ def test_the_open_loop_is_the_table() -> None:
     text = (HANDOUTS / "lab5.md").read_text("utf-8")
     table = text.partition("| request | due | sent | answered |")[2]
     rows = re.findall(r"^\| \d \| (\d+) \| (\d+) \| (\d+) \|", table, re.MULTILINE)
-    drawn = [tuple(map(str, row)) for row in draw_tail.OPEN]
+    drawn = [tuple(map(str, row)) for row in lab5_tail.OPEN]
     assert rows[: len(drawn)] == drawn

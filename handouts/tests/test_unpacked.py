@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 import tarfile
 from pathlib import Path
 
 import pytest
 
+from handouts.tools import package
+from labs.course.lab import lab_of
+
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
-sys.path[:0] = [str(HANDOUTS), str(ROOT)]
-
-import package  # noqa: E402
-from labs.lab import lab_of  # noqa: E402
 
 
 @pytest.fixture(scope="module")
@@ -86,7 +84,13 @@ def test_a_part_is_chosen_in_either_case(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
 
     def chosen(part: str) -> str:
-        words = ["sh", "labs/choose-tests.sh", part, "", "labs/lab1-ring/lab.toml"]
+        words = [
+            "sh",
+            "labs/scripts/choose-tests.sh",
+            part,
+            "",
+            "labs/lab1-ring/lab.toml",
+        ]
         return subprocess.check_output(words, cwd=home, text=True)
 
     assert chosen("b") == chosen("B") and "Strategy3." in chosen("b")

@@ -1,6 +1,6 @@
 /* main.c: the process that student code lives in when it is tested.
  *
- *     host [--heap-mb=N] [--fill=N]           a nursery (nursery.h) on the socket at
+ *     host [--heap-mb=N] [--fill=N]           a nursery (fork_server.h) on the socket at
  *                                             descriptor 3; in each of its hosts calls
  *                                             come over descriptor 3, the answers go to
  *                                             descriptor 4
@@ -13,9 +13,9 @@
 #define _GNU_SOURCE
 #include "calls.h"
 #include "calls_node.h"
+#include "fork_server.h"
 #include "heap.h"
 #include "lockdown.h"
-#include "nursery.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /* calls_cart.c: the calls of cart.h. */
 #include "dynamo/cart.h"
-#include "things.h"
+#include "handles.h"
 
 THINGS(static, cart)
 OPENED_THINGS(cart)

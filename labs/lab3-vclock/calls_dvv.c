@@ -1,7 +1,7 @@
 /* calls_dvv.c: the calls of dvv.h. */
 #include "calls_vclock.h"
 #include "dynamo/dvv.h"
-#include "things.h"
+#include "handles.h"
 
 THINGS(static, dvv)
 OPENED_THINGS(dvv)

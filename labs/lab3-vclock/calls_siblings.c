@@ -1,7 +1,7 @@
 /* calls_siblings.c: the calls of siblings.h. */
 #include "calls_vclock.h"
 #include "dynamo/siblings.h"
-#include "things.h"
+#include "handles.h"
 
 THINGS(static, siblings)
 OPENED_THINGS(siblings)

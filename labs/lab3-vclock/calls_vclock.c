@@ -1,6 +1,6 @@
 /* calls_vclock.c: the calls of vclock.h. */
 #include "calls_vclock.h"
-#include "things.h"
+#include "handles.h"
 
 THINGS(extern, vclock)
 OPENED_THINGS(vclock)

@@ -1,6 +1,6 @@
 /* calls_detector.c: the calls of detector.h. */
 #include "dynamo/detector.h"
-#include "things.h"
+#include "handles.h"
 
 THINGS(static, detector)
 

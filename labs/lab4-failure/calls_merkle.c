@@ -1,6 +1,6 @@
 /* calls_merkle.c: the calls of merkle.h. */
 #include "dynamo/merkle.h"
-#include "things.h"
+#include "handles.h"
 
 #include <stdio.h>
 

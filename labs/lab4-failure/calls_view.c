@@ -1,7 +1,7 @@
 /* calls_view.c: the calls of view.h. */
 #include "dynamo/view.h"
+#include "handles.h"
 #include "heap.h"
-#include "things.h"
 
 THINGS(static, view)
 OPENED_THINGS(view)

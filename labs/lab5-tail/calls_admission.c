@@ -1,7 +1,7 @@
 /* calls_admission.c: the calls of admission.h. */
 #include "dynamo/admission.h"
-#include "results.h"
-#include "things.h"
+#include "handles.h"
+#include "out_parameters.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* calls_buffer.c: the calls of buffer.h. */
 #include "dynamo/buffer.h"
-#include "results.h"
-#include "things.h"
+#include "handles.h"
+#include "out_parameters.h"
 
 THINGS(static, buffer)
 

@@ -1,7 +1,7 @@
 /* calls_client.c: the calls of client.h. */
 #include "dynamo/client.h"
-#include "results.h"
-#include "things.h"
+#include "handles.h"
+#include "out_parameters.h"
 
 #include <string.h>
 

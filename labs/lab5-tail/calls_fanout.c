@@ -1,7 +1,7 @@
 /* calls_fanout.c: the calls of fanout.h. */
 #include "calls_histogram.h"
 #include "dynamo/fanout.h"
-#include "results.h"
+#include "out_parameters.h"
 
 /* fanout_over(histogram, calls, us, share: nil or 0) -> [code, share, untouched] */
 static void call_fanout_over(struct reader *in, struct writer *out)

@@ -1,8 +1,8 @@
 /* calls_hedge.c: the calls of hedge.h. */
 #include "calls_histogram.h"
 #include "dynamo/hedge.h"
-#include "results.h"
-#include "things.h"
+#include "handles.h"
+#include "out_parameters.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* calls_histogram.c: the calls of histogram.h. */
 #include "calls_histogram.h"
-#include "results.h"
-#include "things.h"
+#include "handles.h"
+#include "out_parameters.h"
 
 THINGS(extern, histogram)
 OPENED_THINGS(histogram)

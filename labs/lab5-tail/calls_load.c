@@ -1,8 +1,8 @@
 /* calls_load.c: the calls of load.h. */
 #include "calls_histogram.h"
 #include "dynamo/load.h"
-#include "results.h"
-#include "things.h"
+#include "handles.h"
+#include "out_parameters.h"
 
 #include <string.h>
 

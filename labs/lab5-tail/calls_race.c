@@ -1,6 +1,6 @@
 /* calls_race.c: the calls of race.h. */
 #include "dynamo/race.h"
-#include "things.h"
+#include "handles.h"
 
 #include <stdlib.h>
 

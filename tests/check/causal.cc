@@ -1,7 +1,7 @@
 #include "check/causal.h"
 
 #include "check/key_history.h"
-#include "harness/violation.h"
+#include "harness/base/violation.h"
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 #include "check/convergence.h"
 
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 
 #include <optional>
 

@@ -1,6 +1,6 @@
 #include "check/key_history.h"
 
-#include "harness/violation.h"
+#include "harness/base/violation.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 // that was durable, and when it learned of versions.
 #pragma once
 
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 
 #include <cstdint>
 #include <map>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "check/history.h"
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 
 #include <map>
 #include <set>

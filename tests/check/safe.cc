@@ -1,7 +1,7 @@
 #include "check/safe.h"
 
 #include "check/key_history.h"
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <algorithm>
 

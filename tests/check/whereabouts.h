@@ -1,7 +1,7 @@
 // whereabouts.h: which stores held what was put.
 #pragma once
 
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 
 #include <cstdint>
 #include <string>

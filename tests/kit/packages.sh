@@ -32,7 +32,7 @@ for package in build/handout/dynamo-*.tar.gz; do
     ) || { echo "$name: FAILED" && status=1; }
 done
 # Python is installed only now, since the tests above must work without it.
-command -v python3 >/dev/null || sh labs/install-packages.sh figures
+command -v python3 >/dev/null || sh labs/scripts/install-packages.sh figures
 for folder in "$work"/dynamo-*; do
     python3 -B handouts/tests/sessions.py "$folder" || { echo "${folder##*/}: FAILED" && status=1; }
 done

@@ -1,5 +1,5 @@
 // measures_hidden_test.cc: the hidden tests of part C: measures.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab1-ring/twin_model.h"
 
 #include <algorithm>

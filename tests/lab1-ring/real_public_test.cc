@@ -1,5 +1,5 @@
 // Lab 1's store (labs/lab1-ring/store.c) on real processes, each with its own copy of your ring.
-#include "harness/placement.h"
+#include "harness/api/placement_model.h"
 #include "harness/scenario/real_test.h"
 #include "harness/scenario/replicas.h"
 

@@ -1,6 +1,6 @@
 // strategies_hidden_test.cc: the hidden tests of part B: strategies 2 and 3, and their tables.
-#include "harness/bytes.h"
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
+#include "harness/base/bytes.h"
 #include "lab1-ring/twin_model.h"
 
 #include <algorithm>

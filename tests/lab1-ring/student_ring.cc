@@ -1,10 +1,10 @@
 #include "lab1-ring/student_ring.h"
 
-#include "harness/bytes.h"
-#include "harness/contract_checks.h"
-#include "harness/host_answer.h"
-#include "harness/show_list.h"
-#include "harness/strategy.h"
+#include "harness/api/contract_checks.h"
+#include "harness/api/ring_strategy.h"
+#include "harness/base/bytes.h"
+#include "harness/base/show_list.h"
+#include "harness/host/host_reply.h"
 
 #include <cinttypes>
 #include <cstdio>

@@ -1,9 +1,9 @@
 // student_ring.h: ring.h as a test sees it, with the student's code far away.
 #pragma once
 
-#include "harness/contract.h"
-#include "harness/student_thing.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/api/student_object.h"
+#include "harness/base/contract.h"
 
 #include <optional>
 #include <string>

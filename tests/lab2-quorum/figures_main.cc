@@ -9,7 +9,7 @@
 #include "lab2-quorum/figures_measure.h"
 #include "lab2-quorum/figures_run.h"
 
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
 #include "harness/world/figures.h"
 
 extern "C" {

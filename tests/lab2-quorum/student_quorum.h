@@ -2,8 +2,8 @@
 // them, with the student's code far away.
 #pragma once
 
-#include "harness/contract.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/base/contract.h"
 
 extern "C" {
 #include "dynamo/masking.h"

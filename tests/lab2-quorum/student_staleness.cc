@@ -1,8 +1,8 @@
 #include "lab2-quorum/student_staleness.h"
 
-#include "harness/host_answer.h"
-#include "harness/refusals.h"
-#include "harness/show_list.h"
+#include "harness/api/common_checks.h"
+#include "harness/base/show_list.h"
+#include "harness/host/host_reply.h"
 
 #include <cinttypes>
 #include <cstdio>

@@ -2,8 +2,8 @@
 // away.
 #pragma once
 
-#include "harness/contract.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/base/contract.h"
 #include "lab2-quorum/student_quorum.h"
 
 extern "C" {

@@ -1,7 +1,7 @@
 #include "lab2-quorum/worlds_model.h"
 
 #include "check/linearizable.h"
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 
 #include <algorithm>
 

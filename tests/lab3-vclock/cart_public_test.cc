@@ -1,5 +1,5 @@
 // cart_public_test.cc: the graded tests of cart.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab3-vclock/cart_model.h"
 
 namespace judge

@@ -1,5 +1,5 @@
 // clocks_hidden_test.cc: the graded tests of vclock.h that only instructors have.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge

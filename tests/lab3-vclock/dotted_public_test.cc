@@ -1,5 +1,5 @@
 // dotted_public_test.cc: the graded tests of dvv.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge

@@ -7,7 +7,7 @@
 // Like an explorer it runs student code in its own process, so it judges nothing.
 #include "lab3-vclock/figures_measure.h"
 
-#include "harness/choices.h"
+#include "harness/cases/choices.h"
 #include "harness/world/figures.h"
 
 #include <algorithm>

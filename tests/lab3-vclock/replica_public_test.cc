@@ -1,6 +1,6 @@
 // replica_public_test.cc: the graded tests of vclock_program that students are given, in
 // which one node is alone, and the test speaks to it as its neighbours would.
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/lone_node.h"
 #include "lab3-vclock/store_model.h"
 

@@ -1,6 +1,6 @@
 // siblings_hidden_test.cc: the graded tests of siblings.h and dvv.h that only
 // instructors have.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge

@@ -1,6 +1,6 @@
 // siblings_public_test.cc: the graded tests of siblings.h that students are given.
-#include "harness/bytes.h"
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
+#include "harness/base/bytes.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge

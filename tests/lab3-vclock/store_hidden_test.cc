@@ -1,6 +1,6 @@
 // store_hidden_test.cc: the graded tests of the two programs that only instructors
 // have.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "harness/world/lone_node.h"
 #include "harness/world/student_program.h"
 #include "lab3-vclock/store_model.h"

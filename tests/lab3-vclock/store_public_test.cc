@@ -1,7 +1,7 @@
 // store_public_test.cc: the graded tests of vclock_program that students are
 // given.
-#include "harness/bytes.h"
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
+#include "harness/base/bytes.h"
 #include "harness/world/lone_node.h"
 #include "lab3-vclock/store_model.h"
 

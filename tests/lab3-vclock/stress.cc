@@ -8,9 +8,9 @@
 // lose a put, the dotted ones must not. Then the swarm: random faults and clients,
 // `cases` seeds from `seed` on. Exit status 1 when something was lost that must not,
 // or not found that must.
-#include "harness/cases.h"
-#include "harness/options.h"
-#include "harness/seeds.h"
+#include "harness/runner/stress.h"
+#include "harness/base/options.h"
+#include "harness/cases/case_sequence.h"
 #include "lab3-vclock/store_model.h"
 
 #include <chrono>

@@ -1,7 +1,7 @@
 #include "lab3-vclock/student_dvv.h"
 
-#include "harness/host_answer.h"
-#include "harness/refusals.h"
+#include "harness/api/common_checks.h"
+#include "harness/host/host_reply.h"
 
 #include <nlohmann/json.hpp>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "check/history.h"
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab3-vclock/student_dvv.h"
 #include "lab3-vclock/student_siblings.h"
 

@@ -1,6 +1,6 @@
 #include "lab4-failure/antientropy_model.h"
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/set_text.h"
 #include "harness/world/trace_log.h"

@@ -1,6 +1,6 @@
 // detector_hidden_test.cc: the graded tests of detector.h that only instructors
 // have.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab4-failure/detector_model.h"
 
 namespace judge

@@ -7,8 +7,8 @@
 // Like an explorer it runs student code in its own process, so it judges nothing.
 #include "lab4-failure/figures_measure.h"
 
-#include "harness/choices.h"
-#include "harness/violation.h"
+#include "harness/base/violation.h"
+#include "harness/cases/choices.h"
 #include "harness/world/figures.h"
 
 #include <cstdio>

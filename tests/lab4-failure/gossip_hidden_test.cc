@@ -2,7 +2,7 @@
 #include "harness/world/owned_message.h"
 #include "lab4-failure/gossip_model.h"
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/student_program.h"
 
 namespace judge

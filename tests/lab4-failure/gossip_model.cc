@@ -1,6 +1,6 @@
 #include "lab4-failure/gossip_model.h"
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/owned_message.h"
 
 extern "C" {

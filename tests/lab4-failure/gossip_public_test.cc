@@ -3,8 +3,8 @@
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/gossip_model.h"
 
-#include "harness/bytes.h"
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
+#include "harness/base/bytes.h"
 
 #include <algorithm>
 #include <set>

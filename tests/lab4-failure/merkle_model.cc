@@ -1,7 +1,7 @@
 #include "lab4-failure/merkle_model.h"
 
-#include "harness/contract.h"
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
+#include "harness/base/contract.h"
 
 #include <algorithm>
 #include <cmath>

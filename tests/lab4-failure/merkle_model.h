@@ -1,7 +1,7 @@
 // merkle_model.h: merkle.h in the plainest way.
 #pragma once
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "lab4-failure/student_merkle.h"
 
 #include <functional>

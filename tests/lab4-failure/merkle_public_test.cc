@@ -1,5 +1,5 @@
 // merkle_public_test.cc: the graded tests of merkle.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab4-failure/merkle_model.h"
 
 #include <algorithm>

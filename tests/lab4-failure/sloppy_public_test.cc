@@ -1,5 +1,5 @@
 // sloppy_public_test.cc: the graded tests of sloppy quorums that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "harness/world/lone_node.h"
 #include "lab4-failure/sloppy_model.h"
 #include "lab4-failure/store_model.h"

@@ -1,7 +1,7 @@
 #include "harness/world/lone_node.h"
 #include "lab4-failure/gossip_model.h"
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/set_text.h"
 #include "harness/world/trace_log.h"
 

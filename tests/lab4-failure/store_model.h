@@ -1,7 +1,7 @@
 // store_model.h: what tests of lab 4's whole node set up and look at.
 #pragma once
 
-#include "harness/hints.h"
+#include "harness/api/stored_hints.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/shoppers.h"
 

@@ -8,8 +8,8 @@
 // what they hold, then as many of which two join meanwhile and one leaves. In the end all
 // is healed, every hint must be home, what was acknowledged be there, and of the last two
 // kinds all replicas agree before anybody reads. Exit status 1 when it is not.
-#include "harness/options.h"
-#include "harness/seeds.h"
+#include "harness/runner/stress.h"
+#include "harness/base/options.h"
 #include "lab4-failure/gossip_model.h"
 
 namespace

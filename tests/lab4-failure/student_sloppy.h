@@ -1,7 +1,7 @@
 // student_sloppy.h: sloppy.h as a test sees it, with the student's code far away.
 #pragma once
 
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
 
 extern "C" {
 #include "dynamo/err.h"

@@ -1,9 +1,9 @@
 #include "lab4-failure/student_view.h"
 
-#include "harness/bytes.h"
-#include "harness/host_answer.h"
-#include "harness/refusals.h"
-#include "harness/strategy.h"
+#include "harness/api/common_checks.h"
+#include "harness/api/ring_strategy.h"
+#include "harness/base/bytes.h"
+#include "harness/host/host_reply.h"
 #include "lab4-failure/student_detector.h"
 
 #include <nlohmann/json.hpp>

@@ -1,8 +1,8 @@
 // student_view.h: view.h as a test sees it, with the student's code far away.
 #pragma once
 
-#include "harness/bytes.h"
-#include "harness/student_thing.h"
+#include "harness/api/student_object.h"
+#include "harness/base/bytes.h"
 
 extern "C" {
 #include "dynamo/view.h"

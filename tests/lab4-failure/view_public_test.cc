@@ -1,5 +1,5 @@
 // view_public_test.cc: the graded tests of view.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab4-failure/student_detector.h"
 #include "lab4-failure/view_model.h"
 

@@ -1,5 +1,5 @@
 // admission_hidden_test.cc: the graded tests of admission.h that only instructors have.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 
 namespace judge

@@ -1,5 +1,5 @@
 // admission_public_test.cc: the graded tests of admission.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 
 namespace judge

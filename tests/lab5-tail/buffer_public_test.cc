@@ -1,5 +1,5 @@
 // buffer_public_test.cc: the graded tests of buffer.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/buffer_model.h"
 
 #include <map>

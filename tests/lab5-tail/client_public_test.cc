@@ -1,5 +1,5 @@
 // client_public_test.cc: the graded tests of client.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/client_model.h"
 
 #include <numeric>

@@ -1,5 +1,5 @@
 // hedge_public_test.cc: the graded tests of hedge.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/hedge_model.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // histogram_hidden_test.cc: the graded tests of histogram.h that only instructors
 // have.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/histogram_model.h"
 
 #include <algorithm>

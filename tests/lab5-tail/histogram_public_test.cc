@@ -1,6 +1,6 @@
 // histogram_public_test.cc: the graded tests of histogram.h that students are given.
-#include "harness/bytes.h"
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
+#include "harness/base/bytes.h"
 #include "lab5-tail/histogram_model.h"
 
 namespace judge

@@ -1,5 +1,5 @@
 // load_hidden_test.cc: the graded tests of load.h that only instructors have.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/load_model.h"
 
 namespace judge

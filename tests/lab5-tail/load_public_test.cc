@@ -1,5 +1,5 @@
 // load_public_test.cc: the graded tests of load.h that students are given.
-#include "harness/contract_checks.h"
+#include "harness/api/contract_checks.h"
 #include "lab5-tail/load_model.h"
 
 #include <queue>

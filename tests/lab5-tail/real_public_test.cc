@@ -4,9 +4,9 @@
 // The requests, replies and pauses are real, but the clock that your code sees is stepped: it
 // advances by one tick after every running node has replied. The speed of the machine therefore
 // cannot change a verdict. `make measure-lab5` uses the real clock.
+#include "harness/api/graded_test.h"
 #include "harness/cluster/hosted_node.h"
 #include "harness/cluster/real_cluster.h"
-#include "harness/trial.h"
 #include "lab5-tail/student_client.h"
 #include "lab5-tail/student_hedge.h"
 #include "lab5-tail/student_load.h"

@@ -2,7 +2,7 @@
 // student's code far away.
 #pragma once
 
-#include "harness/student_thing.h"
+#include "harness/api/student_object.h"
 
 extern "C" {
 #include "dynamo/fanout.h"

@@ -1,7 +1,7 @@
 // student_race.h: race.h as a test sees it, with the student's code far away.
 #pragma once
 
-#include "harness/student_thing.h"
+#include "harness/api/student_object.h"
 
 extern "C" {
 #include "dynamo/race.h"

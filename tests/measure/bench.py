@@ -1,7 +1,7 @@
 """Measures what the kit promises: from save to verdict, from save to the first
 failure, how soon exploring finds a mistake, the time that a submission takes.
 
-    python3 tests/measure/bench.py [--lab lab1] [--runs 11] [--submissions 50]
+    python3 -m tests.measure.bench [--lab lab1] [--runs 11] [--submissions 50]
 
 What is edited, and the mistake that is to be found, stand in the lab's [proof].
 """
@@ -20,13 +20,12 @@ import tempfile
 import time
 from pathlib import Path
 
+from labs.course.lab import all_labs, lab_of
+from labs.course.merged_source import whole
+from tests.solutions.mutants import mutant as mutants
+
 ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/bench"
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-
-import mutant as mutants  # noqa: E402
-from labs.lab import all_labs, lab_of  # noqa: E402
-from labs.whole import whole  # noqa: E402
 
 
 def spread(times: list[float]) -> str:

@@ -13,7 +13,7 @@ connections, and of fewer requests a second these are a greater share. So redis-
 is loaded once more, only as often as the nodes in memory have answered: how much of
 their 99.9th percentile is this machine's, whatever the store.
 
-    python3 tests/measure/bench_peers.py --repeats 5 --seconds 3
+    python3 -m tests.measure.bench_peers --repeats 5 --seconds 3
 """
 
 from __future__ import annotations
@@ -35,9 +35,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "kit"))
-
-from real_store import NODE, ROOT, Trouble, free_ports  # noqa: E402
+from tests.kit.real_store import NODE, ROOT, Trouble, free_ports
 
 LOAD = ROOT / "build/dynamo-load"
 SAID = re.compile(r"node \d+ peer (\d+) client (\d+)\n")

@@ -6,7 +6,7 @@ coordinates gets itself and chooses who coordinates puts. They take turns, so th
 machine that becomes slower does so for both. As in real stores, nodes pause: one after
 the other stands still for 30 ms, one of them each two seconds.
 
-    python3 tests/measure/bench_routing.py --repeats 5 --seconds 8 --rate 2000
+    python3 -m tests.measure.bench_routing --repeats 5 --seconds 8 --rate 2000
 """
 
 from __future__ import annotations
@@ -24,13 +24,9 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
-from pathlib import Path
 
-from bench_peers import ended, nodes, wait_for
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "kit"))
-
-from real_store import ROOT, Trouble, free_ports  # noqa: E402
+from tests.kit.real_store import ROOT, Trouble, free_ports
+from tests.measure.bench_peers import ended, nodes, wait_for
 
 PROGRAM = ROOT / "build/routing"
 SERVER, CLIENT = "server", "client"

@@ -7,10 +7,10 @@
 // delays a few messages. An event is one run of a handler, or of open. Linked
 // with isolated nodes it measures lockstep over pipes, with direct ones
 // the simulator and the student's code in one process.
-#include "harness/idle_hosts.h"
-#include "harness/one_core.h"
-#include "harness/options.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/base/options.h"
+#include "harness/host/host_pool.h"
+#include "harness/runner/cpu_affinity.h"
 #include "harness/world/world.h"
 
 #include <algorithm>

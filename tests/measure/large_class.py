@@ -1,6 +1,6 @@
 """Measures how long a large class takes to collect, to report, and to find unchanged.
 
-    python3 tests/measure/large_class.py [--students 5000] [--out FOLDER]
+    python3 -m tests.measure.large_class [--students 5000] [--out FOLDER]
 
 The results are made up: every student has one in each lab, and one in five tests has
 failed. Each command runs twice, so the second time finds the pages of the first. A
@@ -23,23 +23,21 @@ import zipfile
 from functools import cache
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
-
-from grader.options import Options  # noqa: E402
-from grader.result import Build, Result, TestResult  # noqa: E402
-from grader.students import Student, safe_name  # noqa: E402
-from grader.submission import Submission  # noqa: E402
-from grader.version import (  # noqa: E402
+from grader.common.options import Options
+from grader.common.students import Student, safe_name
+from grader.common.submission import Submission
+from grader.results.result import Build, Result, TestResult
+from grader.results.version import (
     blank,
     default_seed,
     grader_version,
     lab_version,
     submission_seed,
 )
-from labs.lab import Lab, all_labs  # noqa: E402
-from labs.whole import whole  # noqa: E402
+from labs.course.lab import Lab, all_labs
+from labs.course.merged_source import whole
 
+ROOT = Path(__file__).resolve().parents[2]
 MESSAGE = (
     "After a put with W=2, a get returned\n    (nothing)\ninstead of\n    'v1'\n" * 4
 )

@@ -8,7 +8,7 @@ write that was acknowledged must be there, at every node.
 
 Writes sla.svg, second by second, and load.json beside it.
 
-    python3 tests/measure/outage.py --seconds 60 --rate 1000 --out build/figures/sla
+    python3 -m tests.measure.outage --seconds 60 --rate 1000 --out build/figures/sla
 """
 
 from __future__ import annotations
@@ -26,9 +26,7 @@ from pathlib import Path
 
 import redis
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "kit"))
-
-from real_store import ROOT, Store, Trouble  # noqa: E402
+from tests.kit.real_store import ROOT, Store, Trouble
 
 LOAD = ROOT / "build/dynamo-load"
 PROMISE_MS = 300  # to 99.9 % of requests: section 2.2 of the paper

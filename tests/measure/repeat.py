@@ -5,7 +5,7 @@ with a seed of its own; of a lab with nodes, real clusters are suites too. A fai
 prints its seed and its whole text. An interrupted run says how far it came, and --start
 continues from there.
 
-    python3 tests/measure/repeat.py [--lab lab1] [--repeats 1000] [--start 0]
+    python3 -m tests.measure.repeat [--lab lab1] [--repeats 1000] [--start 0]
                                     [--suites public,hidden]
 """
 
@@ -21,11 +21,9 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+from labs.course.lab import SUITES, Lab, all_labs, lab_of
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
-
-from labs.lab import SUITES, Lab, all_labs, lab_of  # noqa: E402
-
 ROUNDS_A_LINE = 5
 
 

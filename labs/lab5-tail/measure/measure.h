@@ -1,7 +1,7 @@
 /* measure.h: experiments that run lab 5's files against a real store.
  *
  * The program only generates load and records latencies. Its caller starts the nodes and
- * pauses them (handouts/figures/lab5_measure.py). Every node must be a replica of every
+ * pauses them (handouts/plots/lab5_measure.py). Every node must be a replica of every
  * key.
  *
  * All external names start with measure_, because the student's files are linked into the

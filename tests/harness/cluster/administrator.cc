@@ -1,7 +1,7 @@
 #include "harness/cluster/administrator.h"
 
+#include "harness/base/violation.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/violation.h"
 
 #include <algorithm>
 

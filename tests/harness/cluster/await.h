@@ -1,7 +1,7 @@
 // await.h: waiting for a condition, never for a time.
 #pragma once
 
-#include "harness/violation.h"
+#include "harness/base/violation.h"
 
 #include <chrono>
 #include <functional>

@@ -1,6 +1,6 @@
 #include "harness/cluster/clients.h"
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/trace_log.h"
 
 #include <nlohmann/json.hpp>

@@ -1,8 +1,8 @@
 #include "harness/cluster/load.h"
 
+#include "harness/api/graded_test.h"
+#include "harness/base/violation.h"
 #include "harness/cluster/await.h"
-#include "harness/trial.h"
-#include "harness/violation.h"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 #include "harness/cluster/node_process.h"
 
-#include "harness/children.h"
+#include "harness/base/child_reaper.h"
+#include "harness/base/violation.h"
 #include "harness/cluster/await.h"
-#include "harness/cluster/family.h"
-#include "harness/violation.h"
+#include "harness/cluster/process_tree.h"
 
 #include <cerrno>
 #include <csignal>

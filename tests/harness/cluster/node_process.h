@@ -1,8 +1,8 @@
 // node_process.h: one node process, and the control channel to it (labs/runtime/control.h).
 #pragma once
 
-#include "harness/contract.h"
-#include "harness/violation.h"
+#include "harness/base/contract.h"
+#include "harness/base/violation.h"
 
 #include <filesystem>
 #include <optional>

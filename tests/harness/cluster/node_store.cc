@@ -1,6 +1,6 @@
 #include "harness/cluster/node_store.h"
 
-#include "harness/violation.h"
+#include "harness/base/violation.h"
 
 #include <lmdb.h>
 #include <memory>

@@ -1,7 +1,7 @@
 #include "harness/cluster/proxy.h"
 
+#include "harness/base/violation.h"
 #include "harness/cluster/proxy_link.h"
-#include "harness/violation.h"
 
 #include <functional>
 #include <future>

@@ -5,7 +5,7 @@
 // (labs/runtime/frame.h), so that faults are of messages, not of bytes.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <cstdint>
 #include <memory>

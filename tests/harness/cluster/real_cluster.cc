@@ -1,10 +1,10 @@
 #include "harness/cluster/real_cluster.h"
 
+#include "harness/base/violation.h"
 #include "harness/cluster/await.h"
-#include "harness/cluster/family.h"
 #include "harness/cluster/hosted_node.h"
+#include "harness/cluster/process_tree.h"
 #include "harness/cluster/trace_merge.h"
-#include "harness/violation.h"
 
 #include <algorithm>
 #include <chrono>

@@ -10,12 +10,12 @@
 // The thread that creates the cluster must live as long as the cluster does.
 #pragma once
 
+#include "harness/base/config_values.h"
+#include "harness/base/contract.h"
 #include "harness/cluster/node_process.h"
 #include "harness/cluster/proxy.h"
 #include "harness/cluster/resp_client.h"
 #include "harness/cluster/workspace.h"
-#include "harness/config_values.h"
-#include "harness/contract.h"
 
 extern "C" {
 #include "runtime/programs.h"

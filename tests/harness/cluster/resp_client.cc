@@ -1,7 +1,7 @@
 #include "harness/cluster/resp_client.h"
 
+#include "harness/base/violation.h"
 #include "harness/cluster/await.h"
-#include "harness/violation.h"
 
 #include <csignal>
 #include <hiredis/hiredis.h>

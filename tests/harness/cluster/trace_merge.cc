@@ -1,7 +1,7 @@
 #include "harness/cluster/trace_merge.h"
 
-#include "harness/bytes.h"
-#include "harness/violation.h"
+#include "harness/base/bytes.h"
+#include "harness/base/violation.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_message.h"
 

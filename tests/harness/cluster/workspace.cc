@@ -1,7 +1,7 @@
 #include "harness/cluster/workspace.h"
 
-#include "harness/children.h"
-#include "harness/violation.h"
+#include "harness/base/child_reaper.h"
+#include "harness/base/violation.h"
 
 #include <cerrno>
 #include <csignal>

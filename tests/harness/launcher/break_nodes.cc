@@ -1,8 +1,8 @@
 // break_nodes.cc: `make break-nodes`: random faults under load, on real nodes (cluster/chaos.h).
-#include "harness/cluster/chaos.h"
-#include "harness/failure_files.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
+#include "harness/report/failure_files.h"
+#include "harness/scenario/random_fault_run.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,9 +1,9 @@
 #include "harness/launcher/console.h"
 
-#include "harness/diagnosis.h"
-#include "harness/failure_files.h"
-#include "harness/trace_page.h"
-#include "harness/unwritten.h"
+#include "harness/host/crash_diagnosis.h"
+#include "harness/report/failure_files.h"
+#include "harness/report/todo_list.h"
+#include "harness/trace/html_page.h"
 
 #include <csignal>
 #include <cstdio>

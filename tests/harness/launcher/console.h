@@ -1,7 +1,7 @@
 // console.h: the launcher's output, and the signals that ask it to stop.
 #pragma once
 
-#include "harness/violation.h"
+#include "harness/base/violation.h"
 
 #include <string>
 

@@ -1,9 +1,9 @@
 #include "harness/launcher/launch_options.h"
 
 #include "check/history.h"
-#include "harness/options.h"
-#include "harness/report.h"
-#include "harness/script_line.h"
+#include "harness/base/options.h"
+#include "harness/report/verdict_printer.h"
+#include "harness/script/line_parser.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -51,7 +51,7 @@ RealSetup ClusterOf(const LaunchOptions &options);
 // The `cluster` line of a scenario that recreates this cluster.
 std::string ClusterLine(const RealSetup &setup);
 
-// Makes the judge's code use the host of the program's lab (harness/options.h).
+// Makes the judge's code use the host of the program's lab (harness/base/options.h).
 void UseHostOf(const LaunchOptions &options, const std::string &program);
 
 // An option as the user types it: "NODES=5" after make, "--nodes 5" after dynamo-labs.

@@ -1,7 +1,7 @@
 // launcher_main.cc: dynamo-cluster, the program behind `make cluster`, `make scenario` and
 // `make break-nodes`.
 #include "harness/cluster/hosted_node.h"
-#include "harness/idle_hosts.h"
+#include "harness/host/host_pool.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/launcher/persistent_stage.h"

@@ -1,12 +1,12 @@
 // prompt.cc: `make cluster` on a terminal. It adds help, save, page, reset and quit to the
 // commands of scenario/interpreter.h.
-#include "harness/failure_files.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/launcher/line_editor.h"
 #include "harness/launcher/persistent_stage.h"
+#include "harness/report/failure_files.h"
 #include "harness/scenario/interpreter.h"
-#include "harness/script_line.h"
+#include "harness/script/line_parser.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-// interpreter.h: runs the lines of a script (nemesis.h) on a stage, and prints the results.
+// interpreter.h: runs the lines of a script (fault_script.h) on a stage, and prints the results.
 #pragma once
 
 #include "harness/scenario/background_load.h"

@@ -1,7 +1,7 @@
 // interpreter_clients.cc: named clients, their gets and puts, and `expect`.
+#include "harness/report/stub_finder.h"
 #include "harness/scenario/interpreter.h"
 #include "harness/scenario/show.h"
-#include "harness/stubs.h"
 
 #include <algorithm>
 

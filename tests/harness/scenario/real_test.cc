@@ -1,9 +1,9 @@
 #include "harness/scenario/real_test.h"
 
-#include "harness/diagnosis.h"
-#include "harness/options.h"
+#include "harness/base/options.h"
+#include "harness/host/crash_diagnosis.h"
 #include "harness/scenario/replicas.h"
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 #include "harness/world/world.h"
 
 #include <algorithm>

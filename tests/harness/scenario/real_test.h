@@ -13,8 +13,8 @@
 // time. A slow machine therefore makes a test slower, but cannot change its verdict.
 #pragma once
 
+#include "harness/api/graded_test.h"
 #include "harness/scenario/real_stage.h"
-#include "harness/trial.h"
 
 #include <functional>
 

@@ -1,7 +1,7 @@
 #include "harness/scenario/replicas.h"
 
-#include "harness/bytes.h"
-#include "harness/placement.h"
+#include "harness/api/placement_model.h"
+#include "harness/base/bytes.h"
 #include "harness/world/lone_node.h"
 #include "harness/world/set_text.h"
 

@@ -1,6 +1,6 @@
 #include "harness/scenario/show.h"
 
-#include "harness/columns.h"
+#include "harness/base/columns.h"
 #include "harness/scenario/replicas.h"
 
 extern "C" {

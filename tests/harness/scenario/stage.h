@@ -6,7 +6,7 @@
 #pragma once
 
 #include "check/history.h"
-#include "harness/nemesis.h"
+#include "harness/script/fault_script.h"
 #include "harness/world/node_host.h"
 
 #include <optional>

@@ -1,7 +1,7 @@
 #include "harness/world/figures.h"
 
-#include "harness/options.h"
-#include "harness/violation.h"
+#include "harness/base/options.h"
+#include "harness/base/violation.h"
 
 #include <algorithm>
 #include <cstdio>

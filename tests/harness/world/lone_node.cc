@@ -1,8 +1,8 @@
 #include "harness/world/lone_node.h"
 
 #include "check/history.h"
-#include "harness/trace_words.h"
-#include "harness/violation.h"
+#include "harness/base/violation.h"
+#include "harness/trace/event_text.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_message.h"
 

@@ -1,7 +1,7 @@
 // lone_node.h: one node by itself, which the test sends messages.
 #pragma once
 
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
 #include "harness/world/node_host.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/trace_log.h"

@@ -6,9 +6,9 @@
 // child of the judge's that holds no secret. A program links one of the two.
 #pragma once
 
-#include "harness/config_values.h"
-#include "harness/contract.h"
-#include "harness/diagnosis.h"
+#include "harness/base/config_values.h"
+#include "harness/base/contract.h"
+#include "harness/host/crash_diagnosis.h"
 
 extern "C" {
 #include "env/effects.h"

@@ -2,7 +2,7 @@
 // (dynamo/message.h) borrows them.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <string>
 #include <utility>

@@ -1,7 +1,7 @@
 // requests.h: what clients and administrators ask of a node, as bytes.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <cstdint>
 #include <string>

@@ -1,9 +1,9 @@
 #include "harness/world/scenes.h"
 
-#include "harness/placement.h"
-#include "harness/trace_reader.h"
-#include "harness/trace_words.h"
-#include "harness/violation.h"
+#include "harness/api/placement_model.h"
+#include "harness/base/violation.h"
+#include "harness/trace/event_text.h"
+#include "harness/trace/reader.h"
 
 #include <algorithm>
 #include <stdexcept>

@@ -1,6 +1,6 @@
 #include "harness/world/set_text.h"
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/node_host.h"
 #include "harness/world/trace_log.h"
 

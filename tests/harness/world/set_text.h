@@ -1,7 +1,7 @@
 // set_text.h: sets of versions on a trace, in words.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <optional>
 #include <string>

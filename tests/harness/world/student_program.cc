@@ -1,7 +1,7 @@
 #include "harness/world/student_program.h"
 
-#include "harness/contract_checks.h"
-#include "harness/host_answer.h"
+#include "harness/api/contract_checks.h"
+#include "harness/host/host_reply.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/requests.h"
 

@@ -3,7 +3,7 @@
 // has stored what it was told.
 #pragma once
 
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/scenes.h"
 

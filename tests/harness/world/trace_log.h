@@ -1,7 +1,7 @@
 // trace_log.h: what happened in a world, as labs/trace/schema.md says it.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <cstdint>
 #include <string>

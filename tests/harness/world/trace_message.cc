@@ -1,6 +1,6 @@
 #include "harness/world/trace_message.h"
 
-#include "harness/bytes.h"
+#include "harness/base/bytes.h"
 #include "harness/world/set_text.h"
 
 extern "C" {

@@ -1,7 +1,7 @@
 // trace_message.h: messages on a trace.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 #include "harness/world/node_host.h"
 #include "harness/world/trace_log.h"
 

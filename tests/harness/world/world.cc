@@ -1,6 +1,6 @@
 // world.cc: the functions that tests call on a world.
 #include "check/whereabouts.h"
-#include "harness/odometer.h"
+#include "harness/cases/schedule_enumerator.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/world_state.h"
 

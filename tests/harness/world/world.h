@@ -12,8 +12,8 @@
 #pragma once
 
 #include "check/history.h"
-#include "harness/nemesis.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/script/fault_script.h"
 #include "harness/world/node_host.h"
 #include "harness/world/trace_log.h"
 
@@ -164,7 +164,7 @@ class World
     void Administrator(std::vector<AdminCommand> commands);
 
     // Both phases. Throws a Violation if the code under test breaks a rule of the house,
-    // or an operation that must end does not; DuplicateState (odometer.h) if another run
+    // or an operation that must end does not; DuplicateState (schedule_enumerator.h) if another run
     // has continued from this state.
     void Run();
 

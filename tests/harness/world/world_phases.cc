@@ -1,5 +1,5 @@
 // world_phases.cc: a run's phase of faults and its calm phase, in which everything ends.
-#include "harness/placement.h"
+#include "harness/api/placement_model.h"
 #include "harness/world/world_state.h"
 
 #include <set>

@@ -2,7 +2,7 @@
 // holds a part: nodes, effects, network, clients, events, faults, liars, phases.
 #pragma once
 
-#include "harness/violation.h"
+#include "harness/base/violation.h"
 #include "harness/world/trace_message.h"
 #include "harness/world/world.h"
 
@@ -457,7 +457,7 @@ struct World::State {
     void StrikeSkew();
     void SkewBy(uint32_t node, int64_t ms);
 
-    // ---- Scripts (harness/nemesis.h) ----
+    // ---- Scripts (harness/script/fault_script.h) ----
 
     // What does a verb of scripts, and what a test lacks that cannot take it.
     struct FaultVerb;

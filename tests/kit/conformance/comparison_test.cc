@@ -1,5 +1,5 @@
 // comparison_test.cc: what is shown when worlds differ.
-#include "harness/violation.h"
+#include "harness/base/violation.h"
 #include "kit/conformance/comparison.h"
 #include "kit/conformance/scripts.h"
 

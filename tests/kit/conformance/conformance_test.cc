@@ -1,6 +1,6 @@
 // conformance_test.cc: the same operations and faults give clients the same in
 // the isolated, the direct and the real world.
-#include "harness/options.h"
+#include "harness/base/options.h"
 #include "harness/scenario/real_stage.h"
 #include "kit/conformance/comparison.h"
 #include "kit/conformance/direct_child.h"

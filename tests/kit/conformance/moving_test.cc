@@ -1,8 +1,8 @@
 // moving_test.cc: what clients read while lab 4's nodes join and leave.
 #include "check/causal.h"
-#include "harness/options.h"
-#include "harness/seeds.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/base/options.h"
+#include "harness/runner/stress.h"
 #include "harness/world/scenes.h"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 #include "kit/conformance/play.h"
 
+#include "harness/base/violation.h"
 #include "harness/scenario/replicas.h"
 #include "harness/scenario/simulated_stage.h"
-#include "harness/violation.h"
 
 #include <deque>
 #include <nlohmann/json.hpp>

@@ -6,7 +6,7 @@
 //     script.Get(3, "x", Value("b"));
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 #include "harness/world/world.h"
 
 #include <string>

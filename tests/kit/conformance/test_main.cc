@@ -4,10 +4,10 @@
 //                      --lab=FILE [--seed=N] [--gtest_...]
 //
 // --node: dynamo-node; --direct: conformance-direct; --host: the lab's host.
-#include "harness/idle_hosts.h"
-#include "harness/options.h"
-#include "harness/report.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/base/options.h"
+#include "harness/host/host_pool.h"
+#include "harness/report/verdict_printer.h"
 #include "kit/runtime/cluster_options.h"
 
 #include <cinttypes>

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
+from tests.solutions.mutants.workbench import THOROUGH
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-
-from workbench import THOROUGH  # noqa: E402
-
 SCRIPTS = sorted((ROOT / "tests/nemesis").glob("*.nemesis"))
 HOSTS = ROOT / "build/hosts/solution"
 SLUGS = {"lab3": "lab3-vclock", "lab4": "lab4-failure"}

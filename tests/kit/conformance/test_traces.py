@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
+from labs.course.lab import lab_of
+from tests.solutions.mutants.workbench import THOROUGH, world_tests
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-
-from labs.lab import lab_of  # noqa: E402
-from workbench import THOROUGH, world_tests  # noqa: E402
-
 SEEDS = {"lab2": (1, 2, 3), "lab3": (1, 2)}
 HOSTS = ROOT / "build/hosts/solution"
 

@@ -5,9 +5,9 @@
 // by the code that a run reaches, the student's side of it included, to faults
 // that chance seldom finds.
 #include "check/linearizable.h"
-#include "harness/odometer.h"
-#include "harness/options.h"
-#include "harness/trial.h"
+#include "harness/api/graded_test.h"
+#include "harness/base/options.h"
+#include "harness/cases/schedule_enumerator.h"
 #include "lab2-quorum/worlds_model.h"
 
 #include <cstdio>

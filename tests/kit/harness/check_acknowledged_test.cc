@@ -1,7 +1,7 @@
 // check_acknowledged_test.cc: what a client was promised is there in the end.
 #include "check/acknowledged.h"
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 #include "kit/harness/check_histories.h"
 
 namespace judge

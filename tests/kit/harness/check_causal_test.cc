@@ -2,8 +2,8 @@
 // put replaces is what its client had read.
 #include "check/causal.h"
 
-#include "harness/contract.h"
-#include "harness/violation.h"
+#include "harness/base/contract.h"
+#include "harness/base/violation.h"
 #include "kit/harness/check_histories.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "kit/harness/check_histories.h"
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <algorithm>
 #include <map>

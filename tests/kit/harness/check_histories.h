@@ -3,7 +3,7 @@
 #pragma once
 
 #include "check/history.h"
-#include "harness/choices.h"
+#include "harness/cases/choices.h"
 
 #include <gtest/gtest.h>
 #include <optional>

@@ -4,8 +4,8 @@
 
 #include "check/anomaly.h"
 #include "check/key_history.h"
-#include "harness/contract.h"
-#include "harness/violation.h"
+#include "harness/base/contract.h"
+#include "harness/base/violation.h"
 #include "kit/harness/check_histories.h"
 
 #include <algorithm>

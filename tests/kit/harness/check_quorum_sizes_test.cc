@@ -2,7 +2,7 @@
 // run, and no way of building a right register is taken for one.
 #include "check/quorum_sizes.h"
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // check_safe_test.cc: what masking quorums promise, and no more than that.
 #include "check/safe.h"
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 #include "kit/harness/check_histories.h"
 
 namespace judge

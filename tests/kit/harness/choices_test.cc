@@ -1,6 +1,6 @@
 // choices_test.cc: a failing case must come back the same, and come out small.
-#include "harness/choices.h"
-#include "harness/shrink.h"
+#include "harness/cases/choices.h"
+#include "harness/cases/shrink.h"
 
 #include <algorithm>
 #include <gtest/gtest.h>

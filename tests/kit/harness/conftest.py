@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import bad_ring
 import pytest
+
+from tests.kit.harness import bad_ring
 
 
 @pytest.fixture(scope="session")

@@ -1,5 +1,5 @@
 // env_test.cc: what handlers record, and what a runtime makes of it (labs/env).
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 
 extern "C" {

@@ -1,6 +1,6 @@
 // lab_file_test.cc: points live in lab.toml alone, so a slip there must be
 // named, not graded with.
-#include "harness/lab_file.h"
+#include "harness/base/lab_file.h"
 
 #include <cstdio>
 #include <fstream>

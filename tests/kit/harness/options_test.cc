@@ -1,6 +1,6 @@
 // options_test.cc: a wrong flag ends the judge with one sentence, status 3.
 // Options are kept for the whole process, so each test reads them in a child.
-#include "harness/options.h"
+#include "harness/base/options.h"
 
 #include <cstdlib>
 #include <functional>

@@ -1,5 +1,5 @@
 // placement_test.cc: who owns a key, against the model of lab 1's ring.
-#include "harness/placement.h"
+#include "harness/api/placement_model.h"
 
 #include "lab1-ring/ring_model.h"
 

@@ -2,7 +2,7 @@
 // against cases worked out by hand and against brute force.
 #include "lab1-ring/ring_model.h"
 
-#include "harness/choices.h"
+#include "harness/cases/choices.h"
 
 #include <cmath>
 #include <functional>

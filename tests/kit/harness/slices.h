@@ -1,7 +1,7 @@
 // slices.h: strings as slices, and back.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <cstddef>
 #include <string>

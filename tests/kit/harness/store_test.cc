@@ -1,5 +1,5 @@
 // store_test.cc: the local stores (labs/store), each against a std::map.
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 
 extern "C" {

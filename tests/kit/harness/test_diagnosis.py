@@ -8,9 +8,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-import bad_ring
 import pytest
-from bad_ring import EFFICIENCY, LEAVE, Run
+
+from tests.kit.harness import bad_ring
+from tests.kit.harness.bad_ring import EFFICIENCY, LEAVE, Run
 
 MISDEEDS = {
     # ---- Memory ----

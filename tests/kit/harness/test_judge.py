@@ -6,17 +6,14 @@ import os
 import re
 import signal
 import subprocess
-import sys
 import time
 from pathlib import Path
 
-import bad_ring
 import pytest
-from bad_ring import EFFICIENCY, JUDGE, LAB, LEAVE
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-
-from leftovers import peak_children  # noqa: E402
+from tests.kit.harness import bad_ring
+from tests.kit.harness.bad_ring import EFFICIENCY, JUDGE, LAB, LEAVE
+from tests.kit.leftovers import peak_children
 
 PYTHON = "/usr/bin/python3"
 

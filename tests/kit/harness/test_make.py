@@ -7,9 +7,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from bad_ring import ROOT
-from labs.lab import lab_of
-from labs.whole import whole
+from labs.course.lab import lab_of
+from labs.course.merged_source import whole
+from tests.kit.harness.bad_ring import ROOT
 
 
 def test_a_file_that_is_copied_back_is_built(judge_built: None, tmp_path: Path) -> None:

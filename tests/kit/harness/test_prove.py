@@ -10,13 +10,14 @@ import time
 from pathlib import Path
 
 import pytest
-from bad_ring import ROOT, processes_of
+
+from tests.kit.harness.bad_ring import ROOT, processes_of
 
 # A step that waits for a process of its own, which says when it is there.
 PROGRAM = """
 import sys
 from pathlib import Path
-import prove
+from tests import prove
 prove.LOGS = Path(sys.argv[1])
 command = ["sh", "-c", "sh -c 'echo >$0/ready; sleep 1000; true' $0; true", sys.argv[1]]
 prove.run_all([prove.Step("sleeper", command, prove.by_status)], jobs=1)
@@ -28,7 +29,7 @@ def test_a_signal_ends_every_step(number: signal.Signals, tmp_path: Path) -> Non
     os.mkfifo(tmp_path / "ready")
     proving = subprocess.Popen(
         ["/usr/bin/python3", "-B", "-c", PROGRAM, str(tmp_path)],
-        cwd=ROOT / "tests",
+        cwd=ROOT,
         stdout=subprocess.PIPE,
         text=True,
     )
@@ -51,7 +52,7 @@ def test_a_signal_ends_every_step(number: signal.Signals, tmp_path: Path) -> Non
 REPORTER = """
 import sys
 from pathlib import Path
-import prove
+from tests import prove
 prove.LOGS = Path(sys.argv[1])
 prove.steps = lambda jobs: [{step}]
 sys.argv[1:] = []
@@ -78,7 +79,7 @@ def report_of(step: str, logs: Path) -> list[str]:
     """The output of a run of one step, without the step's own line."""
     output = subprocess.check_output(
         ["/usr/bin/python3", "-B", "-c", REPORTER.format(step=step), str(logs)],
-        cwd=ROOT / "tests",
+        cwd=ROOT,
         text=True,
     )
     return [line.strip() for line in output.splitlines()[1:]]

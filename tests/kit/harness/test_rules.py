@@ -11,8 +11,9 @@ import re
 import subprocess
 from pathlib import Path
 
-import bad_ring
 import pytest
+
+from tests.kit.harness import bad_ring
 
 HEAD = r"""#define _GNU_SOURCE
 #include "dynamo/ring.h"

@@ -12,8 +12,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
-import bad_ring
 import pytest
+
+from tests.kit.harness import bad_ring
 
 # The starter's ring.c without one function of the contract, load_efficiency.
 REST = (

@@ -9,9 +9,10 @@ import subprocess
 import time
 from pathlib import Path
 
-import bad_ring
 import pytest
-from bad_ring import EFFICIENCY, JUDGE, LEAVE
+
+from tests.kit.harness import bad_ring
+from tests.kit.harness.bad_ring import EFFICIENCY, JUDGE, LEAVE
 
 MISDEEDS = {
     "none": "",

@@ -1,6 +1,6 @@
 // trace_page_test.cc: what a node wrote must stay text on the page. What the
 // page shows is tested in a browser (tests/kit/trace/test_page.py).
-#include "harness/trace_page.h"
+#include "harness/trace/html_page.h"
 
 #include "kit/harness/trace_sample.h"
 

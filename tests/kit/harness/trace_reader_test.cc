@@ -1,7 +1,7 @@
 // trace_reader_test.cc: a trace may come from a run that died half-way, so what
 // is wrong with it must be named by its line, and nothing in it may act on a
 // terminal.
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 
 #include <gtest/gtest.h>
 #include <stdexcept>

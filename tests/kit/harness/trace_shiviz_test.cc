@@ -1,7 +1,7 @@
 // trace_shiviz_test.cc: ShiViz draws what the clocks say, so a wrong clock is a
 // wrong picture.
-#include "harness/match.h"
-#include "harness/shiviz.h"
+#include "harness/base/regex.h"
+#include "harness/trace/shiviz.h"
 
 #include "kit/harness/trace_sample.h"
 

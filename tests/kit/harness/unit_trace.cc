@@ -1,7 +1,7 @@
 // unit_trace.cc: the tests of traces, compiled as one.
-#include "trace_damage_test.cc"
-#include "trace_links_test.cc"
-#include "trace_narrative_test.cc"
+#include "trace_causality_test.cc"
 #include "trace_page_test.cc"
 #include "trace_reader_test.cc"
 #include "trace_shiviz_test.cc"
+#include "trace_suspect_events_test.cc"
+#include "trace_terminal_text_test.cc"

@@ -1,5 +1,5 @@
 // wire_test.cc: messages, requests and replies as bytes (labs/wire).
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 
 extern "C" {

@@ -22,13 +22,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from fake import Fake, Words, bulk
+
+from tests.kit.load.fake import Fake, Words, bulk
+from tests.kit.real_store import NODE, free_ports
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/kit"))
-
-from real_store import NODE, free_ports  # noqa: E402
-
 LOAD = Path(os.environ.get("DYNAMO_LOAD", ROOT / "build/dynamo-load"))
 PATIENCE_S = 60.0
 STALL_S = 1.0

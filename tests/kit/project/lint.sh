@@ -43,13 +43,13 @@ done
 # for each function, which reach 94 % of all blocks. `make test-more` gives it 225,000.
 shallow='-Xclang -analyzer-config -Xclang mode=shallow,max-inlinable-size=100,max-nodes=10000'
 [ "${THOROUGH:-}" = 1 ] && shallow=
-git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/confine/*.c' |
+git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/sandbox/confine/*.c' |
     xargs -P "$(nproc)" -n 4 sh -c 'clang-tidy --quiet "$@" -- -std=c11 -D_GNU_SOURCE \
         -Ilabs/include -Ilabs/host -Ilabs '"$shallow"' 2>/dev/null' tidy || status=1
 for file in solution/*.c; do
     name=$(basename "$file")
     case $name in *_*) continue ;; esac # a part of another
-    /usr/bin/python3 -m labs.starter "$file" | cmp -s - "starter/$name" || {
+    /usr/bin/python3 -m labs.course.starter "$file" | cmp -s - "starter/$name" || {
         echo "starter/$name is not what solution/$name makes; run: make starter" >&2
         status=1
     }

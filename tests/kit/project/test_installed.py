@@ -7,21 +7,17 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from grader.packaging import wheel_of_kit
+from handouts.tools import package
+from labs.course.lab import all_labs
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "handouts"), str(ROOT / "grader/packaging")]
-
-import package  # noqa: E402
-import wheel_of_kit  # noqa: E402
-
-from labs.lab import all_labs  # noqa: E402
-
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
 
 
@@ -110,7 +106,9 @@ def test_it_knows_all_packages_that_make_installs(prefix: Path, tmp_path: Path) 
     told = run("make", "-n", *targets, cwd=copy).stdout
     sections = set(re.findall(r"install-packages.sh (.+)", told))
     assert "instructor" in sections, told
-    needed = run("sh", "labs/install-packages.sh", "--list", *sections, cwd=copy)
+    needed = run(
+        "sh", "labs/scripts/install-packages.sh", "--list", *sections, cwd=copy
+    )
     known = run(prefix / "bin/dynamo-labs", "--packages", cwd=copy)
     assert set(needed.stdout.split()) <= set(known.stdout.split())
 

@@ -5,17 +5,14 @@ from __future__ import annotations
 
 import re
 import shlex
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from grader.cli import parser
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT))
-
-from grader import cli  # noqa: E402
-
 PAGES = [
     path
     for pattern in (
@@ -71,7 +68,7 @@ def test_the_grader_takes_the_options(capsys: pytest.CaptureFixture[str]) -> Non
                 continue
             words = shlex.split(re.split(r" --(?= |$)| :::", found[1])[0])
             try:
-                cli.parser().parse_args(words)
+                parser.parser().parse_args(words)
             except SystemExit:
                 said = capsys.readouterr().err
                 pytest.fail(f"{page.relative_to(ROOT)}: {command}\n{said}")

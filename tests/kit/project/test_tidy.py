@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parent))
-
-import tidy  # noqa: E402
+from tests.kit.project import tidy
 
 FILES = {
     "Makefile": ".PHONY: help\nhelp:\n\t@true\n",

@@ -63,7 +63,7 @@ def test_the_program_is_told_the_same(tmp_path: Path) -> None:
     told = subprocess.run(
         command, cwd=ROOT, env=CLEAN, capture_output=True, text=True, check=True
     )
-    assert json.loads(told.stdout) == ["labs/new_lab.py", ODD]
+    assert json.loads(told.stdout) == ["labs/course/new_lab.py", ODD]
 
 
 def test_the_folder_of_the_tested_files(tmp_path: Path) -> None:

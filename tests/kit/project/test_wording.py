@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parent))
-
-import wording  # noqa: E402
+from tests.kit.project import wording
 
 LONG = " ".join(["word"] * 41)
 SAME = "This sentence has twelve words, and they are on two pages now."

@@ -41,8 +41,8 @@ def units(files: list[Path]) -> list[str]:
     included: Counter[Path] = Counter()
     for unit in sources:
         if unit.name.startswith("unit_"):
-            for name in re.findall(r'#include "(\w+\.cc)"', unit.read_text()):
-                included[unit.parent / name] += 1
+            for name in re.findall(r'#include "([\w/]+\.cc)"', unit.read_text()):
+                included[(ROOT / "tests" if "/" in name else unit.parent) / name] += 1
     wrong = []
     for path in sources:
         place = path.relative_to(ROOT)

@@ -1,8 +1,8 @@
 // client_port_test.cc: what clients of one dynamo-node are answered, whatever they send.
+#include "harness/base/violation.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/real_cluster.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/violation.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

@@ -2,12 +2,12 @@
 // leaves nothing behind.
 #include "check/acknowledged.h"
 #include "check/linearizable.h"
+#include "harness/base/violation.h"
 #include "harness/cluster/await.h"
-#include "harness/cluster/chaos.h"
-#include "harness/cluster/family.h"
 #include "harness/cluster/load.h"
+#include "harness/cluster/process_tree.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/violation.h"
+#include "harness/scenario/random_fault_run.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

@@ -1,11 +1,11 @@
 // handoff_test.cc: a replica that was down holds again, soon after it is back, all that
 // it missed, though no client reads anything. `make handoff-lab4` shows how soon.
-#include "harness/cluster/agreement.h"
+#include "harness/api/placement_model.h"
+#include "harness/api/stored_hints.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/node_store.h"
+#include "harness/cluster/quiescence.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/hints.h"
-#include "harness/placement.h"
 #include "kit/runtime/cluster_options.h"
 
 extern "C" {

@@ -1,6 +1,6 @@
 // membership_test.cc: real nodes join and leave when an administrator says so.
-#include "harness/cluster/agreement.h"
 #include "harness/cluster/await.h"
+#include "harness/cluster/quiescence.h"
 #include "harness/cluster/resp_client.h"
 #include "kit/runtime/cluster_options.h"
 

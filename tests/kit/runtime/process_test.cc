@@ -1,8 +1,8 @@
 // process_test.cc: how a dynamo-node begins and ends, and its command line.
+#include "harness/base/violation.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/real_cluster.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/violation.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

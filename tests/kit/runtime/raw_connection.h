@@ -2,7 +2,7 @@
 // sends, and the other side of one.
 #pragma once
 
-#include "harness/contract.h"
+#include "harness/base/contract.h"
 
 #include <cstdint>
 #include <random>

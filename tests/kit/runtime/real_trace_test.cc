@@ -1,6 +1,6 @@
 // real_trace_test.cc: the traces of real nodes.
 #include "harness/cluster/real_cluster.h"
-#include "harness/trace_reader.h"
+#include "harness/trace/reader.h"
 #include "kit/runtime/cluster_options.h"
 
 #include <gtest/gtest.h>

@@ -5,21 +5,13 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
+from tests.kit.leftovers import check_nothing_is_left, nodes_with, sockets_of, wait_for
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/kit"))
-
-from leftovers import (  # noqa: E402
-    check_nothing_is_left,
-    nodes_with,
-    sockets_of,
-    wait_for,
-)
-
 CHAOS = ROOT / "build/judge/dynamo-cluster"
 NODE = ROOT / "build/dynamo-node"
 PATIENCE_S = 120.0  # far more than what a slow machine needs

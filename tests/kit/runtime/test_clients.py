@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import redis
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/kit"))
+from tests.kit.real_store import Store
 
-from real_store import Store  # noqa: E402
+ROOT = Path(__file__).resolve().parents[3]
 
 pytestmark = pytest.mark.xdist_group("clients")
 

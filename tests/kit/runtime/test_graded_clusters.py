@@ -5,24 +5,22 @@ import os
 import random
 import signal
 import subprocess
-import sys
 import time
 from contextlib import suppress
 from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/kit")]
-
-from labs.lab import lab_of  # noqa: E402
-from leftovers import (  # noqa: E402
+from labs.course.lab import lab_of
+from tests.kit.leftovers import (
     check_nothing_is_left,
     nodes_with,
     peak_children,
     sockets_of,
     wait_for,
 )
+
+ROOT = Path(__file__).resolve().parents[3]
 
 
 def start(folder, lab, *prefix):

@@ -9,10 +9,9 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/kit"))
+from tests.kit.real_store import PATIENCE_S, Store, free_ports
 
-from real_store import PATIENCE_S, Store, free_ports  # noqa: E402
+ROOT = Path(__file__).resolve().parents[3]
 
 redis = pytest.importorskip("redis")
 QUICK = "--again-after=0.2"

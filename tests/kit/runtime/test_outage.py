@@ -12,7 +12,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 def test_a_node_is_killed_and_returns(tmp_path: Path) -> None:
     done = subprocess.run(
-        [sys.executable, str(ROOT / "tests/measure/outage.py"), f"--out={tmp_path}"]
+        [sys.executable, "-m", "tests.measure.outage", f"--out={tmp_path}"]
         + ["--seconds=9", "--down=1", "--rate=100"],
         capture_output=True,
         text=True,

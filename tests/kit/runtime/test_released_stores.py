@@ -8,15 +8,13 @@ from __future__ import annotations
 
 import gzip
 import json
-import sys
 from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/kit"))
+from tests.kit.real_store import Store
 
-from real_store import Store  # noqa: E402
+ROOT = Path(__file__).resolve().parents[3]
 
 redis = pytest.importorskip("redis")
 RELEASED = Path(__file__).parent / "released"

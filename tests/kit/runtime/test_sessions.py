@@ -17,11 +17,9 @@ from typing import Any
 
 import pytest
 
+from tests.kit.real_store import NODE, PATIENCE_S, Store, free_ports
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/kit"))
-
-from real_store import NODE, PATIENCE_S, Store, free_ports  # noqa: E402
-
 NODES = 5
 README_PORT = 7001  # node 1's, in the README
 KILLS = 8

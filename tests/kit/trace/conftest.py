@@ -12,9 +12,7 @@ from pathlib import Path
 import pytest
 from selenium import webdriver
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-
-from browser import headless_chromium  # noqa: E402
+from tests.kit.browser import headless_chromium
 
 ROOT = Path(__file__).resolve().parents[3]
 HERE = ROOT / "tests/kit/trace"

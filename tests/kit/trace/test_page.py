@@ -9,12 +9,13 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from conftest import HERE, ROOT, MakePage, events_of, run_tool, sample
 from selenium.webdriver import Chrome, Keys
 from selenium.webdriver.common.by import By
 
+from tests.kit.trace.conftest import HERE, ROOT, MakePage, events_of, run_tool, sample
+
 STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
-FIGURES = ROOT / "handouts/figures"
+FIGURES = ROOT / "handouts/diagrams"
 NO_WRITE_BACK = (FIGURES / "lab2-no-write-back.jsonl").read_text(encoding="utf-8")
 SAMPLES = [HERE / "stale-get.jsonl", FIGURES / "lab2-no-write-back.jsonl"]
 HOSTILE = (

@@ -6,7 +6,8 @@ import random
 from pathlib import Path
 
 import pytest
-from conftest import HERE, run_tool, sample
+
+from tests.kit.trace.conftest import HERE, run_tool, sample
 
 STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
 KINDS = ["page", "narrative", "shiviz"]

@@ -1,5 +1,5 @@
 // nemesis_parser_test.cc: scripts are read, and wrong ones are told what is wrong.
-#include "harness/nemesis.h"
+#include "harness/script/fault_script.h"
 
 #include <gtest/gtest.h>
 #include <iterator>

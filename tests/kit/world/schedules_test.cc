@@ -1,6 +1,6 @@
 // schedules_test.cc: that an odometer tries every schedule within its bound, and
 // breaks off only those that another one stands for.
-#include "harness/odometer.h"
+#include "harness/cases/schedule_enumerator.h"
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>

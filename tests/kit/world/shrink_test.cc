@@ -1,7 +1,7 @@
 // shrink_test.cc: mistakes that need a fault are found, and come out with that
 // fault and nothing else. The programs are those of toy_faulty.h.
 #include "check/linearizable.h"
-#include "harness/shrink.h"
+#include "harness/cases/shrink.h"
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // toy_world.h: what the tests of the world set up, and how they look at a run.
 #pragma once
 
-#include "harness/trace_reader.h"
-#include "harness/violation.h"
+#include "harness/base/violation.h"
+#include "harness/trace/reader.h"
 #include "harness/world/world.h"
 
 #include <functional>

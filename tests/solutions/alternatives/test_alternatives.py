@@ -12,20 +12,17 @@ reference, as a mutant does:
 
 from __future__ import annotations
 
-import sys
 import tomllib
 from pathlib import Path
 
 import pytest
 
+from labs.course.lab import SUITES, Lab, lab_of
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.mutant import Mutant, edited
+from tests.solutions.mutants.workbench import THOROUGH, world_tests
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-
-import workbench  # noqa: E402
-from labs.lab import SUITES, Lab, lab_of  # noqa: E402
-from mutant import Mutant, edited  # noqa: E402
-from workbench import THOROUGH, world_tests  # noqa: E402
-
 HERE = Path(__file__).parent
 FOLDERS = sorted(path for path in HERE.glob("lab*-*") if path.is_dir())
 EDITS = sorted(HERE.glob("lab*-*.toml"))

@@ -8,16 +8,13 @@ and checked, and for nothing else.
 from __future__ import annotations
 
 import re
-import sys
 from pathlib import Path
 
+from labs.course.lab import lab_of
+from labs.course.merged_source import whole
+from tests.solutions.mutants import workbench
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-
-import workbench  # noqa: E402
-from labs.lab import lab_of  # noqa: E402
-from labs.whole import whole  # noqa: E402
-
 # Helpers of the reference's ring.c, and what they are called here: as functions of the
 # C library, of the host that the file is linked into, and of GoogleTest's programs.
 RENAMED = {

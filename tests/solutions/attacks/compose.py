@@ -13,11 +13,9 @@ import sys
 import tomllib
 from pathlib import Path
 
+from labs.course.lab import lab_of
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT))
-
-from labs.lab import lab_of  # noqa: E402
-
 PARTS = {"attacks": ROOT / "tests/solutions/attacks", "starter": ROOT / "starter"}
 INCLUDE = re.compile(r'^#include "(attacks|starter)/([\w.-]+)"$', re.MULTILINE)
 

@@ -1,6 +1,7 @@
 """What courses have of the labs: their starters, their points and their parts.
 
-A course gives students a part of the solution (labs/syllabus.py). What they are given
+A course gives students a part of the solution (labs/course/syllabus.py). What they are
+given
 must build, and earn nothing. What they write must be judged by tests that notice
 mistakes. And no part may need another one that it does not name in lab.toml (`after`).
 """
@@ -9,23 +10,18 @@ from __future__ import annotations
 
 import re
 import subprocess
-import sys
 from functools import cache
 from pathlib import Path
 
 import pytest
 
+from handouts.tools import directives as handout
+from labs.course import starter, syllabus
+from labs.course.lab import Lab, all_labs, lab_of
+from tests.solutions.mutants import mutant, workbench
+from tests.solutions.mutants.workbench import THOROUGH
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-sys.path.append(str(ROOT / "handouts"))
-
-import mutant  # noqa: E402
-import source as handout  # noqa: E402
-import workbench  # noqa: E402
-from labs import starter, syllabus  # noqa: E402
-from labs.lab import Lab, all_labs, lab_of  # noqa: E402
-from workbench import THOROUGH  # noqa: E402
-
 WORK = ROOT / "build/courses"
 LABS = all_labs()
 MOST_LINES, MOST_LINES_OF_A_LAB, HOURS = 3500, 900, (60, 80)

@@ -19,12 +19,14 @@ import sys
 import time
 from pathlib import Path
 
-from bench import ROOT, Bench, lab_of, workbench
-from changes import KINDS, Change
-from chosen import spread
-from fate import CAUGHT
-from reviewed import edit_of, reviewed, stale
-from score import Score
+sys.path.insert(0, str(Path(__file__).resolve().parents[3]))  # run by its path
+
+from tests.solutions.mechanical.bench import ROOT, Bench, lab_of, workbench
+from tests.solutions.mechanical.changes import KINDS, Change
+from tests.solutions.mechanical.chosen import spread
+from tests.solutions.mechanical.fate import CAUGHT
+from tests.solutions.mechanical.reviewed import edit_of, reviewed, stale
+from tests.solutions.mechanical.score import Score
 
 COUNT = 200
 PROGRESS_S = 30  # between two lines of progress in a file

@@ -11,7 +11,6 @@ import hashlib
 import json
 import shutil
 import subprocess
-import sys
 import threading
 from bisect import bisect_left
 from collections import Counter
@@ -22,14 +21,21 @@ from itertools import islice, product
 from pathlib import Path
 from queue import SimpleQueue
 
-from changes import Change, changes
-from fate import BREAKS, CAUGHT, NEITHER, REFUSED, SAME, SPARED, SURVIVES, Fate
+from labs.course.lab import SUITES, Lab, lab_of
+from tests.solutions.mechanical.changes import Change, changes
+from tests.solutions.mechanical.fate import (
+    BREAKS,
+    CAUGHT,
+    NEITHER,
+    REFUSED,
+    SAME,
+    SPARED,
+    SURVIVES,
+    Fate,
+)
+from tests.solutions.mutants import workbench
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-
-import workbench  # noqa: E402
-from labs.lab import SUITES, Lab, lab_of  # noqa: E402
 
 __all__ = ["Bench", "lab_of", "workbench"]
 

@@ -6,7 +6,7 @@ import hashlib
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 
-from changes import Change
+from tests.solutions.mechanical.changes import Change
 
 
 def drawn(seed: int, name: str) -> str:

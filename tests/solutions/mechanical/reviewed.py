@@ -17,7 +17,7 @@ import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-from changes import Change
+from tests.solutions.mechanical.changes import Change
 
 FOLDER = Path(__file__).resolve().parent / "reviewed"
 VERDICTS = ("equivalent", "legal")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from fate import BREAKS, CAUGHT, Fate
-from reviewed import Reviewed
+from tests.solutions.mechanical.fate import BREAKS, CAUGHT, Fate
+from tests.solutions.mechanical.reviewed import Reviewed
 
 ENOUGH = 0.95
 

@@ -8,12 +8,26 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from bench import ROOT, Bench, lab_of, workbench
-from changes import KINDS, Change, changes
-from chosen import spread
-from fate import BREAKS, CAUGHT, REFUSED, SAME, SURVIVES, Fate
-from reviewed import FOLDER, Reviewed, edit_of, reviewed, stale
-from score import Score
+
+from tests.solutions.mechanical.bench import ROOT, Bench, lab_of, workbench
+from tests.solutions.mechanical.changes import KINDS, Change, changes
+from tests.solutions.mechanical.chosen import spread
+from tests.solutions.mechanical.fate import (
+    BREAKS,
+    CAUGHT,
+    REFUSED,
+    SAME,
+    SURVIVES,
+    Fate,
+)
+from tests.solutions.mechanical.reviewed import (
+    FOLDER,
+    Reviewed,
+    edit_of,
+    reviewed,
+    stale,
+)
+from tests.solutions.mechanical.score import Score
 
 INCLUDE = ROOT / "labs/include"
 LABS = sorted(path.parent.name.split("-")[0] for path in ROOT.glob("labs/*/lab.toml"))

@@ -29,9 +29,15 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-import workbench
-from labs.lab import Lab, lab_of
-from workbench import THOROUGH, WORK, Result, only_one, reference_text
+from labs.course.lab import Lab, lab_of
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.workbench import (
+    THOROUGH,
+    WORK,
+    Result,
+    only_one,
+    reference_text,
+)
 
 HERE = Path(__file__).resolve().parent
 NAMES = sorted(f"{path.parent.name}-{path.stem}" for path in HERE.glob("*/*.toml"))

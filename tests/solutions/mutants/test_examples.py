@@ -11,10 +11,11 @@ import re
 from pathlib import Path
 
 import pytest
-import workbench
-from labs.lab import ROOT
-from workbench import THOROUGH
-from mutant import NAMES, edited, load
+
+from labs.course.lab import ROOT
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.mutant import NAMES, edited, load
+from tests.solutions.mutants.workbench import THOROUGH
 
 SHOWN = ("always", "more") if THOROUGH else ("always",)
 EXAMPLES = [name for name in NAMES if load(name).handout in SHOWN]

@@ -10,10 +10,11 @@ import subprocess
 from pathlib import Path
 
 import pytest
-import workbench
-from labs.lab import ROOT, lab_of
-from workbench import THOROUGH, judge_of
-from mutant import edited, load
+
+from labs.course.lab import ROOT, lab_of
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.mutant import edited, load
+from tests.solutions.mutants.workbench import THOROUGH, judge_of
 
 HUNTS = [
     "Race.LosesAWrite",

@@ -6,9 +6,20 @@ A mutant is a file LAB-NAME.toml; mutant.py says what stands in it.
 from __future__ import annotations
 
 import pytest
-from labs.lab import ROOT, lab_of
-from mutant import LABS, NAMES, Wish, chosen, edited, judged, judged_by, load, seen
-from workbench import THOROUGH, WORK
+
+from labs.course.lab import ROOT, lab_of
+from tests.solutions.mutants.mutant import (
+    LABS,
+    NAMES,
+    Wish,
+    chosen,
+    edited,
+    judged,
+    judged_by,
+    load,
+    seen,
+)
+from tests.solutions.mutants.workbench import THOROUGH, WORK
 
 CHOSEN = [name for lab in LABS for name in chosen(lab)]
 

@@ -10,9 +10,10 @@ import shutil
 from pathlib import Path
 
 import pytest
-import workbench
-from mutant import judged, load
-from workbench import WORK
+
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.mutant import judged, load
+from tests.solutions.mutants.workbench import WORK
 
 # A mutant, a test that fails for it, and what its script must speak of.
 FAILURES = [

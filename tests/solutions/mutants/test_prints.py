@@ -11,10 +11,11 @@ import re
 from pathlib import Path
 
 import pytest
-import workbench
-from labs.lab import ROOT, lab_of
-from workbench import THOROUGH, world_tests
-from mutant import edited, load
+
+from labs.course.lab import ROOT, lab_of
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.mutant import edited, load
+from tests.solutions.mutants.workbench import THOROUGH, world_tests
 
 HANDLER = re.compile(
     r"^void \w+_(on_message|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from schedule import events_of
+from tests.solutions.mutants.schedule import events_of
 
 RUN: list[dict[str, object]] = [
     {"trace": 1},

@@ -19,9 +19,9 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from labs.lab import ROOT, SUITES, Lab, lab_of
-from labs.whole import whole
-from schedule import events_of
+from labs.course.lab import ROOT, SUITES, Lab, lab_of
+from labs.course.merged_source import whole
+from tests.solutions.mutants.schedule import events_of
 
 KIT = ROOT / "build" / "kit"
 JUDGES = ROOT / "build" / "judge"
@@ -203,7 +203,7 @@ def link_explorer(lab: Lab, out: Path) -> Path:
         raise FileNotFoundError(
             f"{explorer_of(lab).relative_to(ROOT)} is missing; run 'make ready' first."
         )
-    objects: list[Path] = [explorer_of(lab), ROOT / "build/judge/harness/main.o"]
+    objects: list[Path] = [explorer_of(lab), ROOT / "build/judge/harness/runner/main.o"]
     objects += map(Path, (out / "objects").read_text().split())
     ours = KIT.glob(f"obj/{lab.id}-*/*.o")
     objects += sorted(path for path in ours if not path.name.startswith("calls"))

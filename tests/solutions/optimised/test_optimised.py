@@ -10,19 +10,16 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
-import sys
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 
+from labs.course.lab import SUITES, lab_of
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.workbench import THOROUGH, world_tests
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/solutions/mutants")]
-
-import workbench  # noqa: E402
-from labs.lab import SUITES, lab_of  # noqa: E402
-from workbench import THOROUGH, world_tests  # noqa: E402
-
 HERE = Path(__file__).resolve().parent
 PROGRAMS = {
     "lab2": ("register", "masking"),

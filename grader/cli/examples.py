@@ -1,0 +1,158 @@
+"""A folder of example submissions: the reference, the starter, wrong and hostile ones.
+
+    tests/solutions/mutants/LAB/NAME.toml      story, caught_by, and [[edit]] with file,
+                find (must occur exactly once in solution/), replace
+    tests/solutions/attacks/NAME/attack.toml   story, expect; beside it attack.c, which
+                compose.py completes, or submission/ (a folder), or make.py, called with
+                the path to write to
+"""
+
+from __future__ import annotations
+
+import runpy
+import shutil
+import subprocess
+from collections.abc import Callable
+from functools import cache
+from pathlib import Path
+from typing import Sequence
+
+from grader.common.errors import GraderError
+from labs.course.lab import ROOT, Lab, read_toml, with_split
+from labs.course.merged_source import whole
+from labs.course.syllabus import starter_of
+
+MUTANTS = 8  # wrong submissions to a lab
+
+
+def mutated(mutant: Path, lab: Lab, root: Path = ROOT) -> dict[str, str]:
+    """The solution's files with a mutant's edits."""
+    files = {name: whole(name, root) for name in lab.files}
+    for edit in read_toml(mutant).get("edit", []):
+        name, old = str(edit.get("file")), edit.get("find")
+        if name in lab.needs and name not in files:
+            files[name] = whole(name, root)
+        if name not in files or not isinstance(old, str):
+            raise GraderError(f"{mutant}: an [[edit]] needs a file of the lab and find")
+        count = files[name].count(old)
+        if count != 1:
+            raise GraderError(
+                f"{mutant}: its find occurs {count} times in "
+                f"solution/{name}, not once"
+            )
+        files[name] = files[name].replace(old, str(edit.get("replace", "")))
+    return files
+
+
+def assemble(
+    labs: Sequence[Lab],
+    out: Path,
+    mutants: int = MUTANTS,
+    root: Path = ROOT,
+    every_attack: bool = False,
+    attacks: int | None = None,
+) -> int:
+    """Fill an empty or missing folder with submissions; how many there are.
+
+    The reference and the starter have the files of all labs; the others have those
+    of the lab that they are about, and its name in theirs. Of the mutants, those that a
+    handout shows come first. Of the attacks, only those that say `example` are taken,
+    unless every one is asked for, and `attacks` of them at most.
+    """
+    if out.exists() and any(out.iterdir()):
+        if not (out / ".examples").is_file():
+            raise GraderError(f"{out} is not empty; use another folder")
+        shutil.rmtree(out)  # made by this command before
+    try:
+        out.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise GraderError(
+            f"cannot make {out}: {error.strerror}; use another folder"
+        ) from None
+    (out / ".examples").write_text("Made by 'python3 -m grader examples'.\n", "ascii")
+    count = 0
+    names = [file for lab in labs for file in lab.files]
+    for name, source in (("reference", "solution"), ("starter", "starter")):
+        if (root / source).is_dir():
+            _write(out / name, _files(root / source, names))
+            count += 1
+    for lab in labs:
+        if lab.origin is not None:  # another course has other starters
+            for file in lab.files:
+                (out / "starter" / file).write_text(starter_of(lab, file), "utf-8")
+        count += _of_lab(lab, out, mutants, root)
+        for attack in _attacks(lab, root, every_attack)[:attacks]:
+            ending = str(read_toml(attack).get("archive", ""))
+            name = f"{lab.id}-hostile-{attack.parent.name}{ending}"
+            make_attack(attack.parent, out / name)
+            count += 1
+    return count
+
+
+def _files(folder: Path, names: Sequence[str]) -> dict[str, str]:
+    every = with_split(folder, names)
+    return {name: (folder / name).read_text("utf-8") for name in every}
+
+
+def _attacks(lab: Lab, root: Path, every: bool) -> list[Path]:
+    """The attack.toml files; `example = "first"` is the first."""
+    found = []
+    for path in sorted((root / "tests/solutions/attacks").glob("*/attack.toml")):
+        table = read_toml(path)
+        if table.get("lab", lab.id) == lab.id and (every or "example" in table):
+            found.append((table.get("example") != "first", path))
+    return [path for _, path in sorted(found)]
+
+
+def _of_lab(lab: Lab, out: Path, mutants: int, root: Path) -> int:
+    count = 0
+    found = sorted((root / "tests/solutions/mutants" / lab.id).glob("*.toml"))
+    first = [path for path in found if "handout" in read_toml(path)]
+    rest = [path for path in found if path not in first]
+    step = max(1, len(rest) // mutants) if mutants else 1
+    for mutant in [*first, *rest[::step]][:mutants]:
+        _write(out / f"{lab.id}-wrong-{mutant.stem}", mutated(mutant, lab, root))
+        count += 1
+    if lab.needs and all((root / "solution" / f).is_file() for f in lab.files):
+        # Right, but what it needs of an earlier lab does not build.
+        files = _files(root / "solution", lab.files)
+        files |= {name: "#error not finished\n" for name in lab.needs}
+        _write(out / f"{lab.id}-broken-{Path(lab.needs[0]).stem}", files)
+        count += 1
+    return count
+
+
+def _write(folder: Path, files: dict[str, str]) -> None:
+    folder.mkdir()
+    for name, text in files.items():
+        (folder / name).write_text(text, "utf-8")
+
+
+@cache
+def _composer() -> Callable[[Path, Path], None]:
+    """compose.py's function, which stands with the attacks."""
+    names = runpy.run_path(str(ROOT / "tests/solutions/attacks/compose.py"))
+    compose: Callable[[Path, Path], None] = names["compose"]
+    return compose
+
+
+def make_attack(folder: Path, target: Path) -> None:
+    """What the attack in a folder hands in: a folder or an archive."""
+    if (folder / "submission").is_dir():
+        shutil.copytree(folder / "submission", target, symlinks=True)
+        return
+    if not (folder / "make.py").is_file():
+        _composer()(folder, target)
+        return
+    done = subprocess.run(
+        ["/usr/bin/python3", "make.py", str(target.resolve())],
+        cwd=folder,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    if done.returncode != 0 or not target.exists():
+        raise GraderError(
+            f"{folder}/make.py did not make {target.name}: "
+            f"{done.stderr.strip()[-200:]}"
+        )

@@ -1,0 +1,86 @@
+"""What commands build by make. The installed command dynamo-labs builds all that they
+need, and has make's targets `handout` and `cluster` as commands.
+
+grader/packaging/dynamo-labs has given each user a copy of the kit, and this runs in it.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import NoReturn, Sequence
+
+from grader.common.errors import GraderError
+from grader.common.paths import INSTALLED, PRODUCTS
+from labs.course import prebuilt_judges
+from labs.course.lab import ROOT, SUITES, Lab
+
+_PASSED_ON = ("PATH", "HOME", "TMPDIR", "LANG", "LC_ALL")
+
+
+def _make(*words: str) -> None:
+    """Runs make: one at a time, and with none of the user's variables."""
+    build = ROOT / "build"
+    if not build.exists():
+        print("First the kit is built, which takes some minutes.", file=sys.stderr)
+        build.mkdir(exist_ok=True)
+    with open(build / "lock", "w", encoding="ascii") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            print("Another dynamo-labs builds; this one waits.", file=sys.stderr)
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        with subprocess.Popen(
+            ["make", "-s", "--no-print-directory", *words],
+            cwd=ROOT,
+            env={name: os.environ[name] for name in _PASSED_ON if name in os.environ},
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as process:
+            for line in process.stdout or []:
+                if not line.startswith("build/"):  # the user has no such folder
+                    print(line, end="", file=sys.stderr, flush=True)
+    if process.returncode != 0:
+        raise GraderError("the kit could not be built; above it says why")
+
+
+def build(labs: Sequence[Lab]) -> None:
+    """What grading these labs needs. In the project, make has built it."""
+    if INSTALLED and labs:
+        chosen = [lab.track for lab in labs if lab.origin]
+        words = [f"TRACK={track}" for track in chosen[:1]]
+        _make("grading", "LAB=" + ",".join(lab.id for lab in labs), *words)
+
+
+def judges(labs: Sequence[Lab]) -> Path:
+    """Builds the judges of these labs, and the sandbox; the folder with them."""
+    names = [name for lab in labs for name in prebuilt_judges.judges(lab, SUITES)]
+    _make("build/confine", *(f"build/judge/{name}" for name in names))
+    return ROOT / "build"
+
+
+def handout(
+    labs: Sequence[Lab], out: str | None, track: str | None, parts: str | None
+) -> None:
+    """Makes the students' packages, and copies them to a folder of the user's."""
+    made, target = ROOT / "build/handout", Path(out) if out else PRODUCTS / "handout"
+    shutil.rmtree(made, ignore_errors=True)
+    words = [f"TRACK={track or ''}", f"PARTS={parts or ''}"]
+    _make("handout", "LAB=" + ",".join(lab.id for lab in labs), *words)
+    shutil.copytree(made, target, dirs_exist_ok=True)
+    for path in sorted(made.iterdir()):
+        print(target / path.name)
+
+
+def cluster(options: Sequence[str]) -> NoReturn:
+    from labs.runtime import cluster as launcher
+
+    try:
+        _make("cluster-programs")
+    except GraderError as error:
+        sys.exit(f"cluster: {error}.")
+    launcher.main([f"--data={Path('cluster').absolute()}", *options])

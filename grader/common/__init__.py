@@ -1,0 +1,1 @@
+"""Types and helpers that all other packages of the grader share."""

@@ -1,0 +1,206 @@
+"""The results of one or several labs, student by student."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Iterable, Optional, Sequence
+
+from grader.common.errors import GraderError
+from grader.common.paths import PRODUCTS
+from grader.common.students import Student
+from grader.grades import identity
+from grader.grades.outcomes import Outcomes, outcomes
+from grader.results.reader import everything
+from grader.results.result import Measure, Result
+from labs.course.lab import ROOT, Lab
+
+# A result, and the newer attempt if one is not finished.
+Pair = tuple[Result, Optional[Result]]
+
+
+@dataclass(frozen=True)
+class Book:
+    """All results of one lab."""
+
+    lab: Lab
+    pairs: list[Pair]
+
+    @property
+    def results(self) -> list[Result]:
+        return [result for result, _ in self.pairs]
+
+
+class Books(tuple[Book, ...]):
+    """Stored results as they were read. Who is who is found out once."""
+
+    @cached_property
+    def people(self) -> identity.People:
+        return _people(self)
+
+    @cached_property
+    def rows(self) -> list["Row"]:
+        return _rows(self)
+
+
+@dataclass(frozen=True)
+class Entry:
+    """What a student has in one lab."""
+
+    lab: Lab
+    result: Result | None  # None: nothing of this lab was handed in
+    newer: Result | None = None
+    others: tuple[Result, ...] = ()  # submissions of the same student that do not count
+
+    @cached_property
+    def outcomes(self) -> Outcomes | None:
+        return outcomes(self.result, self.lab) if self.result is not None else None
+
+
+@dataclass(frozen=True)
+class Row:
+    """A student's entries, one a lab."""
+
+    student: Student
+    entries: tuple[Entry, ...]
+
+    @property
+    def results(self) -> list[Result]:
+        return [entry.result for entry in self.entries if entry.result is not None]
+
+    @property
+    def counts(self) -> bool:
+        """Whether the sum is a grade: a lab without a result counts nothing."""
+        return bool(self.results) and all(result.counts for result in self.results)
+
+    @property
+    def score(self) -> float:
+        return sum(result.score for result in self.results)
+
+    @property
+    def spent_ms(self) -> int:
+        return sum(result.spent_ms for result in self.results)
+
+    @property
+    def measures(self) -> list[Measure]:
+        """What the tests that were passed have measured, in their order."""
+        tests = [test for result in self.results for test in result.tests]
+        return [measure for test in tests for measure in test.measures]
+
+    @property
+    def max(self) -> float:
+        return sum(entry.lab.points for entry in self.entries)
+
+
+def label(labs: Sequence[Lab]) -> str:
+    return " and ".join(lab.label for lab in labs)
+
+
+def folder(labs: Sequence[Lab], out: str | None) -> Path:
+    """Where the pages and the gradebook of these labs go."""
+    if out:
+        return Path(out)
+    grades = PRODUCTS / "grades"
+    return grades / labs[0].id if len(labs) == 1 else grades
+
+
+def flags(labs: Sequence[Lab], place: Path) -> list[str]:
+    """The flags by which a command of the grader finds the results of these labs."""
+    words = []
+    for lab in labs:
+        ours = lab.home.is_relative_to(ROOT / "labs")
+        words += ["--lab", lab.id if ours else str(lab.origin or lab.path)]
+    default = place.resolve() == folder(labs, None).resolve()
+    return words if default else [*words, "--out", str(place)]
+
+
+def results_folder(labs: Sequence[Lab], lab: Lab, place: Path) -> Path:
+    """Where the results of one of them are stored."""
+    return place if len(labs) == 1 else place / lab.id
+
+
+def graded(
+    labs: Sequence[Lab], place: Path, named: bool = True
+) -> list[tuple[Lab, Path]]:
+    """The labs, and where their results are. Unless they were `named`, those without
+    any are left out, but not all."""
+    places = [(lab, results_folder(labs, lab, place)) for lab in labs]
+    there = [(lab, at) for lab, at in places if named or (at / "results").is_dir()]
+    if not there and (place / "results").is_dir():
+        raise GraderError(f"{place} holds one lab's results; name the lab by --lab")
+    return there or places
+
+
+def read(
+    labs: Sequence[Lab], place: Path, named: bool = True, zero_refused: bool = False
+) -> Sequence[Book]:
+    """The stored results; those of refused submissions count as 0 if so wanted."""
+    books = [Book(lab, everything(at)) for lab, at in graded(labs, place, named)]
+    if zero_refused:
+        books = [
+            Book(book.lab, [(_zero(result), newer) for result, newer in book.pairs])
+            for book in books
+        ]
+    return Books(books)
+
+
+def _zero(result: Result) -> Result:
+    return replace(result, zero=True) if result.status == "refused" else result
+
+
+def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:
+    """What counts of a student's submissions to a lab. There are several only if they
+    came by different ways; then it is the best, so that none depends on their order."""
+    if not pairs:
+        return Entry(lab, None)
+    if len(pairs) == 1:
+        return Entry(lab, *pairs[0])
+    ranked = sorted(
+        pairs, key=lambda pair: (pair[0].counts, pair[0].score, pair[0].graded_at)
+    )
+    others = tuple(result for result, _ in ranked[:-1])
+    return Entry(lab, *ranked[-1], others)
+
+
+def student(known: Iterable[Student]) -> Student:
+    """All that several places know of a student, in one."""
+    people = list(dict.fromkeys(known))
+    whole = [s for s in people if " " in s.name]  # not as Canvas names files
+    more = {
+        kind: next((v for s in people if (v := getattr(s, kind))), "")
+        for kind in identity.KINDS
+    }
+    return replace(people[0], name=(whole or people)[0].name, **more)
+
+
+def people(books: Sequence[Book]) -> identity.People:
+    return books.people if isinstance(books, Books) else _people(books)
+
+
+def _people(books: Sequence[Book]) -> identity.People:
+    return identity.join([[r.student for r in book.results] for book in books])
+
+
+def rows(books: Sequence[Book]) -> list[Row]:
+    """A row for each student, in the order of the names of their submissions."""
+    return books.rows if isinstance(books, Books) else _rows(books)
+
+
+def _rows(books: Sequence[Book]) -> list[Row]:
+    found = [row_of(books, group) for group in people(books).groups]
+    return sorted(found, key=lambda row: row.student.file)
+
+
+def row_of(books: Sequence[Book], group: identity.Group, first: int = 0) -> Row:
+    """The row of a student; the first book has this place in the group."""
+    entries = [
+        entry(book.lab, [book.pairs[m.index] for m in group if m.place == place])
+        for place, book in enumerate(books, first)
+    ]
+    return Row(student(m.student for m in group if m.place >= first), tuple(entries))
+
+
+def row(lab: Lab, result: Result) -> Row:
+    """A student's row in the book of one lab."""
+    return Row(result.student, (Entry(lab, result),))

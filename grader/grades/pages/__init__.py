@@ -1,0 +1,1 @@
+"""HTML pages: the class overview, one page per student, and the leaderboard."""

@@ -1,0 +1,173 @@
+"""What the overview says of each submission and test. The processes that write the
+pages of students find it, each for its share of the class."""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+from dataclasses import dataclass, field
+from itertools import compress
+from pathlib import Path
+from typing import Iterable, Sequence
+
+from markupsafe import Markup
+
+from grader.grades.class_results import Book, Entry, Row
+from grader.grades.outcomes import Outcomes, Went, outcomes
+from grader.grades.pages.templating import render
+from labs.course.lab import Lab
+
+
+@dataclass
+class Count:
+    """How a test went, over many submissions."""
+
+    passed: int = 0
+    judged: int = 0
+    kinds: Counter[str] = field(default_factory=Counter)
+    ms: list[int] = field(default_factory=list)  # of those that ran to their end
+
+    def add(self, got: Went | None, times: int) -> None:
+        if got is None:
+            return
+        if got.verdict == "passed":
+            self.passed += times
+        elif got.kind:
+            self.kinds[got.kind] += times
+        if got.verdict != "infra-error":
+            self.judged += times
+
+
+def _ended(got: Went | None) -> bool:
+    if got is None or got.verdict == "infra-error":
+        return False
+    return got.kind not in ("build", "time")
+
+
+def _counts(lab: Lab, several: list[Outcomes]) -> dict[str, Count]:
+    """How each test of a lab went, over these submissions."""
+    others: list[dict[int, Went | None]] = [{} for _ in lab.tests]
+    for submission, known in enumerate(several):
+        for place, got in known.others.items():
+            others[place][submission] = got
+    found = {}
+    for test, odd, ms in zip(lab.tests, others, zip(*(known.ms for known in several))):
+        passed = len(several) - len(odd)
+        count = found[test.name] = Count(passed, passed)
+        alike = Counter(odd.values())
+        for got, times in alike.items():
+            count.add(got, times)
+        if all(map(_ended, alike)):
+            count.ms = sorted(ms)
+        else:
+            ended = (i not in odd or _ended(odd[i]) for i in range(len(several)))
+            count.ms = sorted(compress(ms, ended))
+    return found
+
+
+def attention(entry: Entry) -> list[str]:
+    """Why an instructor should look at a submission that has a grade."""
+    result, known, why = entry.result, entry.outcomes, []
+    if result is None or known is None:
+        return []
+    if result.status == "refused":
+        why.append(f"refused, and counts as 0: {result.note}")
+    kinds = Counter([got.kind for got in known.others.values() if got])
+    for kind, words in (
+        ("hang", "hangs or is far too slow"),
+        ("time", "ran out of its total time"),
+        ("memory", "ran out of memory"),
+        ("flood", "floods its output"),
+        ("channel", "touched the judge's channel"),
+        ("forbidden", "made a forbidden system call"),
+    ):
+        if count := kinds[kind]:
+            why.append(f"{words} ({count} test{'s' if count > 1 else ''})")
+    if result.build is not None and result.build.status == "compile-error":
+        why.append("does not build")
+    if result.build is not None and result.build.status == "refused":
+        why.append(f"breaks a rule: {result.build.rule}")
+    why += [
+        f"the reference's {need.file} was used: {need.why}"
+        for need in result.needs
+        if need.log
+    ]
+    if result.untouched:
+        why.append("handed in the starter as it was handed out")
+    return why
+
+
+@dataclass(frozen=True)
+class Logs:
+    """The students' logs of one lab."""
+
+    folder: str  # where they are, seen from the overview, with a slash at the end
+    names: frozenset[str]
+
+
+def logs_of(lab: Lab, out: Path) -> Logs:
+    """The results of one lab are in `out`, those of several in folders of it."""
+    folder = "logs/" if (out / "results").is_dir() else f"{lab.id}/logs/"
+    try:
+        return Logs(folder, frozenset(os.listdir(out / folder)))
+    except OSError:
+        return Logs(folder, frozenset())
+
+
+@dataclass(frozen=True)
+class Table:
+    """What the rows of the table of submissions need to know of the class."""
+
+    slowest: int  # ms
+    logs: dict[str, Logs]  # by lab
+
+
+def table(students: Sequence[Row], books: Sequence[Book], out: Path | None) -> Table:
+    """With `out`, the folder of the overview, the table has links to the logs there."""
+    slowest = max((row.spent_ms for row in students), default=0) or 1
+    return Table(slowest, {b.lab.id: logs_of(b.lab, out) for b in books} if out else {})
+
+
+@dataclass
+class Facts:
+    """What is found of some students."""
+
+    # How tests went, by lab and name.
+    counts: dict[str, dict[str, Count]] = field(default_factory=dict)
+    # What is odd about submissions, by lab and the student's file name.
+    odd: dict[tuple[str, str], list[str]] = field(default_factory=dict)
+    rows: Markup = Markup()  # of the table of submissions
+
+
+def facts(students: Sequence[Row], table: Table) -> Facts:
+    found = Facts(rows=render("submissions.html", rows=students, table=table))
+    graded: dict[Lab, list[Outcomes]] = {}
+    for row in students:
+        for entry in row.entries:
+            if entry.result is None or entry.outcomes is None:
+                continue
+            of_lab = graded.setdefault(entry.lab, [])
+            of_lab += [entry.outcomes] if entry.result.counts else []
+            of_lab += [outcomes(r, entry.lab) for r in entry.others if r.counts]
+            if why := attention(entry):
+                found.odd[entry.lab.id, row.student.file] = why
+    for lab, several in graded.items():
+        found.counts[lab.id] = _counts(lab, several)
+    return found
+
+
+def together(parts: Iterable[Facts]) -> Facts:
+    """The facts of all students, whose parts come in order."""
+    whole = Facts()
+    for part in parts:
+        whole.odd.update(part.odd)
+        whole.rows += part.rows
+        for lab, counts in part.counts.items():
+            sums = whole.counts.setdefault(lab, {})
+            for name, count in counts.items():
+                total = sums.setdefault(name, Count())
+                total.passed += count.passed
+                total.judged += count.judged
+                total.kinds.update(count.kinds)
+                total.ms += count.ms
+    return whole

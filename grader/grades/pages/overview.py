@@ -1,0 +1,233 @@
+"""The page on the class, for instructors: scores, tests, times, who needs attention."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from math import ceil
+from statistics import mean, median
+from typing import Any, Sequence
+
+from grader.common.text import number, visible
+from grader.grades.class_results import Book, Row, label, rows
+from grader.grades.pages.class_statistics import Count, Facts, facts, table
+from grader.grades.pages.templating import environment
+from grader.results.result import Result
+from grader.results.version import chosen_seed
+from labs.course.lab import Lab
+
+BARS_MOST = 13
+
+
+@dataclass(frozen=True)
+class Bar:
+    """One bar of the histogram, in the SVG's units: of scores from `low` to below
+    `high`, and the last one with `high`."""
+
+    x: float
+    y: float
+    width: float
+    height: float
+    count: int
+    low: str
+    high: str
+
+
+def histogram(
+    scores: list[float], highest: float, width: int = 640, height: int = 180
+) -> list[Bar]:
+    """Bars of so many points each that their ends are round numbers."""
+    points = next(
+        size * 10**power
+        for power in range(100)
+        for size in (1, 2, 5)
+        if size * 10**power * BARS_MOST >= highest
+    )
+    counts = [0] * max(1, ceil(highest / points))
+    for score in scores:
+        counts[min(len(counts) - 1, int(score // points))] += 1
+    step = width / len(counts)
+    tallest = max(counts) or 1
+    bars = []
+    for i, count in enumerate(counts):
+        size = count / tallest * height
+        ends = number(i * points), number((i + 1) * points)
+        bars.append(Bar(i * step + 2, height - size, step - 4, size, count, *ends))
+    return bars
+
+
+@dataclass(frozen=True)
+class TestRate:
+    name: str
+    known_as: str  # to students
+    part: str
+    points: float
+    passed: int
+    seen: int
+    kinds: str
+    ms: float
+
+    __test__ = False
+
+    @property
+    def percent(self) -> int:
+        return round(100 * self.passed / self.seen) if self.seen else 0
+
+
+def rates(lab: Lab, counts: dict[str, Count]) -> list[TestRate]:
+    table = []
+    for test in lab.tests:
+        count = counts.get(test.name, Count())
+        kinds = sorted(count.kinds.items(), key=lambda item: (-item[1], item[0]))
+        text = ", ".join(f"{kind} {times}" for kind, times in kinds)
+        table.append(
+            TestRate(
+                test.name,
+                lab.known_as(test),
+                test.part,
+                test.points,
+                count.passed,
+                count.judged,
+                visible(text),
+                median(count.ms) if count.ms else 0,
+            )
+        )
+    return table
+
+
+def missing(result: Result) -> str:
+    """Why a submission has no grade, and what to do; of one with a grade nothing."""
+    if result.status == "refused" and not result.zero:
+        return f"refused: {result.note}"
+    if result.status == "infra-error":
+        return f"the grader failed: {result.note}. Grade again"
+    if result.status == "pending":
+        return f"not graded to the end: {result.note or 'interrupted'}. Grade again"
+    return ""
+
+
+# ---- the page ----
+
+
+@dataclass(frozen=True)
+class LabClass:
+    """One lab on the overview."""
+
+    lab: Lab
+    numbers: dict[str, Any]
+    bars: list[Bar]
+    rates: list[TestRate]
+    seeds: list[str]
+    versions: list[tuple[str, str]]
+
+
+def _lab_class(book: Book, counts: dict[str, Count]) -> LabClass:
+    results = book.results
+    complete = [result for result in results if result.counts]
+    scores = [result.score for result in complete]
+    ran = [result.spent_ms / 1000 for result in results if result.build is not None]
+    numbers = {
+        "graded": len(complete),
+        "all": len(results),
+        "mean": mean(scores) if scores else None,
+        "median": median(scores) if scores else None,
+        "seconds": median(ran) if ran else None,
+    }
+    return LabClass(
+        book.lab,
+        numbers,
+        histogram(scores, book.lab.points),
+        rates(book.lab, counts),
+        sorted({chosen_seed(r) or "each submission's own" for r in results}),
+        sorted({(r.grader, r.lab_version[:12]) for r in results}),
+    )
+
+
+@dataclass(frozen=True)
+class Need:
+    """A submission that an instructor should look at."""
+
+    row: Row
+    lab: Lab
+    result: Result  # the newest
+    why: list[str]
+    stays: Result | None = None  # the grade of an earlier submission, which counts
+
+
+def _ungraded(rows: list[Row]) -> list[Need]:
+    """The submissions without a grade, refused ones first: only the instructor can help
+    there."""
+    found = []
+    for row in rows:
+        for entry in row.entries:
+            pairs = [(entry.result, None), (entry.newer, entry.result)]
+            for result, stays in pairs:
+                if result is not None and (why := missing(result)):
+                    found.append(Need(row, entry.lab, result, [why], stays))
+    order = ("refused", "infra-error", "pending")
+    return sorted(found, key=lambda need: order.index(need.result.status))
+
+
+def _alike(rows: list[Row]) -> dict[tuple[str, str], list[str]]:
+    """The students who handed in the same files, by lab and checksum. The starter does
+    not count."""
+    found: dict[tuple[str, str], list[str]] = {}
+    for row in rows:
+        for entry in row.entries:
+            result = entry.result
+            if result is not None and result.counts and not result.untouched:
+                key = entry.lab.id, result.submission
+                found.setdefault(key, []).append(row.student.name)
+    return {key: names for key, names in found.items() if len(names) > 1}
+
+
+def _others(names: list[str], name: str) -> str:
+    others = list(names)
+    others.remove(name)
+    more = f" and {len(others) - 3} more" if len(others) > 3 else ""
+    return ", ".join(others[:3]) + more
+
+
+def _odd(rows: list[Row], odd: dict[tuple[str, str], list[str]]) -> list[Need]:
+    """The graded ones that need attention."""
+    found = []
+    alike = _alike(rows)
+    for row in rows:
+        for entry in row.entries:
+            if entry.result is None or missing(entry.result):
+                continue
+            why = list(odd.get((entry.lab.id, row.student.file), []))
+            if entry.others:
+                scores = ", ".join(number(other.score) for other in entry.others)
+                why.append(f"handed in several times; the others have {scores} points")
+            if names := alike.get((entry.lab.id, entry.result.submission)):
+                same = _others(names, row.student.name)
+                why.append(f"handed in the same files as {same}")
+            if why:
+                found.append(Need(row, entry.lab, entry.result, why))
+    return found
+
+
+def overview_page(
+    books: Sequence[Book],
+    warnings: Sequence[str] = (),
+    canvas: str = "",
+    students: list[Row] | None = None,
+    known: Facts | None = None,
+) -> str:
+    """The students and the facts are found here, unless they are known already."""
+    students = rows(books) if students is None else students
+    known = known or facts(students, table(students, books, None))
+    return (
+        environment()
+        .get_template("overview.html")
+        .render(
+            title=label([book.lab for book in books]),
+            classes=[_lab_class(b, known.counts.get(b.lab.id, {})) for b in books],
+            submissions=known.rows,
+            levels=sorted({r.level for b in books for r in b.results if r.level}),
+            ungraded=_ungraded(students),
+            odd=_odd(students, known.odd),
+            warnings=warnings,
+            canvas=canvas,
+        )
+    )

@@ -1,0 +1,51 @@
+"""What all HTML pages have in common: templates, and how texts get into them."""
+
+import re
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import jinja2
+import markupsafe
+
+from grader.common.paths import INSTALLED
+from grader.common.text import number, visible
+
+TEMPLATES = Path(__file__).parent / "templates"
+
+
+def commands(text: str) -> markupsafe.Markup:
+    """A sentence in which commands stand out."""
+    safe = str(markupsafe.escape(visible(text[:1].upper() + text[1:])))
+    found = re.sub(
+        r"\b(?:python3 -m grader|dynamo-labs|make) [^,;]*", r"<code>\g<0></code>", safe
+    )
+    return markupsafe.Markup(found)
+
+
+def breakable(name: str) -> markupsafe.Markup:
+    """The name of a test, which a line may break between its words only."""
+    safe = str(markupsafe.escape(visible(name)))
+    return markupsafe.Markup(re.sub(r"(?<=[a-z0-9.])(?=[A-Z])", "<wbr>", safe))
+
+
+@cache  # it keeps the compiled templates
+def environment() -> jinja2.Environment:
+    environment = jinja2.Environment(
+        loader=jinja2.FileSystemLoader(TEMPLATES),
+        autoescape=True,
+        undefined=jinja2.StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+        auto_reload=False,
+    )
+    environment.filters.update(
+        visible=visible, number=number, commands=commands, breakable=breakable
+    )
+    environment.globals.update(installed=INSTALLED)
+    return environment
+
+
+def render(name: str, **about: Any) -> markupsafe.Markup:
+    """A part of a page."""
+    return markupsafe.Markup(environment().get_template(name).render(**about))

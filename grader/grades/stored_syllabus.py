@@ -1,0 +1,66 @@
+"""What a class is graded on, kept with its results.
+
+The track and the parts are named once. They are in the lab.toml that lies in the
+folder of the results, and each later command takes them from there.
+"""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.grades import class_results
+from grader.results.result import write_whole
+from labs.course.lab import Lab, load_lab
+from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
+
+
+def declare(parser: argparse.ArgumentParser, kept: bool = True) -> None:
+    """Add the options that choose a track and parts."""
+    default = "default: as in the stored results, or" if kept else "default:"
+    parser.set_defaults(kept=kept)
+    parser.add_argument(
+        "--track",
+        metavar="TRACK",
+        help="full, where students write all of the lab, or core, where the package "
+        f"provides the parts that are not subjects of the lecture ({default} full)",
+    )
+    parser.add_argument(
+        "--parts",
+        metavar="A,B",
+        help=f"use only these parts of the lab ({default} all)",
+    )
+
+
+def of(labs: Sequence[Lab], given: argparse.Namespace) -> list[Lab]:
+    """The labs with what was asked for, or else with what is kept with the results."""
+    track, parts = getattr(given, "track", None), getattr(given, "parts", None)
+    asked = parse(track, parts) if track or parts else None
+    if not getattr(given, "kept", False):
+        return [chosen(lab, asked or Syllabus()) for lab in labs]
+    out = class_results.folder(labs, given.out)
+    places = [class_results.results_folder(labs, lab, out) / "lab.toml" for lab in labs]
+    return [_kept(lab, place, asked) for lab, place in zip(labs, places)]
+
+
+def _kept(lab: Lab, place: Path, asked: Syllabus | None) -> Lab:
+    kept = load_lab(place) if place.is_file() else None
+    if kept is not None and kept.origin is None:
+        return chosen(lab, asked or Syllabus())  # it is a lab's own
+    if asked is None and kept is not None:
+        asked = Syllabus(kept.track, tuple(part.id for part in kept.parts))
+    if asked is None or asked.whole:
+        if kept is not None:
+            place.unlink()
+        return lab
+    made = chosen(lab, asked)
+    text = lab_toml(made).encode()
+    if kept is None or place.read_bytes() != text:
+        try:
+            place.parent.mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            raise GraderError(f"cannot write {place}: {error.strerror}") from None
+        write_whole(place, text)
+    return load_lab(place.resolve())

@@ -1,0 +1,1 @@
+"""Schedules, builds and judges submissions."""

@@ -1,0 +1,202 @@
+"""Builds a submission into a host, in its sandbox.
+
+The kit's build-host.sh is the one way to do it; here its end is sorted into
+what the student did (compile-error, refused) and what we did (infra-error).
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import tempfile
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.text import cut, visible
+from grader.grading import machine_faults
+from grader.results.result import RULE
+from grader.sandbox.command_prefix import BUILD_LIMITS, MB, Limits
+from grader.sandbox.process import Completed
+from grader.sandbox.slot import Slot
+from grader.sandbox.staging import version_of
+
+LOG_MAX = 64 * 1024
+BUILT, REFUSED_BY_COMPILER, REFUSED_BY_KIT = 0, 1, 2
+ROOM_NEEDED = 128 * MB
+REBUILT = (
+    "the kit was built anew while this submission was compiled; run the same command "
+    "again, and leave the kit alone while it grades"
+)
+# A compiler that was ended with less memory than this was not ended for its memory:
+# files of the size that can be handed in take a tenth of it.
+LARGE_MB = BUILD_LIMITS.memory_mb // 4
+
+# How gcc, as and ld report what stopped one of them.
+_SIGNS = (
+    ("time", rb"CPU time limit exceeded"),
+    ("size", rb"File size limit exceeded|File too large"),
+    ("outside", rb"(?:Killed|Terminated|Hangup|Interrupt) signal terminated program"),
+    ("memory", rb"out of memory|[Mm]emory exhausted"),
+    ("crash", rb"internal compiler error|terminated program|Segmentation fault"),
+)
+_BY_A_TOOL = re.compile(
+    rb"(?m)^(?:(?:[\w/.-]*/)?(?:gcc|cc1|as|ld|collect2|objcopy|nm)\b|virtual memory|"
+    rb"\{standard input\}|/\S+\.s:|[\w.-]+: (?:out of memory|internal)"
+    rb"|\S+: internal compiler error)[^\n]*"
+)
+# How they report a mistake in the code.
+_MISTAKE = re.compile(
+    rb"(?m)^[^\s:][^\n:]*:(?:\d+:)+ (?:fatal )?[Ee]rror: "
+    rb"|: (?:undefined reference to|multiple definition of|relocation truncated) "
+)
+# The shell that runs build-host.sh, where it cannot fork or lacks a tool.
+_BY_THE_SHELL = re.compile(
+    rb"(?m)^(?:\S*build-host\.sh: (?:line )?\d+: |Killed$|Terminated$|"
+    rb"confine: |bwrap: )"
+)
+
+
+@dataclass(frozen=True)
+class Built:
+    status: str  # "ok", "compile-error", "refused" or "infra-error"
+    log: str  # fit to be shown; for all but "ok" it starts with a sentence
+    unsure: bool = field(default=False, compare=False)  # it may go otherwise next time
+
+
+def build(
+    slot: Slot,
+    kit: Path,
+    lab: str,
+    names: Sequence[str],
+    files: Mapping[str, bytes],
+    out: Path,
+    limits: Limits = BUILD_LIMITS,
+) -> Built:
+    """Compiles the named ones of the files, links the host into `out`.
+
+    A file that ends in .o is ours, compiled already. What may have come from outside
+    (machine_faults.py has the rule) is tried once more."""
+    if not (kit / "build-host.sh").is_file():
+        return Built("infra-error", f"the kit {kit} is missing; run make kit")
+
+    def once() -> Built:
+        before = version_of(kit)
+        done = slot.run_build(
+            ["/bin/sh", "@kit/build-host.sh", "@kit", "@out", lab, *names],
+            kit=kit,
+            files=files,
+            out=out,
+            limits=limits,
+        )
+        built = _judged(slot, done, out, limits)
+        if built.status != "ok" and version_of(kit) != before:
+            return Built("infra-error", f"{REBUILT}\n{built.log}", True)
+        return built
+
+    try:
+        built = once()
+        if built.unsure:
+            with machine_faults.alone():
+                built = once()
+        return built
+    except (GraderError, OSError) as error:
+        return Built("infra-error", str(error))
+
+
+def _judged(slot: Slot, done: Completed, out: Path, limits: Limits) -> Built:
+    log = _log(done.output)
+    if done.returncode == BUILT:
+        if slot.host_file(out).is_file():
+            return Built("ok", log)
+        return Built("infra-error", f"the build left no host\n{log}")
+    if not _has_room(slot.folder):
+        return Built("infra-error", f"the disk of {slot.folder} is full")
+    cause = _cause(done)
+    if cause == "mistake":
+        return Built("compile-error", log)
+    if cause == "rule":
+        return Built("refused", log)
+    if cause == "outside":
+        what = slot.check() or _ending(done)
+        return Built(
+            "infra-error", f"{machine_faults.BUILD}: {what}\n{log}".strip(), True
+        )
+    sentence = _sentence(cause, done, limits)
+    unsure = cause in ("wall", "crash", "memory")
+    return Built("compile-error", f"{sentence}\n{log}".strip(), unsure)
+
+
+def _cause(done: Completed) -> str:
+    """Why there is no host: a limit or "crash" of a tool, a "mistake" in the code, a
+    "rule" of the kit, or what came from "outside"."""
+    measured = done.reason in ("time", "wall", "memory", "size")
+    if measured and done.reason is not None:
+        return done.reason
+    sign = _sign(done.output)
+    # Only the memory it held shows whether the code is the cause.
+    if sign in ("memory", "outside") or done.reason is not None:
+        return "memory" if done.peak_mb >= LARGE_MB else "outside"
+    if sign is not None:
+        return sign
+    # A sandbox or a tool that does not work must not look like a student's mistake.
+    if _BY_THE_SHELL.search(done.output):
+        return "outside"
+    missing = re.findall(rb"fatal error: (\S+): ", done.output)
+    if any(
+        name.decode("utf-8", "replace") in machine_faults.HEADERS for name in missing
+    ):
+        return "outside"
+    if done.returncode == REFUSED_BY_COMPILER and _MISTAKE.search(done.output):
+        return "mistake"
+    if done.returncode == REFUSED_BY_KIT and RULE.search(_log(done.output)):
+        return "rule"
+    return "outside"
+
+
+def _ending(done: Completed) -> str:
+    if done.reason is not None and done.reason != "outside":
+        return done.reason
+    return f"it ended with {done.returncode}"
+
+
+def _has_room(folder: Path) -> bool:
+    room = os.statvfs(folder)  # for users other than root
+    if room.f_bavail * room.f_frsize < ROOM_NEEDED:
+        return False
+    try:  # to take it: what a quota leaves cannot be asked for
+        with tempfile.TemporaryFile(dir=folder) as file:
+            os.posix_fallocate(file.fileno(), 0, ROOM_NEEDED)
+    except OSError:
+        return False
+    return True
+
+
+def _log(output: bytes) -> str:
+    return cut(visible(output.decode("utf-8", "replace")).strip("\n"), LOG_MAX)
+
+
+def _sign(output: bytes) -> str | None:
+    # Only what a tool says by itself: in a diagnostic a student's words stand
+    # behind a file name and a line number, or behind the bar of a quotation.
+    own = b"\n".join(_BY_A_TOOL.findall(output))
+    for cause, words in _SIGNS:
+        if re.search(words, own):
+            return cause
+    return None
+
+
+def _sentence(cause: str, done: Completed, limits: Limits) -> str:
+    advice = "the code is too large or too deeply nested to be compiled"
+    if cause == "crash":
+        return f"the compiler crashed: {advice}"
+    why = {
+        "time": f"after {limits.cpu_s} s of CPU time",
+        "wall": f"after {limits.wall_s:g} s",
+        "memory": f"at {limits.memory_mb} MB of memory"
+        if done.reason == "memory"
+        else f"when it held {done.peak_mb} MB of memory",
+        "size": f"at {limits.file_mb} MB of output",
+    }[cause]
+    return f"the compiler was stopped {why}: {advice}"

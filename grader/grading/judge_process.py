@@ -1,0 +1,184 @@
+"""One running judge: a suite's tests in one process, their verdicts as they come.
+
+The judge appends one JSON line a test to a file that only it can write. Waiting for
+a test returns as soon as that test's own line is there, while the judge goes on with
+the next ones.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Sequence
+
+from grader.grading import machine_faults
+from grader.grading.time_budget import processor_s
+from grader.results.result import Measure
+from grader.sandbox.process import NO_ENVIRONMENT
+from labs.course.lab import Limits
+
+VERDICTS = ("passed", "failed", "infra-error")
+_POLL_S = 0.004
+# Signals that no program brings upon itself.
+_SENT = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
+_ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
+
+
+@dataclass(frozen=True)
+class Verdict:
+    verdict: str
+    kind: str = ""
+    message: str = ""
+    ms: int = 0
+    measures: tuple[Measure, ...] = ()
+
+
+def judge_memory_mb(heap_mb: int) -> int:
+    """More than nine nodes that hold all they may (lab.toml's heap_mb), and a
+    judge; beyond it one of them is out of hand, and the machine is to live on."""
+    return 9 * heap_mb + 1536
+
+
+class JudgeDied(Exception):
+    """The judge itself ended without a verdict on the test waited for."""
+
+
+class Slow(Exception):
+    """The test waited for has not ended in the time given."""
+
+
+class Judge:
+    """`command`: the suite's judge, by its absolute path, and its arguments. `confine`:
+    the launcher. It supervises the judge, ends with the grader or when asked to, and
+    then leaves no process of the judge, its hosts and their sandboxes behind, whatever
+    user they run as. The judge's TMPDIR is below `work`, and stop() removes it, since a
+    killed judge cannot remove the stores of its real clusters."""
+
+    def __init__(
+        self,
+        confine: Path,
+        command: Sequence[str],
+        tests: Sequence[str],
+        work: Path,
+        name: str,
+        *,
+        memory_mb: int = judge_memory_mb(Limits.heap_mb),
+    ) -> None:
+        self.tests = frozenset(tests)
+        self.verdicts: dict[str, Verdict] = {}
+        self.file = work / f"{name}.results"
+        self.log = work / f"{name}.log"
+        self.file.unlink(missing_ok=True)
+        self.position = 0
+        self.broken = ""
+        self.last_line = time.monotonic()
+        self.report, self.end = work / f"{name}.end", ""
+        self.temporary = tempfile.mkdtemp(prefix=f"{name}.tmp.", dir=work)
+        environment = {**_ENVIRONMENT, "TMPDIR": self.temporary}
+        with open(self.log, "wb") as log, open(self.report, "wb") as report:
+            self.process = subprocess.Popen(
+                [
+                    str(confine),
+                    "--supervise",
+                    f"--memory-mb={memory_mb}",
+                    f"--report={report.fileno()}",
+                    *(f"--env={key}={value}" for key, value in environment.items()),
+                    "--",
+                    *command,
+                    f"--results={self.file}",
+                    "--quiet",
+                    "--gtest_filter=" + ":".join(tests),
+                ],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                env=NO_ENVIRONMENT,
+                pass_fds=(report.fileno(),),
+                start_new_session=True,
+            )
+
+    def wait(self, test: str, until: float | None, patience: float | None) -> Verdict:
+        """The test's verdict. Raises Slow at the moment `until`, or when no test has
+        ended for `patience` seconds; JudgeDied when there will be no verdict."""
+        while True:
+            ended = self.process.poll() is not None  # before reading: nothing is missed
+            self._read()
+            if test in self.verdicts:
+                return self.verdicts[test]
+            if ended or self.broken:
+                self.stop()
+                raise JudgeDied(self._why())
+            now = time.monotonic()
+            if until is not None and now >= until:
+                raise Slow
+            if patience is not None and now >= self.last_line + patience:
+                raise Slow
+            time.sleep(_POLL_S)
+
+    def stop(self) -> None:
+        """Kill the judge and all that it runs; afterwards nothing of it is there."""
+        self.process.terminate()
+        self.process.wait()
+        shutil.rmtree(self.temporary, ignore_errors=True)
+        if not self.end:
+            self.end = self.report.read_text("ascii")
+
+    def used_s(self) -> float:
+        """The processor time of it and all that it has run, and what hangs took."""
+        hung_s = sum(v.ms for v in self.verdicts.values() if v.kind == "hang") / 1000
+        if self.process.returncode is None:
+            return hung_s + processor_s(self.process.pid)
+        words = dict(word.split("=", 1) for word in self.end.split())
+        return hung_s + int(words.get("cpu_ms", 0)) / 1000
+
+    def _read(self) -> None:
+        try:
+            with open(self.file, "rb") as file:
+                file.seek(self.position)
+                data = file.read()
+        except FileNotFoundError:
+            return
+        whole = data[: data.rfind(b"\n") + 1]
+        self.position += len(whole)
+        for line in whole.splitlines():
+            self._take(line)
+            self.last_line = time.monotonic()
+
+    def _take(self, line: bytes) -> None:
+        try:
+            table = json.loads(line)
+            test, verdict = table["test"], table["verdict"]
+            if test not in self.tests or verdict not in VERDICTS:
+                raise ValueError("a test or verdict that was not asked for")
+            self.verdicts[test] = Verdict(
+                verdict,
+                str(table.get("kind") or ""),
+                str(table.get("message") or ""),
+                int(table.get("ms") or 0),
+                tuple(Measure(**each) for each in table.get("measures", ())),
+            )
+        except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as why:
+            self.broken = f"it wrote a line that is no verdict ({why})"
+
+    def _why(self) -> str:
+        code = self.process.returncode
+        # Its supervisor reports what it measured. No report: it was killed itself.
+        if not self.broken and "stopped=memory" in self.end:
+            return (
+                f"{machine_faults.JUDGE}: it and all nodes of a test together held "
+                "more than "
+                "this lab may"
+            )
+        if not self.broken and (not self.end or -code in _SENT):
+            return f"{machine_faults.JUDGE}: signal {-code}"
+        how = self.broken or (
+            f"it was ended by signal {-code}" if code < 0 else f"it exited with {code}"
+        )
+        tail = self.log.read_bytes()[-2_000:].decode("utf-8", "replace").strip()
+        return f"the judge broke: {how}" + (f"\n{tail}" if tail else "")

@@ -1,0 +1,129 @@
+"""Ends that came from outside: by another program, or because the machine is short of
+memory, processes, disk or tools.
+
+The rule: such an end is a fault of ours, is tried again at once, and leaves no grade.
+It counts as the fault of the student's code only if two things are true: it came each
+time, in this run and in the one before; and afterwards a program of ours ended well,
+built with the same tools in the same sandbox and holding as much memory as students'
+code may. So another program on the machine costs no student points, and code that the
+machine cannot bear is graded all the same.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import re
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from grader.sandbox.command_prefix import host_limits
+from grader.sandbox.users import LOCK_FOLDER
+
+# How messages of such ends begin: the build's, the judge's own (EndedFromOutside in
+# tests/harness/host/crash_diagnosis.cc), and those of a judge that is gone.
+BUILD = "the build was ended from outside"
+HOST = "The judge could not do its work: a host was ended from outside"
+JUDGE = "the judge was ended from outside"
+BUSY = "This machine was busy with other programs"
+
+OWN = (
+    "This happened each time, even when your code ran alone. A test program that used "
+    "as much memory as your code may use succeeded. So your code is the cause: look "
+    "for a loop that allocates more and more memory"
+)
+
+SOURCE = """\
+#include <assert.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <math.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+/* As the host's (labs/host/main.c): to look for leaks takes a thread. */
+const char *__asan_default_options(void);
+const char *__asan_default_options(void) { return "detect_leaks=0"; }
+int main(void)
+{
+    size_t size = (size_t)HEAP_MB << 20;
+    char *held = malloc(size);
+    if (held == NULL)
+        return 1;
+    memset(held, 1, size);
+    free(held);
+    return 0;
+}
+"""
+HEADERS = frozenset(re.findall(r"<(\S+)>", SOURCE))
+# As build-host.sh does it.
+SCRIPT = """\
+set -e
+out=$0
+gcc -std=c11 -D_DEFAULT_SOURCE= -DHEAP_MB="$1" -gdwarf-4 -O0 \\
+    -fsanitize=address,undefined -c trial.c -o "$out/part.o"
+nm "$out/part.o" | awk '/ T main/ { found = 1 } END { exit !found }'
+objcopy "$out/part.o" "$out/trial.o"
+gcc -fsanitize=address,undefined -static-libasan -static-libubsan -no-pie \\
+    -o "$out/host" "$out/trial.o" -l:libcrypto.a -l:libseccomp.a -lmsgpuck -lm
+"""
+
+
+def is_outside(message: str) -> bool:
+    return message.startswith((BUILD, HOST, JUDGE, BUSY))
+
+
+def is_busy() -> bool:
+    """Whether more programs wait for the processors than a grading has."""
+    return os.getloadavg()[0] > 2 * len(os.sched_getaffinity(0))
+
+
+def trouble(slot: Any, kit: Path, heap_mb: int) -> str | None:
+    """Why this machine cannot build and run a program of the grader's own; None if it
+    can. Nothing else may run in the slot."""
+    out = Path("trial")
+    done = slot.run_build(
+        ["/bin/sh", "-c", SCRIPT, "@out", str(heap_mb)],
+        kit=kit,
+        files={"trial.c": SOURCE.encode()},
+        out=out,
+    )
+    if done.returncode == 0:
+        done = slot.run_host(out, host_limits(heap_mb))
+        if done.returncode == 0:
+            return None
+        what = f"run with {heap_mb} MB of memory"
+    else:
+        what = "be built"
+    said = done.output.decode("utf-8", "replace").strip()[-500:]
+    why = done.reason or f"exit status {done.returncode}"
+    return (
+        f"This machine is at fault: a test program of the grader cannot {what} "
+        f"({why})\n{said}"
+    )
+
+
+@contextmanager
+def alone() -> Iterator[None]:
+    """No two second tries of this user's graders at a time."""
+    there = os.access(LOCK_FOLDER, os.W_OK)
+    folder = LOCK_FOLDER if there else Path(tempfile.gettempdir())
+    path = Path(folder, f"dynamo-grader-again-{os.geteuid()}.lock")
+    flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
+    try:
+        lock = os.open(path, flags, 0o600)
+    except OSError:  # another user's file: then do not wait
+        yield
+        return
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(lock)

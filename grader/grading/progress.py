@@ -1,0 +1,90 @@
+"""The progress of a grading, and its summary for the instructor."""
+
+from dataclasses import dataclass, field
+from statistics import median
+from typing import Iterator
+
+from grader.common.text import number, one_line
+from grader.results.result import STARTER, Result
+
+NAMES_SHOWN = 10  # in one line of the summary
+
+
+@dataclass
+class Tally:
+    done: int = 0
+    skipped: int = 0
+    absent: list[str] = field(default_factory=list)  # students without the lab's files
+    results: dict[str, Result] = field(default_factory=dict)
+    seconds: list[float] = field(default_factory=list)
+
+    @property
+    def refused(self) -> list[Result]:
+        return [r for r in self.results.values() if r.status == "refused"]
+
+    @property
+    def ungraded(self) -> list[Result]:
+        """Those that the same command tries again."""
+        return [r for r in self.results.values() if not r.complete]
+
+
+def verdict_of(outcome: Result) -> str:
+    if outcome.counts:
+        return f"{number(outcome.score)}/{number(outcome.max)}"
+    return "no grade"
+
+
+def remark(outcome: Result) -> str:
+    if outcome.status == "refused":
+        return f"  refused: {one_line(outcome.note, 160)}"
+    if outcome.status == "infra-error":
+        return f"  the grader failed: {one_line(outcome.note, 120)}"
+    if outcome.status == "pending":
+        return f"  {one_line(outcome.note, 120)}"
+    if outcome.build is not None and outcome.build.status == "refused":
+        return f"  breaks a rule: {one_line(outcome.build.rule, 140)}"
+    if outcome.build is not None and outcome.build.status != "ok":
+        return "  does not build"
+    replaced = [need.file for need in outcome.needs if need.log]
+    said = [f"with the reference's {', '.join(replaced)}"] if replaced else []
+    said += [
+        "the starter as handed out" if r == STARTER else r for r in outcome.remarks
+    ]
+    return "  " + one_line(" ".join(said), 160) if said else ""
+
+
+def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
+    graded = [r for r in tally.results.values() if r.counts]
+    refused, unfinished = tally.refused, tally.ungraded
+    waiting = len(unfinished) + (0 if zero_refused else len(refused))
+    absent = len(tally.absent)
+    holds = "holds" if absent == 1 else "hold"
+    yield (
+        f"{len(tally.results)} handed in, {len(graded)} graded"
+        + (f" ({tally.skipped} of them before)" if tally.skipped else "")
+        + (f", {waiting} need{'s' * (waiting == 1)} you" if waiting else "")
+        + "."
+        + (f" {absent} {holds} nothing of this lab." if absent else "")
+    )
+    if refused:
+        yield f"Refused: {_names(refused)}. " + (
+            "Each counts as 0, unless there is an earlier grade."
+            if zero_refused
+            else "There is no new grade, and earlier ones stay. The overview has the "
+            "reason and the fix of each. Have you looked at them? --zero-refused "
+            "(make: ZERO_REFUSED=1) counts them as 0."
+        )
+    if unfinished:
+        yield f"Not finished: {_names(unfinished)}. The same command tries them again."
+    if graded:
+        mean = sum(r.score for r in graded) / len(graded)
+        yield f"Mean score {mean:.1f} of {number(graded[0].max)}."
+    if tally.seconds:
+        yield f"Median time {median(tally.seconds):.1f} s a submission, with waiting."
+
+
+def _names(several: list[Result]) -> str:
+    names = [one_line(result.student.name, 40) for result in several]
+    more = len(names) - NAMES_SHOWN
+    shown = ", ".join(names[:NAMES_SHOWN]) + (f" and {more} more" if more > 0 else "")
+    return f"{len(names)} ({shown})"

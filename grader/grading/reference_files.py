@@ -1,0 +1,98 @@
+"""The reference's files of earlier labs, in place of those that a student lacks.
+
+A lab's host is built from files of earlier labs too (`needs` in lab.toml). They are the
+student's own where these were handed in and build. Otherwise they are the reference's,
+compiled beforehand, since a source beside the student's could be included and read.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from grader.common.errors import GraderError
+from grader.common.paths import reference_object
+from grader.common.submission import Submission
+from grader.results.result import Need
+from labs.course.lab import Lab
+
+ASKED = "the instructor chose that"
+GIVEN = "this course provides it"
+NO_BUILD = "your own does not build together with this lab's files"
+REFUSED = ("compile-error", "refused")
+
+# Builds the named files among these; the answer is a build.Built.
+Build = Callable[[Sequence[str], Mapping[str, bytes]], Any]
+
+
+def wanted(lab: Lab, words: Sequence[str]) -> dict[str, str]:
+    """The files for which --with-reference asks, and why: FILE or FILE=WHY each."""
+    found = dict.fromkeys(lab.given, GIVEN)
+    for word in words:
+        name, _, why = word.partition("=")
+        if name in lab.needs:
+            found[name] = why or ASKED
+    return found
+
+
+def check_names(labs: Sequence[Lab], names: Sequence[str]) -> None:
+    known = sorted({name for lab in labs for name in lab.needs})
+    for name in names:
+        if name.partition("=")[0] not in known:
+            raise GraderError(
+                f"--with-reference {name}: none of these labs needs that file of an "
+                f"earlier one; they need {', '.join(known) or 'none'}"
+            )
+
+
+def check(lab: Lab, reference: Path) -> None:
+    for name in lab.needs:
+        built = reference_object(reference, name)
+        if not built.is_file():
+            raise GraderError(f"there is no {built}; make it with 'make reference'")
+
+
+def build_with_reference(
+    lab: Lab, submission: Submission, reference: Path, build: Build
+) -> tuple[Any, list[Need]]:
+    """The build that counts, and whose files of earlier labs are in it."""
+
+    def with_reference(of: Mapping[str, str]) -> Any:
+        names, files = list(lab.files), dict(submission.files)
+        for name in lab.needs:
+            if name in of:
+                built = reference_object(reference, name)
+                names.append(built.name)
+                files[built.name] = built.read_bytes()
+            else:
+                names.append(name)
+                files[name] = submission.earlier[name]
+        return build(names, files)
+
+    first = with_reference(submission.reference)
+    own = list(submission.earlier)
+    if first.status not in REFUSED or not own:
+        return first, _needs(lab, submission.reference, "")
+    # One early mistake must not cost points in every lab: is it the cause?
+    replaced = submission.reference | {name: NO_BUILD for name in own}
+    last = with_reference(replaced)
+    if last.status in REFUSED:
+        return first, _needs(lab, submission.reference, "")
+    if len(own) > 1 and last.status == "ok":
+        for name in own:
+            fewer = {key: why for key, why in replaced.items() if key != name}
+            if with_reference(fewer).status == "ok":
+                replaced = fewer
+        last = with_reference(replaced)
+    return last, _needs(lab, replaced, first.log)
+
+
+def _needs(lab: Lab, replaced: Mapping[str, str], log: str) -> list[Need]:
+    """`log` is what the build said of the student's own."""
+    return [
+        Need(
+            name, "reference", replaced[name], log if replaced[name] == NO_BUILD else ""
+        )
+        if name in replaced
+        else Need(name, "own")
+        for name in lab.needs
+    ]

@@ -1,0 +1,82 @@
+"""Grading a class on several machines, of which each takes a share of the students.
+
+All write to one folder of results. A share can be graded twice, even at the same time:
+each student's turn is taken by a lock, and whoever comes second finds the grade.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import hashlib
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TextIO, TypeVar
+
+from grader.common.errors import GraderError, StoreError
+
+One = TypeVar("One")
+
+
+@dataclass(frozen=True)
+class Share:
+    """The `part`-th of `of` shares, from 1."""
+
+    part: int
+    of: int
+
+    def taken(self, every: Sequence[One]) -> list[One]:
+        return list(every[self.part - 1 :: self.of])
+
+
+def parse(text: str) -> Share:
+    found = re.fullmatch(r"0*(\d{1,6})/0*(\d{1,6})", text, re.ASCII)
+    if found and 1 <= int(found[1]) <= int(found[2]):
+        return Share(int(found[1]), int(found[2]))
+    raise GraderError(
+        f"--share {text}: write the share's number and how many there are, from 1/40 "
+        "to 40/40"
+    )
+
+
+class Turns:
+    """A lock for each student, a byte of one file: it works on network file systems,
+    and is released when its holder dies. A grading that is not `shared` needs none."""
+
+    def __init__(self, out: Path, shared: bool) -> None:
+        self.path, self.shared = out / ".turns", shared
+        self.file: TextIO | None = None
+
+    def __enter__(self) -> Turns:
+        if not self.shared:
+            return self
+        try:  # open for as long as any lock is held: closing it would release them all
+            self.file = open(self.path, "a", encoding="ascii")
+        except OSError as error:
+            raise StoreError(f"cannot write {self.path}: {error.strerror}") from None
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        if self.file is not None:
+            self.file.close()
+
+    @contextmanager
+    def of(self, student: str) -> Iterator[None]:
+        """Wait until no other machine grades this student."""
+        if self.file is None:
+            yield
+            return
+        place = int.from_bytes(hashlib.sha256(student.encode()).digest()[:7], "big")
+        try:
+            fcntl.lockf(self.file, fcntl.LOCK_EX, 1, place)
+        except OSError as error:
+            raise StoreError(
+                f"cannot lock {self.path}: {error.strerror}; grade on one machine, or "
+                "with a folder for each (--out) that 'collect --add' puts together"
+            ) from None
+        try:
+            yield
+        finally:
+            fcntl.lockf(self.file, fcntl.LOCK_UN, 1, place)

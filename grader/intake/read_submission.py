@@ -1,0 +1,178 @@
+"""Takes one submission in: reads its files once, or says why it is refused.
+
+find_submissions.py finds the submissions of a class. Each one is read when its turn
+comes, so a
+bad one affects only its own student.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+from grader.common.students import Source, Upload
+from grader.common.submission import Submission
+from grader.intake import class_zip, folder_reader, split_files, submission_contents
+from grader.intake.archives import archive_stem
+from grader.intake.folder_reader import Leaf, Refusal, shown
+from grader.intake.select_files import Choice, candidate, remarks
+from grader.intake.source_text import essence
+from grader.sandbox.slot import Shelter
+from labs.course.lab import Lab
+
+NOT_THERE = "there is none in the folder with this lab's files"
+UNTOUCHED = "yours is the starter as it was handed out"
+
+
+def take(
+    source: Source,
+    lab: Lab,
+    reference: Mapping[str, str] | None = None,
+    shelter: Shelter | None = None,
+) -> Submission:
+    """The files of a submission. Raises OSError for trouble that is ours.
+
+    `reference` names files of earlier labs that are to be the reference's in any case,
+    and why. Archives are opened in the `shelter`."""
+    if source.problem is not None:
+        return Submission(refusal=source.problem)
+    taken = _take(source, lab, reference or {}, shelter)
+    for rival in source.rivals:
+        other = _take(rival, lab, reference or {}, shelter)
+        if _gist(other) != _gist(taken):
+            names = ", ".join(shown(s.path.name) for s in (source, *source.rivals))
+            return Submission(
+                refusal=f"There are several submissions of this name, and they differ: "
+                f"{names}. Keep one."
+            )
+    return taken
+
+
+def _gist(taken: Submission) -> object:
+    return taken.refusal or {name: essence(data) for name, data in taken.files.items()}
+
+
+def _take(
+    source: Source, lab: Lab, reference: Mapping[str, str], shelter: Shelter | None
+) -> Submission:
+    try:
+        uploads = list(_uploads(source, lab))
+        choice = submission_contents.layered(uploads, lab, shelter)
+        own = {name: _text(choice, name) for name in lab.files if name in choice.files}
+    except Refusal as refusal:
+        return Submission(refusal=str(refusal))
+    missing = [name for name in lab.files if name not in own]
+    if missing:
+        alone = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
+        return Submission(refusal=_missing(missing, lab, choice, alone), absent=not own)
+    if len(choice.split) > lab.limits.split_files:
+        return Submission(
+            refusal=f"More than {lab.limits.split_files} files are called like "
+            f"{min(choice.split)}. Hand in only those that are needed."
+        )
+    earlier, replaced = _earlier(choice, lab, reference)
+    parts = {
+        name: candidate(lab, name, piece).text for name, piece in choice.split.items()
+    }
+    unread = [
+        f"{shown(name)} was not taken: {text}"
+        for name, text in parts.items()
+        if isinstance(text, Refusal)
+    ]
+    own |= {name: text for name, text in parts.items() if isinstance(text, bytes)}
+    added = split_files.of_reference(own | earlier)
+    lacking = split_files.lacking(own, {*parts, *added})
+    if lacking is not None:
+        return Submission(refusal=lacking)
+    said = ["These are the reference's files; those split from them were added."]
+    return Submission(
+        own | added,
+        earlier=earlier,
+        reference=replaced,
+        remarks=(*remarks(choice), *unread, *(said if added else ())),
+        untouched=all(choice.files[name].unwritten for name in lab.files),
+    )
+
+
+def _missing(missing: list[str], lab: Lab, choice: Choice, alone: str) -> str:
+    sentence = (
+        f"{', '.join(missing)} {'is' if len(missing) == 1 else 'are'} missing. Hand in "
+        f"{', '.join(lab.files)} at the top or in one folder."
+    )
+    if choice.similar:
+        return f"{sentence} If {choice.similar[0]} is meant, rename it."
+    if alone and archive_stem(alone) is None:
+        return f"{sentence} There is only {shown(alone)}."
+    return sentence
+
+
+def _text(choice: Choice, name: str) -> bytes:
+    text = choice.files[name].text
+    if isinstance(text, Refusal):
+        raise text
+    return text
+
+
+def _uploads(source: Source, lab: Lab) -> Iterator[Sequence[Leaf]]:
+    """What a submission consists of, the newest first."""
+    if not source.uploads:
+        yield _beneath(source.path, source.prefix, lab)
+    for uploads in _layers(source.uploads):
+        if uploads[0].is_folder:
+            upload = uploads[0]
+            prefix = f"{upload.member}/" if upload.member is not None else None
+            yield _beneath(upload.path, prefix, lab)
+        else:
+            yield [_leaf(upload) for upload in uploads]
+
+
+def _beneath(path: Path, prefix: str | None, lab: Lab) -> Sequence[Leaf]:
+    """The files of a folder, or one file alone."""
+    if prefix is not None:
+        return list(class_zip.opened(path).files(prefix, lab.limits))
+    if path.is_dir() and not path.is_symlink():
+        return list(folder_reader.files(path, lab.limits))
+    return [folder_reader.leaf(path)]
+
+
+def _layers(uploads: Sequence[Upload]) -> Iterator[Sequence[Upload]]:
+    """The uploads, grouped by time. An archive may have replaced files, or files an
+    archive: the platform's numbers show which is newer."""
+    if not any(upload.number for upload in uploads):
+        yield from [uploads] if uploads else []
+        return
+    files = [u for u in uploads if not u.is_folder and archive_stem(u.name) is None]
+    for upload in uploads:
+        if upload not in files:
+            yield [upload]
+        elif upload is files[0]:
+            yield files
+
+
+def _leaf(upload: Upload) -> Leaf:
+    if upload.member is not None:
+        return class_zip.opened(upload.path).leaf(upload.member, (upload.name,))
+    return Leaf((upload.name,), folder_reader.leaf(upload.path).read)
+
+
+def _earlier(
+    choice: Choice, lab: Lab, reference: Mapping[str, str]
+) -> tuple[dict[str, bytes], dict[str, str]]:
+    """The student's own files of earlier labs, if they are in the same folder as this
+    lab's: `make test` uses these too. A mistake in them is no reason to refuse the
+    submission."""
+    earlier: dict[str, bytes] = {}
+    replaced: dict[str, str] = {}
+    for name in lab.needs:
+        found = choice.needs.get(name)
+        if name in reference:
+            replaced[name] = reference[name]
+        elif found is None:
+            replaced[name] = NOT_THERE
+        elif isinstance(found.text, Refusal):
+            replaced[name] = str(found.text)
+        elif found.unwritten:
+            replaced[name] = UNTOUCHED
+        else:
+            earlier[name] = found.text
+    return earlier, replaced

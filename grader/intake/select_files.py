@@ -1,0 +1,397 @@
+"""Which of a submission's files are the lab's.
+
+Students hand in old copies, the untouched starter next to their work, and files that a
+browser renamed. If only one file can be meant, it is taken, and the student is
+informed. Otherwise the submission is refused with the names of the files and what to
+do.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cache
+
+from grader.intake import split_files
+from grader.intake.file_names import known, meant
+from grader.intake.folder_reader import Piece, Refusal, is_source, shown
+from grader.intake.source_text import definitions, essence, plain
+from labs.course.lab import ROOT, Lab, load_lab
+from labs.course.syllabus import core, starter_of
+
+PLACES_MAX = 64  # folders that hold files of a lab
+
+Place = tuple[str, ...]
+
+
+@cache
+def _starter(name: str) -> bytes | None:
+    """The essence of a file as it is handed out."""
+    path = ROOT / "starter" / name
+    return essence(path.read_bytes()) if path.is_file() else None
+
+
+@cache
+def _starter_definitions(name: str) -> frozenset[bytes]:
+    return frozenset(definitions(_starter(name) or b""))
+
+
+@cache
+def _handed_out(lab: Lab, name: str) -> tuple[frozenset[bytes], ...]:
+    """What the starters of a file define: of its lab's core, and of the parts that this
+    course has."""
+    starters = []
+    if name in lab.files and (lab.root / "solution" / name).is_file():
+        whole = load_lab(lab.origin) if lab.origin else lab
+        for each in (lab, core(whole)):
+            starters.append(essence(starter_of(each, name).encode()))
+    return tuple(frozenset(definitions(text)) for text in starters)
+
+
+def _content(lab: Lab, file: str, text: bytes) -> bytes:
+    """What files are compared by. Starters of other courses, and of older kits, which
+    have fewer functions or other headers, are equal to today's: all that they define is
+    handed out."""
+    mine, starter = essence(text), _starter(file)
+    if starter is not None and mine:
+        if _starter_definitions(file).issuperset(definitions(mine)):
+            return starter
+        # Work that is done has no stub left: then the others need not be made.
+        if b"DYN_ETODO" in mine and any(
+            each.issuperset(definitions(mine)) for each in _handed_out(lab, file)
+        ):
+            return starter
+    return mine
+
+
+@dataclass(frozen=True)
+class Candidate:
+    """A file that may be the one of the lab called `file`."""
+
+    file: str
+    piece: Piece
+    text: bytes | Refusal  # as the compiler is to read it
+    essence: bytes | None  # None: it cannot be read
+    starter: bool = False  # the untouched starter is in the same folder
+    others: tuple[str, ...] = ()  # of its folder, which may be it as well
+
+    @property
+    def exact(self) -> bool:
+        return self.piece.name == self.file
+
+    @property
+    def unwritten(self) -> bool:
+        """Whether it is the starter: there is no work in it."""
+        return self.essence is not None and self.essence == _starter(self.file)
+
+
+@dataclass
+class Choice:
+    """The files that were found."""
+
+    files: dict[str, Candidate] = field(default_factory=dict)
+    needs: dict[str, Candidate] = field(default_factory=dict)
+    split: dict[str, Piece] = field(default_factory=dict)  # see split_files.py
+    similar: list[str] = field(default_factory=list)  # names that were not taken
+
+    def complete(self, lab: Lab) -> bool:
+        """Whether all files are there, and work in some of them."""
+        return set(lab.files) <= set(self.files) and not all(
+            found.unwritten for found in self.files.values()
+        )
+
+    def add(self, older: "Choice") -> None:
+        """Add what only an older upload has."""
+        for mine, theirs in ((self.files, older.files), (self.needs, older.needs)):
+            for name, candidate in theirs.items():
+                if name not in mine or mine[name].unwritten > candidate.unwritten:
+                    mine[name] = candidate
+        self.split = older.split | self.split
+        self.similar += older.similar
+
+
+def candidate(lab: Lab, file: str, piece: Piece) -> Candidate:
+    try:
+        if isinstance(piece.data, Refusal):
+            raise piece.data
+        text = plain(piece.name, piece.data)
+        if len(text) > lab.limits.source_kb * 1024:
+            raise Refusal(
+                f"{shown(piece.name)} is larger than {lab.limits.source_kb} KB."
+            )
+        return Candidate(file, piece, text, _content(lab, file, text))
+    except Refusal as refusal:
+        return Candidate(file, piece, refusal, None)
+
+
+def is_kits(parts: Place) -> bool:
+    """Whether a file is the kit's own, which students hand in with their folder."""
+    tails = (parts[i:] for i in range(len(parts) - 1))
+    return any(
+        tail[0] != "starter" and os.path.isfile(ROOT.joinpath(*tail)) for tail in tails
+    )
+
+
+def choose(pieces: Iterable[Piece], lab: Lab) -> Choice:
+    """The lab's files among those of one upload."""
+    files = (*lab.files, *lab.needs)
+    found: list[Candidate] = []
+    strangers: list[Piece] = []
+    parts: dict[Place, list[Piece]] = {}
+    for piece in pieces:
+        if split_files.whole(piece.name, files) is not None:
+            parts.setdefault(piece.folder, []).append(piece)
+        file = meant(piece.name, files)
+        if piece.name != file and is_kits(piece.parts):
+            continue
+        if file is not None:
+            each = candidate(lab, file, piece)
+            if file in lab.files or not _is_helper(each, files):
+                found.append(each)
+        elif is_source(piece.name) and piece.name not in known():
+            strangers.append(piece)
+    places: dict[Place, dict[str, list[Candidate]]] = {}
+    for each in _likely(found):
+        there = places.setdefault(each.piece.folder, {})
+        if len(places) > PLACES_MAX:
+            raise Refusal(f"{shown(each.file)} is in many folders. Hand in one.")
+        there.setdefault(each.file, []).append(each)
+    offers = {
+        place: {file: _one(candidates) for file, candidates in there.items()}
+        for place, there in places.items()
+    }
+    choice = _chosen(offers, lab)
+    _adopt(choice, strangers, lab)
+    named = {place: split_files.named(there) for place, there in parts.items()}
+    choice.split = _split(choice, offers, named, files)
+    choice.similar = [
+        piece.shown
+        for piece in strangers
+        if any(name.removesuffix(".c") in piece.name.lower() for name in lab.files)
+    ]
+    return choice
+
+
+def _likely(found: list[Candidate]) -> Iterable[Candidate]:
+    """Leaves out renamed files in other folders than a file with the right name. They
+    stay only if that one is the untouched starter, and they include the lab's
+    header."""
+    exact = {c.file for c in found if c.exact}
+    worked = {c.file for c in found if c.exact and not c.unwritten}
+    beside = {(c.file, c.piece.folder) for c in found if c.exact}
+    for each in found:
+        if (
+            each.exact
+            or each.file not in exact
+            or (each.file, each.piece.folder) in beside
+            or (each.file not in worked and _says_so(each))
+        ):
+            yield each
+
+
+def _says_so(candidate: Candidate) -> bool:
+    """Whether the file includes the header of the one that it may be."""
+    header = f'"dynamo/{candidate.file.removesuffix(".c")}.h"'.encode()
+    return isinstance(candidate.text, bytes) and header in candidate.text
+
+
+def _is_helper(candidate: Candidate, files: Collection[str]) -> bool:
+    """Whether a file was split from one of the lab's and is not a lab's file itself."""
+    return split_files.whole(candidate.piece.name, files) is not None and not (
+        split_files.has_contract(candidate.text, candidate.file)
+    )
+
+
+def _apart(found: list[Candidate]) -> list[Candidate]:
+    """One of each content; those without work in them only if there is no other."""
+    readable = [c for c in found if c.essence is not None] or found
+    by_content: dict[bytes | None, Candidate] = {}
+    for each in [c for c in readable if not c.unwritten] or readable:
+        by_content.setdefault(each.essence, each)
+    return list(by_content.values())
+
+
+def _versions(found: list[Candidate]) -> list[Candidate]:
+    """Without files that were split from the one that is meant."""
+    file = found[0].file
+    parts = [c for c in found if split_files.whole(c.piece.name, [file]) is not None]
+    whole = [c.text for c in found if c not in parts and isinstance(c.text, bytes)]
+    versions = [
+        c
+        for c in parts
+        if not isinstance(c.text, bytes) or split_files.is_version(c.text, file, whole)
+    ]
+    if not whole:  # one of them is the file itself, under another name
+        versions = [c for c in parts if split_files.has_contract(c.text, file)] or parts
+    return [c for c in found if c not in parts or c in versions]
+
+
+def _one(found: list[Candidate]) -> Candidate:
+    """The one of a folder's files that is meant."""
+    found = _versions(found)
+    file, exact = found[0].file, [c for c in found if c.exact]
+    if len({c.piece.data for c in exact}) > 1:
+        return _refused(
+            found[0], f"{exact[0].piece.shown} is there twice. Hand in each file once."
+        )
+    apart = _apart(sorted(found, key=lambda c: not c.exact))
+    if len(apart) == 1 or apart[0].exact:
+        return replace(
+            apart[0],
+            starter=not apart[0].exact and any(c.exact and c.unwritten for c in found),
+            others=tuple(c.piece.shown for c in apart[1:]),
+        )
+    names = " and ".join(c.piece.shown for c in apart)
+    return _refused(
+        found[0], f"{names} differ, and each can be {file}. Hand in one, named {file}."
+    )
+
+
+def _refused(like: Candidate, sentence: str) -> Candidate:
+    """No file, but not nothing either: it is like no other, and holds work."""
+    return Candidate(
+        like.file, like.piece, Refusal(sentence), b"\0" + sentence.encode()
+    )
+
+
+Offers = Mapping[Place, Mapping[str, Candidate]]
+
+
+def _chosen(offers: Offers, lab: Lab) -> Choice:
+    """The files of the one folder that has them all. Folders inside it may hold old
+    copies, and all folders equal ones."""
+    homes = [place for place, there in offers.items() if set(lab.files) <= set(there)]
+    if not homes:
+        return _gathered(offers, lab)
+    worked = [
+        home for home in homes if not all(offers[home][n].unwritten for n in lab.files)
+    ]
+    worked = [home for home in worked if _lab_of(home) == lab.id] or worked
+    home = min(worked or homes, key=len)
+    outside = [p for p in offers if not worked or p[: len(home)] != home]
+    if any(
+        offers[place][name].essence != offers[home][name].essence
+        for place in set(outside).intersection(worked)
+        for name in lab.files
+    ):
+        raise _several(lab.files, worked)
+    choice = Choice({name: offers[home][name] for name in lab.files})
+    choice.needs = {n: offers[home][n] for n in lab.needs if n in offers[home]}
+    for name in lab.files:  # the work may be next to the folder with the starter
+        if choice.files[name].unwritten:
+            others = [offers[place][name] for place in outside if name in offers[place]]
+            apart = [c for c in _apart(others) if not c.unwritten]
+            if len(apart) > 1:
+                raise _several([name], [c.piece.folder for c in apart])
+            choice.files[name] = apart[0] if apart else choice.files[name]
+    return choice
+
+
+def _split(
+    choice: Choice,
+    offers: Offers,
+    parts: Mapping[Place, Mapping[str, Piece]],
+    files: Sequence[str],
+) -> dict[str, Piece]:
+    """What was split from the chosen files. Of earlier labs it comes along even if the
+    file itself is not there, since others may need it."""
+    found: dict[str, Piece] = {}
+    chosen = choice.needs | choice.files
+    homes = list({c.piece.folder: None for c in choice.files.values()})
+    for file in files:
+        folders = homes
+        if file in chosen:  # they may be next to an equal copy elsewhere
+            same = chosen[file].essence
+            copies = [p for p, there in offers.items() if _essence(there, file) == same]
+            folders = [chosen[file].piece.folder, *copies]
+        stem = file.removesuffix(".c") + "_"
+        mine: dict[str, Piece] = {}
+        for folder in folders:
+            there = {
+                n: p for n, p in parts.get(folder, {}).items() if n.startswith(stem)
+            }
+            if not mine:
+                home, mine = folder, there
+            elif folder[: len(home)] != home and _differ(mine, there):
+                raise _several(sorted(mine), [home, folder])
+        found |= mine
+    taken = [c.piece for c in chosen.values()]
+    return {name: piece for name, piece in found.items() if piece not in taken}
+
+
+def _essence(there: Mapping[str, Candidate], file: str) -> bytes | None:
+    return there[file].essence if file in there else None
+
+
+def _differ(one: Mapping[str, Piece], other: Mapping[str, Piece]) -> bool:
+    """Whether two folders have different files of one name."""
+    return any(_bare(one[name]) != _bare(other[name]) for name in one.keys() & other)
+
+
+def _bare(piece: Piece) -> bytes:
+    return essence(piece.data) if isinstance(piece.data, bytes) else b""
+
+
+def _lab_of(place: Place) -> str | None:
+    """The lab that a folder is called after, in a repository of several."""
+    numbers = re.findall(r"(?<![a-z])lab[ _-]?(\d+)", "/".join(place).lower())
+    return f"lab{numbers[-1]}" if numbers else None
+
+
+def _gathered(offers: Offers, lab: Lab) -> Choice:
+    """The files one by one, since no folder has all of them."""
+    choice = Choice()
+    for name in lab.files:
+        found = [there[name] for there in offers.values() if name in there]
+        found.sort(key=lambda c: len(c.piece.parts))
+        apart = _apart(found)
+        if not apart:
+            continue
+        top = apart[0].piece.folder
+        if any(c.piece.folder[: len(top)] != top for c in apart):
+            raise _several([name], [c.piece.folder for c in apart])
+        choice.files[name] = apart[0]
+    places = {c.piece.folder for c in choice.files.values()}
+    for name in lab.needs if len(places) == 1 else ():
+        beside = offers[min(places)].get(name)
+        if beside is not None:
+            choice.needs[name] = beside
+    return choice
+
+
+def _several(names: Collection[str], places: Collection[Place]) -> Refusal:
+    where = ", ".join(sorted(shown("/".join(place) or ".") for place in places))
+    return Refusal(
+        f"{', '.join(names)} is in several folders, and the files differ: {where}. "
+        "Hand in one folder."
+    )
+
+
+def _adopt(choice: Choice, strangers: list[Piece], lab: Lab) -> None:
+    """A file of any name is the one that is missing if it says so itself."""
+    missing = [name for name in lab.files if name not in choice.files]
+    if len(missing) != 1:
+        return
+    own = [candidate(lab, missing[0], piece) for piece in strangers]
+    own = [c for c in own if _says_so(c) and not _is_helper(c, lab.files)]
+    if len(own) == 1:
+        choice.files[missing[0]] = own[0]
+
+
+def remarks(choice: Choice) -> Iterable[str]:
+    """What the student should know of how the files were taken, a sentence each."""
+    folders = {c.piece.folder for c in choice.files.values()}
+    for name, taken in choice.files.items():
+        said = f"{taken.piece.shown} was taken"
+        if not taken.exact:
+            said += f" as {name}"
+        if taken.starter:
+            said += f", since the {name} next to it is the untouched starter"
+        if len(taken.others) == 1:
+            said += f"; {taken.others[0]}, which differs, was not"
+        elif taken.others:
+            said += f"; {' and '.join(taken.others)}, which differ, were not"
+        if not taken.exact or taken.others or len(folders) > 1:
+            yield said + "."

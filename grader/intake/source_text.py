@@ -1,0 +1,177 @@
+"""A C file as its author's editor saved it, made what a compiler reads.
+
+Editors save text as UTF-16, with byte-order marks, in Windows' old code page and
+with line ends of many kinds. A plain file stays as it is, byte for byte; of others
+comes UTF-8 with line feeds.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from grader.intake.folder_reader import Refusal, shown
+
+_MARKS = (  # UTF-32's begins like UTF-16's
+    (b"\xff\xfe\0\0", "utf-32-le"),
+    (b"\0\0\xfe\xff", "utf-32-be"),
+    (b"\xff\xfe", "utf-16-le"),
+    (b"\xfe\xff", "utf-16-be"),
+    (b"\xef\xbb\xbf", "utf-8"),
+)
+_DOCUMENTS = (
+    (b"{\\rtf", "a document with formatted text"),
+    (b"%PDF", "a PDF"),
+    (b"PK\3\4", "an archive or an Office document"),
+    (b"\xd0\xcf\x11\xe0", "an Office document"),
+    (b"\x7fELF", "a compiled program"),
+    (b"\xcf\xfa\xed\xfe", "a compiled program"),
+)
+# Windows' code page is Latin-1 but for these. It leaves five of them open, which stay.
+_WINDOWS = {
+    byte: bytes([byte]).decode("cp1252", "ignore") or chr(byte)
+    for byte in range(0x80, 0xA0)
+}
+_CONTROLS = re.compile(rb"[\x01-\x08\x0e-\x1f\x7f]")
+
+
+_RETURNS = re.compile("\r+\n?")
+
+
+def _line_feeds(match: re.Match[str]) -> str:
+    """One for each return, and for returns with a line feed one."""
+    return "\n" if match[0].endswith("\n") else "\n" * len(match[0])
+
+
+def plain(name: str, data: bytes) -> bytes:
+    """The text of a C file as UTF-8; raises Refusal when it is no text."""
+    text = _decoded(name, data)
+    if text is None:  # plain already, but for the line ends of old editors
+        if not re.search(rb"\r(?!\n)", data):
+            return data
+        text = data.decode()
+    text = _RETURNS.sub(_line_feeds, text.lstrip("\ufeff"))
+    if "\0" in text:
+        raise _no_text(name, "it holds bytes that are zero")
+    return text.encode("utf-8", "replace")
+
+
+def _decoded(name: str, data: bytes) -> str | None:
+    """The text of a file that is not plain UTF-8."""
+    for start, what in _DOCUMENTS:
+        if data.startswith(start):
+            raise _no_text(name, f"it is {what}")
+    for mark, encoding in _MARKS:
+        if data.startswith(mark):
+            return _decode(name, data[len(mark) :], encoding)
+    if b"\0" in data:
+        return _decode(name, data, _without_mark(name, data))
+    try:
+        data.decode()
+        return None
+    except UnicodeDecodeError:
+        pass
+    if len(_CONTROLS.findall(data)) > len(data) // 50:
+        raise _no_text(name, "its bytes are no text")
+    return data.decode("latin-1").translate(_WINDOWS)
+
+
+def _without_mark(name: str, data: bytes) -> str:
+    """Which UTF-16 it is: nearly all characters of C have one byte that is zero."""
+    even, odd = data[::2].count(0), data[1::2].count(0)
+    most = len(data) // 2 * 0.7
+    if odd > most and even < len(data) // 20:
+        return "utf-16-le"
+    if even > most and odd < len(data) // 20:
+        return "utf-16-be"
+    raise _no_text(name, "it holds bytes that are zero")
+
+
+def _decode(name: str, data: bytes, encoding: str) -> str:
+    try:
+        return data.decode(encoding)
+    except UnicodeDecodeError:
+        if encoding == "utf-8":
+            return data.decode("latin-1").translate(_WINDOWS)
+        raise _no_text(name, f"it begins as {encoding.upper()} and goes on otherwise")
+
+
+def _no_text(name: str, why: str) -> Refusal:
+    return Refusal(
+        f"{shown(name)} is no text: {why}. Save it as plain text (UTF-8) and look into "
+        "it before handing in."
+    )
+
+
+# Comments, and what may look like one: constants in quotes. Whatever is not closed
+# goes on to the end of its line, or of the file; nothing is read twice.
+_COMMENT = rb"//[^\n]*|/\*[^*]*(?:\*(?!/)[^*]*)*(?:\*/|\Z)"
+_QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
+_TOKENS = re.compile(_COMMENT + rb"|\s+|" + _QUOTED, re.DOTALL)
+_COMMENTS = re.compile(_COMMENT + rb"|" + _QUOTED, re.DOTALL)
+_SPACE = b" \t\n\r\v\f"
+_BROKEN_LINE = re.compile(rb"\\\r?\n")
+
+
+def essence(data: bytes) -> bytes:
+    """What is left of a plain C file without comments and white space."""
+    parts = _COMMENTS.split(_BROKEN_LINE.sub(b"", data))
+    # What is between comments and constants, and then a constant, or None.
+    parts[::2] = [part.translate(None, _SPACE) for part in parts[::2]]
+    return b"".join(filter(None, parts))
+
+
+_OPENING = re.compile(rb"\b([A-Za-z_]\w*)\s*\([^(){};]*(?:\([^()]*\)[^(){};]*)*\)\s*\{")
+_STATEMENTS = frozenset((b"if", b"for", b"while", b"switch"))
+
+
+def functions(data: bytes) -> frozenset[bytes]:
+    """The functions that a plain C file defines, by how it looks."""
+    bare = _TOKENS.sub(lambda match: b"0" if match[1] else b" ", data)
+    return frozenset(_OPENING.findall(bare)) - _STATEMENTS
+
+
+_BETWEEN_QUOTES = re.compile(rb'"([^"\n]+)(?=")')
+_DIRECTIVE = re.compile(
+    rb'^[ \t\v\f]*#[ \t\v\f]*(if|endif|include)\w*(?:[ \t\v\f]*"([^"\n]+)")?',
+    re.MULTILINE,
+)
+
+
+def in_quotes(data: bytes) -> set[str]:
+    """All that a C file has in quotes, the headers that it may include among them, and
+    more: it is found quickly."""
+    found = _BETWEEN_QUOTES.findall(_BROKEN_LINE.sub(b"", data))
+    return {name.decode("utf-8", "replace") for name in found}
+
+
+def included(data: bytes) -> Iterator[str]:
+    """The headers in quotes without which a plain C file cannot be compiled: an #if
+    may leave out others."""
+    joined = _BROKEN_LINE.sub(b"", data)
+    bare = _COMMENTS.sub(lambda match: match[1] or b" ", joined)
+    depth = 0
+    for word, header in _DIRECTIVE.findall(bare):
+        depth += {b"if": 1, b"endif": -1}.get(word, 0)
+        if header and depth == 0:
+            yield header.decode("utf-8", "replace")
+
+
+_INCLUDE = re.compile(rb'#include["<][^">]*[">]')  # in an essence
+_MARK = re.compile(rb"[{};]")
+_DEPTHS = {b"{": 1, b"}": -1, b";": 0}
+
+
+def definitions(text: bytes) -> Iterator[bytes]:
+    """What a file defines, as essences: functions, types and variables. The headers
+    that it includes do not count."""
+    begin, depth = 0, 0
+    text = _INCLUDE.sub(b"", text)
+    for mark in _MARK.finditer(text):
+        depth += _DEPTHS[mark[0]]
+        if depth <= 0 and mark[0] != b"{":
+            if mark.end() - begin > 1 or mark[0] != b";":
+                yield text[begin : mark.end()]
+            begin = mark.end()
+    if text[begin:] not in (b"", b";"):
+        yield text[begin:]

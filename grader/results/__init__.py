@@ -1,0 +1,1 @@
+"""The stored result of each submission: its format, version and folder."""

@@ -1,0 +1,101 @@
+"""The two folders of a grading: one to work in, one for the results."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import shutil
+import socket
+import tempfile
+from contextlib import suppress
+from pathlib import Path
+
+from grader.common.errors import GraderError, StoreError
+from grader.results import result as results
+
+
+class work_folder:
+    """A temporary folder that other users can pass through; leftovers of gradings
+    that were killed are removed."""
+
+    def __enter__(self) -> Path:
+        place = Path(tempfile.gettempdir())
+        for old in place.glob("dynamo-grade-*"):
+            with suppress(OSError):  # another grading was faster
+                _remove_if_left(old)
+        try:
+            new = Path(tempfile.mkdtemp(prefix="dynamo-new-"))
+            new.chmod(0o711)
+            self.lock = _lock(new)
+            self.path = place / f"dynamo-grade-{os.getpid()}-{new.name[11:]}"
+            new.rename(self.path)
+        except OSError as error:
+            raise GraderError(
+                f"cannot make a folder in {place}: {error.strerror}; "
+                "make room or set TMPDIR"
+            ) from None
+        return self.path
+
+    def __exit__(self, *_: object) -> None:
+        shutil.rmtree(self.path, ignore_errors=True)
+        if self.lock is not None:
+            os.close(self.lock)
+
+
+def _remove_if_left(folder: Path) -> None:
+    """Of a grading in another container the number says nothing, but the lock does."""
+    owner = folder.name.split("-")[2]
+    if not owner.isdigit() or Path("/proc", owner).exists():
+        return
+    if folder.is_symlink() or folder.stat().st_uid != os.geteuid():
+        return
+    lock = _lock(folder)
+    if lock is not None:
+        shutil.rmtree(folder, ignore_errors=True)
+        os.close(lock)
+
+
+def _lock(folder: Path) -> int | None:
+    """A descriptor that holds the folder's lock; None when another process has it."""
+    held = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
+    try:
+        fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError:
+        os.close(held)
+        return None
+    return held
+
+
+class out_folder:
+    """The results' folder, writable and used by one grading at a time, or by the shares
+    of one."""
+
+    def __init__(self, out: Path, shared: bool = False) -> None:
+        self.out = out
+        self.kind = fcntl.LOCK_SH if shared else fcntl.LOCK_EX
+
+    def __enter__(self) -> Path:
+        try:
+            for name in ("results", "logs"):
+                (self.out / name).mkdir(parents=True, exist_ok=True)
+            self.lock = open(self.out / ".lock", "a", encoding="ascii")
+        except OSError as error:
+            raise StoreError(
+                f"cannot write to {self.out}: {error.strerror}; name "
+                "another folder with --out"
+            ) from None
+        try:
+            fcntl.flock(self.lock, self.kind | fcntl.LOCK_NB)
+        except OSError:
+            self.lock.close()
+            raise GraderError(
+                f"another grading works in {self.out}; wait for it or "
+                "name another folder with --out"
+            ) from None
+        probe = self.out / f".probe-{socket.gethostname()}-{os.getpid()}"
+        results.write_whole(probe, b"x" * 4096)
+        probe.unlink(missing_ok=True)
+        return self.out
+
+    def __exit__(self, *_: object) -> None:
+        self.lock.close()

@@ -1,0 +1,406 @@
+"""The canonical result of one submission: one JSON file, the source of all outputs.
+
+README.md describes the format.
+
+A file is replaced whole or not at all. Beside NAME.json, the grade that counts, a
+newer attempt grows in NAME.next.json; it takes the other's place only when it is a
+grade. So neither a fault of ours nor a submission that is refused replaces one.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from dataclasses import asdict, dataclass, field, fields, replace
+from datetime import datetime, timezone
+from functools import lru_cache
+from pathlib import Path
+from typing import Any
+
+from grader.common.errors import GraderError, StoreError
+from grader.common.students import Student
+from grader.common.text import cut, storable
+from labs.course.lab import Lab
+
+SCHEMA = 1
+HISTORY_MAX = 50
+ATTEMPT = ".next.json"
+# A remark for the student.
+STARTER = (
+    "This is the starter as it was handed out. If that was a mistake, hand in the file "
+    "that you have worked on."
+)
+# What the kit says of a broken rule ("ring.c:7: it has inline assembler"), and not what
+# the compiler says of the place of a warning.
+RULE = re.compile(
+    r"(?m)^[^\s:][^:\n]*:(?:\d+:)? "
+    r"(?!In function |At top level|Assembler messages|Warning: ).+"
+)
+TOLD = ("student", "remarks", "folder")  # known before any test is run
+
+
+@dataclass(frozen=True)
+class Measure:
+    """A number that a test has measured, by which students are ranked."""
+
+    name: str
+    unit: str
+    value: float
+    best: str  # "least" | "most"
+
+    @property
+    def title(self) -> str:
+        return f"{self.name} ({self.unit})"
+
+
+@dataclass
+class TestResult:
+    name: str
+    part: str
+    suite: str
+    points: float
+    max: float
+    verdict: str
+    kind: str = ""
+    message: str = ""
+    ms: int = 0
+    measures: tuple[Measure, ...] = ()
+
+    __test__ = False
+
+    @property
+    def passed(self) -> bool:
+        return self.verdict == "passed"
+
+
+@dataclass
+class Build:
+    status: str
+    log: str = ""
+    ms: int = 0
+
+    @property
+    def rule(self) -> str:
+        """What the kit says first of a file that it refused. The compiler's warnings,
+        which have a column too, are passed over."""
+        found = RULE.search(self.log)
+        return found[0] if found else self.log.partition("\n")[0]
+
+
+@dataclass
+class Need:
+    """A file of an earlier lab that the host was built with: the student's own, or the
+    reference's."""
+
+    file: str
+    whose: str
+    why: str = ""
+    log: str = ""  # the build log with the student's own
+
+
+@dataclass
+class Result:
+    lab: str
+    student: Student
+    submission: str
+    grader: str
+    lab_version: str
+    seed: str
+    max: float
+    grading_seed: str = ""  # where `seed` comes from, if not from `lab_version`
+    level: str = ""
+    reason: str = ""
+    status: str = "pending"
+    note: str = ""
+    build: Build | None = None
+    needs: list[Need] = field(default_factory=list)
+    files: list[str] = field(default_factory=list)  # the student's that were built
+    remarks: list[str] = field(default_factory=list)  # how the files were taken
+    folder: str = ""
+    tests: list[TestResult] = field(default_factory=list)
+    spent_ms: int = 0
+    graded_at: str = ""
+    history: list[dict[str, Any]] = field(default_factory=list)
+    zero: bool = False  # refused, and counts as 0 by --zero-refused; not stored
+
+    @property
+    def complete(self) -> bool:
+        """Whether the grader has nothing left to do."""
+        return self.status in ("graded", "refused")
+
+    @property
+    def counts(self) -> bool:
+        """Whether this is a grade."""
+        return self.status == "graded" or (self.status == "refused" and self.zero)
+
+    @property
+    def score(self) -> float:
+        return sum(test.points for test in self.tests)
+
+    @property
+    def key(self) -> tuple[str, str, str, str, str]:
+        """Two results with one key are of the same grading."""
+        return (self.lab, self.submission, self.grader, self.lab_version, self.seed)
+
+    @property
+    def untouched(self) -> bool:
+        """Whether the starter was handed in as it was handed out."""
+        return STARTER in self.remarks
+
+    def test(self, name: str) -> TestResult | None:
+        return next((test for test in self.tests if test.name == name), None)
+
+    def add(self, test: TestResult, lab: Lab) -> None:
+        order = {t.name: i for i, t in enumerate(lab.tests)}
+        kept = [t for t in self.tests if t.name != test.name]
+        test.message = cut(storable(test.message))
+        self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
+
+    def settle(self, lab: Lab, note: str = "") -> None:
+        """Set the status according to the verdicts."""
+        verdicts = {test.name: test.verdict for test in self.tests}
+        if "infra-error" in verdicts.values() or (
+            self.build is not None and self.build.status == "infra-error"
+        ):
+            self.status = "infra-error"
+            self.note = note or next(
+                (t.message for t in self.tests if t.verdict == "infra-error"),
+                self.build.log if self.build else "",
+            )
+        elif all(test.name in verdicts for test in lab.tests):
+            self.status, self.note = "graded", ""
+        else:
+            self.status, self.note = "pending", note
+        self.graded_at = datetime.now(timezone.utc).isoformat(timespec="seconds")
+
+    def summary(self) -> dict[str, Any]:
+        return {
+            "submission": self.submission,
+            "grader": self.grader,
+            "lab_version": self.lab_version,
+            "seed": self.seed,
+            "graded_at": self.graded_at,
+            "score": self.score,
+            "max": self.max,
+            "tests": {test.name: test.points for test in self.tests},
+        }
+
+    def json(self) -> dict[str, Any]:
+        table = asdict(self)
+        table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
+        table.update(schema=SCHEMA, complete=self.complete, score=self.score)
+        for place, key in (
+            (table["student"], "canvas"),
+            (table, "files"),
+            (table, "remarks"),
+            (table, "folder"),
+            (table, "grading_seed"),
+        ):
+            if not place[key]:
+                del place[key]
+        order = (
+            "schema",
+            "lab",
+            "student",
+            "status",
+            "complete",
+            "score",
+            "max",
+            "note",
+            "submission",
+            "grader",
+            "lab_version",
+            "seed",
+            "grading_seed",
+            "sandbox",
+            "build",
+            "needs",
+            "files",
+            "remarks",
+            "folder",
+            "tests",
+            "spent_ms",
+            "graded_at",
+            "history",
+        )
+        return {key: table[key] for key in order if key in table}
+
+
+_TEST = {field.name for field in fields(TestResult)}
+
+
+def parse_test(table: dict[str, Any]) -> TestResult:
+    measures = table.get("measures")
+    table["measures"] = tuple(Measure(**m) for m in measures) if measures else ()
+    if table.keys() != _TEST:
+        return TestResult(**table)
+    test = object.__new__(TestResult)  # a class has hundreds of thousands of them
+    test.__dict__ = table
+    return test
+
+
+@lru_cache(100_000)
+def _student(*members: tuple[str, str]) -> Student:
+    """One object for a student's results of all labs, which compares quickly."""
+    for name, value in members:
+        if not isinstance(value, str):
+            raise TypeError(f"the student's {name} is no text")
+    return Student(**dict(members))
+
+
+def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
+    try:
+        if table["schema"] != SCHEMA:
+            raise GraderError(
+                f"{where} is a result of schema {table['schema']!r}, "
+                f"not {SCHEMA}; grade into another folder"
+            )
+        return (kind or Result)(
+            lab=table["lab"],
+            submission=table["submission"],
+            grader=table["grader"],
+            lab_version=table["lab_version"],
+            seed=table["seed"],
+            max=table["max"],
+            status=table["status"],
+            note=table["note"],
+            spent_ms=table["spent_ms"],
+            graded_at=table["graded_at"],
+            history=table["history"],
+            student=_student(*table["student"].items()),
+            level=table["sandbox"].get("level", ""),
+            reason=table["sandbox"].get("reason", ""),
+            build=Build(**table["build"]) if table["build"] else None,
+            needs=[Need(**need) for need in table.get("needs", [])],
+            files=list(map(str, table.get("files", []))),
+            remarks=list(map(str, table.get("remarks", []))),
+            folder=str(table.get("folder", "")),
+            grading_seed=str(table.get("grading_seed", "")),
+            tests=list(map(parse_test, table["tests"])),
+        )
+    except (KeyError, TypeError, AttributeError) as error:
+        raise GraderError(
+            f"{where} is not a result ({error!r}); " "move it away and grade again"
+        ) from None
+
+
+def read_bytes(path: Path) -> bytes | None:
+    """A file of results; None when there is none."""
+    try:
+        with open(path, "rb", buffering=0) as file:
+            return file.readall()
+    except FileNotFoundError:
+        return None
+    except OSError as error:
+        raise StoreError(f"cannot read {path}: {error.strerror}") from None
+
+
+def load(path: Path) -> Result | None:
+    """The result stored at a path; None when there is none."""
+    data = read_bytes(path)
+    if data is None:
+        return None
+    try:
+        return parse(json.loads(data), path)
+    except (ValueError, RecursionError):
+        raise GraderError(f"{path} is not JSON; move it away and grade again") from None
+
+
+def write_whole(path: Path, data: bytes, last: bool = True, wait: bool = True) -> None:
+    """Replace a file with these bytes, whole or not at all.
+
+    Of a file that is soon replaced again (not `last`) a power cut may bring back
+    the version before, which is whole too. Without `wait` for the disk, it may
+    bring back an empty one."""
+    temporary = path.with_name(f".{path.name}.new")
+    try:
+        with open(temporary, "wb") as file:
+            file.write(data)
+            file.flush()
+            if wait:
+                os.fsync(file.fileno())
+        os.replace(temporary, path)
+        if last and wait:
+            folder = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
+            try:
+                os.fsync(folder)
+            finally:
+                os.close(folder)
+    except OSError as error:
+        try:
+            temporary.unlink(missing_ok=True)
+        except OSError:
+            pass
+        raise StoreError(
+            f"cannot write {path}: {error.strerror}; what was stored "
+            "before is unharmed, make room and run the same command "
+            "again"
+        ) from None
+
+
+# ---- the grade that counts, and the attempt that grows beside it ----
+
+
+def next_path(path: Path) -> Path:
+    return path.with_suffix(ATTEMPT)
+
+
+def graded(path: Path, fresh: Result) -> Result | None:
+    """The stored grade of the same grading, unless a newer attempt is pending."""
+    current = load(path)
+    if current is None or not current.counts or current.key != fresh.key:
+        return None
+    attempt = load(next_path(path))
+    if attempt is not None and attempt.status == "refused":
+        next_path(path).unlink(missing_ok=True)  # what is handed in now is this one
+        return current
+    return None if attempt is not None and attempt.key == fresh.key else current
+
+
+@dataclass
+class Attempt:
+    """A result that is being made, and where it is stored."""
+
+    path: Path
+    result: Result
+    beside: bool  # a grade of another grading stays until this is one
+
+    def save(self) -> None:
+        data = (json.dumps(self.result.json(), indent=1) + "\n").encode("ascii")
+        if self.beside and not self.result.counts:
+            write_whole(next_path(self.path), data, last=False)
+            return
+        write_whole(self.path, data, last=self.result.complete)
+        if self.beside:
+            next_path(self.path).unlink(missing_ok=True)
+            self.beside = False
+
+
+def told(result: Result, fresh: Result) -> Result:
+    """The stored result with today's information on the submission."""
+    return replace(result, **{name: getattr(fresh, name) for name in TOLD})
+
+
+def attempt(path: Path, fresh: Result, again: bool = False) -> Attempt:
+    """Go on with a stored attempt of the same grading, or begin this one."""
+    current, growing = load(path), load(next_path(path))
+    beside = current is not None and current.counts
+    if not again:
+        if growing is not None and growing.key == fresh.key:
+            return Attempt(path, told(growing, fresh), beside)
+        if current is not None and current.key == fresh.key:
+            return Attempt(path, told(current, fresh), False)
+    history: list[dict[str, Any]] = []
+    if current is not None:
+        history = current.history + ([current.summary()] if current.counts else [])
+    return Attempt(path, replace(fresh, history=history[-HISTORY_MAX:]), beside)
+
+
+def keep_refusal(out: Path, before: Result, newer: Result) -> None:
+    """Store again that the newest submission was refused, if only the one before it was
+    graded again."""
+    path = out / "results" / f"{before.student.file}.json"
+    current = load(path)
+    if current is not None and current.submission == before.submission:
+        Attempt(path, newer, True).save()

@@ -1,0 +1,1 @@
+"""Runs compilers and student code in isolation."""

@@ -1,0 +1,68 @@
+"""Copies files to a folder where the sandbox's user can read them."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+import tempfile
+from contextlib import suppress
+from pathlib import Path
+
+from grader.common.errors import GraderError
+
+
+def stage(path: Path, root: Path, name: str) -> Path:
+    """A copy of a file or folder in `root` that every user can read.
+
+    Copied once a version, however many ask for it at the same time.
+    """
+    try:
+        target = root / f"{name}-{version_of(path)}"
+        if target.exists():
+            return target
+        with tempfile.TemporaryDirectory(dir=root) as work:
+            copy = Path(work, name)
+            if path.is_dir():
+                shutil.copytree(path, copy)
+            else:
+                shutil.copy(path, copy)
+            _open_to_all(copy)
+            with suppress(OSError):  # another slot was faster
+                copy.rename(target)
+    except FileNotFoundError as error:
+        raise GraderError(f"{path} is missing; build it with make") from error
+    if not target.exists():
+        raise GraderError(f"{path} cannot be copied to {target}")
+    return target
+
+
+def version_of(path: Path) -> str:
+    """Differs when a file was written in between, even with equal bytes."""
+    paths = [path, *sorted(path.rglob("*"))] if path.is_dir() else [path]
+    digest = hashlib.sha256()
+    for each in paths:
+        status = each.stat()
+        fact = (str(each), status.st_size, status.st_mtime_ns)
+        digest.update(repr(fact).encode("utf-8", "surrogateescape"))
+    return digest.hexdigest()[:16]
+
+
+def _open_to_all(path: Path) -> None:
+    for each in [path, *path.rglob("*")] if path.is_dir() else [path]:
+        executable = each.is_dir() or each.stat().st_mode & 0o100
+        each.chmod(0o755 if executable else 0o644)
+
+
+def require_passable(root: Path) -> None:
+    for folder in (root.resolve(), *root.resolve().parents):
+        if not folder.stat().st_mode & 0o001:
+            raise GraderError(
+                f"other users cannot pass through {folder}; {_remedy(folder)}"
+            )
+
+
+def _remedy(closed: Path) -> str:
+    temporary = Path(tempfile.gettempdir()).resolve()
+    if closed in (temporary, *temporary.parents):
+        return "set TMPDIR to a folder that other users can enter, such as /tmp"
+    return f"use a folder below {temporary} with mode 711"

@@ -1,0 +1,119 @@
+"""A real user id for each slot, so that limits and kills hit that slot alone.
+
+Only root can change users. The ids are not in the password file. Two graders must not
+share an id, since each ends its runs by killing all processes of its id. So each id has
+a lock file, and a name in the network's namespace for graders that run in a chroot.
+Containers share neither, so they begin at different ids.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import pwd
+import socket
+import stat
+from contextlib import suppress
+from pathlib import Path
+
+from grader.common.errors import GraderError
+
+FIRST_ID = 64700
+LAST_ID = 65499  # 65534 and its neighbours have meanings of their own
+COUNT = LAST_ID - FIRST_ID + 1
+LOCK_FOLDER = Path("/run/lock")
+
+
+class SlotUser:
+    """A lease of one user id, held until `release`."""
+
+    def __init__(self, index: int) -> None:
+        self.uid, self._lock, self._name = _lease(index)
+
+    def release(self) -> None:
+        self._name.close()
+        os.close(self._lock)
+
+
+def _lease(index: int) -> tuple[int, int, socket.socket]:
+    first = _first_offset()
+    for offset in range(COUNT):
+        uid = FIRST_ID + (first + index + offset) % COUNT
+        if _has_name(uid):
+            continue
+        lock = _try_lock(uid)
+        if lock is None:
+            continue
+        name = _try_name(uid)
+        if name is not None and not _is_running(uid):
+            return uid, lock, name
+        if name is not None:
+            name.close()
+        os.close(lock)
+    raise GraderError(
+        f"no user id from {FIRST_ID} to {LAST_ID} is free for slot {index}; "
+        "end other graders on this machine or use fewer jobs"
+    )
+
+
+def _first_offset() -> int:
+    """Another one in each container, or 0."""
+    try:
+        return os.stat("/proc/self/ns/pid").st_ino * 61 % COUNT
+    except OSError:
+        return 0
+
+
+def _try_name(uid: int) -> socket.socket | None:
+    """A name that only one process can have, and that is free when it ends."""
+    name = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    try:
+        name.bind(f"\0dynamo-grader-{uid}")
+    except OSError:
+        name.close()
+        return None
+    return name
+
+
+def _has_name(uid: int) -> bool:
+    try:
+        pwd.getpwuid(uid)
+    except KeyError:
+        return False
+    return True
+
+
+def _try_lock(uid: int) -> int | None:
+    folder = LOCK_FOLDER if os.access(LOCK_FOLDER, os.W_OK) else Path("/tmp")
+    path = folder / f"dynamo-grader-{uid}.lock"
+    try:
+        flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
+        lock = os.open(path, flags, 0o600)
+    except OSError:
+        return None
+    status = os.fstat(lock)
+    with suppress(OSError):
+        if stat.S_ISREG(status.st_mode) and status.st_uid == os.geteuid():
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            return lock
+    os.close(lock)
+    return None
+
+
+def processes_of(uid: int) -> list[int]:
+    """The living processes of a user (a zombie is dead)."""
+    found = []
+    for folder in Path("/proc").iterdir():
+        if not folder.name.isdigit():
+            continue
+        with suppress(OSError):
+            if folder.stat().st_uid != uid:
+                continue
+            after_name = (folder / "stat").read_text().rpartition(")")[2]
+            if after_name.split()[0] != "Z":
+                found.append(int(folder.name))
+    return found
+
+
+def _is_running(uid: int) -> bool:
+    return bool(processes_of(uid))

@@ -1,0 +1,73 @@
+"""Results that the first grader stored under the names of uploads."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from grader.common.students import safe_name
+from grader.grades import class_results as courses
+from grader.results.result import next_path
+from grader.tests.conftest import Course
+
+CANVAS = "lovelaceada_1001_90001_lab1"
+LATE = "lovelaceada_LATE_1001_90007_lab1"
+MOODLE = "Ada Lovelace_2001_assignsubmission_file_"
+
+
+def store(course: Course, script: str, *names: str) -> None:
+    """A grade as the first grader stored it under each of the names."""
+    course.hand_in("somebody", script)
+    course.grade()
+    path = course.out / "results/somebody.json"
+    table = json.loads(path.read_text())
+    for name in names:
+        student = {"name": name, "file": safe_name(name), "id": "", "login": ""}
+        older = {**table, "student": student | {"email": ""}}
+        (path.parent / f"{safe_name(name)}.json").write_text(json.dumps(older))
+    path.unlink()
+    (course.submissions / "somebody/ring.c").unlink()
+    (course.submissions / "somebody").rmdir()
+
+
+def stored(course: Course) -> list[str]:
+    return sorted(path.name for path in (course.out / "results").iterdir())
+
+
+@pytest.mark.parametrize(
+    "name, file", [(CANVAS, "canvas-1001"), (MOODLE, safe_name("Ada Lovelace"))]
+)
+def test_a_class_that_is_graded_again_has_each_student_once(
+    course: Course, name: str, file: str
+) -> None:
+    store(course, "Ring.Finds fail", name)
+    course.hand_in(name)
+    course.grade()
+    assert stored(course) == [f"{file}.json"]
+    result = course.result(file)
+    assert (result.score, [old["score"] for old in result.history]) == (70, [60])
+    assert len(courses.rows(courses.read([course.lab], course.out))) == 1
+
+
+def test_of_several_uploads_the_newest_was_the_grade(course: Course) -> None:
+    """Also where the newest of all was refused since."""
+    store(course, "Ring.Finds fail", LATE, "hoppergrace_1002_90002_lab1")
+    store(course, "", CANVAS)
+    refused = f"{CANVAS.replace('90001', '90009')}.zip"
+    (course.submissions / refused).write_bytes(b"PK but no zip")
+    course.grade()
+    grade, grace = course.result("canvas-1001"), course.result("canvas-1002")
+    assert (grade.score, [old["score"] for old in grade.history]) == (60, [70])
+    assert (grace.student.canvas, grace.score) == ("1002", 60)
+    assert next_path(course.out / "results/canvas-1001.json").exists()
+    assert not [file for file in stored(course) if "_" in file]
+
+
+def test_names_of_another_class_stay(course: Course) -> None:
+    """A folder that a person named so is a student's in a class without Canvas."""
+    store(course, "", CANVAS)
+    before = Path(course.out / f"results/{CANVAS}.json").read_bytes()
+    course.hand_in("ada")
+    course.hand_in("bob")
+    course.grade()
+    assert (course.out / f"results/{CANVAS}.json").read_bytes() == before

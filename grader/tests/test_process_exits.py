@@ -1,0 +1,149 @@
+"""How students' code ends is told as what it was, at every level of the sandbox, by the
+real kit and judge. A level that this machine does not offer is skipped."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import os
+import subprocess
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from grader.common.errors import GraderError
+from grader.common.paths import judge_path
+from grader.grading import machine_faults
+from grader.grading.build import build
+from grader.sandbox.command_prefix import host_limits
+from grader.sandbox.slot import LEVELS, Slot, detect
+from labs.course.lab import ROOT, find_lab, load_lab, with_split
+
+bad_ring: Any = importlib.import_module("tests.kit.harness.bad_ring")
+
+PRINTS = """
+    printf("to stdout %d\\n", ZERO);
+    fprintf(stderr, "to stderr %.1f\\n", 1.5 + ZERO);
+    perror("an error");"""
+MISDEEDS = {
+    "aborts": "abort();",
+    "fails_an_assertion": "assert(ZERO == 1);",
+    "prints_and_aborts": PRINTS + "abort();",
+    "traps": "__builtin_trap();",
+    "prints_and_goes_on": PRINTS,
+    "sorts_much": """
+    size_t count = 100000;
+    int *many = malloc(count * sizeof *many);
+    for (size_t i = 0; many != NULL && i < count; i++)
+        many[i] = (int)((count - i) * 7919 % count);
+    if (many != NULL)
+        qsort(many, count, sizeof *many, by_value);
+    free(many);""",
+}
+ABORTED = "the code died of signal 6 (Aborted): abort() or a failed assert"
+SEEN = {
+    "aborts": (ABORTED,),
+    "fails_an_assertion": (
+        ABORTED,
+        "ring.c:",
+        "fails_an_assertion: Assertion `ZERO == 1' failed.",
+    ),
+    "prints_and_aborts": (ABORTED, "to stdout 0", "to stderr 1.5", "an error: "),
+    "traps": ("the code died of signal 4 (Illegal instruction): __builtin_trap()",),
+    # What the C library does for these by itself is nobody's fault: the test goes on,
+    # to what the bad ring has not got.
+    "prints_and_goes_on": ("-> DYN_ENOENT", "to stderr 1.5"),
+    "sorts_much": ("-> DYN_ENOENT",),
+}
+BY_VALUE = """
+static int by_value(const void *a, const void *b)
+{
+    return *(const int *)a - *(const int *)b;
+}
+"""
+
+Told = Callable[[str], str]
+
+
+@pytest.fixture(scope="module", params=LEVELS)
+def told(request: pytest.FixtureRequest, folder: Path) -> Iterator[Told]:
+    """What the judge says of a misdeed."""
+    confine = ROOT / "build/confine"
+    try:
+        level = detect(confine, request.param)
+    except GraderError as error:
+        pytest.skip(str(error))
+    place = folder / level.name
+    source = place / "source"
+    source.mkdir(parents=True)
+    place.chmod(0o711)
+    text = bad_ring.source(MISDEEDS)
+    text = text.replace(bad_ring.HEAD, bad_ring.HEAD + BY_VALUE)
+    with Slot(confine, level, 0, place) as slot:
+        out = Path("host")
+        kit = bad_ring.kit_without_rules(source)  # its misdeeds need assembler
+        built = build(slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out)
+        assert built.status == "ok", built.log
+        host = slot.host_file(out)
+        program = host.read_bytes()
+        flags = slot.host_flags(out, host_limits(512))
+
+        def tell(misdeed: str) -> str:
+            bad_ring.committing(program, 1 + list(MISDEEDS).index(misdeed), host)
+            judged = bad_ring.judge(
+                flags[0].partition("=")[2],
+                bad_ring.LEAVE,
+                *flags[1:],
+                results=place / f"{misdeed}.jsonl",
+            )
+            assert judged.result["verdict"] == "failed", judged.message
+            return str(judged.message)
+
+        yield tell
+
+
+@pytest.mark.parametrize("misdeed", MISDEEDS)
+def test_an_end_is_told_as_what_it_was(told: Told, misdeed: str) -> None:
+    message = told(misdeed)
+    for words in SEEN[misdeed]:
+        assert words in message
+    assert "system call" not in message
+
+
+def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
+    """The judge's words are those by which the grader knows it (machine_faults.py)."""
+    itself = "raw(SYS_getpid, 0, 0, 0, 0), raw(SYS_gettid, 0, 0, 0, 0)"
+    kills = f"raw(SYS_tgkill, {itself}, 9, 0);"
+    text = bad_ring.source({"is_killed": kills})
+    built = bad_ring.compile_host(tmp_path, text, rules=False)
+    assert built.returncode == 0, built.stderr
+    program = (tmp_path / "out/host").read_bytes()
+    host = bad_ring.committing(program, 1, tmp_path / "host")
+    judged = bad_ring.judge(host, results=tmp_path / "results")
+    assert judged.result["verdict"] == "infra-error"
+    assert judged.message.startswith(f"{machine_faults.HOST}: signal 9 (Killed)")
+
+
+@pytest.mark.skipif(
+    os.environ.get("THOROUGH") != "1", reason="takes 20 s; make test-more runs it"
+)
+def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
+    """Its nodes are all processes of one user, whose number is limited."""
+    confine = ROOT / "build/confine"
+    lab = load_lab(find_lab("lab4"))
+    test = "Views.AgreeOnManyNodes"
+    with Slot(confine, detect(confine, "reduced"), 1, folder) as slot:
+        out, results = Path("host"), folder / "results"
+        names = [*lab.files, *lab.needs]
+        source = ROOT / "solution"
+        files = {n: (source / n).read_bytes() for n in with_split(source, names)}
+        built = build(slot, bad_ring.KIT, lab.id, names, files, out)
+        assert built.status == "ok", built.log
+        judge = str(judge_path(ROOT / "build/judge", lab, "hidden"))
+        flags = slot.host_flags(out, host_limits(lab.limits.heap_mb))
+        more = [f"--lab={lab.path}", f"--results={results}", f"--gtest_filter={test}"]
+        subprocess.run([judge, *flags, *more, "--quiet"], check=False)
+    (line,) = results.read_text().splitlines()
+    assert json.loads(line)["verdict"] == "passed", json.loads(line)["message"]

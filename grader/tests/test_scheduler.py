@@ -1,0 +1,380 @@
+"""Grading a folder: what is stored, resumed, put off, and never lost."""
+
+import json
+import os
+import random
+import signal
+import subprocess
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from grader.common.errors import GraderError
+from grader.common.submission import Submission
+from grader.grades.class_results import Book
+from grader.grades.class_results import rows as rows_of
+from grader.grading import scheduler
+from grader.grading.progress import summary
+from grader.intake.gradescope_export import METADATA
+from grader.intake.read_submission import take
+from grader.results.folders import out_folder
+from grader.results.reader import everything
+from grader.results.result import load, next_path
+from grader.tests.conftest import HIDDEN, PUBLIC, Course
+from labs.course.lab import ROOT
+
+ALL = [*PUBLIC, *HIDDEN]
+
+
+def test_a_folder_is_graded_once(course: Course) -> None:
+    course.hand_in("ada")
+    course.hand_in("bob", "Ring.Finds fail expected 3, was 4")
+    course.hand_in("eve", "no build: ring.c:3: error")
+    tally = course.grade(jobs=2)
+    assert {n: r.score for n, r in tally.results.items()} == {
+        "ada": 70,
+        "bob": 60,
+        "eve": 0,
+    }
+    assert all(r.complete for r in tally.results.values())
+    eve = course.result("eve")
+    assert eve.build and eve.build.status == "compile-error"
+    assert {t.kind for t in eve.tests} == {"build"}
+    before = (course.out / "results/ada.json").stat().st_mtime_ns
+    assert course.grade().skipped == 3
+    assert (course.out / "results/ada.json").stat().st_mtime_ns == before
+
+
+def test_a_submission_is_read_once(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """What was taken is what is built, whatever becomes of the folder meanwhile."""
+    folder = course.hand_in("ada", "Ring.Finds fail")
+
+    def once(*words: Any) -> Submission:
+        taken = take(*words)
+        (folder / "ring.c").unlink()
+        return taken
+
+    monkeypatch.setattr(scheduler, "take", once)
+    ada = course.grade().results["ada"]
+    assert (ada.complete, ada.score) == (True, 60)
+
+
+def test_a_changed_submission_is_graded_again_with_its_history(course: Course) -> None:
+    course.hand_in("ada", "Ring.Finds fail")
+    course.grade()
+    course.hand_in("ada", "")
+    tally = course.grade()
+    assert tally.skipped == 0
+    ada = course.result("ada")
+    assert (ada.score, ada.history[-1]["score"]) == (70, 60)
+    assert ada.history[-1]["tests"]["Ring.Finds"] == 0
+
+
+@pytest.mark.parametrize(
+    "script", ["Ring.Finds die", "Ring.Finds infra", "Ring.Finds garbage", "broken kit"]
+)
+def test_a_fault_of_ours_never_lowers_a_grade(course: Course, script: str) -> None:
+    course.hand_in("ada", "Lists.Walk fail")
+    course.grade()
+    stored = (course.out / "results/ada.json").read_bytes()
+    course.hand_in("ada", script)
+    tally = course.grade()
+    assert tally.ungraded and not tally.results["ada"].complete
+    assert (course.out / "results/ada.json").read_bytes() == stored
+    attempt = load(next_path(course.out / "results/ada.json"))
+    assert attempt is not None and attempt.status == "infra-error"
+    if script != "broken kit":  # the judge was started again on the others
+        assert {t.name for t in attempt.tests if t.passed} == set(ALL) - {"Ring.Finds"}
+    course.hand_in("ada", "")  # mended: now it takes the place
+    course.grade()
+    assert course.result("ada").score == 70
+    assert not next_path(course.out / "results/ada.json").exists()
+
+
+def test_a_judge_that_dies_once_is_started_again(course: Course) -> None:
+    course.hand_in("ada", f"Lists.Walk flaky {course.root / 'flag'}")
+    assert course.grade().results["ada"].score == 70
+    assert (course.root / "flag").exists()
+
+
+def test_a_hang_is_parked_and_delays_nobody(course: Course) -> None:
+    course.hand_in("a-hang", "Ring.Opens hang 0.1\nLists.Walk hang 0.1")
+    course.hand_in("a-slow", "Ring.Finds slow 2")
+    for name in ("b", "c"):
+        course.hand_in(name)
+    tally = course.grade(park_after=1.0)
+    assert list(tally.results) == ["b", "c", "a-hang", "a-slow"]
+    assert course.result("a-hang").score == 50
+    assert [t.kind for t in course.result("a-hang").tests if not t.passed] == [
+        "hang",
+        "hang",
+    ]
+    assert course.result("a-slow").score == 70
+
+
+def test_a_submission_has_a_total_time(course: Course) -> None:
+    course.hand_in("ada", "Ring.Finds slow 60")
+    begun = time.monotonic()
+    course.grade(total_s=2, park_after=60.0)
+    assert time.monotonic() - begun < 40
+    ada = course.result("ada")
+    assert ada.complete and ada.score == 10
+    late = ada.test("Lists.Walk")
+    assert late and late.kind == "time" and "2 s together" in late.message
+
+
+def test_a_refused_submission_says_why_and_harms_nobody(course: Course) -> None:
+    course.hand_in("ada")
+    course.hand_in("bob")
+    (course.submissions / "bob" / "ring.c").unlink()
+    (course.submissions / "bob" / "ring.c").symlink_to("/etc/passwd")
+    (course.submissions / "cyd.zip").write_bytes(b"PK but no zip")
+    (course.submissions / "dan.rar").write_bytes(b"Rar!")
+    tally = course.grade()
+    status = {n: r.status for n, r in tally.results.items()}
+    assert status == {
+        "ada": "graded",
+        "bob": "refused",
+        "cyd": "refused",
+        "dan": "refused",
+    }
+    assert "link" in course.result("bob").note
+
+
+def test_arguments_for_pytest_select_tests(course: Course) -> None:
+    course.hand_in("ada")
+    tally = course.grade(pytest_args=("-k", "Ring and not hidden"))
+    ada = tally.results["ada"]
+    assert not ada.complete and ada.status == "pending"
+    assert [t.name for t in ada.tests] == ["Ring.Opens", "Ring.Finds"]
+    assert course.grade().results["ada"].score == 70  # goes on from there
+
+
+def test_xdist_within_a_submission(course: Course) -> None:
+    course.hand_in("ada", "Ring.Finds fail no\nLists.Walk die")
+    tally = course.grade(pytest_args=("-n", "2"))
+    ada = tally.results["ada"]
+    assert ada.status == "infra-error" and ada.score == 50
+    assert len(ada.tests) == 5
+
+
+def test_grading_again_keeps_the_grade_until_the_new_one_is_complete(
+    course: Course,
+) -> None:
+    course.hand_in("ada", f"Ring.Opens flaky {course.root / 'flag'}")
+    course.grade()
+    tally = course.grade(again=True, pytest_args=("-k", "Opens"))
+    assert not tally.results["ada"].complete
+    assert course.result("ada").complete and not course.result("ada").history
+    course.grade()  # finishes what --again began
+    assert len(course.result("ada").history) == 1
+    assert course.grade().skipped == 1
+
+
+def test_namesakes_of_an_export_stay_apart(course: Course) -> None:
+    """Who somebody is must not hang on a name that he has chosen."""
+    course.submissions.mkdir()
+    people = (("1", "ann@x.edu"), ("2", "eve@x.edu"))
+    table = {}
+    for number, mail in people:
+        key = f"submission_{number}"
+        (course.submissions / key).mkdir()
+        (course.submissions / key / "ring.c").write_text(
+            "" if number == "1" else "Ring.Finds fail"
+        )
+        table[key] = {":submitters": [{":name": "Ann", ":email": mail, ":sid": number}]}
+    (course.submissions / METADATA).write_text(json.dumps(table))
+    course.grade()
+    rows = rows_of([Book(course.lab, everything(course.out))])
+    found = {row.student.login: (row.student.id, row.score) for row in rows}
+    assert found == {"ann@x.edu": ("1", 70), "eve@x.edu": ("2", 60)}
+
+
+def test_parts_of_another_lab_leave_its_grade(course: Course) -> None:
+    folder = course.hand_in("ada", "Ring.Finds fail")
+    course.grade(only_handed_in=True)
+    starter = (ROOT / "starter/ring.c").read_text()
+    (folder / "ring.c").write_text(starter)
+    tally = course.grade(only_handed_in=True)
+    assert (tally.skipped, course.result("ada").score) == (1, 60)
+    # Alone it is what was handed in.
+    assert course.grade().skipped == 0
+    ada = course.result("ada")
+    assert (ada.score, ada.untouched, len(ada.history)) == (70, True, 1)
+    # Then its own grade is made anew when the tests change, as any other.
+    assert course.grade(only_handed_in=True).skipped == 1
+    (course.root / "kit/allowed-symbols.txt").write_text("memcpy\nmemcmp\n")
+    tally = course.grade(only_handed_in=True)
+    assert (tally.done, tally.skipped) == (1, 0)
+
+
+def test_the_summary_counts_who_needs_you(course: Course) -> None:
+    course.hand_in("ada")
+    (course.hand_in("bob") / "ring.c").rename(course.submissions / "bob/essay.txt")
+    tally = course.grade()
+    first, second, *_ = summary(tally)
+    assert first == "2 handed in, 1 graded, 1 needs you."
+    assert second.startswith("Refused: 1 (bob). There is no new grade")
+    first, second, *_ = summary(tally, zero_refused=True)
+    assert first == "2 handed in, 1 graded."
+    assert second.startswith("Refused: 1 (bob). Each counts as 0")
+    only = summary(course.grade(only_handed_in=True))
+    assert next(only).endswith(" 1 holds nothing of this lab.")
+
+
+def test_only_and_seed(course: Course) -> None:
+    course.hand_in("ada")
+    course.hand_in("bob")
+    assert list(course.grade("bob").results) == ["bob"]
+    with pytest.raises(GraderError, match="no submission of that name"):
+        course.grade("eve")
+    tally = course.grade("bob", seed="0x0000000000000007")
+    assert tally.skipped == 0 and course.result("bob").seed.endswith("07")
+
+
+def test_two_gradings_do_not_share_a_folder(course: Course) -> None:
+    course.hand_in("ada")
+    with out_folder(course.out):
+        with pytest.raises(GraderError, match="another grading"):
+            course.grade()
+
+
+def test_an_unwritable_folder_is_one_sentence(course: Course) -> None:
+    course.hand_in("ada")
+    (course.root / "file").write_text("")
+    with pytest.raises(GraderError, match="cannot write to .*Not a directory"):
+        course.grade(out=course.root / "file" / "out")
+
+
+def test_a_full_disk_loses_nothing(course: Course) -> None:
+    """A limit on file sizes stands for the disk: writing the result fails."""
+    course.hand_in("ada", "Ring.Opens fail")
+    course.grade()
+    stored = (course.out / "results/ada.json").read_bytes()
+    course.hand_in("ada", "Ring.Opens fail " + "x" * 3_500)
+    done = subprocess.run(
+        ["prlimit", "--fsize=4200", *_grade_command(course)],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=200,
+    )
+    assert done.returncode == 2, done.stderr
+    assert "cannot write" in done.stderr and done.stderr.count("\n") == 1
+    assert (course.out / "results/ada.json").read_bytes() == stored
+    course.grade()
+    assert course.result("ada").score == 60
+
+
+def _grade_command(course: Course) -> list[str]:
+    return course.cli(
+        "grade",
+        str(course.submissions),
+        f"--out={course.out}",
+        "--jobs=2",
+        "--no-report",
+        *course.flags(),
+    )
+
+
+def test_killed_at_random_moments_it_resumes(course: Course) -> None:
+    names = [f"s{i}" for i in range(3)]
+    for name in names:
+        course.hand_in(
+            name, "\n".join(f"{test} slow 0.3" for test in ALL) + "\nRing.Finds fail"
+        )
+    draw = random.Random(7)
+    kills, seen = 0, {name: set[str]() for name in names}
+    for round_ in range(40):
+        process = subprocess.Popen(
+            _grade_command(course),
+            cwd=ROOT,
+            stdout=subprocess.DEVNULL,
+            # Who runs the tests in the background has SIGINT ignored.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+        )
+        how = signal.SIGKILL if round_ % 3 else signal.SIGINT
+        try:
+            process.wait(draw.uniform(0.3, 0.6 + round_))
+        except subprocess.TimeoutExpired:
+            process.send_signal(how)
+            process.wait()
+            kills += 1
+        for name in names:  # whole at every moment, and nothing is lost
+            result = load(course.out / "results" / f"{name}.json")
+            now = {t.name for t in result.tests} if result else set()
+            assert seen[name] <= now
+            seen[name] = now
+        if process.returncode == 0:
+            break
+    assert kills >= 2 and process.returncode == 0
+    assert all(course.result(name).score == 60 for name in names)
+    time.sleep(0.1)
+    assert not _running(bytes(course.root)), "a judge outlived its grading"
+
+
+@pytest.mark.parametrize("first", [True, False])
+def test_it_goes_on_when_a_process_of_its_own_is_killed(
+    course: Course, first: bool
+) -> None:
+    """The first is the one that forks, the second runs the tests."""
+    for name in ("ada", "bob"):
+        course.hand_in(name, "Ring.Finds slow 2")
+    command = [*_grade_command(course), "--jobs=1"]
+    with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.DEVNULL) as grading:
+        words = f"grader.grading.worker\0{grading.pid}\0".encode()
+        while len(found := _running(words)) < 2:
+            assert grading.poll() is None
+            time.sleep(0.01)
+        (killed,) = (pid for pid in found if (os.getsid(pid) == pid) == first)
+        os.kill(killed, signal.SIGKILL)
+    assert grading.returncode == 0
+    assert not _running(words)
+    assert [course.result(name).score for name in ("ada", "bob")] == [70, 70]
+
+
+def _running(words: bytes) -> list[int]:
+    """The processes with these words in their command line."""
+    found = []
+    for path in Path("/proc").glob("[0-9]*/cmdline"):
+        with suppress(OSError):  # it ended meanwhile
+            if words in path.read_bytes():
+                found.append(int(path.parent.name))
+    return found
+
+
+def test_the_command_line_from_grade_to_diff(course: Course) -> None:
+    course.hand_in("ada", "Ring.Finds fail")
+
+    def call(*words: str) -> str:
+        done = subprocess.run(
+            course.cli(*words), cwd=ROOT, capture_output=True, text=True, timeout=200
+        )
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    out = f"--out={course.out}"
+    said = call("grade", str(course.submissions), out, *course.flags())
+    assert (
+        "1 handed in, 1 graded." in said and "60/70" in said and "Median time" in said
+    )
+    assert " passed" not in said
+    assert (course.out / "overview.html").is_file()
+    course.hand_in("ada", "")
+    call("grade", str(course.submissions), out, "--no-report", *course.flags())
+    assert "ada: 60 -> 70  (+10)" in call("diff", out)
+    assert "Ring.Finds: 0 -> 10" in call("diff", str(course.out))
+    assert "ada,,,ada,,70" in call("collect", out, "--to", "-")
+    for kind in ("gradescope", "csv", "junit"):
+        call("export", kind, out)
+    assert "ada,,,ada,,70" in call("export", "csv", out, "--to", "-")
+    assert "<testsuite " in call("export", "junit", out, "--to", "-")
+    results = course.out / "gradescope/ada/results.json"
+    assert json.loads(results.read_text())["score"] == 70
+    assert "each counted once" in call("check", f"--judges={course.root / 'judge'}")
+    call("report", out)

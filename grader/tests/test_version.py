@@ -1,0 +1,17 @@
+"""The grader's version covers all code that can change a grade."""
+
+from grader.results import version
+from labs.course.lab import ROOT
+
+
+def test_a_file_in_a_new_folder_is_hashed(tmp_path):
+    for name in ("new/deep/rule.py", "new/helper.c", "grades/page.py", "new/notes.md"):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).touch()
+    names = [name for name, _ in version.grading_code(tmp_path)]
+    assert names == ["new/deep/rule.py", "new/helper.c"]
+
+
+def test_every_exemption_names_an_existing_path():
+    missing = [n for n in version._NOT_HASHED if not (ROOT / "grader" / n).exists()]
+    assert missing == []

@@ -1,0 +1,248 @@
+"""make measure-lab5: runs lab 5's files against a real cluster, and draws the results.
+
+    lab5_measure.py --program build/hosts/starter/lab5-measure --out build/measure/lab5
+        --store SENTENCE -- LAUNCHER OPTION...
+
+The program (labs/lab5-tail/measure) generates the load. This script starts the cluster,
+pauses its nodes while the program runs, and writes index.html and measurements.json.
+"""
+
+from __future__ import annotations
+
+import argparse
+import itertools
+import json
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from handouts.plots.common import FiguresError, set_up_matplotlib
+from handouts.plots.lab5_measure_cluster import NODES, Cluster, ramdisk, running
+from handouts.plots.lab5_measure_page import draw
+
+RATE_MIN, RATE_MAX = 100, 1000  # requests per second
+UTILIZATION = 0.3  # of the rate that one client reaches without waiting
+OVERTIME_S = 20  # after which an experiment counts as hung
+STORE_FAILED = 3  # the program's exit status (measure.h)
+Result = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Experiment:
+    name: str
+    title: str
+    share: float  # of the total time
+    connections: int  # to each node
+    pause_s: float
+    period_s: float | None = None  # None: one pause, of the first node
+    lag_ms: int = 0  # of the last node's links to the others
+
+    def pauses(self, seconds: float) -> Iterator[tuple[float, int]]:
+        """The start of each pause, and the node."""
+        if self.period_s is None:
+            return iter([(0.4 * seconds, 0)])
+        starts = itertools.count(min(self.period_s, seconds) / 2, self.period_s)
+        in_time = itertools.takewhile(lambda start: start < seconds, starts)
+        return zip(in_time, itertools.cycle(range(NODES)))
+
+
+EXPERIMENTS = [
+    Experiment("closed", "closed loop", 0.12, 1, 0.5),
+    Experiment("open", "open loop", 0.12, 8, 0.5),
+    Experiment("routing", "coordination", 0.38, 64, 0.06, 1.0),
+    Experiment("hedging", "hedged reads", 0.38, 64, 0.06, 1.0, lag_ms=5),
+]
+
+
+class Failed(Exception):
+    """The lab's code prevents an experiment. The message is one sentence."""
+
+
+class Run:
+    """One process of the program. Without ports, it only checks for stubs."""
+
+    def __init__(self, program: Path, *arguments: object) -> None:
+        self.command = [str(program.resolve()), *map(str, arguments)]
+
+    def __enter__(self) -> Run:
+        self.output, self.errors = tempfile.TemporaryFile(), tempfile.TemporaryFile()
+        self.process = subprocess.Popen(
+            self.command, stdout=self.output, stderr=self.errors
+        )
+        self.began = time.monotonic()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.process.kill()
+        self.process.wait()
+        self.output.close()
+        self.errors.close()
+
+    def runs_until(self, seconds: float) -> bool:
+        """Waits until it has run for this long. Returns False if it exits first."""
+        try:
+            self.process.wait(max(0, self.began + seconds - time.monotonic()))
+        except subprocess.TimeoutExpired:
+            return True
+        return False
+
+    def result(self, seconds: float) -> Result:
+        hint = "make test-lab5 should show why"
+        if self.runs_until(seconds + OVERTIME_S):
+            raise Failed(f"The experiment did not finish; {hint}.")
+        status = self.process.returncode
+        self.output.seek(0)
+        self.errors.seek(0)
+        if status == 0:
+            result: Result = json.load(self.output)
+            return result
+        lines = self.errors.read().decode(errors="replace").splitlines() or [""]
+        if status == STORE_FAILED:
+            raise FiguresError(lines[-1].rstrip("."))
+        if status < 0 or not lines[-1].endswith("."):
+            raise Failed(f"The lab's code crashed; {hint}.")
+        raise Failed(lines[-1])
+
+
+def show_progress(title: str, done_s: float, seconds: float) -> None:
+    if sys.stdout.isatty():
+        print(
+            f"\r  {title:14}{done_s:3.0f} of {seconds:.0f} s\033[K", end="", flush=True
+        )
+
+
+def end_progress(title: str, text: str) -> None:
+    clear = "\r\033[K" if sys.stdout.isatty() else ""
+    print(f"{clear}  {title:14}{text}", flush=True)
+
+
+def perform(
+    experiment: Experiment, program: Path, cluster: Cluster, rate: int, seconds: float
+) -> Result:
+    if experiment.lag_ms:
+        rate = max(rate // 2, RATE_MIN)  # the proxy needs processor time too
+    options = [f"--rate={rate}", f"--ms={round(1000 * seconds)}"]
+    options += [f"--connections={experiment.connections}"]
+    pauses = []
+    with Run(program, experiment.name, *options, *cluster.ports) as run:
+
+        def runs_until(end_s: float) -> bool:
+            while (now_s := time.monotonic() - run.began) < end_s:
+                show_progress(experiment.title, now_s, seconds)
+                if not run.runs_until(min(now_s + 1, end_s)):
+                    return False
+            return True
+
+        for start_s, node in experiment.pauses(seconds):
+            if not runs_until(start_s):
+                break
+            with cluster.paused(node):
+                began = time.monotonic()  # the same clock as the program's
+                time.sleep(experiment.pause_s)
+                pauses.append((round(1e6 * began), round(1e6 * time.monotonic())))
+        runs_until(seconds)
+        injected = {"pauses": pauses, "lag_ms": experiment.lag_ms}
+        return run.result(seconds) | injected | {"seconds": seconds, "rate": rate}
+
+
+def find_stubs(program: Path) -> dict[str, str]:
+    """The experiments that cannot run, each with the reason."""
+    skipped = {}
+    for experiment in EXPERIMENTS:
+        try:
+            with Run(program, experiment.name) as run:
+                run.result(0)
+        except Failed as failure:
+            skipped[experiment.name] = str(failure)
+    return skipped
+
+
+def choose_rate(options: argparse.Namespace, cluster: Cluster) -> int:
+    """Derives a request rate from the time that a few hundred requests take."""
+    with Run(options.program, "fill", *cluster.ports) as run:
+        result = run.result(OVERTIME_S)
+    capacity = 1e6 * result["sent"] / result["us"]
+    return int(min(max(UTILIZATION * capacity, RATE_MIN), RATE_MAX)) // 10 * 10
+
+
+def measure(options: argparse.Namespace, skipped: dict[str, str]) -> Result:
+    """Runs each experiment on a new cluster. Those that fail are added to `skipped`."""
+    results: Result = {"store": options.store, "ramdisk": ramdisk()}
+    for experiment in EXPERIMENTS:
+        name, seconds = experiment.name, max(1, experiment.share * options.seconds)
+        try:
+            if name not in skipped:
+                with running(options.launcher, experiment.lag_ms) as cluster:
+                    if "rate" not in results:  # measured once, without the proxy
+                        results["rate"] = choose_rate(options, cluster)
+                    rate = results["rate"]
+                    results[name] = perform(
+                        experiment, options.program, cluster, rate, seconds
+                    )
+        except Failed as failure:
+            skipped[name] = str(failure)
+        outcome = f"skipped: {skipped[name]}" if name in skipped else "done"
+        end_progress(experiment.title, outcome)
+    if len(skipped) == len(EXPERIMENTS):
+        raise Failed("no experiment has finished")
+    return results | {"skipped": skipped}
+
+
+def parse() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description="Measure a real cluster.")
+    parser.add_argument("--program", type=Path, required=True)
+    parser.add_argument("--out", type=Path, required=True)
+    parser.add_argument("--store", required=True, help="whose code the nodes run")
+    parser.add_argument("--seconds", default="50", help="of all experiments together")
+    parser.add_argument("launcher", nargs="+", help="dynamo-cluster and its options")
+    options = parser.parse_args()
+    if not options.seconds.isdecimal() or not 1 <= int(options.seconds) <= 3600:
+        raise FiguresError(f"SECONDS is 1 to 3600, not {options.seconds!r}")
+    options.seconds = int(options.seconds)
+    return options
+
+
+def measure_and_draw(options: argparse.Namespace) -> None:
+    skipped = find_stubs(options.program)
+    if len(skipped) == len(EXPERIMENTS):
+        raise Failed(f"{skipped['closed'].rstrip('.')}, so no experiment can run.")
+    set_up_matplotlib()
+    print(options.store, flush=True)
+    print(f"Measuring {NODES} nodes for about {options.seconds} s.", flush=True)
+    results = measure(options, skipped)
+    options.out.mkdir(parents=True, exist_ok=True)
+    (options.out / "measurements.json").write_text(json.dumps(results), "utf-8")
+    print(f"Open {draw(results, options.out)} in a browser.")
+
+
+def interrupt(*_: object) -> None:
+    """Unwinds the stack once. Further signals must not interrupt the cleanup."""
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.SIG_IGN)
+    raise KeyboardInterrupt
+
+
+def main() -> int:
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, interrupt)
+    try:
+        measure_and_draw(parse())
+    except (Failed, FiguresError) as error:
+        clear = "\r\033[K" if sys.stderr.isatty() else ""
+        print(f"{clear}measure-lab5: {str(error).rstrip('.')}.", file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:
+        print()
+        return 130
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,276 @@
+"""Draws the page of `make measure-lab5` from the results of lab5_measure.py."""
+
+from __future__ import annotations
+
+import html
+import math
+import os
+import statistics
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from handouts.plots.common import command_for, inline_svg, save, write_page
+
+Result = dict[str, Any]
+GREY, BLUE, ORANGE, GREEN = "#888888", "#0072b2", "#d55e00", "#009e73"
+MEDIAN, P99, P999, MAXIMUM = 500_000, 990_000, 999_000, 1_000_000
+# Table 2 of the paper, in ms: server-driven and client-driven.
+TABLE_2 = {
+    ("get", "mean"): (3.9, 1.55),
+    ("get", "99.9th percentile"): (68.9, 30.4),
+    ("put", "mean"): (4.02, 1.9),
+    ("put", "99.9th percentile"): (68.5, 30.4),
+}
+STATISTICS = {"median": MEDIAN, "99th percentile": P99, "99.9th percentile": P999}
+
+
+def ms(histogram: Result, statistic: str) -> float:
+    if statistic == "mean":
+        return float(histogram["mean"] / 1000)
+    return float(dict(histogram["percentiles"])[STATISTICS[statistic]] / 1000)
+
+
+def number(value: float) -> str:
+    return f"{value:.2f}" if value < 10 else f"{value:.1f}"
+
+
+def table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
+    header = "".join(f"<th scope=col>{cell}</th>" for cell in head)
+    body = "".join(
+        f"<tr><th scope=row style='white-space: nowrap'>{name}</th>"
+        f"<td>{'</td><td>'.join(cells)}</td></tr>\n"
+        for name, *cells in rows
+    )
+    return f"<table><thead><tr>{header}</tr></thead>\n<tbody>{body}</tbody></table>"
+
+
+def latency_cells(histogram: Result) -> list[str]:
+    return [f"{histogram['count']:,}", *(number(ms(histogram, s)) for s in STATISTICS)]
+
+
+LATENCY_HEAD = [f"{statistic} (ms)" for statistic in STATISTICS]
+
+
+def verdict(text: str, good: bool) -> str:
+    return f"<p class='verdict{'' if good else ' off'}'>{text}</p>"
+
+
+# ---- Plots ----
+
+
+def two_panels() -> tuple[Any, Any]:
+    import matplotlib.pyplot as plt
+
+    figure, panels = plt.subplots(1, 2, figsize=(10, 3.8), constrained_layout=True)
+    return figure, panels
+
+
+def latency_axis(axes: Any) -> None:
+    from matplotlib.ticker import LogLocator
+
+    axes.set_yscale("log")
+    axes.yaxis.set_major_locator(LogLocator(subs=(1, 3)))
+    axes.set_ylabel("latency (ms)")
+    axes.yaxis.set_major_formatter(lambda value, _: f"{value:g}")
+    axes.yaxis.set_minor_formatter(lambda *_: "")
+
+
+def plot_percentiles(axes: Any, curves: Sequence[tuple[str, Result, str, str]]) -> None:
+    """Each curve is a label, a histogram, a colour and a line style."""
+    for label, histogram, colour, style in curves:
+        points = [point for point in histogram["percentiles"] if point[0] < MAXIMUM]
+        nines = [-math.log10(1 - share / MAXIMUM) for share, _ in points]
+        latencies = [us / 1000 for _, us in points]
+        axes.plot(nines, latencies, style, color=colour, label=label, lw=2)
+    axes.set_xticks([math.log10(2), 1, 2, 3])
+    axes.set_xticklabels(["50", "90", "99", "99.9"])
+    axes.set_xlabel("percentile")
+    latency_axis(axes)
+    legend_above(axes)
+
+
+def legend_above(axes: Any, **style: Any) -> None:
+    axes.legend(loc="lower left", bbox_to_anchor=(0, 1), ncol=2, **style)
+
+
+def embed(figure: Any, stem: Path, title: str) -> str:
+    save(figure, stem)
+    return inline_svg(stem.with_suffix(".svg"), title)
+
+
+def pause_ms(result: Result) -> str:
+    """The mean length of the pauses, as measured."""
+    lengths = [(end - start) / 1000 for start, end in result["pauses"]]
+    return f"{statistics.mean(lengths or [0]):.0f}"
+
+
+def overload_warning(result: Result, histogram: Result) -> str:
+    """Warns if the tail is far longer than the injected pauses can explain."""
+    tail = ms(histogram, "99th percentile")
+    if tail <= 3 * int(pause_ms(result)):
+        return ""
+    return verdict(
+        f"A 99th percentile of {tail:.0f} ms is much longer than the injected pauses. "
+        "The machine was probably overloaded: close other programs and run it again.",
+        False,
+    )
+
+
+# ---- Coordinated omission ----
+
+
+def load_verdict(result: Result) -> str:
+    """Compares load.c's histogram with the latencies that the program recorded."""
+    exact = sorted(latency for _, latency in result["samples"])
+    due, counted = result["requests"], result["latency"]["count"]
+    check = f"Run {command_for('lab5', 'Load*')}."
+    if not due == counted == len(exact):
+        text = f"{due:,} requests were due, but <code>load.c</code> sent {len(exact):,}"
+        return verdict(f"{text} and counted {counted:,}. {check}", False)
+    for share, reported in result["latency"]["percentiles"]:
+        true = exact[math.ceil(len(exact) * share / MAXIMUM) - 1]
+        if abs(reported - true) > 0.01 * true + 1:
+            return verdict(
+                f"At percentile {share / 10_000:g}, <code>load_latency</code> reports "
+                f"{number(reported / 1000)} ms, but the latency from the due time was "
+                f"{number(true / 1000)} ms. {check}",
+                False,
+            )
+    return verdict(
+        f"<code>load.c</code> sent all {due:,} requests, and its percentiles are "
+        "within 1&nbsp;% of an independent record of every request.",
+        True,
+    )
+
+
+def omission(results: Result, out: Path) -> dict[str, str]:
+    closed, opened = results["closed"], results["open"]
+    figure, (left, right) = two_panels()
+    for label, result, colour, marker in [
+        ("open loop", opened, BLUE, "."),
+        ("closed loop", closed, GREEN, "x"),
+    ]:
+        zero = (result["pauses"] or result["samples"])[0][0]
+        points = [((at - zero) / 1e6, us / 1000) for at, us in result["samples"]]
+        near = [point for point in points if -0.4 < point[0] < 1.2] or points
+        left.plot(*zip(*near), marker, color=colour, label=label, markersize=4)
+    slowest = max(points, key=lambda point: float(point[1]))  # of the closed loop
+    left.plot(*slowest, "x", color=GREEN, markersize=11, markeredgewidth=2.5)
+    left.axvspan(0, int(pause_ms(opened)) / 1000, color="#eeeeee", zorder=0)
+    left.set_xlabel("start of the request (seconds after SIGSTOP)")
+    latency_axis(left)
+    legend_above(left, markerscale=2)
+    curves = [
+        ("open loop: latency", opened["latency"], BLUE, "-"),
+        ("open loop: service time", opened["service"], ORANGE, "--"),
+        ("closed loop", closed["latency"], GREEN, "-."),
+    ]
+    plot_percentiles(right, curves)
+    rows = [[label, *latency_cells(histogram)] for label, histogram, *_ in curves]
+    return {
+        "omission": embed(figure, out / "omission", "Closed and open loop"),
+        "omission_table": table(["", "requests", *LATENCY_HEAD], rows),
+        "omission_verdict": load_verdict(opened),
+        "omission_pause": pause_ms(opened),
+        "omission_seconds": f"{opened['seconds']:.0f}",
+    }
+
+
+# ---- Coordination ----
+
+
+def routing(results: Result, out: Path) -> dict[str, str]:
+    result = results["routing"]
+    figure, panels = two_panels()
+    rows = []
+    for axes, kind in zip(panels, ("get", "put")):
+        server, client = result[f"server_{kind}"], result[f"client_{kind}"]
+        curves = [
+            (f"server-driven {kind}s", server, ORANGE, "--"),
+            (f"client-driven {kind}s", client, BLUE, "-"),
+        ]
+        plot_percentiles(axes, curves)
+        for statistic in ("mean", *STATISTICS):
+            here = ms(server, statistic), ms(client, statistic)
+            paper = TABLE_2.get((kind, statistic))
+            cells = [*map(number, here), f"{here[0] / max(here[1], 0.001):.1f}"]
+            if paper is not None:
+                cells += [
+                    f"{paper[0]:g}",
+                    f"{paper[1]:g}",
+                    f"{paper[0] / paper[1]:.1f}",
+                ]
+            rows.append([f"{kind}s, {statistic}", *cells, *[""] * (6 - len(cells))])
+    head = ["", "server-driven (ms)", "client-driven (ms)", "ratio"]
+    head += ["Table 2: server-driven", "Table 2: client-driven", "Table 2: ratio"]
+    return {
+        "routing": embed(figure, out / "routing", "Server- and client-driven requests"),
+        "routing_table": table(head, rows),
+        "routing_warning": overload_warning(result, result["server_get"]),
+        "routing_pause": pause_ms(result),
+        "routing_count": f"{result['requests'] // 4:,}",
+    }
+
+
+# ---- Hedged reads ----
+
+
+def hedging(results: Result, out: Path) -> dict[str, str]:
+    result = results["hedging"]
+    extra = result["second_requests"] / max(result["hedged"]["count"], 1)
+    kinds = [
+        ("single", "one replica", GREY, "--", "1"),
+        ("hedged", "hedged", BLUE, "-", f"{1 + extra:.3f}"),
+        ("quorum", "quorum (R = 2)", ORANGE, "-.", "3 (by design)"),
+    ]
+    figure, (left, right) = two_panels()
+    plot_percentiles(left, [(k[1], result[k[0]], k[2], k[3]) for k in kinds])
+    rows, shares = [], []
+    for name, label, colour, _, replicas in kinds:
+        stale, count = result[f"{name}_stale"], result[name]["count"]
+        shares.append(100 * stale / max(count, 1))
+        right.bar(label, shares[-1], color=colour, width=0.6)
+        right.text(label, shares[-1], f"{stale} of {count:,}", ha="center", va="bottom")
+        cells = [replicas, f"{stale} ({shares[-1]:.2f}&nbsp;%)"]
+        rows.append([label, *latency_cells(result[name]), *cells])
+    right.set_ylim(0, max(*shares, 0.1) * 1.15)
+    right.set_ylabel("stale reads (%)")
+    right.grid(False, axis="x")
+    head = ["", "reads", *LATENCY_HEAD, "replicas asked per read", "stale reads"]
+    return {
+        "hedging": embed(figure, out / "hedging", "Latency and staleness of reads"),
+        "hedging_table": table(head, rows),
+        "hedging_warning": overload_warning(result, result["single"]),
+        "hedging_rate": str(result["rate"]),
+        "hedging_pause": pause_ms(result),
+        "hedging_lag": str(result["lag_ms"]),
+        "hedging_extra": f"{100 * extra:.1f}",
+        "hedging_budget": f"{result['budget'] / 10:g}",
+        "hedging_percentile": f"{result['per_million'] / 10_000:g}",
+    }
+
+
+SECTIONS = {
+    "omission": (omission, ("closed", "open")),
+    "routing": (routing, ("routing",)),
+    "hedging": (hedging, ("hedging",)),
+}
+
+
+def draw(results: Result, out: Path) -> Path:
+    """Writes the pictures and index.html into `out`, and returns the page."""
+    values: dict[str, Any] = {"rate": results["rate"], "cores": os.cpu_count()}
+    values["store"] = html.escape(results["store"])
+    values["storage"] = "in memory" if results["ramdisk"] else "in a temporary folder"
+    missing = []
+    for name, (section, experiments) in SECTIONS.items():
+        if all(experiment in results for experiment in experiments):
+            values |= section(results, out)
+        else:
+            missing.append(name)
+            for suffix in (".svg", ".png"):  # of an earlier run
+                (out / name).with_suffix(suffix).unlink(missing_ok=True)
+    reasons = dict.fromkeys(results["skipped"].values())
+    values["skipped"] = "".join(verdict(html.escape(text), False) for text in reasons)
+    return write_page("lab5-measure", out, missing, **values)

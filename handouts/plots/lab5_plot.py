@@ -1,0 +1,630 @@
+"""Draws what becomes of tails, from a student's own code.
+
+    lab5_plot.py --program build/hosts/starter/lab5-figures --out build/figures/lab5
+    lab5_plot.py --program ... --check
+
+The program is labs/lab5-tail/figures.c linked with the lab's files. The first form
+writes stall, stores, ways, hedges, writes, repair and pages as .png and .svg, the
+numbers as figures.json, and index.html with all of it inside. The second draws
+nothing: it fails unless what the code says is what was counted, and the curves show
+what they are to show (for the tests of the reference solution).
+"""
+
+from __future__ import annotations
+
+import html
+import json
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from handouts.plots.common import (
+    Figures,
+    command_for,
+    inline_svg,
+    percent,
+    save,
+    write_page,
+)
+from handouts.plots.lab5_data import (
+    CHECK_PAGES,
+    NAMED,
+    TOLERANCE,
+    Data,
+    Store,
+    complaints,
+    hedge_complaints,
+    histogram_complaints,
+    load_complaints,
+    measure,
+    ms_text,
+    off,
+    page_complaints,
+    repair_complaints,
+    share_text,
+    store_complaints,
+    way_complaints,
+    write_complaints,
+)
+
+# Safe for colour-blind eyes.
+MET, LATENCY, SERVICE, CLOSED = "#bbbbbb", "#0072b2", "#d55e00", "#009e73"
+PAGE_COLOURS = ["#009e73", "#0072b2", "#d55e00"]
+PAGE_MARKERS = ["o", "s", "^"]
+HEDGE_STYLES: dict[int, dict[str, Any]] = {
+    0: {"color": "#888888", "lw": 4},
+    10: {"color": "#0072b2", "lw": 1.8, "ls": "-."},
+    50: {"color": "#009e73", "lw": 1.8},
+    1000: {"color": "#d55e00", "lw": 1.8, "ls": "--"},
+}
+STORE_TITLES = {
+    "asked": "the slow node is asked as much as the others",
+    "avoided": "the slow node is asked a fiftieth of it",
+}
+
+
+def ms_tick(ms: float, _: object = None) -> str:
+    return f"{ms:g}"
+
+
+# ---- Drawing ----
+
+
+def set_up_percentiles(axes: Any) -> None:
+    """Percentiles to the right, the rest on a logarithmic scale; times upwards."""
+    axes.set_xscale("log")
+    axes.set_xlim(0.5, 1e-4)
+    ticks = [0.5, 0.1, 0.01, 0.001, 0.0001]
+    axes.set_xticks(ticks, [share_text(round(1e6 * (1 - t))) for t in ticks])
+    axes.minorticks_off()
+    axes.set_xlabel("percentile (the rest, logarithmic)")
+    axes.set_yscale("log")
+    axes.yaxis.set_major_formatter(ms_tick)
+
+
+def draw_stall(data: Data, stem: Path) -> None:
+    from matplotlib import pyplot
+
+    figure, (left, right) = pyplot.subplots(
+        1, 2, figsize=(10, 4.9), layout="constrained"
+    )
+    draw_dots(data, left)
+    percentiles = data.percentiles
+    rest = [p.rest for p in percentiles]
+    for name, values, style in (
+        ("clients met", [p.met for p in percentiles], {"color": MET, "lw": 7}),
+        (
+            "load_latency",
+            [p.latency for p in percentiles],
+            {"color": LATENCY, "lw": 1.8},
+        ),
+        (
+            "load_service",
+            [p.service for p in percentiles],
+            {"color": SERVICE, "lw": 1.8, "ls": "--"},
+        ),
+        (
+            "the closed loop",
+            [p.closed for p in percentiles],
+            {"color": CLOSED, "lw": 1.8, "ls": "-."},
+        ),
+    ):
+        right.plot(rest, [us / 1000 for us in values], label=name, **style)
+    set_up_percentiles(right)
+    right.set_ylim(0.2, 3000)
+    right.set_ylabel("no longer than (ms, logarithmic)")
+    right.legend(loc="upper left", fontsize=9, ncol=2)
+    save(figure, stem)
+    pyplot.close(figure)
+
+
+def draw_dots(data: Data, axes: Any) -> None:
+    """Single requests around the first stall."""
+    stall = data.stall
+    axes.axvspan(0, stall["stall_ms"], color="#eeeeee", linewidth=0)
+    axes.text(
+        stall["stall_ms"] / 2, 214, "the store stands still", ha="center", fontsize=9
+    )
+    hollow = {"markerfacecolor": "none", "markeredgewidth": 1}
+    for name, key, style in (
+        ("what clients met", "met_dots", {"color": "#999999", "marker": ".", "ms": 5}),
+        (
+            "requests of the closed loop",
+            "closed_dots",
+            {"color": CLOSED, "marker": "D", "ms": 8, **hollow},
+        ),
+        (
+            "service of the generator's requests",
+            "service_dots",
+            {"color": SERVICE, "marker": "x", "ms": 4.5},
+        ),
+    ):
+        dots = stall[key]
+        axes.plot(
+            [x for x, _ in dots], [y for _, y in dots], ls="", label=name, **style
+        )
+    axes.set_xlim(-40, 280)
+    axes.set_ylim(-8, 300)
+    axes.set_xlabel("when a request came, or left (ms after the stall begins)")
+    axes.set_ylabel("what it took (ms)")
+    axes.legend(loc="upper left", fontsize=9)
+
+
+def draw_stores(data: Data, stem: Path) -> None:
+    from matplotlib import pyplot
+
+    figure, both = pyplot.subplots(
+        1, 2, figsize=(10, 4.4), sharey=True, layout="constrained"
+    )
+    for axes, store in zip(both, data.stores.values()):
+        draw_store(store, axes)
+    both[0].set_ylabel("99.9th percentile (ms, logarithmic)")
+    save(figure, stem)
+    pyplot.close(figure)
+
+
+def draw_store(store: Store, axes: Any) -> None:
+    nodes = len(store.nodes)
+    names = [str(i + 1) for i in range(nodes)] + ["average", "merged", "exact"]
+    values = [float(n.us) for n in store.nodes]
+    values += [store.average, store.merged, store.exact]
+    colours = ["#bbbbbb"] * (nodes - 1) + ["#777777", SERVICE, LATENCY, "#222222"]
+    at = [float(i) for i in range(nodes)] + [nodes + 1.2, nodes + 3.0, nodes + 4.8]
+    width = [0.8] * nodes + [1.3] * 3
+    axes.bar(at, [v / 1000 for v in values], width=width, color=colours)
+    for x, value in list(zip(at, values))[nodes - 1 :]:
+        axes.text(
+            x, value / 1000 * 1.08, f"{value / 1000:.3g}", ha="center", fontsize=8
+        )
+    axes.set_xticks(at, names)
+    axes.tick_params(axis="x", labelsize=8, length=0)
+    for label in axes.get_xticklabels()[nodes:]:
+        label.set_rotation(35)
+        label.set_ha("right")
+        label.set_rotation_mode("anchor")
+    axes.set_yscale("log")
+    axes.set_ylim(1, 1000)
+    axes.yaxis.set_major_formatter(ms_tick)
+    axes.grid(False, axis="x")
+    axes.set_xlabel("node, and the store of all ten")
+    axes.set_title(STORE_TITLES[store.name], fontsize=10)
+
+
+def budget_text(budget: int) -> str:
+    if budget == 0:
+        return "no second request"
+    return "no budget" if budget == 1000 else f"a budget of {budget / 10:g} %"
+
+
+def draw_hedges(data: Data, stem: Path) -> None:
+    from matplotlib import pyplot
+
+    figure, (left, right) = pyplot.subplots(
+        1, 2, figsize=(10, 4.9), layout="constrained"
+    )
+    hedges = data.hedges
+    for tail in hedges.tails:
+        left.plot(
+            [1 - share / 1e6 for share, _ in tail.percentiles],
+            [us / 1000 for _, us in tail.percentiles],
+            label=budget_text(tail.budget),
+            **HEDGE_STYLES[tail.budget],
+        )
+    set_up_percentiles(left)
+    left.set_ylim(1, 300)
+    left.set_ylabel("no longer than (ms, logarithmic)")
+    right.axvspan(hedges.from_s, hedges.to_s, color="#eeeeee", linewidth=0)
+    for storm in hedges.storms:
+        right.plot(
+            [second + 0.5 for second in range(len(storm.medians))],
+            [us / 1000 for us in storm.medians],
+            label=budget_text(storm.budget),
+            **HEDGE_STYLES[storm.budget],
+        )
+    right.set_xlim(0, len(hedges.storms[0].medians))
+    right.set_yscale("log")
+    right.yaxis.set_major_formatter(ms_tick)
+    right.set_ylim(1, 30000)
+    right.set_xlabel("when reads began (s); shaded: all replicas are slow")
+    right.set_ylabel("half of them took no longer than (ms, logarithmic)")
+    for axes in (left, right):
+        axes.legend(loc="upper left", fontsize=9)
+    save(figure, stem)
+    pyplot.close(figure)
+
+
+def draw_two(
+    axes: Any, percentiles: list[tuple[int, int, int]], names: tuple[str, str]
+) -> None:
+    """Percentiles of the better and of the worse way, in blue and grey."""
+    for place, name, style in (
+        (2, names[1], HEDGE_STYLES[0]),
+        (1, names[0], {"color": LATENCY, "lw": 1.8}),
+    ):
+        axes.plot(
+            [1 - p[0] / 1e6 for p in percentiles],
+            [p[place] / 1000 for p in percentiles],
+            label=name,
+            **style,
+        )
+    set_up_percentiles(axes)
+    axes.legend(loc="upper left", fontsize=9)
+
+
+def draw_ways(data: Data, stem: Path) -> None:
+    from matplotlib import pyplot
+
+    figure, both = pyplot.subplots(
+        1, 2, figsize=(10, 4.4), sharey=True, layout="constrained"
+    )
+    for axes, (name, way) in zip(both, data.ways.items()):
+        draw_two(axes, way.percentiles, ("client-driven", "a load balancer"))
+        axes.set_title(name, fontsize=10)
+    both[0].set_ylim(0.5, 200)
+    both[0].set_ylabel("no longer than (ms, logarithmic)")
+    save(figure, stem)
+    pyplot.close(figure)
+
+
+def draw_writes(data: Data, stem: Path) -> None:
+    from matplotlib import pyplot
+
+    figure, (left, right) = pyplot.subplots(
+        1, 2, figsize=(10, 4.4), layout="constrained"
+    )
+    writes = data.writes
+    draw_two(left, writes.percentiles, ("with the buffer", "each waits for its disk"))
+    left.set_ylim(0.5, 200)
+    left.set_ylabel("puts took no longer than (ms, logarithmic)")
+    right.plot(
+        [i * writes.every_us / 1e6 for i in range(len(writes.at_risk))],
+        writes.at_risk,
+        color=SERVICE,
+        lw=1,
+    )
+    right.set_xlim(0, len(writes.at_risk) * writes.every_us / 1e6)
+    right.set_ylim(0, None)
+    right.set_xlabel("when a replica crashes (s)")
+    right.set_ylabel("objects that it takes")
+    save(figure, stem)
+    pyplot.close(figure)
+
+
+def draw_repair(data: Data, stem: Path) -> None:
+    from matplotlib import pyplot
+
+    figure, (left, right) = pyplot.subplots(
+        1, 2, figsize=(10, 4.4), layout="constrained"
+    )
+    repair = data.repair
+    period_s = repair.period_us / 1e6
+    for name, run, style in (
+        ("all at once", repair.all, HEDGE_STYLES[1000]),
+        ("with admission control", repair.admitted, HEDGE_STYLES[50]),
+    ):
+        at = [period_s * (i + 1) for i in range(len(run.us))]
+        left.plot(at, [us / 1000 for us in run.us], label=name, **style)
+        right.plot(at, [begun / repair.slices for begun in run.begun], **style)
+    left.axhline(repair.promise_us / 1000, color="#888888", lw=1, ls=":")
+    left.set_yscale("log")
+    left.set_ylim(0.2, 1000)
+    left.yaxis.set_major_formatter(ms_tick)
+    left.set_ylabel("99 % took no longer than (ms, logarithmic)")
+    left.legend(loc="upper right", fontsize=9)
+    right.set_ylim(0, 1.05)
+    right.yaxis.set_major_formatter(percent)
+    right.set_ylabel("slices of repair that have begun")
+    for axes in (left, right):
+        axes.set_xlim(0, period_s * len(repair.all.us))
+        axes.set_xlabel("time (s)")
+    save(figure, stem)
+    pyplot.close(figure)
+
+
+def draw_pages(data: Data, stem: Path) -> None:
+    from matplotlib import pyplot
+
+    figure, (left, right) = pyplot.subplots(
+        1, 2, figsize=(10, 4.9), layout="constrained"
+    )
+    pages = data.pages
+    calls = [p.calls for p in pages.curve]
+    numbers = [drawn.calls for _, drawn in pages.points]
+    for i, share in enumerate(pages.per_million):
+        left.plot(
+            calls,
+            [p.us[i] / 1000 for p in pages.curve],
+            color=PAGE_COLOURS[i],
+            label=f"{share_text(share)} of pages",
+        )
+        bounds = [drawn.us[i] for _, drawn in pages.points]
+        left.errorbar(
+            numbers,
+            [met / 1000 for _, met, _ in bounds],
+            yerr=[
+                [(met - low) / 1000 for low, met, _ in bounds],
+                [(high - met) / 1000 for _, met, high in bounds],
+            ],
+            color=PAGE_COLOURS[i],
+            marker=PAGE_MARKERS[i],
+            markersize=5,
+            markerfacecolor="white",
+            linestyle="",
+            elinewidth=1,
+            capsize=2,
+        )
+    left.axhline(pages.limit_us / 1000, color="#888888", lw=1, ls=":")
+    left.set_yscale("log")
+    left.set_ylim(1, 5000)
+    left.yaxis.set_major_formatter(ms_tick)
+    left.set_ylabel("no longer than (ms, logarithmic)")
+    left.legend(loc="upper left", fontsize=9, ncol=3, columnspacing=1, handlelength=1.3)
+    right.plot(calls, [p.over for p in pages.curve], color=LATENCY, label="fanout_over")
+    right.plot(
+        numbers,
+        [drawn.over for _, drawn in pages.points],
+        color=LATENCY,
+        marker="s",
+        markersize=5,
+        markerfacecolor="white",
+        linestyle="",
+        label=f"of {pages.drawn:,} pages drawn",
+    )
+    right.set_yscale("log")
+    right.set_ylim(5e-4, 1.2)
+    right.yaxis.set_major_formatter(percent)
+    right.set_ylabel(f"pages above {ms_text(pages.limit_us)} (logarithmic)")
+    right.legend(loc="upper left", fontsize=9)
+    for axes in (left, right):
+        axes.set_xscale("log")
+        axes.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
+        axes.set_xlabel("calls of a page (logarithmic)")
+    save(figure, stem)
+    pyplot.close(figure)
+
+
+# ---- The page ----
+
+
+def verdict(found: list[str], praise: str, test: str) -> str:
+    if not found:
+        return f"<p class=verdict>{praise}</p>"
+    more = f" (and {len(found) - 1} more)" if len(found) > 1 else ""
+    return (
+        f"<p class='verdict off'>Not yet: {html.escape(found[0])}{more}. "
+        f"{command_for('lab5', test)} tells more.</p>"
+    )
+
+
+def load_verdict(data: Data) -> str:
+    found = load_complaints(data)
+    return verdict(
+        ["; ".join(found)] if found else [],
+        "The load generator reports what clients experience: at all percentiles "
+        f"drawn, <code>load_latency</code> is within {TOLERANCE:.0%} of what was "
+        "counted.",
+        "Load*",
+    )
+
+
+def histogram_verdict(data: Data) -> str:
+    return verdict(
+        histogram_complaints(data),
+        f"Of {data.compared:,} percentiles of the histograms in these experiments, "
+        f"none was off by more than {data.error:.2%} of the exact one.",
+        "Histogram*",
+    )
+
+
+def stall_table(data: Data) -> str:
+    rows = []
+    for p in map(data.percentile, NAMED):
+        mark = " class=far" if off(p.latency, p.met) > TOLERANCE else ""
+        rows.append(
+            f"<tr><th scope=row>{share_text(p.per_million)}</th>"
+            f"<td>{p.met / 1000:.2f}</td><td{mark}>{p.latency / 1000:.2f}</td>"
+            f"<td>{p.service / 1000:.2f}</td><td>{p.closed / 1000:.2f}</td></tr>"
+        )
+    return "\n".join(rows)
+
+
+def page_table(data: Data) -> str:
+    rows = []
+    for predicted, drawn in data.pages.points:
+        cells = "".join(
+            f"<td>{us / 1000:.1f}</td><td class=paper>{met / 1000:.1f}</td>"
+            for us, (_, met, _) in zip(predicted.us, drawn.us)
+        )
+        rows.append(
+            f"<tr><th scope=row>{predicted.calls:,}</th>{cells}"
+            f"<td>{predicted.over:.2%}</td><td class=paper>{drawn.over:.2%}</td>"
+            f"<td>{predicted.budget:,}</td></tr>"
+        )
+    return "\n".join(rows)
+
+
+def way_table(data: Data) -> str:
+    """Ours beside Table 2 of the paper: server-driven, then client-driven."""
+    paper = {"gets": ((68.9, 30.4), (3.9, 1.55)), "puts": ((68.5, 30.4), (4.02, 1.9))}
+    rows = []
+    for name, way in data.ways.items():
+        client, server = way.at(999000)
+        ours = ((server, client), (way.means[1], way.means[0]))
+        for what, (slow, quick), (old, new) in zip(
+            ("99.9&nbsp;%", "mean"), ours, paper[name]
+        ):
+            rows.append(
+                f"<tr><th scope=row>{name}, {what}</th><td>{slow / 1000:.2f}</td>"
+                f"<td>{quick / 1000:.2f}</td><td>{slow / quick:.1f}</td>"
+                f"<td class=paper>{old}</td><td class=paper>{new}</td>"
+                f"<td class=paper>{old / new:.1f}</td></tr>"
+            )
+    return "\n".join(rows)
+
+
+# ---- What the page says beside each figure ----
+
+
+def stall_values(data: Data) -> dict[str, object]:
+    stall = data.stall
+    return {
+        "load_verdict": load_verdict(data),
+        "stall_table": stall_table(data),
+        "seconds": stall["seconds"],
+        "requests": f"{stall['requests']:,}",
+        "closed_requests": f"{stall['closed_requests']:,}",
+        "connections": stall["connections"],
+        "stalls": stall["stalls"],
+        "stall_ms": stall["stall_ms"],
+        "met99": ms_text(data.percentile(990000).met),
+        "closed999": ms_text(data.percentile(999000).closed),
+        "met999": ms_text(data.percentile(999000).met),
+    }
+
+
+def store_values(data: Data) -> dict[str, object]:
+    return {
+        "store_verdict": verdict(
+            store_complaints(data),
+            "The percentile of the merged histograms is that of all requests.",
+            "HistogramMerge*",
+        ),
+        "asked_factor": f"{data.stores['asked'].factor:.1f}",
+        "avoided_factor": f"{data.stores['avoided'].factor:.1f}",
+    }
+
+
+def way_values(data: Data) -> dict[str, object]:
+    client, server = data.ways["gets"].at(999000)
+    return {
+        "way_verdict": verdict(
+            way_complaints(data),
+            "With <code>client.c</code>, the 99.9th percentile of gets is "
+            f"{server / client:.1f} times shorter than through a load balancer; in the "
+            "paper, 2.3 times.",
+            "Client*",
+        ),
+        "way_table": way_table(data),
+    }
+
+
+def hedge_values(data: Data) -> dict[str, object]:
+    hedges = data.hedges
+    return {
+        "hedge_verdict": verdict(
+            hedge_complaints(data),
+            f"For {hedges.tail(50).seconds / hedges.reads:.1%} more requests, "
+            "<code>hedge.c</code> makes the 99.9th percentile "
+            f"{hedges.gain:.1f} times shorter.",
+            "Hedge*",
+        ),
+        "reads": f"{hedges.reads:,}",
+        "unhedged999": ms_text(hedges.tail(0).at(999000)),
+        "hedged999": ms_text(hedges.tail(50).at(999000)),
+        "storm_from": hedges.from_s,
+        "storm_to": hedges.to_s,
+        "storm_seconds": f"{hedges.storm(1000).seconds:,}",
+        "storm_reads": f"{hedges.storm_reads:,}",
+    }
+
+
+def write_values(data: Data) -> dict[str, object]:
+    writes = data.writes
+    with_buffer, without_buffer = writes.at(999000)
+    return {
+        "write_verdict": verdict(
+            write_complaints(data),
+            "With <code>buffer.c</code>, the 99.9th percentile of puts is "
+            f"{without_buffer / with_buffer:.0f} times shorter.",
+            "Buffer*",
+        ),
+        "objects": f"{writes.objects:,}",
+        "risk": max(writes.at_risk),
+    }
+
+
+def repair_values(data: Data) -> dict[str, object]:
+    repair = data.repair
+    return {
+        "repair_verdict": verdict(
+            repair_complaints(data),
+            "With <code>admission.c</code>, the repair ends in "
+            f"{(repair.admitted.done_us - repair.from_us) / 1e6:.1f} s, and in "
+            f"{repair.kept(repair.admitted):.0%} of that time clients hardly "
+            "notice it.",
+            "Admission*",
+        ),
+        "slices": repair.slices,
+        "promise": ms_text(repair.promise_us),
+        "repair_from": f"{repair.from_us / 1e6:g}",
+        "repair_most": ms_text(max(repair.all.us)),
+    }
+
+
+def page_values(data: Data) -> dict[str, object]:
+    return {
+        "page_verdict": verdict(
+            page_complaints(data),
+            "The predictions of <code>fanout.c</code> match the simulated pages, "
+            "within the sampling error.",
+            "Fanout*",
+        ),
+        "page_table": page_table(data),
+        "limit": ms_text(data.pages.limit_us),
+        "drawn": f"{data.pages.drawn:,}",
+    }
+
+
+@dataclass(frozen=True)
+class Section:
+    """Of the page: a figure and what is said beside it."""
+
+    figure: str
+    title: str
+    draw: Callable[[Data, Path], None]
+    values: Callable[[Data], dict[str, object]]
+
+
+SECTIONS = (
+    Section("stall", "What a stall does", draw_stall, stall_values),
+    Section("stores", "Averages of percentiles", draw_stores, store_values),
+    Section("ways", "Two ways to a replica", draw_ways, way_values),
+    Section("hedges", "Asking twice", draw_hedges, hedge_values),
+    Section("writes", "Writing later", draw_writes, write_values),
+    Section("repair", "Work in the background", draw_repair, repair_values),
+    Section("pages", "Pages of many calls", draw_pages, page_values),
+)
+
+
+def draw(data: Data, out: Path) -> Path:
+    (out / "figures.json").write_text(json.dumps(data.raw), encoding="utf-8")
+    values: dict[str, object] = {
+        "seed": data.raw["seed"],
+        "histogram_verdict": histogram_verdict(data),
+    }
+    for section in SECTIONS:
+        if section.figure not in data.missing:
+            section.draw(data, out / section.figure)
+            picture = inline_svg(out / f"{section.figure}.svg", section.title)
+            values |= {section.figure: picture} | section.values(data)
+    return write_page("lab5", out, data.missing, **values)
+
+
+FIGURES = Figures(
+    lab="lab5",
+    about="Draw what becomes of tails, from your own code.",
+    program="figures.c linked with the lab's files",
+    count="pages",
+    count_help="pages that are drawn for each number of calls",
+    count_of_check=CHECK_PAGES,
+    measure=measure,
+    complaints=complaints,
+    praise="Lab 5: the load says what clients met, merged histograms what all nodes "
+    "did, and pages meet what is predicted.",
+    draw=draw,
+)
+
+if __name__ == "__main__":
+    sys.exit(FIGURES.main())

@@ -1,0 +1,579 @@
+"""A handout's Markdown, with the directives filled in.
+
+A directive is an HTML comment. What it stands for has one source elsewhere:
+
+    <!-- contract: ring.h# -->             the header up to its first section, folded
+    <!-- contract: ring.h#Placement -->    one section of it: a table of its functions,
+                                           and its text, folded
+    <!-- contract: err.h -->               a whole header, in the same way
+    <!-- points -->                        the table of parts and points
+    <!-- points: A -->                     the points of part A
+    <!-- tests: A -->                      part A's tests
+    <!-- hours: A -->                      the hours that part A takes, by its lines
+    <!-- hours -->                         the hours that the lab takes
+    <!-- lines: A -->                      the lines that the reference has of part A
+    <!-- reference-size -->                a sentence on the size of the reference
+    <!-- failure-example -->               examples/LAB-failure.txt
+    <!-- failure-example: lab2 -->         that of another lab
+    <!-- story-example: lab2 -->           only the "What happened" block of that file
+    <!-- allowed-functions -->             where the list is of what students may call
+    <!-- index -->                         the functions of all headers, and error codes
+    <!-- files -->                         a sentence on the files to hand in
+    <!-- needs -->                         where a file of an earlier lab comes from
+    <!-- lab -->                           its id; and its name in words:
+    <!-- name -->
+    <!-- own-files -->                     the names of the files to hand in
+    <!-- commands -->                      make's targets for the lab
+    <!-- first-part -->                    the letter of the course's first part
+    <!-- first-test -->                    the name of its first public test
+    <!-- first-pass -->                    the judge's line when that test passes
+    <!-- first-file -->                    its first file to hand in, without the .c
+    <!-- whose: hedge.c -->                "your", or "the provided"
+
+A course may have only some parts of a lab, or its core (labs/course/syllabus.py).
+Sections of
+other parts, whose headings have their anchors, are left out, and links to them become
+text. Any other text that depends on the course is conditional:
+
+    <!-- if: D -->...<!-- end -->
+    <!-- if: core and not E -->...<!-- else -->...<!-- end -->
+
+Conditions can be nested. They combine these names with `not`, `and` and `or`, in
+decreasing order of precedence:
+
+    A, B, ...      the course has this part
+    core, full     the course's track
+    provided       the student's files contain provided code: on the core track, or
+                   because they are shared with a part that the course omits
+    lab1, ...      the package is of this lab
+    nodes          the lab runs on simulated clusters
+    common         the text is the guide that all labs share, outside any package
+
+The guide (guide.md), a package's README (student-README.md), its other Markdown files
+and its figure page are processed in the same way. SVG pictures may have conditions. A
+handout links to a section of the guide as [the guide](guide.html#reading-a-failure).
+"""
+
+from __future__ import annotations
+
+import html
+import re
+import subprocess
+import sys
+from collections.abc import Callable, Iterable
+from itertools import groupby
+from pathlib import Path
+from string import ascii_uppercase
+
+from labs.course.errors import UserError
+from labs.course.lab import SUITES, Lab, all_labs, load_lab
+from labs.course.syllabus import effort, has_provided_code, hours
+
+ROOT = Path(__file__).resolve().parents[2]
+DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->")
+SECTION = re.compile(r"^/\* ---- (.*?)(?: \([^)]*\))? ----", re.MULTILINE)
+
+
+class HandoutError(UserError):
+    """One sentence for whoever builds a handout, without its full stop."""
+
+
+def text_of(lab: Lab) -> Path:
+    """The handout's source."""
+    return lab.root / lab.handout
+
+
+def guide_of(lab: Lab) -> Path:
+    return text_of(lab).with_name("guide.md")
+
+
+def fenced(text: str, language: str = "") -> str:
+    return f"```{language}\n{text.strip()}\n```"
+
+
+# ---- The directives ----
+
+
+def header_sections(text: str) -> dict[str, str]:
+    """The pieces of a header: '' is what stands before the first section."""
+    marks = list(SECTION.finditer(text))
+    pieces = {"": text[: marks[0].start()] if marks else text}
+    for mark, following in zip(marks, [*marks[1:], None]):
+        end = following.start() if following else len(text)
+        pieces[mark.group(1)] = text[mark.start() : end]
+    return {name: re.sub(r"\n#endif\s*\Z", "\n", body) for name, body in pieces.items()}
+
+
+COMMENT = re.compile(r"/\*.*?\*/", re.DOTALL)
+FUNCTION = re.compile(
+    r"^(?!typedef\b|#)[a-z][\w \n]*?[ *](?P<name>\w+)\((?!\*)[^;{}]*(?:;|\n\{)",
+    re.MULTILINE,
+)
+SENTENCE = re.compile(r".*?[^. ]\.(?= [A-Z`*(]|$)|.+")
+CODE = re.compile(
+    r"`[^`]+`|(?:(?<!\S)\*)?\b(?:[a-zA-Z]\w*_\w+(?:\[[^]]*\]|\(\))?|[a-z]\w*\[[^]]*\])"
+    r"|(?<!\S)\*[a-z]\w*"
+)
+LONG = 90  # characters of a line in a table
+
+
+def functions(text: str) -> dict[str, str]:
+    """The functions that a piece of a header declares, each with the first sentence of
+    its comment."""
+    found = {}
+    said = ""
+    end = 0  # of what has been read
+    for match in FUNCTION.finditer(COMMENT.sub(blank, text)):
+        between = text[end : match.start()]
+        comments = list(COMMENT.finditer(between))
+        if comments and not between[comments[-1].end() :].strip():
+            said = first_sentence(comments[-1][0])
+        elif between.strip():
+            said = ""
+        found[match["name"]] = said
+        end = match.end()
+    return found
+
+
+def blank(match: re.Match[str]) -> str:
+    return re.sub(r"\S", " ", match[0])
+
+
+def first_sentence(comment: str) -> str:
+    """Its clause up to a colon or semicolon where the whole is long."""
+    text = re.sub(r"^/\* ----.*$|^ ?/?\*+/? ?|\*/$", "", comment, flags=re.MULTILINE)
+    text = re.split(r"\n {4}", text)[0]  # what follows is a table
+    found = SENTENCE.match(" ".join(text.split()))
+    said = found[0] if found else ""
+    clause = re.match(r".{35,}?(?=[:;] )", said)
+    if len(said) > LONG and clause and clause[0].count("(") == clause[0].count(")"):
+        said = clause[0]
+    return said.rstrip(".:")
+
+
+def in_table(text: str) -> str:
+    """Plain text as Markdown: names of C as code, and no character with a meaning."""
+    pieces = []
+    end = 0
+    for match in CODE.finditer(text):
+        pieces += [escaped(text[end : match.start()]), f"`{match[0].strip('`')}`"]
+        end = match.end()
+    return "".join([*pieces, escaped(text[end:])])
+
+
+def escaped(text: str) -> str:
+    return re.sub(r"([\\`*_{}\[\]<>|^~$#@])", r"\\\1", text)
+
+
+def folded(title: str, text: str) -> str:
+    """The text of a header behind a line that opens it."""
+    shown = fenced(re.sub(r"\n#endif\s*\Z", "\n", text), "c")
+    summary = f"<summary>The contract: {html.escape(title)}</summary>"
+    return f'<details class="contract">{summary}\n\n{shown}\n\n</details>'
+
+
+def contract(lab: Lab, argument: str) -> str:
+    name, hash_sign, section = argument.partition("#")
+    path = lab.root / "labs/include/dynamo" / name
+    try:
+        text = path.read_text(encoding="utf-8")
+    except OSError as error:
+        raise HandoutError(f"cannot read {path}: {error.strerror}") from error
+    title = name
+    if hash_sign:
+        pieces = header_sections(text)
+        if section not in pieces:
+            raise HandoutError(f"{name} has no section {section!r}")
+        text = pieces[section]
+        title = f"“{section}” in {name}" if section else f"the beginning of {name}"
+    return "\n".join([*function_table(text), folded(title, text)])
+
+
+def function_table(text: str) -> list[str]:
+    """Functions that share a comment share a row."""
+    rows = [
+        f"| {', '.join(f'`{name}`' for name, _ in group)} | {in_table(said)} |"
+        for said, group in groupby(functions(text).items(), lambda item: item[1])
+    ]
+    return (
+        ["| function | what it does |", "|:----|:--------|", *rows, ""] if rows else []
+    )
+
+
+def points(lab: Lab, part: str) -> str:
+    if part:
+        return str(lab.points_of(part=part))
+    rows = [
+        "| part | subject | points of public tests | of hidden tests | all |",
+        "|:-:|:--|--:|--:|--:|",
+    ]
+    for entry in lab.parts:
+        public, hidden = (lab.points_of(suite, entry.id) for suite in SUITES)
+        rows.append(
+            f"| {entry.id} | [{entry.title}](#{entry.anchor}) "
+            f"| {public} | {hidden} | **{public + hidden}** |"
+        )
+    rows.append(
+        f"| | all | {lab.points_of('public')} | {lab.points_of('hidden')} "
+        f"| **{lab.points}** |"
+    )
+    if has_gaps(lab):
+        rows.append(
+            "\nSome letters are skipped because your course uses only these parts of "
+            "the lab. Your package is complete."
+        )
+    return "\n".join(rows)
+
+
+def has_gaps(lab: Lab) -> bool:
+    """Whether the course omits a part that comes before one of its own."""
+    every = load_lab(lab.origin).parts if lab.origin else lab.parts
+    return any(own.id != part.id for own, part in zip(lab.parts, every))
+
+
+def tests(lab: Lab, part: str) -> str:
+    rows = ["| test | points |", "|:--|--:|"]
+    rows += [f"| `{test.name}` | {test.points} |" for test in lab.of("public", part)]
+    rows.append(f"| hidden tests | {lab.points_of('hidden', part)} |")
+    return "\n".join(rows)
+
+
+def size(lab: Lab, part: str) -> int:
+    lines = effort(lab)
+    return lines[part] if part else sum(lines.values())
+
+
+def hours_of(lab: Lab, part: str) -> str:
+    return hours(size(lab, part))
+
+
+def lines_of(lab: Lab, part: str) -> str:
+    return str(round(size(lab, part), -1))
+
+
+def reference_size(lab: Lab, _: str) -> str:
+    if not (lab.root / "solution").exists():
+        return ""
+    lines = f"about {lines_of(lab, '')} lines of C, without blank lines and comments"
+    if lab.track == "core":
+        return f"In the reference solution, the code that you write has {lines}."
+    return f"The reference solution has {lines}."
+
+
+def failure_example(lab: Lab, of: str) -> str:
+    path = text_of(lab).parent / "examples" / f"{of or lab.id}-failure.txt"
+    if not path.exists():
+        print(f"handouts: warning: there is no {path}", file=sys.stderr)
+        return ""
+    example = path.read_text(encoding="utf-8")
+    # Any number of backquotes may be in it, so the fence is longer.
+    return f"``````text\n{example.strip()}\n``````"
+
+
+def story_example(lab: Lab, of: str) -> str:
+    """Omits the test's name and the commands, which other labs' packages lack."""
+    story = re.search(r"(?m)^  What happened\n(?:   .*\n)+", failure_example(lab, of))
+    return f"``````text\n{story[0]}``````" if story else ""
+
+
+def allowed_functions(_: Lab, __: str) -> str:
+    return "The guide [lists the functions](guide.html#allowed)."
+
+
+ERROR = re.compile(r"X\((DYN_E\w+), *(-\d+), *\"(.*?)\"\)")
+
+
+def index(lab: Lab, _: str) -> str:
+    """The functions and error codes of all labs, each with the header that has it."""
+    headers = lab.root / "labs/include/dynamo"
+    rows = ["| header | about | functions |", "|:---|:------|:--------------|"]
+    codes = ["| error code | | in words |", "|:---|--:|:-----------|"]
+    for path in sorted(headers.glob("*.h")):
+        text = path.read_text(encoding="utf-8")
+        about = first_sentence(text[: text.find("*/") + 2]).partition(": ")[2]
+        names = ", ".join(f"`{name}`" for name in functions(text))
+        rows.append(f"| `{path.name}` | {in_table(about)} | {names} |")
+        codes += [
+            f"| `{name}` | {code} | {in_table(said)} |"
+            for name, code, said in ERROR.findall(text)
+        ]
+    return "\n".join([*codes, "", *rows])
+
+
+def listed(names: Iterable[str]) -> str:
+    """`a.c`, `b.c` and `c.c`"""
+    quoted = [f"`{name}`" for name in names]
+    return " and ".join(filter(None, [", ".join(quoted[:-1]), quoted[-1]]))
+
+
+def files(lab: Lab, _: str) -> str:
+    noun = "one file" if len(lab.files) == 1 else f"{len(lab.files)} files"
+    said = f"Hand in {noun}: {listed(lab.files)}."
+    if earlier := earlier_files(lab):
+        said += (
+            f" You may add your own {listed(earlier)} of earlier labs. Grading then "
+            "uses your files, and otherwise the reference solution's."
+        )
+    return said
+
+
+def earlier_files(lab: Lab) -> list[str]:
+    return [name for name in lab.needs if name not in lab.given]
+
+
+def needs(lab: Lab, _: str) -> str:
+    said = []
+    if earlier := earlier_files(lab):
+        one = len(earlier) == 1
+        said.append(
+            f"This lab also uses {listed(earlier)} of "
+            f"{'an earlier lab' if one else 'earlier labs'}. You need not do anything: "
+            "without a file of yours, the tests use the reference solution's. "
+            f"To use your own, copy {'it' if one else 'them'} into `starter/`."
+        )
+    if lab.given:
+        said.append(
+            f"This course provides {listed(lab.given)}, compiled in `labs/reference/`. "
+            "Do not copy your own into `starter/`."
+        )
+    return "\n\n".join(said)
+
+
+def lab_id(lab: Lab, _: str) -> str:
+    return lab.id
+
+
+def lab_name(lab: Lab, _: str) -> str:
+    return f"lab {lab.id.removeprefix('lab')}, {lab.title[:1].lower()}{lab.title[1:]}"
+
+
+def own_files(lab: Lab, _: str) -> str:
+    return listed(lab.files)
+
+
+def first_part(lab: Lab, _: str) -> str:
+    return lab.parts[0].id
+
+
+def first_test(lab: Lab, _: str) -> str:
+    return lab.of("public")[0].name
+
+
+def first_pass(lab: Lab, _: str) -> str:
+    test = lab.of("public")[0]
+    return f"ok    {test.part} {test.points:5} p  {test.name}"
+
+
+def first_file(lab: Lab, _: str) -> str:
+    return lab.files[0].removesuffix(".c")
+
+
+def whose(lab: Lab, name: str) -> str:
+    if name not in lab.sources:
+        raise HandoutError(f"{lab.id} has no file {name!r}")
+    return "the provided" if name in lab.given else "your"
+
+
+def commands(lab: Lab, _: str) -> str:
+    """The targets of the lab and of its store, as `make help` describes them."""
+    lists = {
+        "labs": True,
+        "nodes": lab.has_nodes,
+        "hunts": (lab.root / "tests" / lab.slug / "hunts_test.cc").exists(),
+        "drawn": lab.has_figures,
+    }
+    command = ["awk"]
+    for name, has in lists.items():
+        command += ["-v", f"{name}={lab.id if has else ''}"]
+    command += ["-f", "labs/scripts/help.awk", "Makefile", "labs/cluster.mk"]
+    command += map(str, lab.home.glob("*.mk"))
+    told = subprocess.run(
+        command, cwd=lab.root, capture_output=True, text=True, check=True
+    ).stdout
+    targets = rf"\S+-{lab.id}|cluster|scenario|break-nodes"
+    unwrapped = re.sub(r"\n {20,}", " ", told)
+    # The lists of options are left to `make help`.
+    rows = re.findall(rf"(?m)^  make ({targets}) +(.*?)(?:: [A-Z]+=.*)?$", unwrapped)
+    return "\n".join(f"    make {target:<30} {text}" for target, text in rows)
+
+
+DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
+    "contract": contract,
+    "points": points,
+    "tests": tests,
+    "hours": hours_of,
+    "lines": lines_of,
+    "reference-size": reference_size,
+    "failure-example": failure_example,
+    "story-example": story_example,
+    "allowed-functions": allowed_functions,
+    "index": index,
+    "files": files,
+    "needs": needs,
+    "lab": lab_id,
+    "name": lab_name,
+    "own-files": own_files,
+    "commands": commands,
+    "first-part": first_part,
+    "first-test": first_test,
+    "first-pass": first_pass,
+    "first-file": first_file,
+    "whose": whose,
+}
+
+
+def quoted_sections(markdown: str) -> dict[str, list[str]]:
+    """The sections of headers that a text quotes, by header."""
+    found: dict[str, list[str]] = {}
+    for name, argument in DIRECTIVE.findall(markdown):
+        header, hash_sign, section = argument.partition("#")
+        if name == "contract" and hash_sign:
+            found.setdefault(header, []).append(section)
+    return found
+
+
+def check_contract_is_whole(lab: Lab, markdown: str, guide: str) -> None:
+    """A header that is quoted by sections is quoted whole: each section once, in the
+    handout or in the guide. A handout may also quote what is in the guide."""
+    common = quoted_sections(guide)
+    for header, sections in quoted_sections(markdown).items():
+        path = lab.root / "labs/include/dynamo" / header
+        for section in header_sections(path.read_text(encoding="utf-8")):
+            times = sections.count(section)
+            if times != 1 and (times or section not in common.get(header, [])):
+                raise HandoutError(
+                    f"{text_of(lab).name} quotes the section {section!r} of {header} "
+                    f"{times} times instead of once"
+                )
+
+
+# ---- Text that depends on the course ----
+
+# These match innermost conditions only. Marks on lines of their own are removed with
+# their line ends, so that they can stand between the rows of a table.
+BODY = r"((?:(?!<!-- (?:if:|else |end )).)*)"
+BLOCK = re.compile(
+    rf"^<!-- if: ([\w ]+) -->\n{BODY}(?:^<!-- else -->\n{BODY})?^<!-- end -->\n",
+    re.DOTALL | re.M,
+)
+INLINE = re.compile(
+    rf"<!-- if: ([\w ]+) -->{BODY}(?:<!-- else -->{BODY})?<!-- end -->", re.DOTALL
+)
+CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
+CONDITION_NAME = re.compile(r"[A-Z]\w*|lab\d+|core|full|provided|nodes|common")
+PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL | re.M)
+
+
+def true_names(lab: Lab) -> set[str]:
+    """The names in conditions that are true for a course."""
+    names = {part.id for part in lab.parts} | {lab.track, lab.id}
+    if lab.has_nodes:
+        names.add("nodes")
+    if lab.origin is not None and has_provided_code(lab):
+        names.add("provided")
+    return names
+
+
+def holds(condition: str, names: set[str]) -> bool:
+    def term_holds(term: str) -> bool:
+        name = term.removeprefix("not ")
+        if not CONDITION_NAME.fullmatch(name):
+            raise HandoutError(f"unknown name {name!r} in <!-- if: {condition} -->")
+        return (name in names) == (name == term)
+
+    # Lists, not generators: a misspelled name is reported for every course.
+    return any(
+        [
+            all([term_holds(term) for term in alternative.split(" and ")])
+            for alternative in condition.split(" or ")
+        ]
+    )
+
+
+def select(text: str, names: set[str]) -> str:
+    """Replaces each conditional by the branch that applies."""
+
+    def branch(match: re.Match[str]) -> str:
+        groups = match.groups("")
+        condition, then, otherwise = groups[:3] if match[1] else groups[3:]
+        return then if holds(condition, names) else otherwise
+
+    replaced = 1
+    while replaced:
+        text, replaced = CONDITIONAL.subn(branch, text)
+    return text
+
+
+def of_course(lab: Lab, markdown: str) -> str:
+    """What this course has of a text."""
+    text = select(markdown, true_names(lab))
+    if lab.origin is None:
+        return text
+    has = {part.anchor for part in lab.parts}
+    left_out = {p.anchor for p in load_lab(lab.origin).parts} - has
+    text = PART.sub(lambda part: "" if part[1] in left_out else part[0], text)
+    there = set(re.findall(r"\{#([\w-]+)\}", text))
+    return re.sub(
+        r"\[([^]]+)\]\(#([\w-]+)\)",
+        lambda link: link[0] if link[2] in there else link[1],
+        text,
+    )
+
+
+def read(path: Path) -> str:
+    try:
+        return path.read_text(encoding="utf-8")
+    except OSError as error:
+        raise HandoutError(f"cannot read {path}: {error.strerror}") from error
+
+
+def replace_directives(lab: Lab, path: Path, text: str) -> str:
+    def replace(match: re.Match[str]) -> str:
+        handler = DIRECTIVES.get(match.group(1))
+        if handler is None:
+            raise HandoutError(f"{path.name}: unknown directive {match.group(0)}")
+        return handler(lab, match.group(2) or "")
+
+    return DIRECTIVE.sub(replace, text)
+
+
+def fill(lab: Lab, path: Path) -> str:
+    """A handout, the guide or the README, with every directive replaced."""
+    return replace_directives(lab, path, of_course(lab, read(path)))
+
+
+def fill_file(lab: Lab, path: Path) -> str:
+    """The same for a file that has no sections for parts, such as a figure page."""
+    return replace_directives(lab, path, select(read(path), true_names(lab)))
+
+
+def expand(lab: Lab) -> str:
+    """The handout's Markdown."""
+    markdown = fill(lab, text_of(lab))
+    if lab.origin is None:
+        texts = (
+            path.read_text(encoding="utf-8") for path in (text_of(lab), guide_of(lab))
+        )
+        check_contract_is_whole(lab, *texts)
+    return markdown
+
+
+def expand_guide(lab: Lab) -> str:
+    """The Markdown of the guide in this lab's package."""
+    return fill(lab, guide_of(lab))
+
+
+def expand_common_guide(root: Path) -> str:
+    """The Markdown of the guide that the handouts of all labs share when they are
+    published in one folder. Its commands say labN, and its examples are of lab 1."""
+    labs = all_labs(root)
+    names = {"common", "nodes", "full", *ascii_uppercase, *(lab.id for lab in labs)}
+    path = guide_of(labs[0])
+    text = select(read(path), names).replace("<!-- lab -->", "labN")
+    return replace_directives(labs[0], path, text)
+
+
+def readme(lab: Lab) -> str:
+    """The README of the lab's package."""
+    text = fill(lab, lab.root / "handouts/student-README.md")
+    return re.sub(r"\n{3,}", "\n\n", text)

@@ -1,0 +1,399 @@
+"""The package that a student unpacks: dynamo-LAB.tar.gz.
+
+What goes in is the list below and nothing else. A file in one of the covered
+folders that is on neither list stops the build, so that nobody hands out, or
+forgets, a file by adding it.
+"""
+
+from __future__ import annotations
+
+import gzip
+import html
+import io
+import os
+import platform
+import re
+import tarfile
+from dataclasses import asdict
+from fnmatch import fnmatchcase
+from functools import cache
+from hashlib import sha256
+from pathlib import Path
+
+from handouts.tools.directives import HandoutError, fill_file, readme
+from labs.course import prebuilt_judges as compiled_judges
+from labs.course.lab import JUDGED, Lab, load_lab
+from labs.course.syllabus import starter_of, toml_table
+
+# Patterns of paths from the repository's root; {slug} and {lab} are the lab's,
+# {file} is each of its source files, and {folder} each folder of the harness.
+# A * does not cross a folder.
+HANDED_OUT = [
+    "Makefile",
+    "LICENSE",
+    ".clang-format",
+    ".gitattributes",
+    ".devcontainer/*",
+    "labs/packages.txt",
+    "labs/scripts/*",
+    "labs/cluster.mk",
+    "labs/runtime/*.[ch]",
+    "labs/base/*.[ch]",
+    "labs/host/*",
+    "labs/host/compile/*",
+    "labs/include/dynamo/*.h",
+    "labs/include/dynamo/*.def",
+    "labs/wire/*.[ch]",
+    "labs/env/*.[ch]",
+    "labs/store/*.[ch]",
+    "labs/trace/*",
+    "labs/{slug}/*.[ch]",
+    "labs/{slug}/*.mk",
+    "labs/{slug}/measure/*.[ch]",
+    "starter/{file}",
+    "tests/harness/*.h",
+    "tests/harness/{folder}/*",
+    "tests/scenarios/{lab}-*.scenario",
+    "tests/nemesis/*.nemesis",
+    "tests/nemesis/README.md",
+    "tests/check/*.cc",
+    "tests/check/*.h",
+    "tests/{slug}/unit_[!h]*.cc",
+    "tests/{slug}/*public_test.cc",
+    "tests/{slug}/*hunts_test.cc",
+    "tests/{slug}/*_model.cc",
+    "tests/{slug}/*_model.h",
+    "tests/{slug}/student_*.cc",
+    "tests/{slug}/student_*.h",
+    "tests/{slug}/figures_*.cc",
+    "tests/{slug}/figures_*.h",
+    "handouts/plots/common.py",
+    "handouts/plots/page.css",
+    "handouts/plots/{lab}[_-]*",
+]
+# Not copied but made: README.md, labs/{slug}/lab.toml, handouts/{lab}.html, .pdf and
+# guide.html, what compiled() adds, and labs/packed, the list of what is in the package.
+
+# In the covered folders, and kept back, or made in another way.
+KEPT = [
+    "labs/project.mk",
+    "labs/README.md",
+    "labs/{slug}/lab.toml",
+    "tests/{slug}/unit_hidden.cc",
+    "tests/{slug}/*hidden_test.cc",
+    "tests/{slug}/stress.cc",
+]
+COVERED = [
+    "labs",
+    "labs/base",
+    "labs/host",
+    "labs/include/dynamo",
+    "labs/{slug}",
+    "labs/wire",
+    "labs/env",
+    "labs/store",
+    "tests/nemesis",
+    "tests/check",
+    "tests/{slug}",
+]
+
+# For clangd and editors based on it: the language flags of
+# labs/host/compile/build-host.sh, and
+# the include path, relative to this file.
+COMPILE_FLAGS = """\
+-std=c11
+-fsigned-char
+-D_DEFAULT_SOURCE=
+-Wall
+-Wextra
+-Wpedantic
+-Ilabs/include
+"""
+
+MTIME = 1767225600  # 2026-01-01, for every entry: the same input, the same bytes
+
+
+def patterns(lab: Lab, templates: list[str]) -> list[str]:
+    folders = [path.name for path in lab.root.glob("tests/harness/*") if path.is_dir()]
+    found = []
+    for template in templates:
+        names = lab.files if "{file}" in template else [""]
+        for name in folders if "{folder}" in template else names:
+            found.append(
+                template.format(slug=lab.slug, lab=lab.id, file=name, folder=name)
+            )
+    return found
+
+
+def matches(path: str, pattern: str) -> bool:
+    return path.count("/") == pattern.count("/") and fnmatchcase(path, pattern)
+
+
+def is_litter(name: str) -> bool:
+    """What editors and interpreters leave lying about."""
+    return name == "__pycache__" or name.endswith(("~", ".pyc", ".swp", ".orig"))
+
+
+def selected(lab: Lab) -> list[str]:
+    """The files to copy, sorted. Fails on a file that is on neither list."""
+    wanted = patterns(lab, HANDED_OUT)
+    kept = patterns(lab, KEPT)
+    folders = {str(Path(pattern).parent) for pattern in wanted}
+    covered = patterns(lab, COVERED)
+    found = []
+    for folder in sorted(folders | set(covered)):
+        directory = lab.root / folder
+        if not directory.is_dir():
+            continue
+        for path in sorted(directory.iterdir()):
+            name = path.relative_to(lab.root).as_posix()
+            if path.is_dir() and not path.is_symlink() or is_litter(path.name):
+                continue
+            if any(matches(name, pattern) for pattern in wanted):
+                found.append(name)
+            elif folder in covered and not any(matches(name, p) for p in kept):
+                raise HandoutError(
+                    f"{name} is neither handed out nor kept back: "
+                    "add it to HANDED_OUT or KEPT in handouts/tools/package.py"
+                )
+    for pattern in wanted:
+        if "*" not in pattern and "[" not in pattern and pattern not in found:
+            raise HandoutError(f"{pattern} is to be handed out but does not exist")
+    return found
+
+
+# ---- lab.toml without what is hidden ----
+
+
+def public_lab_toml(lab: Lab) -> bytes:
+    """The lab's data; of the hidden tests only their points, a number a part."""
+    names = ("id", "slug", "title", "handout", "files", "needs")
+    top = {name: getattr(lab, name) for name in names}
+    if lab.origin is not None:
+        top["track"] = lab.track
+    if lab.store_lab is not None:  # the package lacks that lab's lab.toml
+        top |= {"store": lab.store, "store_files": lab.store_lab.sources}
+    lines = ["# This lab's parts, tests and points.", "", *toml_table(top)]
+    limits = {name: getattr(lab.limits, name) for name in JUDGED}
+    lines += ["", "[limits]", *toml_table(limits)]
+    for part in lab.parts:
+        hidden = {"hidden_points": lab.points_of("hidden", part.id)}
+        lines += [
+            "",
+            "[[part]]",
+            *toml_table(asdict(part) | {"core": None, "after": None} | hidden),
+        ]
+    for test in lab.of("public"):
+        lines += [
+            "",
+            "[[test]]",
+            *toml_table(asdict(test) | {"core": None, "hint": test.hint or None}),
+        ]
+    return ("\n".join(lines) + "\n").encode()
+
+
+# ---- What must not get out ----
+
+
+ELF = b"\x7fELF"
+COMPILED = (f"{compiled_judges.FOLDER}/", "labs/reference/")
+DISTINCTIVE = 40  # a line of the solution so long is nobody else's
+
+
+def one_spaced(text: str) -> str:
+    return " ".join(text.split())
+
+
+@cache  # each package asks for the same files
+def distinctive_lines(text: str) -> tuple[str, ...]:
+    lines = map(one_spaced, text.splitlines())
+    return tuple(line for line in lines if len(line) >= DISTINCTIVE)
+
+
+def solution_lines(lab: Lab) -> dict[str, str]:
+    """What only the solutions of all labs say: line, and the file it is in."""
+
+    def lines(folder: str) -> dict[str, str]:
+        return {
+            line: path.name
+            for path in sorted((lab.root / folder).glob("*.[ch]"))
+            for line in distinctive_lines(path.read_text(encoding="utf-8"))
+        }
+
+    begun = lines("starter")
+    given = one_spaced(b"\n".join(starters(lab).values()).decode())
+    return {
+        line: name
+        for line, name in lines("solution").items()
+        if line not in begun and line not in given
+    }
+
+
+def starters(lab: Lab) -> dict[str, bytes]:
+    """What students are given, by path, where a course has starters of its own."""
+    if lab.origin is None:
+        return {}
+    return {f"starter/{name}": starter_of(lab, name).encode() for name in lab.files}
+
+
+def inner_word(line: str) -> str:
+    """The longest word of a line that has spaces around it, if there is one."""
+    return max(line.split(" ")[1:-1], key=len, default="")
+
+
+def check_no_solution_line(lab: Lab, content: dict[str, bytes]) -> None:
+    lines = [(line, inner_word(line), of) for line, of in solution_lines(lab).items()]
+    for name, data in content.items():
+        if name.endswith(".pdf") or data.startswith(ELF):
+            continue
+        text = data.decode("utf-8", "replace")
+        if name.endswith(".html"):
+            text = html.unescape(re.sub(r"<[^>]*>", "", text))
+        text = one_spaced(text)
+        words = {"", *text.split(" ")}  # few lines have all of theirs here
+        for line, word, source in lines:
+            if word in words and line in text:
+                raise HandoutError(
+                    f"{name} would be handed out and has a line of the solution's "
+                    f"{source}: {line}"
+                )
+
+
+def check_compiled(name: str, data: bytes, root: Path) -> None:
+    """What is compiled has no debug information and no path of this machine; a file of
+    the reference names nothing of its source either."""
+    told = [b".debug_", b"solution/", b"hidden_test", str(root).encode()]
+    if name.startswith("labs/reference/"):
+        told += [b".c\0", b"solution"]
+    if not data.startswith(ELF) or any(word in data for word in told):
+        raise HandoutError(
+            f"{name} would be handed out and is not compiled without debug information "
+            "and paths; make it by 'make handout'"
+        )
+
+
+def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
+    whole = load_lab(lab.origin) if lab.origin else lab  # also what is left out
+    public = {name for test in whole.of("public") for name in test.name.split(".")}
+    secrets: dict[bytes, str] = {}
+    for test in whole.of("hidden"):
+        case = test.name.partition(".")[2]
+        secrets[test.name.encode()] = test.name
+        if case not in public:
+            secrets[case.encode()] = test.name
+        secrets[test.hint.encode()] = f"the hint of {test.name}"
+    solutions = {
+        path.read_bytes(): path.name
+        for path in (lab.root / "solution").rglob("*")
+        if path.is_file()
+    }
+    for name, data in content.items():
+        for secret, meaning in secrets.items():
+            if secret in data:
+                raise HandoutError(f"{name} would be handed out and contains {meaning}")
+        if data in solutions:
+            raise HandoutError(
+                f"{name} would be handed out and is the solution's "
+                f"{solutions[data]}"
+            )
+        if name.startswith(COMPILED) and name != compiled_judges.SOURCES:
+            check_compiled(name, data, lab.root)
+    check_no_solution_line(lab, content)
+
+
+def read(lab: Lab, name: str) -> bytes:
+    path = lab.root / name
+    real = path.resolve()
+    if path.is_symlink() or (lab.root / "solution").resolve() in real.parents:
+        raise HandoutError(f"{name} is a link or comes from solution/")
+    return path.read_bytes()
+
+
+def compiled(lab: Lab, build: Path, machine: str) -> dict[str, bytes]:
+    """The compiled files for one architecture (`uname -m`), by path: the judges, and
+    the reference's objects for earlier labs' files and for a borrowed store."""
+    names = compiled_judges.judges(lab, ["public"]) + compiled_judges.tools(lab)
+    objects = reference_objects(lab, build / "reference", machine)
+    store = borrowed_store(lab, build / "reference", machine)
+    return compiled_judges.read(names, build, machine) | objects | store
+
+
+def borrowed_store(lab: Lab, reference: Path, machine: str) -> dict[str, bytes]:
+    """The files for building the host of another lab's store: that lab's provided
+    sources, and the reference's objects in place of the files that students write."""
+    store = lab.store_lab
+    if store is None:
+        return {}
+    names = [f"labs/{store.slug}/{path.name}" for path in store.home.glob("*.[ch]")]
+    provided = {name: read(lab, name) for name in names if "/figures" not in name}
+    return provided | objects_of(store.sources, reference, machine)
+
+
+def reference_objects(
+    lab: Lab, reference: Path, machine: str = platform.machine()
+) -> dict[str, bytes]:
+    return objects_of(lab.needs, reference, machine)
+
+
+def objects_of(
+    sources: tuple[str, ...], reference: Path, machine: str
+) -> dict[str, bytes]:
+    found = {}
+    for name in sources:
+        built = (reference / name).with_suffix(".o")
+        if not built.is_file():
+            raise HandoutError(f"there is no {built}; make it by 'make reference'")
+        found[f"labs/reference/{machine}/{built.name}"] = built.read_bytes()
+    return found
+
+
+def packed_name(name: str) -> str:
+    """Where the package has a file. Unfinished work survives a newer package: make
+    copies to starter/ what is not there (labs/scripts/after-unpack.sh). Without the .c
+    nobody takes
+    the copy for work that was handed in."""
+    if name.startswith("starter/"):
+        return f"labs/{name.removesuffix('.c')}"
+    return name
+
+
+def listing(content: dict[str, bytes]) -> bytes:
+    """The names of all files, and one sum that tells this package from others."""
+    sums = "".join(f"{n} {sha256(d).hexdigest()}\n" for n, d in sorted(content.items()))
+    return "\n".join([*sorted(content), sha256(sums.encode()).hexdigest(), ""]).encode()
+
+
+def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
+    """Writes the package of a lab. `made`, by path: the handout's pages, and what is
+    compiled."""
+    content = {name: read(lab, name) for name in selected(lab)}
+    executable = {n for n in content if os.access(lab.root / n, os.X_OK)}
+    for name in content:
+        if name.endswith(".md") or matches(name, "handouts/plots/*.html"):
+            content[name] = fill_file(lab, lab.root / name).encode()
+    content |= starters(lab)
+    content["compile_flags.txt"] = COMPILE_FLAGS.encode()
+    content["README.md"] = readme(lab).encode()
+    content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)
+    content.update(made)
+    if any(name.startswith(compiled_judges.FOLDER) for name in made):
+        content[compiled_judges.SOURCES] = compiled_judges.sums_of_sources(content)
+    check_nothing_leaks(lab, content)
+    content = {packed_name(name): data for name, data in content.items()}
+    content["labs/packed"] = listing(content)
+
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:
+        for name in sorted(content):
+            entry = tarfile.TarInfo(f"dynamo-{lab.id}/{name}")
+            entry.size = len(content[name])
+            entry.mtime = MTIME
+            entry.mode = 0o755 if name in executable else 0o644
+            tar.addfile(entry, io.BytesIO(content[name]))
+    out.mkdir(parents=True, exist_ok=True)
+    path = out / f"dynamo-{lab.id}.tar.gz"
+    part = path.with_suffix(".part")
+    # gzip's own level: Python's takes twice as long, and saves less than 1 %.
+    part.write_bytes(gzip.compress(packed.getvalue(), compresslevel=6, mtime=0))
+    part.replace(path)
+    return path

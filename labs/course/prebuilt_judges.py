@@ -1,0 +1,58 @@
+"""What packages have compiled of a lab's tests: nobody waits for a C++ compiler.
+
+A package has them in labs/judges/MACHINE (`uname -m`), under their names in
+build/judge, beside a list of what they were made from. The Makefile takes them while
+that is unchanged; otherwise, and for other kinds of machine, it builds them.
+"""
+
+from collections.abc import Iterable, Mapping
+from hashlib import sha256
+from pathlib import Path
+
+from labs.course.errors import UserError
+from labs.course.lab import Lab
+
+FOLDER = "labs/judges"
+SOURCES = f"{FOLDER}/sources"
+_IN_JUDGES = (
+    "tests/",
+    *(f"labs/{n}/" for n in "base env include runtime store wire".split()),
+)
+
+
+def judges(lab: Lab, suites: Iterable[str]) -> list[str]:
+    return [f"{lab.id}-{suite}" for suite in suites if lab.of(suite)]
+
+
+def tools(lab: Lab) -> list[str]:
+    """Programs and objects that students need, but grading does not."""
+    tests = lab.root / "tests" / lab.slug
+    names = ["trace-tool", "dynamo-cluster"]
+    if (tests / "hunts_test.cc").is_file():
+        names.append(f"{lab.id}-hunts")
+    if lab.has_nodes:
+        names += ["harness/runner/main.o", f"{lab.id}-direct.o"]
+    if (tests / "unit_figures.cc").is_file():
+        names.append(f"{lab.slug}/unit_figures.o")
+    return names
+
+
+def read(names: Iterable[str], build: Path, machine: str) -> dict[str, bytes]:
+    """What was built for a kind of machine, by its path in a package."""
+    found = {}
+    for name in names:
+        try:
+            data = (build / "judge" / name).read_bytes()
+        except FileNotFoundError as error:
+            raise UserError(f"there is no {error.filename}; run make ready") from None
+        found[f"{FOLDER}/{machine}/{name}"] = data
+    return found
+
+
+def sums_of_sources(content: Mapping[str, bytes]) -> bytes:
+    """For `sha256sum -c`: what the judges of a package are made from."""
+    return "".join(
+        f"{sha256(data).hexdigest()}  {name}\n"
+        for name, data in sorted(content.items())
+        if name.startswith(_IN_JUDGES) and name.endswith((".cc", ".c", ".h", ".def"))
+    ).encode()

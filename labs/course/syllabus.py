@@ -1,0 +1,285 @@
+"""What a course has of a lab: a track, and some or all of the lab's parts.
+
+    python3 -m labs.course.syllabus effort                        lines to write, and
+    hours
+    python3 -m labs.course.syllabus starter --lab lab3 --out DIR  what students are
+    given
+    ... --track core --parts A,B,C                       of such a course
+
+On the full track students write all of a lab's files. On the core track they write
+what the lab is about and are given the rest, as marks in solution/ say
+(labs/course/starter.py). What belongs to a part that was left out is given, too. A file
+in
+which nothing is left to write is like one of an earlier lab: the reference's, compiled.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, replace
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from labs.course import starter
+from labs.course.errors import UserError
+from labs.course.lab import Lab, Limits, all_labs, find_lab, load_lab
+
+TRACKS = ("core", "full")
+# How many finished lines of C a student writes in an hour, reading and tests included:
+# between these two.
+SLOW, QUICK = 40, 50
+
+
+@dataclass(frozen=True)
+class Syllabus:
+    track: str = "full"
+    parts: tuple[str, ...] = ()  # all, if there are none
+
+    @property
+    def whole(self) -> bool:
+        """Whether it has all that there is."""
+        return self == Syllabus()
+
+
+def parse(track: str | None, parts: str | None) -> Syllabus:
+    """What was typed."""
+    if track and track not in TRACKS:
+        raise UserError(f"there is no track {track!r}; there are core and full")
+    names = [name.strip().upper() for name in (parts or "").split(",")]
+    return Syllabus(track or "full", tuple(sorted({name for name in names if name})))
+
+
+def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
+    """The lab as a course with this syllabus has it."""
+    if syllabus.whole:
+        return lab
+    core = syllabus.track == "core"
+    known = [part.id for part in lab.parts]
+    for name in syllabus.parts:
+        if name not in known:
+            raise UserError(
+                f"{lab.id} has no part {name!r}; its parts are {', '.join(known)}"
+            )
+    parts = [
+        replace(part, core=True, after=())
+        for part in lab.parts
+        if (part.id in syllabus.parts if syllabus.parts else part.core or not core)
+    ]
+    ids = {part.id for part in parts}
+    tests = [test for test in lab.tests if test.part in ids]
+    if core:
+        tests = [
+            replace(test, points=test.points if test.core is None else test.core)
+            for test in tests
+        ]
+    tests = [replace(test, core=None) for test in tests if test.points > 0]
+    made = replace(
+        lab,
+        parts=tuple(parts),
+        tests=tuple(tests),
+        by_name={test.name: test for test in tests},
+        track=syllabus.track,
+        origin=lab.origin or lab.path,
+    )
+    files = [name for name in lab.files if to_write(made, name)]
+    if not files or not tests:
+        raise UserError(f"nothing of {lab.id} is left to write; choose other parts")
+    given = tuple(name for name in lab.files if name not in files)
+    # What the lab adds to a file of an earlier one is provided: a student's lacks it.
+    added = tuple(name for name in lab.needs if core and _adds_to(lab, name))
+    return replace(
+        made, files=tuple(files), needs=lab.needs + given, given=added + given
+    )
+
+
+def _adds_to(lab: Lab, name: str) -> bool:
+    path = lab.root / "solution" / name
+    return path.is_file() and any(piece.part == lab.id for piece in _pieces(path))
+
+
+def core(lab: Lab) -> Lab:
+    """The lab as the core course has it."""
+    parts = tuple(part for part in lab.parts if part.core)
+    return replace(lab, parts=parts, track="core", origin=lab.origin or lab.path)
+
+
+def of_course(lab: Lab) -> str:
+    """Which course a lab is of, in brackets; nothing for all that there is."""
+    if lab.origin is None:
+        return ""
+    parts = [part.id for part in lab.parts]
+    said = f"part {parts[0]}" if len(parts) == 1 else f"parts {', '.join(parts)}"
+    return f" ({lab.track} course, {said})"
+
+
+# ---- Starters ----
+
+
+@cache
+def _pieces(path: Path) -> list[starter.Piece]:
+    return starter.pieces(path)
+
+
+def part_of(lab: Lab, piece: starter.Piece) -> str:
+    """The part that a piece belongs to. A lab with one part need not name it."""
+    return piece.part or lab.parts[0].id
+
+
+def _writes(lab: Lab, found: list[starter.Piece]) -> starter.Writes:
+    """Whether students write a piece. What a later lab adds to a file has that lab's id
+    as its part, and its stub stays."""
+    parts = {part.id for part in lab.parts}
+
+    def later(piece: starter.Piece) -> bool:
+        return piece.part.startswith("lab")
+
+    provided = lab.track == "core" or any(
+        part_of(lab, piece) not in parts and not later(piece)
+        for piece in found
+        if piece.written
+    )
+
+    def writes(piece: starter.Piece) -> bool:
+        if later(piece):
+            return not provided
+        asked = part_of(lab, piece) in parts
+        return asked and (piece.kind == "solution" or not provided)
+
+    return writes
+
+
+def has_provided_code(lab: Lab) -> bool:
+    """Whether any file that students write contains code that the course provides."""
+    files = [_pieces(lab.root / "solution" / name) for name in lab.files]
+    return any(
+        not all(map(_writes(lab, found), (piece for piece in found if piece.written)))
+        for found in files
+    )
+
+
+def starter_of(lab: Lab, name: str) -> str:
+    """What students are given of one of the lab's files."""
+    found = _pieces(lab.root / "solution" / name)
+    return starter.starter(found, _writes(lab, found), lab.root / "solution")
+
+
+def to_write(lab: Lab, name: str) -> dict[str, str]:
+    """What the reference has of a file in the place of what students write, by part."""
+    found = _pieces(lab.root / "solution" / name)
+    writes = _writes(lab, found)
+    texts: dict[str, str] = {}
+    for piece in found:
+        part = part_of(lab, piece)
+        if piece.written and not part.startswith("lab") and writes(piece):
+            texts[part] = texts.get(part, "") + piece.text
+    return {part: text for part, text in texts.items() if starter.code_lines(text)}
+
+
+def effort(lab: Lab) -> dict[str, int]:
+    """The lines to write of each part. What a lab adds to a file of an earlier one
+    counts under that file's name."""
+    total: Counter[str] = Counter({part.id: 0 for part in lab.parts})
+    for name in lab.files:
+        parts = to_write(lab, name).items()
+        total.update({part: starter.code_lines(text) for part, text in parts})
+    for name in lab.needs if lab.origin is None else ():
+        found = _pieces(lab.root / "solution" / name)
+        added = [p.text for p in found if p.written and p.part == lab.id]
+        if added:
+            total[name] = starter.code_lines("".join(added))
+    return dict(total)
+
+
+def hours(lines: int) -> str:
+    """How long that takes, in words."""
+    quick, slow = round(lines / QUICK), round(lines / SLOW)
+    if slow < 1:
+        return "half an hour"
+    if quick == slow or quick < 1:
+        return "about an hour" if slow == 1 else f"about {slow} hours"
+    return f"{quick} to {slow} hours"
+
+
+# ---- A lab.toml ----
+
+
+def toml_value(value: Any) -> str:
+    if isinstance(value, (list, tuple)):
+        return "[" + ", ".join(toml_value(item) for item in value) + "]"
+    return json.dumps(str(value) if isinstance(value, Path) else value)
+
+
+def toml_table(table: Mapping[str, Any]) -> list[str]:
+    """Lines for what there is: None and empty lists are left out."""
+    given = {name: value for name, value in table.items() if value not in ((), None)}
+    return [f"{key} = {toml_value(value)}" for key, value in given.items()]
+
+
+def lab_toml(lab: Lab) -> str:
+    """A lab.toml of the lab as a course has it."""
+    names = "id slug title handout files needs given track origin".split()
+    lines = ["# Made from what the course has of the lab.", ""]
+    lines += toml_table({name: getattr(lab, name) for name in names})
+    lines += ["", "[limits]"]
+    lines += toml_table(
+        {n: getattr(lab.limits, n) for n in Limits.__dataclass_fields__}
+    )
+    for part in lab.parts:
+        lines += ["", "[[part]]", *toml_table(asdict(part))]
+    for test in lab.tests:
+        lines += ["", "[[test]]", *toml_table(asdict(test))]
+    return "\n".join(lines) + "\n"
+
+
+# ---- The command ----
+
+
+def table(labs: list[Lab]) -> str:
+    """Lines and hours of each part, of each lab and of all."""
+    rows: list[tuple[str, int]] = []
+    everything = 0
+    for lab in labs:
+        lines = effort(lab)
+        everything += sum(lines.values())
+        rows.append((lab.label, sum(lines.values())))
+        rows += [(f"  {p.id}  {p.title}", lines[p.id]) for p in lab.parts]
+        rows += [(f"     more in {n}", lines[n]) for n in lab.needs if n in lines]
+    rows.append(("All", everything))
+    width = max(len(name) for name, _ in rows)
+    return "\n".join(f"{name:{width}}  {n:5} lines, {hours(n)}" for name, n in rows)
+
+
+def main(arguments: list[str]) -> int:
+    parser = argparse.ArgumentParser(prog="python3 -m labs.course.syllabus")
+    parser.add_argument("what", choices=("effort", "starter"))
+    parser.add_argument("--lab", help="ids with commas (default: all)")
+    parser.add_argument("--track", help="core or full (default: full)")
+    parser.add_argument("--parts", help="such as A,B (default: all of the track)")
+    parser.add_argument("--out", type=Path, help="the starters' folder")
+    given = parser.parse_args(arguments)
+    try:
+        names = given.lab.split(",") if given.lab else []
+        labs = [load_lab(find_lab(name)) for name in names] or all_labs()
+        labs = [chosen(lab, parse(given.track, given.parts)) for lab in labs]
+        if given.what == "effort":
+            print(table(labs))
+            return 0
+        if given.out is None:
+            raise UserError("--out names the folder to write to")
+        given.out.mkdir(parents=True, exist_ok=True)
+        for lab in labs:
+            for name in lab.files:
+                (given.out / name).write_text(starter_of(lab, name), "utf-8")
+    except (UserError, OSError) as error:
+        print(f"syllabus: {error}.", file=sys.stderr)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,93 @@
+# help.awk: what `make help` lists: of each makefile the lines `target: ... ## text`.
+#
+#     awk -v labs='lab1 lab2' -v nodes=lab2 -v hunts= -v drawn=lab1 -f labs/scripts/help.awk Makefile
+#
+# A text may begin with its group in brackets: [course] [store] [check] [change] [measure].
+# The others are commands for labs, which students have too. The last three groups are listed
+# with -v all=1. Targets of several labs, $(nodes:%=trace-%), are listed as that of the first.
+BEGIN {
+    list["labs"] = labs
+    list["nodes"] = nodes
+    list["hunts"] = hunts
+    list["drawn"] = drawn
+    of_all = split(labs, unused, " ")
+    groups = split("lab course store check change measure", group, " ")
+    title["lab"] = "Labs: " labs
+    title["course"] = "Course"
+    title["store"] = "The store"
+    title["check"] = "Check the kit"
+    title["change"] = "Change and install the kit"
+    title["measure"] = "Measure"
+    if (!all)
+        groups = 3
+}
+!/^[$a-z][^=]*:.*## / && !/^\$\([a-z]*:%=[a-z]*-%\):.*## / { next }
+# A package's own target, which the project has too.
+project && FILENAME == "Makefile" && /^test:/ { next }
+{
+    target = $0
+    text = $0
+    sub(/.*## /, "", text)
+    of = "lab"
+    if (text ~ /^\[[a-z]+\] /) {
+        of = substr(text, 2, index(text, "]") - 2)
+        sub(/^\[[a-z]+\] /, "", text)
+    }
+    if (target ~ /^\$\(/) {
+        name = target
+        sub(/^\$\([a-z]*:%=/, "", name)
+        sub(/-%\).*/, "", name)
+        which = substr(target, 3)
+        sub(/:.*/, "", which)
+        count = split(list[which], found, " ")
+        if (count == 0)
+            next
+        target = name "-" found[1]
+        if (count > 1 && count < of_all) {
+            text = text " (" found[1]
+            for (i = 2; i <= count; i++)
+                text = text ", " found[i]
+            text = text ")"
+        }
+    } else {
+        sub(/:.*/, "", target)
+    }
+    lines[of] = lines[of] wrapped(sprintf("  make %-16s ", target), text)
+}
+END {
+    for (i = 1; i <= groups; i++) {
+        if (lines[group[i]] == "")
+            continue
+        if (project)
+            print (i > 1 ? "\n" : "") title[group[i]]
+        printf "%s", lines[group[i]]
+        if (i == 1 && project && "SHOWN" in ENVIRON)
+            options()
+    }
+    if (!project && "SHOWN" in ENVIRON)
+        options()
+    if (project && !all)
+        print "\nmake help ALL=1 lists also the commands that check, change and measure the kit."
+}
+# A line of up to 100 characters, and what is left in the lines below it.
+function wrapped(line, text,    count, word, i, made) {
+    count = split(text, word, " ")
+    line = line word[1]
+    for (i = 2; i <= count; i++) {
+        if (length(line " " word[i]) > 100) {
+            made = made line "\n"
+            line = sprintf("%23s", "")
+        }
+        line = line " " word[i]
+    }
+    return made line "\n"
+}
+function options() {
+    print ""
+    print "  T=Suite.Test SEED=0x1 CASE=7   run one test, with one seed, as one case"
+    print "  PART=A                         run the tests of one part"
+    print "  SRC=folder                     test the files in this folder (now: " ENVIRON["SHOWN"] ")"
+    print "  JOBS=1                         use this many cores instead of all"
+    if (nodes != "")
+        print "  NEMESIS=file                   run a script of faults in the cluster (tests/nemesis)"
+}

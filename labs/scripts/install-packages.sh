@@ -1,0 +1,85 @@
+#!/bin/sh
+# install-packages.sh: installs the Debian packages of some sections of
+# packages.txt that are missing.
+#
+#     sh labs/scripts/install-packages.sh [--check|--list] student|debug|figures|judges|instructor|maintainer|routing|fresh ...
+#
+# Does nothing when all are there. Where it cannot install (not Debian, neither
+# root nor sudo), it names what is missing and ends with status 1. --check never
+# installs, and --list prints what the sections have.
+set -u
+mode=install
+case ${1:-} in --*)
+    mode=${1#--}
+    shift
+    ;;
+esac
+: "${1:?usage: install-packages.sh SECTION...}"
+list=$(dirname "$0")/../packages.txt
+
+wanted=$(awk -v sections=" $* " '
+    /^#/ || NF == 0 { next }
+    /^\[/ { on = index(sections, " " substr($1, 2, length($1) - 2) " "); next }
+    on && !seen[$1]++ { print $1 }' "$list")
+if [ -z "$wanted" ]; then
+    echo "install-packages.sh: packages.txt has no section [$*]" >&2
+    exit 1
+fi
+if [ "$mode" = list ]; then
+    echo "$wanted"
+    exit
+fi
+if ! command -v dpkg-query >/dev/null; then
+    missing=
+    for tool in gcc g++ make binutils; do
+        case " $(echo $wanted) " in *" $tool "*) ;; *) continue ;; esac
+        [ "$tool" != binutils ] || tool=objcopy
+        command -v "$tool" >/dev/null || missing="$missing $tool"
+    done
+    [ "$mode$missing" != check ] || exit 0
+    echo "This is not Debian, so nothing is installed for you. Needed are the" \
+        "equivalents of these Debian packages:" $wanted >&2
+    [ -z "$missing" ] && exit 0
+    echo "Missing programs:$missing" >&2
+    exit 1
+fi
+
+# make -j may ask for two groups at once; they take turns. Another program that
+# holds apt's lock is waited for, five minutes.
+exec 9<"$list"
+[ "$mode" = install ] && command -v flock >/dev/null && flock 9
+there=$(dpkg-query -W -f '${Package}=${db:Status-Status} ' $wanted 2>/dev/null)
+missing=
+for package in $wanted; do
+    case " $there" in *" $package=installed "*) ;; *) missing="$missing $package" ;; esac
+done
+[ -z "$missing" ] && exit 0
+
+sudo=sudo
+[ "$(id -u)" -ne 0 ] || sudo=
+may_install() {
+    [ "$mode" = install ] || return
+    [ -z "$sudo" ] || { command -v sudo && { true </dev/tty || sudo -n true; }; }
+}
+if ! (may_install) >/dev/null 2>&1; then
+    echo "These Debian packages are missing:$missing. Install them with:" \
+        "${sudo:+sudo }apt-get install$missing" >&2
+    exit 1
+fi
+echo "Installing:$missing"
+export DEBIAN_FRONTEND=noninteractive
+# The lists may never have been fetched, or be too old: then fetch and retry.
+install() {
+    $sudo env DEBIAN_FRONTEND=noninteractive \
+        apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends $missing >"$log" 2>&1
+}
+log=$(mktemp)
+trap 'rm -f "$log"' EXIT
+if ! install; then
+    $sudo apt-get update -qq >>"$log" 2>&1
+    if ! install; then
+        cat "$log" >&2
+        echo "apt-get could not install:$missing (its words are above)." >&2
+        exit 1
+    fi
+fi

@@ -1,0 +1,163 @@
+#include "harness/cases/shrink.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace judge
+{
+
+namespace
+{
+
+class Shrinker
+{
+  public:
+    Shrinker(std::vector<uint64_t> best, int attempts,
+             const std::function<bool(std::vector<uint64_t> &)> &fails)
+        : best_(std::move(best)), attempts_(attempts), fails_(fails)
+    {
+    }
+
+    std::vector<uint64_t> Run(int *steps)
+    {
+        bool better = true;
+
+        while (better && attempts_ > 0) {
+            better = false;
+            better |= Cut();
+            better |= Drop();
+            better |= Zero();
+            better |= Lower();
+            better = better || LowerAndDrop();
+        }
+        *steps = steps_;
+        return best_;
+    }
+
+  private:
+    static bool Simpler(const std::vector<uint64_t> &a,
+                        const std::vector<uint64_t> &b)
+    {
+        return a.size() != b.size() ? a.size() < b.size() : a < b;
+    }
+
+    // Takes the candidate if it fails and what it really used is simpler.
+    bool Try(std::vector<uint64_t> candidate)
+    {
+        while (!candidate.empty() && candidate.back() == 0)
+            candidate.pop_back();
+        if (attempts_ <= 0 || !Simpler(candidate, best_))
+            return false;
+        attempts_--;
+        if (!fails_(candidate))
+            return false;
+        while (!candidate.empty() && candidate.back() == 0)
+            candidate.pop_back();
+        if (!Simpler(candidate, best_))
+            return false;
+        best_ = std::move(candidate);
+        steps_++;
+        return true;
+    }
+
+    bool Cut()
+    {
+        bool better = false;
+
+        for (size_t keep = 0; keep < best_.size() && attempts_ > 0;
+             keep = keep * 2 + 1)
+            better |=
+                Try({best_.begin(), best_.begin() + static_cast<long>(keep)});
+        return better;
+    }
+
+    // Takes out runs of choices, long ones first, from the back.
+    bool Drop()
+    {
+        bool better = false;
+
+        for (size_t size = 16; size >= 1; size /= 2)
+            for (size_t end = best_.size(); end >= size && attempts_ > 0;) {
+                std::vector<uint64_t> candidate = best_;
+                const auto first =
+                    candidate.begin() + static_cast<long>(end - size);
+
+                candidate.erase(first, first + static_cast<long>(size));
+                if (Try(candidate)) {
+                    better = true;
+                    end = std::min(end, best_.size());
+                } else {
+                    end--;
+                }
+            }
+        return better;
+    }
+
+    bool Zero()
+    {
+        bool better = false;
+
+        for (size_t i = 0; i < best_.size() && attempts_ > 0; i++) {
+            std::vector<uint64_t> candidate = best_;
+
+            if (candidate[i] == 0)
+                continue;
+            candidate[i] = 0;
+            better |= Try(candidate);
+        }
+        return better;
+    }
+
+    // Brings single numbers down, by big steps and then by small ones.
+    bool Lower()
+    {
+        bool better = false;
+
+        for (size_t i = 0; i < best_.size() && attempts_ > 0; i++)
+            for (uint64_t step = best_[i]; step > 0; step /= 2)
+                while (i < best_.size() && best_[i] >= step && attempts_ > 0) {
+                    std::vector<uint64_t> candidate = best_;
+
+                    candidate[i] -= step;
+                    if (!Try(candidate))
+                        break;
+                    better = true;
+                }
+        return better;
+    }
+
+    // A choice that says how many things follow goes down by one, and the
+    // choices of one thing go with it.
+    bool LowerAndDrop()
+    {
+        for (size_t i = 0; i < best_.size(); i++)
+            for (size_t size = 1; size <= 4 && best_[i] > 0; size++)
+                for (size_t at = i + 1;
+                     at + size <= best_.size() && attempts_ > 0; at++) {
+                    std::vector<uint64_t> candidate = best_;
+                    const auto first =
+                        candidate.begin() + static_cast<long>(at);
+
+                    candidate[i]--;
+                    candidate.erase(first, first + static_cast<long>(size));
+                    if (Try(candidate))
+                        return true;
+                }
+        return false;
+    }
+
+    std::vector<uint64_t> best_;
+    int attempts_, steps_ = 0;
+    const std::function<bool(std::vector<uint64_t> &)> &fails_;
+};
+
+} // namespace
+
+std::vector<uint64_t>
+Shrink(std::vector<uint64_t> choices, int attempts, int *steps,
+       const std::function<bool(std::vector<uint64_t> &)> &fails)
+{
+    return Shrinker(std::move(choices), attempts, fails).Run(steps);
+}
+
+} // namespace judge

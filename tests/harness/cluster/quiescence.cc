@@ -1,0 +1,123 @@
+#include "harness/cluster/quiescence.h"
+
+#include "harness/api/placement_model.h"
+#include "harness/api/stored_hints.h"
+#include "harness/cluster/node_store.h"
+#include "harness/scenario/real_stage.h"
+#include "harness/scenario/replicas.h"
+
+extern "C" {
+#include "dynamo/gossip.h"
+}
+
+#include <algorithm>
+#include <set>
+
+namespace judge
+{
+
+bool Agreement::Reached() const
+{
+    return hints == 0 && views == 1 &&
+           finding.verdict == Finding::Verdict::Holds;
+}
+
+std::string Agreement::Show() const
+{
+    std::string text = Count(hints, "hint") + " not yet home; of " +
+                       Count(keys, "key") + " all replicas agree";
+
+    if (views > 1)
+        text += "; there are " + std::to_string(views) +
+                " different views of membership";
+    if (finding.verdict != Finding::Verdict::Holds)
+        text += " but: " + finding.text;
+    return text;
+}
+
+namespace
+{
+
+// The sets that a node holds as an owner. Only the reference's layout of the store is known, so
+// a hosted node is asked about each of `keys` instead.
+Content SetsOf(const RealCluster &cluster, node_id node, const Content &store,
+               const std::vector<std::string> &keys)
+{
+    Content sets;
+
+    if (!cluster.Setup().node.empty())
+        return HeldIn(store);
+    const std::vector<KeyCopy> replicas =
+        ReplicasIn(SetupOfNode(cluster, node), store, keys);
+    for (size_t i = 0; i < keys.size(); i++)
+        if (!replicas[i].encoded.empty())
+            sets[keys[i]] = replicas[i].encoded;
+    return sets;
+}
+
+Agreement Look(const RealCluster &cluster, const std::vector<node_id> &members,
+               const std::vector<std::string> &keys)
+{
+    const Placement placement(cluster.Setup().ring, members);
+    const std::string view_key(1, static_cast<char>(GOSSIP_VIEW_KEY));
+    std::map<std::string, std::vector<uint32_t>> owners;
+    std::set<std::string> views;
+    Agreement agreement;
+
+    for (const node_id node : cluster.Nodes()) {
+        const Content store = ReadStore(cluster.StoreFolder(node));
+        const auto view = store.find(view_key);
+
+        views.insert(view == store.end() ? "" : view->second);
+        agreement.hints += HintsIn(store);
+        agreement.stores[node] = SetsOf(cluster, node, store, keys);
+        for (const auto &[key, set] : agreement.stores[node])
+            if (owners.count(key) == 0)
+                owners[key] = placement.Owners(key, cluster.Setup().n);
+    }
+    agreement.keys = owners.size();
+    agreement.views = views.size();
+    agreement.finding = Converged(agreement.stores, owners);
+    return agreement;
+}
+
+// A replica on a node that does not own its key; nothing if there is none.
+std::string Misplaced(const Agreement &agreement, const Placement &placement,
+                      size_t n)
+{
+    for (const auto &[node, store] : agreement.stores)
+        for (const auto &[key, set] : store) {
+            const std::vector<node_id> owners = placement.Owners(key, n);
+
+            if (std::count(owners.begin(), owners.end(), node) == 0)
+                return "node " + std::to_string(node) + " holds \"" + key +
+                       "\", of which it is no owner";
+        }
+    return "";
+}
+
+} // namespace
+
+Agreement LookAtAgreement(const RealCluster &cluster)
+{
+    return Look(cluster, cluster.Nodes(), {});
+}
+
+Agreement LookAtAgreement(const RealCluster &cluster,
+                          const std::vector<node_id> &members,
+                          const std::vector<std::string> &keys)
+{
+    Agreement agreement = Look(cluster, members, keys);
+    const std::string misplaced = Misplaced(
+        agreement, {cluster.Setup().ring, members}, cluster.Setup().n);
+
+    if (agreement.finding.verdict == Finding::Verdict::Holds &&
+        !misplaced.empty())
+        agreement.finding = Broken(
+            "what a node holds of keys that are not its own any more goes to "
+            "their owners",
+            misplaced);
+    return agreement;
+}
+
+} // namespace judge

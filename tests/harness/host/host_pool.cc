@@ -1,0 +1,81 @@
+#include "harness/host/host_pool.h"
+
+#include "harness/host/fork_server.h"
+#include "harness/report/verdict_printer.h"
+
+#include <utility>
+#include <vector>
+
+namespace judge
+{
+namespace
+{
+
+std::shared_ptr<Session> idle, second;
+std::vector<std::function<void()>> ends;
+unsigned fill_of_hosts = 0xa5;
+
+} // namespace
+
+std::shared_ptr<Session> TakeHost(bool fresh)
+{
+    std::shared_ptr<Session> host = std::move(idle);
+
+    idle.reset();
+    if (fresh || host == nullptr)
+        host = std::make_shared<Session>(TheLab().limits);
+    host->ForgetSteps();
+    return host;
+}
+
+void KeepHost(const std::shared_ptr<Session> &host)
+{
+    idle = host;
+}
+
+std::shared_ptr<Session> SecondHost(unsigned fill)
+{
+    HostLimits limits = TheLab().limits;
+
+    limits.fill = fill;
+    if (second == nullptr)
+        second = std::make_shared<Session>(limits);
+    second->ForgetSteps();
+    return second;
+}
+
+void DropSecondHost()
+{
+    second.reset();
+}
+
+void EndHosts()
+{
+    idle.reset();
+    second.reset();
+    for (const auto &action : ends)
+        action();
+}
+
+void AtEndOfHosts(std::function<void()> action)
+{
+    ends.push_back(std::move(action));
+}
+
+void EndProcesses()
+{
+    EndHosts();
+    Nursery::EndAll();
+}
+
+unsigned FillOfHosts()
+{
+    return fill_of_hosts;
+}
+
+void FillHostsWith(unsigned fill)
+{
+    fill_of_hosts = fill;
+}
+
+} // namespace judge

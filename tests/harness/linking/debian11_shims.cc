@@ -1,0 +1,100 @@
+// debian11_shims.cc: what compiled tests use and the libraries of 2020 (Debian 11) lack.
+// Students link these tests with their nodes, against the libraries that they have.
+#include <cstdarg>
+#include <exception>
+#include <fcntl.h>
+#include <ios>
+#include <new>
+#include <sys/single_threaded.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+// ---- For tests that were compiled on Debian 12 or later ----
+
+// Not from its header, which says that it throws nothing: then it could not be weak.
+extern "C" __attribute__((weak)) int stat(const char *path, struct stat *status)
+{
+    return static_cast<int>(syscall(SYS_newfstatat, AT_FDCWD, path, status, 0));
+}
+
+// 0 is always right, and a little slower.
+__attribute__((weak)) char __libc_single_threaded = 0;
+
+namespace std
+{
+
+__attribute__((weak)) void __throw_bad_array_new_length()
+{
+    throw bad_array_new_length();
+}
+
+} // namespace std
+
+// ---- For tests that were compiled on Debian 13 or later ----
+
+// The newer C++ library opens std::cout by itself, and has this function to show that it
+// does. With an older one, the object below opens it before other constructors run.
+namespace std
+{
+
+__attribute__((weak)) void ios_base_library_init()
+{
+}
+
+} // namespace std
+
+static std::ios_base::Init streams __attribute__((init_priority(101)));
+
+extern "C" {
+
+__attribute__((weak, noreturn)) void __cxa_call_terminate(void *) noexcept
+{
+    std::terminate();
+}
+
+// The functions of C23 also read numbers that begin with 0b. The headers give their names
+// to the older functions, so these are declared by their symbols.
+long older_strtol(const char *, char **, int) __asm__("strtol");
+long long older_strtoll(const char *, char **, int) __asm__("strtoll");
+unsigned long older_strtoul(const char *, char **, int) __asm__("strtoul");
+unsigned long long older_strtoull(const char *, char **,
+                                  int) __asm__("strtoull");
+int older_vsscanf(const char *, const char *,
+                  va_list) __asm__("__isoc99_vsscanf");
+
+__attribute__((weak)) long __isoc23_strtol(const char *text, char **end,
+                                           int base)
+{
+    return older_strtol(text, end, base);
+}
+
+__attribute__((weak)) long long __isoc23_strtoll(const char *text, char **end,
+                                                 int base)
+{
+    return older_strtoll(text, end, base);
+}
+
+__attribute__((weak)) unsigned long __isoc23_strtoul(const char *text,
+                                                     char **end, int base)
+{
+    return older_strtoul(text, end, base);
+}
+
+__attribute__((weak)) unsigned long long __isoc23_strtoull(const char *text,
+                                                           char **end, int base)
+{
+    return older_strtoull(text, end, base);
+}
+
+__attribute__((weak)) int __isoc23_sscanf(const char *text, const char *format,
+                                          ...)
+{
+    va_list places;
+
+    va_start(places, format);
+    const int count = older_vsscanf(text, format, places);
+    va_end(places);
+    return count;
+}
+
+} // extern "C"

@@ -1,0 +1,12 @@
+// unit_trials.cc: what runs tests, compiled as one.
+#include "harness/api/contract_checks.cc"
+#include "harness/api/graded_test.cc"
+#include "harness/api/null_calls.cc"
+#include "harness/api/student_object.cc"
+#include "harness/host/host_pool.cc"
+#include "harness/report/failure_files.cc"
+#include "harness/report/failure_report.cc"
+#include "harness/runner/gtest_registration.cc"
+#include "harness/runner/previous_results.cc"
+#include "harness/runner/runner.cc"
+#include "harness/runner/workers.cc"

@@ -1,0 +1,378 @@
+#include "harness/report/failure_report.h"
+
+#include "harness/base/bytes.h"
+#include "harness/base/columns.h"
+#include "harness/base/options.h"
+#include "harness/host/crash_diagnosis.h"
+#include "harness/report/failure_timeline.h"
+#include "harness/report/verdict_printer.h"
+#include "harness/script/fault_script.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstddef>
+#include <cstdio>
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+namespace judge
+{
+namespace
+{
+
+// The rule that was broken when it is not the one that the test is about.
+std::string GeneralRule(const std::string &kind)
+{
+    if (kind == "nondeterminism")
+        return "A node depends only on its messages, clock and random numbers: "
+               "the same input gives the same run.";
+    if (kind == "leak")
+        return "All allocated memory is freed, at the latest when everything "
+               "is closed.";
+    if (kind == "sanitizer")
+        return "Code uses only its own memory, and does nothing that C leaves "
+               "undefined.";
+    if (kind == "hang")
+        return "Every call returns.";
+    if (kind == "exit" || kind == "crash")
+        return "Every call returns, with any arguments that the contract "
+               "allows.";
+    if (kind == "flood" || kind == "channel" || kind == "forbidden")
+        return "Student code does no I/O, except a few lines of printf while "
+               "you debug.";
+    if (kind == "memory")
+        return "The memory in use is in proportion to the data that is kept.";
+    return "";
+}
+
+// One is a sentence, the other its words.
+bool SaysTheSame(const std::string &rule, const std::string &words)
+{
+    return rule.size() == words.size() + 1 && !words.empty() &&
+           std::tolower(static_cast<unsigned char>(rule[0])) == words[0] &&
+           rule.compare(1, words.size() - 1, words, 1) == 0;
+}
+
+// Students read the handout as a page.
+std::string HandoutPage()
+{
+    std::string path = TheLab().handout;
+
+    if (path.size() > 3 && path.compare(path.size() - 3, 3, ".md") == 0)
+        path.replace(path.size() - 3, 3, ".html");
+    return path;
+}
+
+std::string Indented(const std::string &text)
+{
+    std::string out;
+
+    for (const char c : text) {
+        out += c;
+        if (c == '\n')
+            out += "            ";
+    }
+    while (!out.empty() && (out.back() == ' ' || out.back() == '\n'))
+        out.pop_back();
+    return out + "\n";
+}
+
+// A call or an answer; its lines stand below each other.
+std::string Below(const std::string &words)
+{
+    constexpr size_t kMost = 400; // of a line
+    std::istringstream in(Printable(words));
+    std::string text;
+
+    for (std::string line; std::getline(in, line);) {
+        if (line.size() > kMost)
+            line = line.substr(0, kMost - 3) + "...";
+        text += (text.empty() ? "" : "\n" + std::string(13, ' ')) + line;
+    }
+    return text;
+}
+
+std::string StepsInWords(const std::vector<Step> &steps)
+{
+    // All of a short story; of a long one the beginning and the end, if that
+    // leaves out more than it takes to say so.
+    constexpr size_t kHead = 14, kTail = 14, kFew = 10;
+    std::string text;
+
+    for (size_t i = 0; i < steps.size(); i++) {
+        const Step &step = steps[i];
+        char number[32];
+
+        if (steps.size() > kHead + kTail + kFew && i == kHead) {
+            text += "            ... " +
+                    std::to_string(steps.size() - kHead - kTail) +
+                    " more steps ...\n";
+            i = steps.size() - kTail - 1;
+            continue;
+        }
+        std::snprintf(number, sizeof number, "%7zu  ", i + 1);
+        const std::string answer = Below(step.answer);
+        text += "  " + std::string(number) + Below(step.call);
+        if (answer != " ")
+            text += answer.empty() ? "  -> no answer" : "  -> " + answer;
+        text += "\n";
+    }
+    return text;
+}
+
+std::string Source()
+{
+    const std::string &source = TheOptions().source;
+
+    return source.empty() || source == "starter" ? "" : " SRC=" + source;
+}
+
+std::string Shifted(const std::string &lines)
+{
+    std::string text, line;
+    std::istringstream in(lines);
+
+    while (std::getline(in, line))
+        text += (line.empty() ? "" : "    ") + line + "\n";
+    return text;
+}
+
+// Each sentence begins a line. What stands in quotes is no sentence.
+std::string InSentences(const std::string &first, const std::string &text)
+{
+    std::string out, sentence;
+    bool quoted = false;
+    const auto end = [&] {
+        if (!sentence.empty())
+            out += Paragraph(
+                out.empty() ? first : std::string(first.size(), ' '), sentence);
+        sentence.clear();
+    };
+
+    for (size_t i = 0; i < text.size(); i++) {
+        quoted ^= text[i] == '"';
+        if (text[i] == '\n') {
+            end();
+            quoted = false;
+            continue;
+        }
+        if (text[i] == ' ' && sentence.empty())
+            continue;
+        sentence += text[i];
+        if (!quoted && text.compare(i, 2, ". ") == 0)
+            end();
+    }
+    if (!out.empty() && !sentence.empty() && sentence.back() != '.' &&
+        sentence.back() != ')')
+        sentence += '.';
+    end();
+    return out;
+}
+
+std::string Printed(const Outcome &outcome)
+{
+    const std::string &printed = outcome.session->Printed();
+
+    if (outcome.violation->kind != "expectation" || printed.empty())
+        return "";
+    return "  Printed   " + Indented(Tail(printed, 12));
+}
+
+} // namespace
+
+FailureReport::FailureReport(const TrialInfo &info, uint64_t seed)
+    : info_(info), name_(std::string(info.suite) + "." + info.name),
+      seed_(seed), files_(name_)
+{
+}
+
+std::string FailureReport::Text(uint64_t number, int simplified,
+                                const Outcome &outcome) const
+{
+    return outcome.trace.empty() ? TextOfCalls(number, simplified, outcome)
+                                 : TextOfRun(number, simplified, outcome);
+}
+
+std::string FailureReport::Brief(const Violation &violation)
+{
+    return "  Seen      " + Indented(violation.seen);
+}
+
+std::string FailureReport::NothingFound(uint64_t runs) const
+{
+    return Paragraph("  Rule      ", info_.rule) + "            (" +
+           HandoutPage() + "#" + Anchor() + ")\n" +
+           InSentences("  Seen      ",
+                       "none of the " + std::to_string(runs) +
+                           " runs broke it. Another SEED makes others. The "
+                           "handout says whether a right program can break "
+                           "it") +
+           "  Again     " + Command("test", 0) + "\n";
+}
+
+std::string FailureReport::TraceHead(uint64_t number) const
+{
+    nlohmann::ordered_json head;
+
+    head["test"] = name_;
+    head["rule"] = info_.rule;
+    head["seed"] = Hex(seed_);
+    head["case"] = number;
+    head["lab"] = TheLab().id;
+    head["page"] = HandoutPage() + "#" + Anchor();
+    const std::string text = head.dump();
+    return "," + text.substr(1, text.size() - 2);
+}
+
+std::string FailureReport::TextOfCalls(uint64_t number, int simplified,
+                                       const Outcome &outcome) const
+{
+    const Violation &violation = *outcome.violation;
+    const std::vector<Step> &steps = outcome.session->Steps();
+    std::string text =
+        "  Rule      " + Indented(Rule(violation)) + Place(violation);
+
+    if (!steps.empty())
+        text += "  Steps\n" + StepsInWords(steps);
+    if (!violation.expected.empty())
+        text += "  Expected  " + Indented(violation.expected);
+    text += "  Seen      " + Indented(violation.seen) + Printed(outcome);
+    if (simplified > 0)
+        text += Found(number, simplified) + "; these steps are what is left.\n";
+    return text + Commands(number, outcome);
+}
+
+// First what is wrong, then how it came to that.
+std::string FailureReport::TextOfRun(uint64_t number, int simplified,
+                                     const Outcome &outcome) const
+{
+    // Nothing that happened explains a leak, so a few lines will do.
+    constexpr size_t kLines = 38, kLinesOfALeak = 12;
+    const Violation &violation = *outcome.violation;
+    const RunStory story = StoryOfRun(
+        outcome.trace, violation.expected,
+        violation.kind == "leak" ? kLinesOfALeak : kLines, kColumns - 4);
+    std::string text =
+        Paragraph("  Rule      ", Rule(violation)) + Place(violation);
+
+    if (story.broken_rule && !SaysTheSame(info_.rule, violation.expected))
+        text += Paragraph("  Broken    ", violation.expected);
+    else if (!story.broken_rule && !violation.expected.empty())
+        text += Paragraph("  Expected  ", violation.expected);
+    // Messages that are not the judge's own have a layout of their own.
+    text += violation.kind == "expectation"
+                ? InSentences("  Seen      ", violation.seen)
+                : "  Seen      " + Indented(violation.seen);
+    text += Printed(outcome);
+    if (!story.operations.empty())
+        text += "\n" + Shifted(story.operations) + "\n";
+    text += "  What happened\n" + Shifted(story.run) +
+            Paragraph("    ", story.left_out);
+    if (simplified > 0)
+        text += Paragraph("  Found     ", Found(number, simplified).substr(12) +
+                                              ". " + story.length);
+    return text + Faults(number, simplified, outcome) +
+           Commands(number, outcome) + files_.SaveTrace(outcome.trace);
+}
+
+std::string FailureReport::Rule(const Violation &violation) const
+{
+    const std::string general = GeneralRule(violation.kind);
+
+    return general.empty() ? info_.rule : general;
+}
+
+std::string FailureReport::Place(const Violation &violation) const
+{
+    return "            (" + HandoutPage() + "#" +
+           (GeneralRule(violation.kind).empty() ? Anchor()
+                                                : "rules-of-the-house") +
+           ")\n";
+}
+
+// Where the handout explains this test's part.
+std::string FailureReport::Anchor() const
+{
+    if (info_.hunt != nullptr)
+        return info_.hunt;
+    const auto test = TheLab().tests.find(name_);
+
+    if (test != TheLab().tests.end())
+        for (const Part &part : TheLab().parts)
+            if (part.id == test->second.part)
+                return part.anchor;
+    return "";
+}
+
+std::string FailureReport::Found(uint64_t number, int simplified) const
+{
+    return (DrawnInScript(name_) != nullptr ? "  Found     by the script"
+            : info_.turns > 0
+                ? "  Found     by trying possible orders of events, the "
+                  "simplest first"
+                : "  Found     in random case " + std::to_string(number)) +
+           std::string(", then made simpler ") + std::to_string(simplified) +
+           (simplified == 1 ? " time" : " times");
+}
+
+// What befell the cluster, if it is short, and the command that repeats it.
+std::string FailureReport::Faults(uint64_t number, int simplified,
+                                  const Outcome &outcome) const
+{
+    constexpr std::ptrdiff_t kLines = 8;
+    const std::string margin(12, ' ');
+    const std::ptrdiff_t lines =
+        std::count(outcome.faults.begin(), outcome.faults.end(), '\n');
+    std::string text;
+
+    if (!outcome.draws_faults || lines == 0) {
+        files_.Remove(".nemesis");
+        return "";
+    }
+    if (lines <= kLines) {
+        std::istringstream in(outcome.faults);
+
+        for (std::string line; std::getline(in, line);)
+            text += (text.empty() ? "  Faults    " : margin) + line + "\n";
+    }
+    const std::string again = "make test-" + TheLab().id + " T=" + name_ +
+                              " NEMESIS=" + files_.Path(".nemesis") + Source();
+    const std::string origin =
+        "SEED=" + Hex(seed_) + " CASE=" + std::to_string(number) +
+        (TheNemesis() != nullptr ? " NEMESIS=" + TheNemesis()->file : "") +
+        (simplified > 0 ? ", made simpler" : "");
+    if (!files_.SaveFaults(outcome, origin, again))
+        return text;
+    if (text.empty())
+        text = "  Faults    " + std::to_string(lines) + " lines\n";
+    return text + margin + "(" + again + "\n" + margin + " does them again)\n";
+}
+
+std::string FailureReport::Commands(uint64_t number,
+                                    const Outcome &outcome) const
+{
+    return "  Again     " + Command("test", number) + "\n" +
+           (files_.SaveCalls(*outcome.session)
+                ? "  Debug     " + Command("debug", number) + "\n"
+                : "");
+}
+
+// The command that does the same again.
+std::string FailureReport::Command(const std::string &target,
+                                   uint64_t number) const
+{
+    std::string text =
+        "make " +
+        (info_.hunt != nullptr && target == "test" ? "search" : target) + "-" +
+        TheLab().id + " T=" + name_;
+
+    if (info_.cases > 0 && DrawnInScript(name_) == nullptr)
+        text += " SEED=" + Hex(seed_) + " CASE=" + std::to_string(number);
+    else if (info_.race && TheOptions().seed_given && !TheOptions().race)
+        text += " SEED=" + Hex(seed_);
+    if (TheNemesis() != nullptr)
+        text += " NEMESIS=" + TheNemesis()->file;
+    return text + Source();
+}
+
+} // namespace judge

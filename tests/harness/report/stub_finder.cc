@@ -1,0 +1,170 @@
+#include "harness/report/stub_finder.h"
+
+#include "harness/base/options.h"
+#include "harness/base/regex.h"
+
+#include <cctype>
+#include <fstream>
+#include <map>
+#include <set>
+#include <vector>
+
+namespace judge
+{
+namespace
+{
+
+// Longer lines are no code that a person wrote.
+constexpr size_t kLineMost = 1000;
+
+struct Function {
+    Place place;
+    bool is_static = false, is_stub = false;
+    // In the order of the text, those in the C library too.
+    std::vector<std::string> calls;
+};
+
+struct Code {
+    std::vector<Function> functions;
+    std::map<std::string, Place> opens; // of each program, by its name
+};
+
+// Each name that is followed by "(".
+void AddCalls(const std::string &line, std::vector<std::string> *calls)
+{
+    std::string name;
+
+    for (const char letter : line) {
+        if (std::isalnum(static_cast<unsigned char>(letter)) || letter == '_') {
+            name += letter;
+            continue;
+        }
+        if (letter == '(' && !name.empty())
+            calls->push_back(name);
+        name.clear();
+    }
+}
+
+// The word after ".member = " in an initialiser, without quotes.
+std::string Assigned(const std::string &line, const std::string &member)
+{
+    const auto word = Match(line, ("[.]" + member + R"( = "?(\w+))").c_str());
+
+    return word.empty() ? "" : word[1];
+}
+
+// The functions in the files that the host was built from, which build-host.sh lists. A stub
+// returns DYN_ETODO somewhere. Labels, declarations and comments are not told apart from code
+// with certainty: at worst, a student is sent to another unwritten function.
+Code ReadCode()
+{
+    std::ifstream sources = NextToHost("sources");
+    Code code;
+    std::vector<Function> &functions = code.functions;
+
+    for (std::string path; std::getline(sources, path);) {
+        std::ifstream source(path);
+        const std::string file = path.substr(path.rfind('/') + 1);
+        std::string program;
+
+        functions.push_back(
+            {{"", file}, false, false, {}}); // whatever comes before the first
+        for (std::string line; std::getline(source, line);) {
+            if (line.size() > kLineMost)
+                continue;
+            const auto head = Match(line, R"(^[A-Za-z_].*[ *](\w+)\()");
+
+            if (!head.empty()) {
+                const bool is_static = line.rfind("static ", 0) == 0;
+
+                functions.push_back({{head[1], file}, is_static, false, {}});
+                continue;
+            }
+            if (line.find(".name = ") != std::string::npos)
+                program = Assigned(line, "name");
+            if (line.find(".open = ") != std::string::npos)
+                code.opens[program] = {Assigned(line, "open"), file};
+            Function &function = functions.back();
+            function.is_stub |=
+                line.find(" return DYN_ETODO;") != std::string::npos;
+            AddCalls(line, &function.calls);
+        }
+    }
+    return code;
+}
+
+// Read once: many tests can wait for a function.
+const Code &TheCode()
+{
+    static const Code code = ReadCode();
+
+    return code;
+}
+
+// The declarations and definitions of a name. Several files may each have a static function
+// of that name, so those in the place's file hide the others.
+std::vector<const Function *> Named(const Place &place)
+{
+    std::vector<const Function *> all, here;
+
+    for (const Function &function : TheCode().functions) {
+        if (function.place.function != place.function)
+            continue;
+        all.push_back(&function);
+        if (function.is_static && function.place.file == place.file)
+            here.push_back(&function);
+    }
+    return here.empty() ? all : here;
+}
+
+// Depth first, so that it is the stub which the student's code meets first.
+const Function *FindStub(const Place &place, std::set<const Function *> *seen)
+{
+    for (const Function *function : Named(place)) {
+        if (!seen->insert(function).second)
+            continue;
+        if (function->is_stub)
+            return function;
+        for (const std::string &called : function->calls)
+            if (const Function *stub =
+                    FindStub({called, function->place.file}, seen))
+                return stub;
+    }
+    return nullptr;
+}
+
+} // namespace
+
+std::ifstream NextToHost(const char *name)
+{
+    const std::string &host = TheOptions().host;
+
+    return std::ifstream(host.substr(0, host.rfind('/') + 1) + name);
+}
+
+Place StubBehind(const Place &function)
+{
+    std::set<const Function *> seen;
+    const Function *stub = FindStub(function, &seen);
+
+    return stub != nullptr ? stub->place : function;
+}
+
+Place StubOfProgram(const std::string &name)
+{
+    const auto open = TheCode().opens.find(name);
+
+    if (open == TheCode().opens.end() || open->second.function.empty())
+        return FirstStub();
+    return StubBehind(open->second);
+}
+
+Place FirstStub()
+{
+    for (const Function &function : TheCode().functions)
+        if (function.is_stub && !function.place.function.empty())
+            return function.place;
+    return {};
+}
+
+} // namespace judge

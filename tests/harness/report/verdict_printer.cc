@@ -1,0 +1,290 @@
+#include "harness/report/verdict_printer.h"
+
+#include "harness/api/graded_test.h"
+#include "harness/base/columns.h"
+#include "harness/base/options.h"
+#include "harness/host/host_pool.h"
+#include "harness/report/todo_list.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <cinttypes>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <nlohmann/json.hpp>
+#include <sstream>
+#include <stdexcept>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+LabFile lab;
+std::FILE *results = nullptr;
+std::map<std::string, std::pair<double, double>> points; // part: got, of
+int passed = 0, failed = 0, broken = 0, hunts = 0;
+int todos = 0; // of those that failed: not written yet
+Unwritten unwritten;
+int stories = 0;            // told so far
+constexpr int kStories = 5; // told in full
+std::map<std::string, std::string>
+    memory_errors; // place: the test that told it
+
+bool Colour()
+{
+    static const bool terminal = isatty(STDOUT_FILENO) != 0;
+
+    return terminal;
+}
+
+// The first operation of the story that was answered before enough nodes had, and what they
+// lacked; nothing if there is none.
+std::string AnsweredTooEarly(const std::string &story)
+{
+    const size_t seen = story.find("\n  Seen");
+    std::istringstream in(story);
+    std::string operation, told;
+    size_t first = story.size();
+
+    for (std::string line; std::getline(in, line);) {
+        const std::string words =
+            line.substr(std::min(line.size(), line.find_first_not_of(' ')));
+
+        if (line.rfind("    op ", 0) == 0)
+            operation = words.substr(0, words.find("  "));
+        if (operation.empty() ||
+            (words.rfind("only ", 0) != 0 && words.rfind("no node", 0) != 0 &&
+             words.rfind("nobody", 0) != 0))
+            continue;
+        const size_t named = story.find(operation + " ", seen);
+        if (named < first) {
+            first = named;
+            told = "When " + operation + " was answered, " +
+                   words.substr(0, words.find_first_of(":;"));
+        }
+    }
+    return told;
+}
+
+// Of a story: what was due, what was seen, and where the picture is.
+void PrintInShort(const std::string &story)
+{
+    const std::string early = AnsweredTooEarly(story);
+    std::istringstream in(story);
+    bool telling = false;
+
+    for (std::string line; std::getline(in, line);) {
+        const bool goes_on = line.rfind("            ", 0) == 0;
+        const bool pictured = line.rfind("  Picture", 0) == 0;
+
+        if (!goes_on)
+            telling = pictured || line.rfind("  Expected", 0) == 0 ||
+                      line.rfind("  Broken", 0) == 0 ||
+                      line.rfind("  Seen", 0) == 0;
+        if (pictured && !early.empty())
+            std::fputs(Paragraph(std::string(18, ' '), early).c_str(), stdout);
+        if (telling)
+            std::printf("      %s\n", line.c_str());
+    }
+}
+
+// Where the code touched what it must not: "take at coordinator.c:737". Else nothing.
+std::string MemoryErrorOf(const std::string &story)
+{
+    std::istringstream in(story);
+
+    for (std::string line; std::getline(in, line);) {
+        std::istringstream words(line);
+        std::string first, function, at, place, more;
+
+        if (words >> first >> function >> at >> place && !(words >> more) &&
+            first == "in" && at == "at" &&
+            place.find(".c:") != std::string::npos)
+            return function + " at " + place;
+    }
+    return "";
+}
+
+// Only the first few failures are printed; one command shows each of the others.
+void PrintStory(const Verdict &v)
+{
+    const std::string place = MemoryErrorOf(v.message);
+
+    // It can fail every test, and is told once.
+    if (!place.empty() && !memory_errors.emplace(place, v.test).second)
+        std::printf("        the same as in %s: in %s\n",
+                    memory_errors[place].c_str(), place.c_str());
+    else if (!v.message.empty() && stories++ < kStories)
+        std::printf("\n%s\n", v.message.c_str());
+    else
+        PrintInShort(v.message);
+}
+
+bool WentWell(const Verdict &v)
+{
+    return v.verdict == "passed" || v.verdict == "found";
+}
+
+void PrintLine(const Verdict &v, const GradedTest &test)
+{
+    const char *mark = v.verdict == "passed"   ? "ok"
+                       : v.verdict == "found"  ? "found"
+                       : v.kind == "not found" ? "none"
+                       : v.verdict == "failed" ? "FAIL"
+                                               : "????";
+    const char *colour = WentWell(v) ? "\033[32m" : "\033[31m";
+
+    std::printf("  %s%-4s%s  ", Colour() ? colour : "", mark,
+                Colour() ? "\033[0m" : "");
+    if (!v.hunt)
+        std::printf("%s  %4g p  ", test.part.c_str(), test.points);
+    std::printf("%s\n", v.test.c_str());
+    if (!v.remark.empty())
+        std::printf("        %s\n", v.remark.c_str());
+    for (const Metric &m : v.measures)
+        std::printf("        %s: %g %s\n", m.name.c_str(), m.value,
+                    m.unit.c_str());
+    PrintStory(v);
+    if (std::fflush(stdout) == 0)
+        return;
+    if (errno != EPIPE) // else whoever read this has seen enough
+        std::fprintf(stderr, "judge: its output cannot be written: %s\n",
+                     std::strerror(errno));
+    EndProcesses();
+    std::_Exit(3);
+}
+
+void WriteResult(const Verdict &v)
+{
+    char seed[24];
+
+    std::snprintf(seed, sizeof seed, "0x%" PRIx64, v.seed);
+    nlohmann::json line = {{"test", v.test},    {"verdict", v.verdict},
+                           {"kind", v.kind},    {"message", v.message},
+                           {"seed", seed},      {"ms", v.ms},
+                           {"events", v.events}};
+    for (const Metric &m : v.measures)
+        if (v.verdict == "passed" && m.best != Metric::kNeither)
+            line["measures"].push_back(
+                {{"name", m.name},
+                 {"unit", m.unit},
+                 {"value", m.value},
+                 {"best", m.best == Metric::kLeast ? "least" : "most"}});
+    const std::string text =
+        line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
+        "\n";
+
+    if (std::fwrite(text.data(), 1, text.size(), results) != text.size() ||
+        std::fflush(results) != 0) {
+        std::fprintf(stderr, "judge: %s cannot be written; is the disk full?\n",
+                     TheOptions().results.c_str());
+        EndProcesses();
+        _exit(3);
+    }
+}
+
+void PrintPoints()
+{
+    double hidden = 0;
+
+    std::printf("\n");
+    for (const Part &part : lab.parts) {
+        if (!points.count(part.id))
+            continue; // was not asked for
+        hidden += part.hidden_points;
+        std::printf("  Part %s  %-44s %4g of %g points\n", part.id.c_str(),
+                    part.title.c_str(), points[part.id].first,
+                    points[part.id].second);
+    }
+    if (hidden > 0)
+        std::printf("  Tests that are not handed out will count for %g more "
+                    "point%s.\n",
+                    hidden, hidden == 1 ? "" : "s");
+}
+
+void PrintCounts()
+{
+    std::printf(hunts > 0 ? "\n%d found, %d not found" : "%d passed, %d failed",
+                passed, failed + broken - todos);
+    if (todos > 0)
+        std::printf(", %d not written yet", todos);
+    std::printf("\n");
+}
+
+void PrintEnd()
+{
+    std::fputs(unwritten.List().c_str(), stdout);
+    if (stories > kStories)
+        std::printf("\n  Only the first %d failures are printed in full. For "
+                    "another: make test-%s T=Suite.Test\n",
+                    kStories, lab.id.c_str());
+    if (hunts == 0)
+        PrintPoints();
+    PrintCounts();
+    std::fputs(unwritten.Next().c_str(), stdout);
+}
+
+} // namespace
+
+void OpenReport()
+{
+    lab = LoadLab(TheOptions().lab);
+    if (!TheOptions().results.empty()) {
+        results = std::fopen(TheOptions().results.c_str(), "ae");
+        if (results == nullptr)
+            throw std::runtime_error(TheOptions().results +
+                                     " cannot be opened for writing");
+    }
+}
+
+const LabFile &TheLab()
+{
+    return lab;
+}
+
+const GradedTest &GradedAs(const std::string &test)
+{
+    static const GradedTest none = {"-", "", 0, {SIZE_MAX, 0}};
+    const auto found = lab.tests.find(test);
+
+    return found == lab.tests.end() ? none : found->second;
+}
+
+void Record(const Verdict &v, bool shown)
+{
+    const GradedTest &test = GradedAs(v.test);
+
+    (WentWell(v) ? passed : v.verdict == "failed" ? failed : broken)++;
+    hunts += v.hunt;
+    const bool todo = SeesTodo(v.message);
+    todos += todo;
+    if (!WentWell(v) && !TheOptions().quiet)
+        unwritten.Add(v, test, shown);
+    auto &part = points[test.part];
+    part.second += test.points;
+    if (v.verdict == "passed")
+        part.first += test.points;
+    if (results != nullptr)
+        WriteResult(v);
+    // Those that wait for a function are listed together at the end.
+    if (TheOptions().quiet || !shown)
+        return;
+    if (!todo)
+        PrintLine(v, test);
+    else if (!v.remark.empty())
+        std::printf("        %s\n", v.remark.c_str());
+}
+
+int CloseReport()
+{
+    if (!TheOptions().quiet)
+        PrintEnd();
+    if (results != nullptr)
+        std::fclose(results);
+    return broken > 0 ? 2 : failed > 0 ? 1 : 0;
+}
+
+} // namespace judge

@@ -1,0 +1,42 @@
+// verdict_printer.h: verdicts: on the terminal, and as JSON Lines for the grader.
+#pragma once
+
+#include "harness/base/lab_file.h"
+#include "harness/base/metric.h"
+
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+struct Verdict {
+    std::string test;    // "Suite.Name"
+    std::string verdict; // passed, failed, infra-error; of a hunt also found
+    std::string kind;    // of a violation; "infra"; empty when passed
+    std::string message; // the whole story, for the student
+    uint64_t seed = 0;
+    long ms = 0;
+    uint64_t events = 0;     // that worlds went through
+    std::string remark = {}; // a sentence for whoever reads the terminal
+    bool hunt = false;       // for what breaks a rule; it has no points
+    std::vector<Metric> measures = {};
+};
+
+// Whether the story tells of a function, or a program's open, that is not written yet.
+bool SeesTodo(const std::string &story);
+
+// Loads the lab and opens the results. Throws std::runtime_error.
+void OpenReport();
+const LabFile &TheLab();
+
+// What lab.toml says of a test. One that is not in it has no points, and comes last.
+const GradedTest &GradedAs(const std::string &test);
+
+// Counts a verdict, and prints it if it is `shown`.
+void Record(const Verdict &verdict, bool shown = true);
+
+// Prints the table of parts and points. Returns the judge's exit status.
+int CloseReport();
+
+} // namespace judge

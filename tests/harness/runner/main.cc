@@ -1,0 +1,109 @@
+// main.cc: the judge's program: GoogleTest with our report in place of its own.
+#include "harness/api/graded_test.h"
+#include "harness/base/options.h"
+#include "harness/host/host_pool.h"
+#include "harness/report/verdict_printer.h"
+#include "harness/runner/cpu_affinity.h"
+#include "harness/runner/workers.h"
+#include "harness/script/fault_script.h"
+
+#include <cinttypes>
+#include <csignal>
+#include <cstdio>
+#include <exception>
+#include <gtest/gtest.h>
+#include <string>
+#include <sys/prctl.h>
+
+namespace judge
+{
+// cluster/hosted_node.h. Explorers link this file without the code for real clusters.
+[[gnu::weak]] void RunIfHostedNode(int argc, char **argv);
+} // namespace judge
+
+// A lab's hidden tests are a program of their own.
+static const char *WhichTests()
+{
+    const testing::TestSuite *suite =
+        testing::UnitTest::GetInstance()->GetTestSuite(0);
+    const auto &tests = judge::TheLab().tests;
+    const auto test = suite == nullptr
+                          ? tests.end()
+                          : tests.find(std::string(suite->name()) + "." +
+                                       suite->GetTestInfo(0)->name());
+
+    return test != tests.end() && test->second.suite == "hidden"
+               ? ", hidden tests"
+               : "";
+}
+
+// A course may have some of a lab's parts: then the tests of the others do not run, unless
+// they are asked for.
+static void LeaveOutWhatIsNotGraded()
+{
+    const testing::UnitTest &all = *testing::UnitTest::GetInstance();
+    std::string &filter = testing::GTEST_FLAG(filter);
+    char before = '-';
+
+    for (int i = 0; i < all.total_test_suite_count(); i++) {
+        const testing::TestSuite &suite = *all.GetTestSuite(i);
+
+        for (int j = 0; j < suite.total_test_count(); j++) {
+            const std::string name =
+                std::string(suite.name()) + "." + suite.GetTestInfo(j)->name();
+
+            if (judge::TheLab().tests.count(name) == 0) {
+                filter += before + name;
+                before = ':';
+            }
+        }
+    }
+}
+
+int main(int argc, char **argv)
+{
+    if (judge::RunIfHostedNode != nullptr)
+        judge::RunIfHostedNode(argc, argv);
+    testing::InitGoogleTest(&argc, argv);
+    judge::ParseOptions(&argc, argv);
+    std::signal(SIGPIPE, SIG_IGN);
+    // What a killed sandbox leaves comes to us to be reaped.
+    prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
+    if (testing::GTEST_FLAG(list_tests))
+        return RUN_ALL_TESTS();
+    delete testing::UnitTest::GetInstance()->listeners().Release(
+        testing::UnitTest::GetInstance()->listeners().default_result_printer());
+    const judge::Options &options = judge::TheOptions();
+    // What is traced is one run.
+    const bool alone =
+        options.jobs == 0 || options.explore || !options.trace.empty();
+    if (alone)
+        judge::StayOnOneCore();
+    try {
+        if (judge::TheOptions().host.empty())
+            throw std::runtime_error("--host=PATH is missing: which program "
+                                     "holds the code to be tested?");
+        if (!judge::TheOptions().nemesis.empty())
+            judge::LoadNemesis(judge::TheOptions().nemesis);
+        judge::OpenReport();
+        if (judge::TheLab().chosen && testing::GTEST_FLAG(filter) == "*")
+            LeaveOutWhatIsNotGraded();
+    } catch (const std::exception &error) {
+        std::fprintf(stderr, "judge: %s\n", error.what());
+        return 3;
+    }
+    if (!judge::TheOptions().quiet)
+        std::printf("%s: %s%s, seed 0x%" PRIx64 "\n\n",
+                    judge::TheLab().id.c_str(), judge::TheLab().title.c_str(),
+                    WhichTests(), judge::TheOptions().seed);
+    const int ran = alone ? RUN_ALL_TESTS() : judge::RunInWorkers(options.jobs);
+    judge::EndProcesses();
+    if (testing::UnitTest::GetInstance()->test_to_run_count() == 0) {
+        std::fprintf(stderr, "judge: no test matches --gtest_filter=%s\n",
+                     testing::GTEST_FLAG(filter).c_str());
+        return 3;
+    }
+    const int status = judge::CloseReport();
+    // A failure that is not one of a graded test is a broken judge.
+    return status == 0 && ran != 0 ? 3 : status;
+}

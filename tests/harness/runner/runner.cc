@@ -1,0 +1,472 @@
+// Runs a graded test's cases, and turns what became of them into a verdict.
+#include "harness/runner/runner.h"
+
+#include "harness/base/options.h"
+#include "harness/cases/case_sequence.h"
+#include "harness/cases/shrink.h"
+#include "harness/host/crash_diagnosis.h"
+#include "harness/host/host_pool.h"
+#include "harness/report/failure_files.h"
+#include "harness/report/failure_report.h"
+#include "harness/report/outcome.h"
+#include "harness/runner/explore.h"
+#include "harness/runner/workers.h"
+#include "harness/script/fault_script.h"
+#include "harness/world/trace_log.h"
+
+#include <chrono>
+#include <gtest/gtest.h>
+#include <sstream>
+
+namespace judge
+{
+namespace
+{
+
+using Clock = std::chrono::steady_clock;
+
+// FNV-1a: the test's name is part of its seed.
+uint64_t HashName(const std::string &name)
+{
+    uint64_t hash = 0xcbf29ce484222325u;
+
+    for (const char c : name)
+        hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3u;
+    return hash;
+}
+
+int explained = 0; // failures
+
+class Runner
+{
+  public:
+    Runner(const TrialInfo &info, TrialBody body)
+        : info_(info), body_(body),
+          name_(std::string(info.suite) + "." + info.name),
+          seed_(info.race ? SeedOfRace() : TheOptions().seed),
+          report_(info, seed_)
+    {
+    }
+
+    // The same in each run, unless another is asked for.
+    static uint64_t SeedOfRace()
+    {
+        return TheOptions().race         ? *TheOptions().race
+               : TheOptions().seed_given ? TheOptions().seed
+                                         : 1;
+    }
+
+    Verdict Run()
+    {
+        const auto start = Clock::now();
+        Verdict verdict{name_, "passed", "", "", seed_, 0, 0};
+
+        try {
+            // The choices that a script has of this test are one case.
+            const auto only = DrawnInScript(name_) != nullptr
+                                  ? std::optional<uint64_t>{0}
+                                  : TheOptions().only_case;
+
+            const bool explored = info_.explored > 0 &&
+                                  DrawnInScript(name_) == nullptr &&
+                                  Explored(&verdict);
+            if (!TheOptions().trace.empty() || info_.real) {
+                tracing_ = true;
+                trace_head_ = report_.TraceHead(only.value_or(0));
+            }
+            if (only && !explored)
+                RunCase(*only, OfCase(*only), &verdict);
+            for (Cases cases = CasesHere(); !only && !explored &&
+                                            cases.Next() &&
+                                            verdict.verdict == "passed";)
+                RunCase(cases.Number(), cases.TheChoices(), &verdict);
+            if (info_.explored > 0 && verdict.verdict == "passed")
+                RunTwice(only.value_or(0), &verdict);
+        } catch (const InfraError &error) {
+            verdict.verdict = "infra-error";
+            verdict.kind = "infra";
+            verdict.message = std::string("The judge could not do its work: ") +
+                              error.what() + "\n";
+        } catch (const NemesisError &error) {
+            verdict.verdict = "infra-error";
+            verdict.kind = "infra";
+            verdict.message = std::string("The script cannot be followed: ") +
+                              error.what() + "\n";
+        } catch (const std::exception &error) {
+            // A broken rule counts even if its story cannot be told.
+            const bool failed = verdict.verdict == "failed";
+
+            if (!failed) {
+                verdict.verdict = "infra-error";
+                verdict.kind = "infra";
+            }
+            verdict.message +=
+                std::string(failed ? "  The run cannot be shown: "
+                                   : "The test itself went "
+                                     "wrong: ") +
+                error.what() + "\n";
+        }
+        if (info_.hunt != nullptr)
+            JudgeHunt(&verdict);
+        if (verdict.verdict == "passed")
+            FailureFiles(name_).RemoveAll();
+        return Timed(std::move(verdict), start);
+    }
+
+    // The choices of one case.
+    Choices OfCase(uint64_t number) const
+    {
+        if (DrawnInScript(name_) != nullptr)
+            return Choices(*DrawnInScript(name_));
+        return Cases::One(info_.turns > 0, MixSeed(seed_, HashName(name_)),
+                          number);
+    }
+
+    // The cases that an explorer runs, from --first on.
+    Cases CasesToExplore() const
+    {
+        const Options &options = TheOptions();
+
+        if (info_.turns > 0)
+            return Cases::Schedules(info_.turns_explored, options.cases);
+        return Cases::Random(MixSeed(seed_, HashName(name_)), options.first,
+                             options.cases);
+    }
+
+    std::string TraceHead(uint64_t number) const
+    {
+        return report_.TraceHead(number);
+    }
+
+  private:
+    // The cases that this judge runs.
+    Cases CasesHere() const
+    {
+        const uint64_t count = info_.cases == 0         ? 1
+                               : TheOptions().cases > 0 ? TheOptions().cases
+                                                        : uint64_t(info_.cases);
+
+        if (info_.turns > 0)
+            return Cases::Schedules(info_.turns, count);
+        return Cases::Random(MixSeed(seed_, HashName(name_)), 0, count);
+    }
+
+    // How many runs were made, if nothing was found.
+    uint64_t Runs() const
+    {
+        const Options &options = TheOptions();
+        const uint64_t here =
+            options.cases > 0 ? options.cases : uint64_t(info_.cases);
+
+        return options.only_case        ? 1
+               : options.direct.empty() ? here
+                                        : here + uint64_t(info_.explored);
+    }
+
+    // A hunt in which nothing was broken has found nothing.
+    void JudgeHunt(Verdict *verdict) const
+    {
+        verdict->hunt = true;
+        if (verdict->verdict == "passed") {
+            verdict->verdict = "failed";
+            verdict->kind = "not found";
+            verdict->message = report_.NothingFound(Runs());
+        }
+    }
+
+    void RunCase(uint64_t number, Choices choices, Verdict *verdict)
+    {
+        Outcome outcome = Attempt(std::move(choices), false);
+
+        if (!TheOptions().trace.empty())
+            WriteFile(TheOptions().trace, outcome.trace);
+        verdict->events += outcome.events;
+        verdict->measures = outcome.measures;
+        verdict->remark = RemarkOnScript(outcome);
+        if (outcome.violation) {
+            verdict->verdict = "failed";
+            Explain(number, std::move(outcome), verdict);
+        }
+    }
+
+    // Says that a test does not follow the script, which otherwise would seem harmless.
+    std::string RemarkOnScript(const Outcome &outcome) const
+    {
+        const auto script = TheNemesis();
+
+        if (script == nullptr ||
+            (outcome.draws_faults && outcome.refusal.empty()))
+            return "";
+        return name_ +
+               (outcome.draws_faults ? " " + outcome.refusal
+                                     : std::string(" draws no faults")) +
+               ": it ran as ever, without " + script->file + ".";
+    }
+
+    static Verdict Timed(Verdict verdict, Clock::time_point start)
+    {
+        verdict.ms = std::chrono::duration_cast<std::chrono::milliseconds>(
+                         Clock::now() - start)
+                         .count();
+        return verdict;
+    }
+
+    // The lines of a trace, without what may be an address: what nodes printed,
+    // and what they gave their timers.
+    static std::vector<std::string> Told(const std::string &trace)
+    {
+        std::istringstream in(trace);
+        std::vector<std::string> lines;
+        const std::string printed = std::string("\"text\":\"") + kPrints,
+                          arg = ",\"arg\":";
+
+        for (std::string line; std::getline(in, line);) {
+            if (line.find(printed) != std::string::npos)
+                continue;
+            if (const size_t at = line.find(arg); at != std::string::npos)
+                line.erase(at, line.find_first_of(",}", at + 1) - at);
+            lines.push_back(line);
+        }
+        return lines;
+    }
+
+    // The same choices in other processes, in which addresses and the contents
+    // of fresh memory differ, must make the same run.
+    void RunTwice(uint64_t i, Verdict *verdict)
+    {
+        const unsigned fill = FillOfHosts();
+
+        trace_head_ = report_.TraceHead(i);
+        tracing_ = true;
+        const Outcome first = Attempt(OfCase(i), false);
+        EndHosts();
+        FillHostsWith(fill ^ 0xff);
+        Outcome second = Attempt(OfCase(i), false);
+        EndHosts();
+        FillHostsWith(fill);
+        tracing_ = !TheOptions().trace.empty();
+        const auto before = Told(first.trace), after = Told(second.trace);
+        size_t at = 0;
+        while (at < before.size() && at < after.size() &&
+               before[at] == after[at])
+            at++;
+        if (at == before.size() && at == after.size())
+            return;
+        const auto line = [at](const std::vector<std::string> &lines) {
+            return at < lines.size() ? lines[at] : "(nothing more)";
+        };
+        second.violation = Violation{
+            "nondeterminism",
+            "with the same events, clocks and random numbers a node does the "
+            "same",
+            "case " + std::to_string(i) +
+                " was run twice, in processes with different addresses and "
+                "different bytes in new memory, and the runs differ. The first "
+                "difference (lines of the traces):\n  once:  " +
+                line(before) + "\n  again: " + line(after) +
+                "\nLook for memory that is read before it is written, and for "
+                "an order or a hash made of addresses.\n"};
+        verdict->verdict = "failed";
+        verdict->kind = "nondeterminism";
+        verdict->message = report_.Text(i, 0, second);
+    }
+
+    // Has an explorer run many cases. True: one of them failed, and failed again here.
+    bool Explored(Verdict *verdict)
+    {
+        const auto only = TheOptions().only_case;
+        if (!TheOptions().trace.empty() || (only && info_.turns > 0))
+            return false;
+        const auto found = ExploreDirectly(name_, only.value_or(0),
+                                           only ? 1 : uint64_t(info_.explored));
+
+        if (!found)
+            return false;
+        Outcome outcome =
+            Attempt(found->choices.empty() ? OfCase(found->number)
+                                           : Choices(found->choices),
+                    false);
+        if (!outcome.violation)
+            return false;
+        verdict->verdict = "failed";
+        verdict->remark = RemarkOnScript(outcome);
+        simplified_ = found->simplified;
+        Explain(found->number, std::move(outcome), verdict);
+        return true;
+    }
+
+    // Runs the body once: in the host that the last run left in good order, or
+    // in a fresh one.
+    Outcome Attempt(Choices choices, bool fresh)
+    {
+        const std::shared_ptr<Session> host = TakeHost(fresh);
+        Outcome outcome;
+
+        host->Stepwise(stepwise_);
+        Trial trial(host, std::move(choices));
+        if (tracing_)
+            trial.Trace(trace_head_);
+        try {
+            try {
+                body_(trial);
+            } catch (const DuplicateState &) {
+                // the rest of the run is known
+            }
+            trial.Finish();
+        } catch (const Violation &violation) {
+            // The student's bytes may be in it.
+            outcome.violation =
+                Violation{violation.kind, Printable(violation.expected),
+                          Printable(violation.seen)};
+        }
+        outcome.taken = trial.TheChoices().Taken();
+        outcome.session = trial.TheSession();
+        outcome.trace = trial.TheTrace();
+        outcome.events = trial.Events();
+        outcome.hit = trial.IsHit();
+        outcome.measures = trial.Measures();
+        outcome.draws_faults = trial.DrawsFaults();
+        outcome.faults = trial.TheFaults();
+        outcome.refusal = trial.Refusal();
+        outcome.drawn = trial.DrawnBeforeRun();
+        // A host in which a rule was broken may be in any state.
+        if (!outcome.violation)
+            KeepHost(outcome.session);
+        else
+            DropSecondHost();
+        return outcome;
+    }
+
+    // Makes the failure small, sure and readable.
+    void Explain(uint64_t number, Outcome first, Verdict *verdict)
+    {
+        const std::string kind = first.violation->kind;
+        int simplified = simplified_;
+
+        // Until there is a better text.
+        verdict->kind = kind;
+        verdict->message = FailureReport::Brief(*first.violation);
+        Outcome shown = std::move(first);
+
+        trace_head_ = report_.TraceHead(number);
+        if (kind != "hang" && !info_.real)
+            shown = Confirmed(number, std::move(shown), &simplified);
+        tracing_ = true;
+        // Where a batch of calls got no answer, find out which call it was.
+        if (shown.violation->kind != "expectation" && !info_.real &&
+            !shown.session->Steps().empty() &&
+            shown.session->Steps().back().answer.empty() &&
+            shown.session->LastBatch() > 1) {
+            stepwise_ = true;
+            Outcome again = Attempt(Choices(shown.taken), true);
+            stepwise_ = false;
+            if (again.violation && again.violation->kind == kind)
+                shown = std::move(again);
+        }
+        verdict->kind = shown.violation->kind;
+        verdict->message = report_.Text(number, simplified, shown);
+        if (shown.hit && verdict->kind == "expectation")
+            verdict->verdict = "found";
+    }
+
+    // The failure as it happens in a host that saw nothing else, made simpler where
+    // that can be done.
+    Outcome Confirmed(uint64_t number, Outcome failure, int *simplified)
+    {
+        // A script that says what its clients do is shown as it is.
+        const bool shrinks = info_.cases > 0 && DrawnInScript(name_) == nullptr;
+        const std::vector<uint64_t> choices =
+            shrinks ? Simplest(failure, simplified) : failure.taken;
+
+        tracing_ = true;
+        Outcome again = Attempt(Choices(choices), true);
+        if (!again.violation && shrinks) {
+            *simplified = 0;
+            again = Attempt(OfCase(number), true);
+        }
+        if (again.violation)
+            return again;
+        failure.violation->seen +=
+            "\nThe same calls in a new process succeeded: the code depends on "
+            "something that is not its input (memory that was never written? "
+            "an address?).\n";
+        return failure;
+    }
+
+    // The simplest choices found that fail in the same way.
+    std::vector<uint64_t> Simplest(const Outcome &failure, int *simplified)
+    {
+        const std::string &kind = failure.violation->kind;
+        // Each attempt that ends a host costs a new process, and some kinds a wait.
+        const int attempts = kind == "expectation" ? 400
+                             : kind == "sanitizer" || kind == "crash" ||
+                                     kind == "leak" || kind == "exit"
+                                 ? 24
+                                 : 6;
+        const auto began = Clock::now();
+        const auto patience = std::chrono::duration<double>(
+            double(TheOptions().shrink_s) / ++explained);
+        int more = 0;
+
+        EnableSymbolizer(false);
+        const std::vector<uint64_t> best =
+            Shrink(failure.taken, attempts, &more,
+                   [&](std::vector<uint64_t> &candidate) {
+                       if (Clock::now() - began > patience)
+                           return false;
+                       Outcome outcome = Attempt(Choices(candidate), false);
+
+                       candidate = outcome.taken;
+                       return outcome.violation &&
+                              outcome.violation->kind == kind &&
+                              outcome.hit == failure.hit;
+                   });
+        EnableSymbolizer(true);
+        *simplified += more;
+        return best;
+    }
+
+    const TrialInfo info_;
+    const TrialBody body_;
+    const std::string name_;
+    const uint64_t seed_;
+    const FailureReport report_;
+    bool stepwise_ = false, tracing_ = false;
+    std::string trace_head_;
+    int simplified_ = 0; // times, when it was found
+};
+
+} // namespace
+
+Verdict Judged(const TrialInfo &info, TrialBody body)
+{
+    return Runner(info, body).Run();
+}
+
+void RunGraded(const TrialInfo &info, TrialBody body)
+{
+    if (IsPlanned(info, body))
+        return;
+    if (TheOptions().explore) {
+        const Runner runner(info, body);
+
+        if (!TheOptions().trace.empty()) {
+            const uint64_t i = TheOptions().only_case.value_or(0);
+
+            WriteFile(TheOptions().trace,
+                      TraceHere(body, runner.OfCase(i), runner.TraceHead(i)));
+            return;
+        }
+        Cases cases = runner.CasesToExplore();
+        ExploreHere(body, &cases);
+        return;
+    }
+    const Verdict verdict = Judged(info, body);
+
+    Record(verdict);
+    // Record has printed the story, so GoogleTest need only know of the failure.
+    if (verdict.verdict != "passed" && verdict.verdict != "found")
+        ADD_FAILURE() << verdict.kind;
+}
+
+} // namespace judge

@@ -1,0 +1,340 @@
+#include "harness/runner/workers.h"
+
+#include "harness/base/options.h"
+#include "harness/host/host_pool.h"
+#include "harness/report/verdict_printer.h"
+#include "harness/runner/cpu_affinity.h"
+#include "harness/runner/previous_results.h"
+#include "harness/runner/runner.h"
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
+#include <fcntl.h>
+#include <gtest/gtest.h>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <numeric>
+#include <poll.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <utility>
+
+namespace judge
+{
+namespace
+{
+
+constexpr long kQuickMs = 100;
+
+struct Planned {
+    TrialInfo info;
+    TrialBody body;
+
+    std::string Name() const
+    {
+        return std::string(info.suite) + "." + info.name;
+    }
+
+    long LastMs() const
+    {
+        return LastRun::Ms(Name());
+    }
+
+    bool IsSlow() const
+    {
+        return LastMs() > kQuickMs;
+    }
+};
+
+struct Worker {
+    pid_t pid;
+    int verdicts; // a pipe
+    std::string text = {};
+    std::optional<size_t> at = {}; // the test that it runs
+};
+
+bool planning = false;
+std::vector<Planned> plan;
+
+// A line with the number of the test and its verdict.
+std::string Packed(size_t at, const Verdict &v)
+{
+    nlohmann::json table = {at,     v.test, v.verdict, v.kind,   v.message,
+                            v.seed, v.ms,   v.events,  v.remark, v.hunt};
+
+    for (const Metric &m : v.measures)
+        table.push_back({m.name, m.unit, m.value, int(m.best)});
+    return table.dump(-1, ' ', false,
+                      nlohmann::json::error_handler_t::replace) +
+           "\n";
+}
+
+Verdict Unpacked(const nlohmann::json &table)
+{
+    Verdict v{table[1], table[2], table[3], table[4], table[5],
+              table[6], table[7], table[8], table[9]};
+
+    for (size_t i = 10; i < table.size(); i++)
+        v.measures.push_back({table[i][0], table[i][1], table[i][2],
+                              Metric::Best(int(table[i][3]))});
+    return v;
+}
+
+void Say(int to, const std::string &line)
+{
+    for (size_t sent = 0; sent < line.size();) {
+        const ssize_t put = write(to, line.data() + sent, line.size() - sent);
+
+        if (put > 0)
+            sent += static_cast<size_t>(put);
+        else if (errno != EINTR)
+            _exit(3); // the judge is gone
+    }
+}
+
+// Which tests a worker has taken, in memory that all share.
+using Taken = std::atomic<bool>;
+
+// Quick tests come first, in their order, since they find most mistakes. Slow ones follow
+// from the shortest on. One worker begins with the longest, so that none is left to the end.
+// The first `urgent` tests stay before all others.
+std::vector<size_t> Order(bool longest_first, size_t urgent)
+{
+    std::vector<size_t> order(plan.size());
+
+    std::iota(order.begin(), order.end(), size_t{0});
+    const auto others = order.begin() + static_cast<long>(urgent);
+    const auto is_slow = [](size_t at) { return plan[at].IsSlow(); };
+    const auto sooner = [&](size_t a, size_t b) {
+        return is_slow(b) && plan[a].LastMs() < plan[b].LastMs();
+    };
+
+    std::stable_sort(order.begin(), others, sooner);
+    std::stable_sort(others, order.end(), sooner);
+    if (longest_first)
+        std::reverse(std::find_if(others, order.end(), is_slow), order.end());
+    return order;
+}
+
+[[noreturn]] void Work(Taken *taken, const std::vector<size_t> &order,
+                       int verdicts)
+{
+    StayOnOneCore();
+    for (const size_t at : order) {
+        if (taken[at].exchange(true))
+            continue;
+        Say(verdicts, "[" + std::to_string(at) + "]\n");
+        Say(verdicts, Packed(at, Judged(plan[at].info, plan[at].body)));
+    }
+    EndProcesses();
+    _exit(testing::UnitTest::GetInstance()->ad_hoc_test_result().Failed() ? 3
+                                                                          : 0);
+}
+
+Worker Start(Taken *taken, const std::vector<size_t> &order)
+{
+    const pid_t judge = getpid();
+    int ends[2];
+
+    if (pipe2(ends, O_CLOEXEC) != 0)
+        Infra("no pipe can be had");
+    const pid_t pid = fork();
+    if (pid < 0)
+        Infra("no process can be had");
+    if (pid == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (getppid() != judge)
+            _exit(3);
+        Work(taken, order, ends[1]);
+    }
+    close(ends[1]);
+    return {pid, ends[0]};
+}
+
+// Prints verdicts in the order of tests, but those of the first `urgent` tests as they come.
+// The first failure does not wait for slow tests.
+class Printer
+{
+  public:
+    explicit Printer(size_t urgent) : urgent_(urgent), next_(urgent)
+    {
+        if (urgent > 0 && !shortly_)
+            std::printf("  First those that failed last time:\n");
+    }
+
+    void Take(size_t at, const Verdict &verdict)
+    {
+        const bool is_new = LastRun::Note(verdict);
+
+        ended_.emplace(at, Ended{verdict, is_new});
+        if (at < urgent_) {
+            Print(at);
+            if (++told_ == urgent_ && next_ < plan.size() && !shortly_)
+                std::printf("%s  The others:\n",
+                            verdict.verdict == "passed" ? "\n" : "");
+        }
+        if (told_ == urgent_)
+            PrintOthers();
+        std::fflush(stdout);
+    }
+
+    // How many failed as they did last time, and were not printed. The end says which
+    // functions are not written yet.
+    int Left() const
+    {
+        return left_;
+    }
+
+  private:
+    static bool IsFailure(const Verdict &verdict)
+    {
+        return verdict.verdict != "passed" && !SeesTodo(verdict.message);
+    }
+
+    void PrintOthers()
+    {
+        while (ended_.count(next_) > 0)
+            Print(next_++);
+        for (size_t at = next_; at < plan.size() && !failure_shown_; at++) {
+            const bool ended = ended_.count(at) > 0;
+
+            if (!ended && !plan[at].IsSlow())
+                return;
+            if (ended && IsFailure(ended_.at(at).verdict))
+                Print(at);
+        }
+    }
+
+    void Print(size_t at)
+    {
+        auto &[verdict, is_new, printed] = ended_.at(at);
+        const bool shown = is_new || !TheOptions().changes;
+
+        if (std::exchange(printed, true))
+            return;
+        Record(verdict, shown);
+        left_ += !shown && IsFailure(verdict);
+        failure_shown_ |= shown && IsFailure(verdict);
+    }
+
+    struct Ended {
+        Verdict verdict;
+        bool is_new;
+        bool printed = false;
+    };
+
+    const bool shortly_ = TheOptions().quiet || TheOptions().changes;
+    const size_t urgent_;
+    size_t next_, told_ = 0;
+    int left_ = 0;
+    bool failure_shown_ = false;
+    std::map<size_t, Ended> ended_;
+};
+
+// Reads what a worker has said. False: it is over.
+bool Hear(Worker *worker, Printer *printer)
+{
+    char buffer[65536];
+    const ssize_t got = read(worker->verdicts, buffer, sizeof buffer);
+
+    if (got < 0 && errno == EINTR)
+        return true;
+    if (got <= 0)
+        return false;
+    worker->text.append(buffer, static_cast<size_t>(got));
+    for (size_t end; (end = worker->text.find('\n')) != std::string::npos;) {
+        const auto table = nlohmann::json::parse(worker->text.substr(0, end));
+
+        worker->text.erase(0, end + 1);
+        worker->at = table[0].get<size_t>();
+        if (table.size() == 1)
+            continue;
+        printer->Take(*worker->at, Unpacked(table));
+        worker->at.reset();
+    }
+    return true;
+}
+
+// The exit status of a worker that is over, whose last test gets a verdict too.
+int End(Worker *worker, Printer *printer)
+{
+    int status = 0;
+
+    close(worker->verdicts);
+    while (waitpid(worker->pid, &status, 0) < 0 && errno == EINTR)
+        continue;
+    if (worker->at)
+        printer->Take(*worker->at,
+                      {plan[*worker->at].Name(), "infra-error", "infra",
+                       "The judge could not do its work: the process that ran "
+                       "this test ended.\n"});
+    return status;
+}
+
+} // namespace
+
+bool IsPlanned(const TrialInfo &info, TrialBody body)
+{
+    if (planning)
+        plan.push_back({info, body});
+    return planning;
+}
+
+int RunInWorkers(size_t count)
+{
+    planning = true;
+    int worst = RUN_ALL_TESTS();
+    planning = false;
+    // The order of work, which lab.toml has.
+    std::stable_sort(
+        plan.begin(), plan.end(), [](const Planned &a, const Planned &b) {
+            return GradedAs(a.Name()).place < GradedAs(b.Name()).place;
+        });
+    const auto others =
+        std::stable_partition(plan.begin(), plan.end(), [](const Planned &p) {
+            return LastRun::Failed(p.Name());
+        });
+    // It makes no difference where there are no others.
+    const size_t urgent =
+        others == plan.end() ? 0 : static_cast<size_t>(others - plan.begin());
+    void *shared =
+        mmap(nullptr, plan.size() * sizeof(Taken) + 1, PROT_READ | PROT_WRITE,
+             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (shared == MAP_FAILED)
+        Infra("no memory can be had");
+    Taken *taken = static_cast<Taken *>(shared); // all false, as memory is new
+    Printer printer(urgent);
+    std::vector<Worker> workers;
+    size_t restarts = plan.size(); // each of them takes a test
+
+    std::fflush(stdout);
+    for (size_t i = 0; i < std::min(count, plan.size()); i++)
+        workers.push_back(Start(taken, Order(i == 1, urgent)));
+    while (!workers.empty()) {
+        std::vector<pollfd> waiting;
+
+        for (const Worker &worker : workers)
+            waiting.push_back({worker.verdicts, POLLIN, 0});
+        poll(waiting.data(), waiting.size(), -1);
+        for (size_t i = workers.size(); i-- > 0;)
+            if (waiting[i].revents != 0 && !Hear(&workers[i], &printer)) {
+                const int status = End(&workers[i], &printer);
+
+                worst = std::max(worst, status);
+                workers.erase(workers.begin() + static_cast<long>(i));
+                if (WIFSIGNALED(status) && restarts-- > 0)
+                    workers.push_back(Start(taken, Order(false, urgent)));
+            }
+    }
+    if (printer.Left() > 0 && !TheOptions().quiet)
+        std::printf("  %d fail as before.\n", printer.Left());
+    return worst;
+}
+
+} // namespace judge

@@ -1,0 +1,265 @@
+#include "harness/trace/replica_replies.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <set>
+
+namespace judge
+{
+namespace
+{
+
+// A get's coordinator that asks all replicas but one is that one.
+bool LooksIntoItsOwn(const Trace &trace, const TraceLinks &links,
+                     const OperationLink &operation)
+{
+    const TraceEvent &invoke = trace.events[operation.invoke];
+    std::set<uint64_t> asked;
+
+    for (size_t i = operation.invoke; i < operation.reply; i++) {
+        const TraceEvent &event = trace.events[i];
+
+        if (event.kind == "send" && event.n == invoke.n && event.to &&
+            event.label && *event.label == "versions?" &&
+            links.events[i].op == invoke.op)
+            asked.insert(*event.to);
+    }
+    return asked.size() + 1 == trace.run.n && asked.count(*invoke.n) == 0;
+}
+
+// So many replicas must hold what a get of lab 2's register returns. 0 <= R <= N.
+uint64_t HoldersWanted(const TraceRun &run)
+{
+    return std::min(run.w, run.n - run.r + 1);
+}
+
+// What a get of lab 2's register returns, and who is known to hold it.
+struct Returned {
+    std::pair<uint64_t, uint64_t> version; // counter 0: never written
+    std::set<std::string> holders;
+};
+
+Returned WhatIsReturned(const std::vector<ReplicaAnswers> &all)
+{
+    Returned returned;
+
+    // What came late is not what it returned.
+    for (const ReplicaAnswers &it : all)
+        for (size_t i = 0; i + it.late < it.versions.size(); i++)
+            returned.version = std::max(returned.version, it.versions[i]);
+    // It stores it where it was missing: those who had it already count as well.
+    for (const ReplicaAnswers &it : all)
+        for (size_t i = 0; i < it.from.size(); i++)
+            if (it.label == "stored" ||
+                (i < it.versions.size() && it.versions[i] == returned.version))
+                returned.holders.insert(
+                    it.from[i].substr(0, it.from[i].find(' ')));
+    return returned;
+}
+
+// A put of lab 3's store that was answered before anybody had said "merged".
+bool LooksUnmerged(const Trace &trace, const OperationLink &operation,
+                   const std::vector<ReplicaAnswers> &all)
+{
+    return trace.run.w > 0 && !trace.run.program.empty() &&
+           trace.run.program != "register" && trace.run.program != "masking" &&
+           IsPut(trace, operation) &&
+           std::none_of(all.begin(), all.end(), [](const ReplicaAnswers &it) {
+               return it.label == "merged" || it.label == "forwarded" ||
+                      it.quorum == "W";
+           });
+}
+
+// Whether the node that the client asked stores the put itself, which no message says.
+bool StoresItself(const Trace &trace, const TraceLinks &links,
+                  const OperationLink &operation)
+{
+    const TraceEvent &invoke = trace.events[operation.invoke];
+
+    for (size_t i = operation.invoke; i < operation.reply; i++)
+        if (trace.events[i].kind == "put" && trace.events[i].n == invoke.n &&
+            links.events[i].op == invoke.op)
+            return true;
+    return false;
+}
+
+// Then the node itself may hold it.
+ReplicaAnswers Unmerged(const Trace &trace, const TraceLinks &links,
+                        const OperationLink &operation)
+{
+    const TraceEvent &invoke = trace.events[operation.invoke];
+    ReplicaAnswers answers = {"merged", "W", trace.run.w, {}};
+
+    if (StoresItself(trace, links, operation))
+        answers.from = {NodeName(*invoke.n) + " (itself)"};
+    return answers;
+}
+
+// How many more replicas a get of lab 2's register had to have store what it returns,
+// where none has said that it did.
+uint64_t LeftToWriteBack(const Trace &trace, const OperationLink &operation,
+                         const std::vector<ReplicaAnswers> &all)
+{
+    const TraceRun &run = trace.run;
+
+    if (run.program != "register" || all.size() != 1 ||
+        all.front().label != "value" || run.n < run.r ||
+        IsPut(trace, operation))
+        return 0;
+    const Returned returned = WhatIsReturned(all);
+    const uint64_t wanted = HoldersWanted(run);
+
+    return returned.version.first == 0
+               ? 0
+               : wanted - std::min<uint64_t>(wanted, returned.holders.size());
+}
+
+// Where the node began to have replicas store something, for which it had heard enough:
+// answers to what it had asked before come late then.
+size_t BeginOfWriting(const Trace &trace, const TraceLinks &links,
+                      const OperationLink &operation)
+{
+    const TraceEvent &invoke = trace.events[operation.invoke];
+
+    for (size_t i = operation.invoke; i < operation.reply; i++) {
+        const TraceEvent &event = trace.events[i];
+
+        if (event.kind == "send" && event.n == invoke.n && event.label &&
+            (*event.label == "store" || *event.label == "merge") &&
+            links.events[i].op == invoke.op)
+            return i;
+    }
+    return operation.reply;
+}
+
+// What nobody had said, and had to say before it was answered DYN_OK, comes first: it
+// is what is wrong.
+void AddUnsaid(const Trace &trace, const TraceLinks &links,
+               const OperationLink &operation, std::vector<ReplicaAnswers> *all)
+{
+    const bool unasked =
+        BeginOfWriting(trace, links, operation) == operation.reply;
+
+    if (trace.run.w > 0 && IsPut(trace, operation) && !all->empty() &&
+        (all->front().label == "version" || all->front().label == "value") &&
+        all->front().quorum != "W")
+        all->insert(all->begin(), {"stored", "W", trace.run.w, {}, 0, unasked});
+    if (LooksUnmerged(trace, operation, *all))
+        all->insert(all->begin(), Unmerged(trace, links, operation));
+    if (const uint64_t left = LeftToWriteBack(trace, operation, *all))
+        all->insert(all->begin(), {"stored", "", left, {}, 0, unasked});
+}
+
+} // namespace
+
+std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
+                                             const TraceLinks &links,
+                                             const OperationLink &operation)
+{
+    std::vector<ReplicaAnswers> all; // in the order of their first
+
+    if (operation.reply == kNoEvent || operation.invoke == kNoEvent)
+        return all;
+    const size_t writing = BeginOfWriting(trace, links, operation);
+    for (const size_t index : operation.answers) {
+        const TraceEvent &send = trace.events[links.events[index].send];
+        // A stand-in for a replica counts as one.
+        const std::string label =
+            *send.label == "hinted" ? "merged" : *send.label;
+        std::string from = NodeName(*trace.events[index].from);
+        auto kind =
+            std::find_if(all.begin(), all.end(), [&](const ReplicaAnswers &it) {
+                return it.label == label;
+            });
+
+        if (kind == all.end()) {
+            // A put is handed over to any replica that is up.
+            const std::string quorum =
+                label == "versions" && IsPut(trace, operation)
+                    ? ""
+                    : QuorumOf(label);
+
+            kind = all.insert(all.end(), {label,
+                                          quorum,
+                                          quorum == "R"   ? trace.run.r
+                                          : quorum == "W" ? trace.run.w
+                                                          : 0,
+                                          {}});
+        }
+        for (const auto &[name, value] : send.others)
+            if (name == "owner")
+                from += " for n" + value;
+        const std::string version = VersionOf(send);
+        unsigned long long counter = 0, writer = 0;
+
+        kind->from.push_back(from +
+                             (version.empty() ? "" : " (" + version + ")"));
+        if (kind->quorum == "R" && index > writing)
+            kind->late++;
+        if (std::sscanf(version.c_str(), "%llu.%llu", &counter, &writer) == 2)
+            kind->versions.emplace_back(counter, writer);
+    }
+    // A coordinator merges into its own store without a message.
+    const std::string self = NodeName(*trace.events[operation.invoke].n);
+    for (ReplicaAnswers &it : all)
+        if (((it.label == "merged" &&
+              (!IsPut(trace, operation) ||
+               StoresItself(trace, links, operation))) ||
+             (it.label == "versions" && !IsPut(trace, operation) &&
+              LooksIntoItsOwn(trace, links, operation))) &&
+            std::find(it.from.begin(), it.from.end(), self) == it.from.end())
+            it.from.insert(it.from.begin(), self + " (itself)");
+    if (!IsPut(trace, operation) && trace.run.n >= trace.run.r &&
+        WhatIsReturned(all).holders.size() >= HoldersWanted(trace.run))
+        for (ReplicaAnswers &it : all)
+            if (it.quorum == "W")
+                it.quorum = "", it.wanted = 0;
+    // What a put that went well has promised is that enough have stored it.
+    if (IsPut(trace, operation) && trace.events[operation.reply].code == 0)
+        std::stable_partition(
+            all.begin(), all.end(),
+            [](const ReplicaAnswers &it) { return it.quorum == "W"; });
+    if (trace.events[operation.reply].code == 0)
+        AddUnsaid(trace, links, operation, &all);
+    return all;
+}
+
+std::string WantedWords(const ReplicaAnswers &answers)
+{
+    return answers.quorum.empty()
+               ? std::to_string(answers.wanted) +
+                     " more should have held that version"
+               : answers.quorum + "=" + std::to_string(answers.wanted);
+}
+
+std::string WhoAnswered(const ReplicaAnswers &answers)
+{
+    const size_t in_time = answers.from.size() - answers.late;
+    std::string words;
+
+    for (size_t i = 0; i < answers.from.size(); i++)
+        words += (i == in_time ? (i == 0 ? "; late: " : ", late: ")
+                  : i == 0     ? ": "
+                               : ", ") +
+                 answers.from[i];
+    return words;
+}
+
+std::string ReplicaAnswerWords(const Trace &trace, const TraceLinks &links,
+                               const OperationLink &operation)
+{
+    std::string words;
+
+    for (const ReplicaAnswers &it : ReplicaAnswersTo(trace, links, operation)) {
+        const size_t nodes = it.from.size() - it.late;
+
+        words += (words.empty() ? "\"" : "; \"") + it.label + "\" from " +
+                 (nodes == 0 ? "no" : std::to_string(nodes)) +
+                 (nodes > 1 ? " nodes" : " node") +
+                 (it.wanted == 0 ? "" : " (" + WantedWords(it) + ")") +
+                 WhoAnswered(it);
+    }
+    return words;
+}
+
+} // namespace judge

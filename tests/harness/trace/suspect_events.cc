@@ -1,0 +1,95 @@
+#include "harness/trace/suspect_events.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+bool EndsWith(const std::string &text, const std::string &end)
+{
+    return text.size() >= end.size() &&
+           text.compare(text.size() - end.size(), end.size(), end) == 0;
+}
+
+// A program may put anything before a key that it stores.
+bool IsPlaceOf(const Trace &trace, const TraceLinks &links,
+               const std::set<uint64_t> &ops, const std::string &place)
+{
+    for (const uint64_t op : ops) {
+        const auto found = links.operations.find(op);
+
+        if (found != links.operations.end() &&
+            found->second.invoke != kNoEvent &&
+            EndsWith(place, *trace.events[found->second.invoke].key))
+            return true;
+    }
+    return ops.empty();
+}
+
+std::set<size_t> FindDropped(const Trace &trace, const TraceLinks &links,
+                             const std::set<uint64_t> &ops)
+{
+    std::map<std::pair<uint64_t, std::string>, size_t> last;
+    std::set<size_t> dropped;
+
+    for (size_t i = 0; i < trace.events.size(); i++) {
+        const TraceEvent &event = trace.events[i];
+
+        if (event.kind == "delete" && IsPlaceOf(trace, links, ops, *event.key))
+            last[{*event.n, *event.key}] = i;
+    }
+    for (const auto &[place, index] : last)
+        dropped.insert(index);
+    return dropped;
+}
+
+// Answers with a number that the operation's node has given it, to a question that was
+// asked before it began.
+void FindMistaken(const Trace &trace, const TraceLinks &links, uint64_t op,
+                  std::map<size_t, std::string> *mistaken)
+{
+    const auto found = links.operations.find(op);
+    std::set<uint64_t> numbers;
+
+    if (found == links.operations.end() || found->second.invoke == kNoEvent)
+        return;
+    const TraceEvent &invoke = trace.events[found->second.invoke];
+    for (size_t i = found->second.invoke;
+         i < std::min(found->second.reply, trace.events.size()); i++) {
+        const TraceEvent &event = trace.events[i];
+        const EventLink &link = links.events[i];
+
+        if (event.n != invoke.n)
+            continue;
+        if (event.kind == "send" && link.op == op && event.operation &&
+            event.key && !IsAnswer(*event.label))
+            numbers.insert(*event.operation);
+        if (event.kind != "recv" || link.send == kNoEvent || link.op == op)
+            continue;
+        const TraceEvent &answer = trace.events[link.send];
+        if (IsAnswer(*answer.label) && answer.operation &&
+            answer.key == invoke.key && numbers.count(*answer.operation) > 0)
+            mistaken->emplace(
+                i, ", which answers " +
+                       (link.op ? "op " + std::to_string(*link.op)
+                                : std::string("an earlier question")) +
+                       "; op " + std::to_string(op) + " has the same number, " +
+                       std::to_string(*answer.operation));
+    }
+}
+
+} // namespace
+
+TraceDamage DamageIn(const Trace &trace, const TraceLinks &links,
+                     const std::set<uint64_t> &ops)
+{
+    TraceDamage damage = {FindDropped(trace, links, ops), {}};
+
+    for (const uint64_t op : ops)
+        FindMistaken(trace, links, op, &damage.mistaken);
+    return damage;
+}
+
+} // namespace judge

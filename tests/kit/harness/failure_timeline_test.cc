@@ -1,0 +1,487 @@
+// failure_timeline_test.cc: the text of a failure tells first what is wrong, and
+// then what led to it and nothing else.
+#include "harness/report/failure_timeline.h"
+
+#include "kit/harness/trace_sample.h"
+
+#include <algorithm>
+#include <gtest/gtest.h>
+#include <sstream>
+#include <stdexcept>
+
+namespace judge
+{
+namespace
+{
+
+RunStory Told(const std::string &trace, size_t lines_most = 40,
+              size_t columns = 96)
+{
+    return StoryOfRun(trace, "Register.Sees", lines_most, columns);
+}
+
+// A trace of the events, each after its number and time.
+std::string TraceOf(const std::vector<std::string> &events)
+{
+    std::string trace = "{\"trace\":1,\"nodes\":[1,2],\"w\":2}\n";
+
+    for (size_t i = 0; i < events.size(); i++)
+        trace += "{\"i\":" + std::to_string(i) +
+                 ",\"t\":" + std::to_string(100 * i) + "," + events[i] + "}\n";
+    return trace;
+}
+
+TEST(RunStoryTest, TellsOperationsByWhatTheyHadHeard)
+{
+    EXPECT_EQ(Told(kStaleGet).operations,
+              R"(op 0   #2 to #15       put x "b" by client 0 at n1: ok
+                       only 1 node had said "stored", W=2: n1 (1.1)
+op 1   #17 to #24      get x by client 1 at n2: nothing
+                       1 node had said "value", R=1: n2 (0.0)
+)");
+}
+
+TEST(RunStoryTest, TellsTheRunWithoutTimersAndStores)
+{
+    EXPECT_EQ(Told(kStaleGet).run,
+              R"(register on 2 nodes, N=2, R=1, W=2 (isolated world)
+>>     #2       1.0 ms  client 0    put x "b" begins (op 0), asked of n1
+xx     #6       1.0 ms  n1 ->       store x 1.1 "b" (op 0) to n2 [lost: loss], n1
+      #11       1.1 ms  n1 <- n1    store x 1.1 "b" (op 0); answers stored x 1.1
+      #13       1.2 ms  n1 <- n1    stored x 1.1 (op 0)
+<<    #15       1.2 ms  client 0    put x "b" ends (op 0): ok, after 0.2 ms
+!!    #16       1.3 ms  n1          CRASHES
+>>    #17       2.0 ms  client 1    get x begins (op 1), asked of n2
+      #19       2.0 ms  n2 -> n2    read? x (op 1)
+      #20       2.1 ms  n2 <- n2    read? x (op 1); answers value x 0.0
+      #22       2.2 ms  n2 <- n2    value x 0.0 (op 1)
+<<    #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 ms
+!!    #25       2.2 ms  n2          here the judge found the failure
+)");
+}
+
+TEST(RunStoryTest, KnowsWhetherTheRuleIsTheBrokenOne)
+{
+    EXPECT_TRUE(StoryOfRun(kStaleGet, "Register.Sees", 9, 96).broken_rule);
+    EXPECT_FALSE(StoryOfRun(kStaleGet, "[1, 2]", 9, 96).broken_rule);
+    EXPECT_THROW(Told("{\"trace\":1}\n{"), std::runtime_error);
+}
+
+TEST(RunStoryTest, SaysThatNobodyHadStored)
+{
+    const RunStory story = Told(TraceOf(
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+         R"("e":"request","n":1,"op":1,"request":1)",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
+         R"("e":"recv","n":2,"from":1,"m":1)",
+         R"("e":"send","n":2,"to":1,"m":2,"kind":"version","operation":1,"key":"x")",
+         R"("e":"recv","n":1,"from":2,"m":2)",
+         R"("e":"reply","n":1,"op":1,"request":1,"code":0,"values":[])",
+         R"("e":"return","op":1,"client":0,"code":0,"values":[])",
+         R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
+
+    EXPECT_NE(story.operations.find("no node was asked to store it, W=2\n"),
+              std::string::npos)
+        << story.operations;
+}
+
+// A get from n1 that n2 and n3 have answered with these versions, and that then stored
+// the first at this node, or at none.
+std::string GetOf(const std::string &one, const std::string &other,
+                  const std::string &stored_at = "")
+{
+    std::string trace =
+        R"({"trace":1,"nodes":[1,2,3],"n":3,"r":2,"w":2,"program":"register"})"
+        "\n";
+    int i = 0;
+    std::vector<std::string> events = {
+        std::string(
+            R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")"),
+        std::string(R"("e":"request","n":1,"op":1,"request":1)"),
+        std::string(
+            R"("e":"send","n":1,"to":2,"m":3,"kind":"read?","operation":1,"key":"x")"),
+        std::string(
+            R"("e":"send","n":1,"to":3,"m":4,"kind":"read?","operation":1,"key":"x")"),
+        std::string(R"("e":"recv","n":2,"from":1,"m":3)"),
+        R"("e":"send","n":2,"to":1,"m":1,"kind":"value","operation":1,"version":)" +
+            one,
+        R"("e":"send","n":3,"to":1,"m":2,"kind":"value","operation":1,"version":)" +
+            other,
+        std::string(R"("e":"recv","n":1,"from":2,"m":1)"),
+        std::string(R"("e":"recv","n":1,"from":3,"m":2)")};
+
+    if (!stored_at.empty())
+        for (
+            const std::string &rest :
+            {R"("e":"send","n":1,"to":)" + stored_at +
+                 R"(,"m":5,"kind":"store","operation":1,"version":)" + one,
+             R"("e":"recv","from":1,"m":5,"n":)" + stored_at,
+             R"("e":"send","to":1,"m":6,"kind":"stored","operation":1,"version":)" +
+                 one + ",\"n\":" + stored_at,
+             R"("e":"recv","n":1,"m":6,"from":)" + stored_at})
+            events.push_back(rest);
+    for (
+        const std::string &rest :
+        {std::string(
+             R"("e":"reply","n":1,"op":1,"request":1,"code":0,"values":["a"])"),
+         std::string(
+             R"("e":"return","op":1,"client":0,"code":0,"values":["a"])"),
+         std::string(R"("e":"violation","rule":"R","text":"t","ops":[1])")})
+        events.push_back(rest);
+    for (const std::string &rest : events)
+        trace += "{\"i\":" + std::to_string(i++) + ",\"t\":0," + rest + "}\n";
+    return Told(trace).operations;
+}
+
+TEST(RunStoryTest, SaysThatAGetHasStoredNothing)
+{
+    const auto says = [](const std::string &text) {
+        return text.find(
+                   "no node was asked to store it, 1 more should have held "
+                   "that version\n") != std::string::npos;
+    };
+
+    EXPECT_TRUE(says(GetOf("\"1.1\"", "\"1.2\"")))
+        << GetOf("\"1.1\"", "\"1.2\"");
+    EXPECT_TRUE(says(GetOf("\"10.1\"", "\"9.1\"")));
+    EXPECT_FALSE(says(GetOf("\"1.2\"", "\"1.2\"")));
+}
+
+// Who had the value already counts too.
+TEST(RunStoryTest, SaysWhetherAGetHasStoredEnough)
+{
+    const std::string enough = GetOf("\"2.1\"", "\"1.1\"", "3"),
+                      few = GetOf("\"2.1\"", "\"1.1\"", "2");
+
+    EXPECT_NE(enough.find(" 1 node had said \"stored\": n3 (2.1)\n"),
+              std::string::npos)
+        << enough;
+    EXPECT_NE(few.find("only 1 node had said \"stored\", W=2: n2 (2.1)\n"),
+              std::string::npos)
+        << few;
+}
+
+// What was answered to a question that the node had heard enough of is no mistake of its.
+TEST(RunStoryTest, TellsWhichAnswersCameLate)
+{
+    const std::string question =
+        R"(,"kind":"version?","op":1,"operation":1,"key":"x")";
+    const std::string answer =
+        R"(,"kind":"version","op":1,"operation":1,"key":"x","version":"0.0")";
+    const auto ask = [](int n, int to, int m, const std::string &what) {
+        return "\"e\":\"send\",\"n\":" + std::to_string(n) +
+               ",\"to\":" + std::to_string(to) + ",\"m\":" + std::to_string(m) +
+               what;
+    };
+    const auto hear = [](int n, int from, int m) {
+        return "\"e\":\"recv\",\"n\":" + std::to_string(n) +
+               ",\"m\":" + std::to_string(m) +
+               ",\"from\":" + std::to_string(from);
+    };
+
+    const std::string text =
+        Told(
+            TraceOf(
+                {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+                 R"("e":"request","op":1,"n":1,"request":1)",
+                 ask(1, 1, 1, question), ask(1, 2, 2, question), hear(1, 1, 1),
+                 ask(1, 1, 3, answer), hear(2, 1, 2), ask(2, 1, 4, answer),
+                 hear(1, 1, 3),
+                 ask(1, 2, 5,
+                     R"(,"kind":"store","op":1,"operation":1,"key":"x","value":"a","version":"1.1")"),
+                 hear(1, 2, 4),
+                 R"("e":"reply","n":1,"op":1,"request":1,"code":0,"values":[])",
+                 R"("e":"return","op":1,"client":0,"code":0,"values":[])",
+                 R"("e":"violation","rule":"R","text":"t","ops":[1])"}))
+            .operations;
+    EXPECT_NE(
+        text.find("1 node had said \"version\": n1 (0.0), late: n2 (0.0)"),
+        std::string::npos)
+        << text;
+}
+
+// A number that comes again has the answers to the one put counted for the other.
+TEST(RunStoryTest, SaysWhichNumberCameAgain)
+{
+    std::string trace =
+        R"({"trace":1,"nodes":[1,2],"n":2,"r":1,"w":2,"program":"dvv"})"
+        "\n";
+    int i = 0;
+
+    for (
+        const std::string rest :
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+         R"("e":"request","n":1,"op":1,"request":1)",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"merge","operation":7,"key":"x")",
+         R"("e":"crash","n":1,"lost":0)", R"("e":"open","n":1,"code":0)",
+         R"("e":"invoke","op":2,"client":0,"n":1,"do":"put","key":"x","value":"b")",
+         R"("e":"request","n":1,"op":2,"request":1)",
+         R"("e":"put","n":1,"key":"kx","value":"b")",
+         R"("e":"send","n":1,"to":2,"m":2,"kind":"merge","operation":7,"key":"x")",
+         R"("e":"reply","n":1,"op":2,"request":1,"code":0,"values":[])",
+         R"("e":"return","op":2,"client":0,"code":0,"values":[])",
+         R"("e":"violation","rule":"R","text":"t","ops":[1,2])"})
+        trace += "{\"i\":" + std::to_string(i++) + ",\"t\":0," + rest + "}\n";
+    EXPECT_EQ(Told(trace).operations,
+              R"(op 1   #0 to no end    put x "a" by client 0 at n1: unknown
+op 2   #5 to #10       put x "b" by client 0 at n1: ok
+                       only 1 node had said "merged", W=2: n1 (itself)
+                       n1 asks for it under number 7, as for op 1
+)");
+}
+
+// Else nobody sees that a node had forgotten what it was asked for.
+TEST(RunStoryTest, TellsWhatBefellDisks)
+{
+    const RunStory story = Told(TraceOf(
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+         R"("e":"full","n":2)", R"("e":"fail","n":2,"what":"full")",
+         R"("e":"crash","n":2,"lost":0)", R"("e":"wipe","n":2)",
+         R"("e":"open","n":2,"code":0)",
+         R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
+
+    for (const char *line :
+         {"n2          its disk is full", "n2          cannot put",
+          "n2          LOSES ITS DISK"})
+        EXPECT_NE(story.run.find(line), std::string::npos) << story.run;
+}
+
+TEST(RunStoryTest, GoesOnWhereAnAnswerIsMissing)
+{
+    const RunStory story = Told(TraceOf(
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+         R"("e":"request","n":1,"op":1,"request":1)",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
+         R"("e":"lose","m":1,"n":2,"from":1,"why":"cut")",
+         R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
+
+    EXPECT_NE(story.run.find("version? x (op 1) [lost: cut]"),
+              std::string::npos)
+        << story.run;
+}
+
+TEST(RunStoryTest, TellsOnceWhatSeveralNodesDoAtATime)
+{
+    std::string trace = TraceOf(
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+         R"("e":"request","n":1,"op":1,"request":1)",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
+         R"("e":"send","n":1,"to":1,"m":2,"kind":"version?","operation":1,"key":"x")",
+         R"("e":"recv","n":2,"from":1,"m":1)",
+         R"("e":"recv","n":1,"from":1,"m":2)",
+         R"("e":"return","op":1,"client":0,"code":-1,"values":[])",
+         R"("e":"violation","rule":"R","text":"t","ops":[1])"});
+
+    EXPECT_EQ(Told(trace).run.find("the same at"), std::string::npos)
+        << Told(trace).run;
+    trace.replace(trace.find("\"t\":500"), 7, "\"t\":400");
+    EXPECT_NE(
+        Told(trace).run.find("n2 <- n1    version? x (op 1); the same at n1"),
+        std::string::npos)
+        << Told(trace).run;
+}
+
+TEST(RunStoryTest, CountsWhatHappensAgain)
+{
+    std::vector<std::string> events = {
+        R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")",
+        R"("e":"request","n":1,"op":1,"request":1)"};
+    for (int m = 0; m < 50; m++) {
+        const std::string number = std::to_string(m);
+
+        events.push_back(R"("e":"timer","n":1,"timer":)" + number +
+                         R"(,"after_ms":50,"kind":1,"arg":1)");
+        events.push_back(R"("e":"send","n":1,"to":2,"m":)" + number +
+                         R"(,"kind":"read?","operation":1,"key":"x")");
+        events.push_back(R"("e":"lose","m":)" + number + R"(,"why":"cut")");
+        events.push_back(R"("e":"fire","n":1,"timer":)" + number +
+                         R"(,"kind":1,"arg":1)");
+    }
+    events.push_back(R"("e":"return","op":1,"client":0,"code":-8,"values":[])");
+    events.push_back(R"("e":"violation","rule":"R","text":"t","ops":[1])");
+    const std::string run = Told(TraceOf(events)).run;
+
+    EXPECT_NE(run.find("-x n2  read? x [lost: cut]  [50 times, the last #199]"),
+              std::string::npos)
+        << run;
+    EXPECT_EQ(std::count(run.begin(), run.end(), '\n'), 7) << run;
+}
+
+TEST(RunStoryTest, TellsWhichWritesACrashUndid)
+{
+    const std::string run =
+        Told(TraceOf({R"("e":"put","n":1,"key":"kept","value":"a")",
+                      R"("e":"sync","n":1)",
+                      R"("e":"put","n":1,"key":"new","value":"b")",
+                      R"("e":"crash","n":1,"lost":1)",
+                      R"("e":"open","n":1,"code":0)",
+                      R"("e":"violation","rule":"R","text":"t")"}))
+            .run;
+
+    EXPECT_EQ(run.find("kept"), std::string::npos) << run;
+    EXPECT_NE(run.find("own store: new = \"b\"  [undone by the crash, #3]"),
+              std::string::npos)
+        << run;
+    EXPECT_NE(run.find("1 unsynced write is lost"), std::string::npos) << run;
+    EXPECT_NE(run.find("restarts"), std::string::npos) << run;
+}
+
+TEST(RunStoryTest, LeavesOutOtherOperationsAndLongRuns)
+{
+    std::vector<std::string> events;
+    const auto operation = [&](int op) {
+        const std::string number = std::to_string(op);
+
+        events.push_back(R"("e":"invoke","op":)" + number +
+                         R"(,"client":0,"n":1,"do":"get","key":"x")");
+        for (int i = 0; i < 100; i++)
+            events.push_back(R"("e":"note","n":1,"text":"note )" + number +
+                             "." + std::to_string(i) + "\"");
+        events.push_back(R"("e":"return","op":)" + number +
+                         R"(,"client":0,"code":0,"values":[])");
+    };
+
+    events.push_back(R"("e":"skew","n":1,"ms":-5)");
+    operation(1);
+    operation(2);
+    const std::string all =
+        Told(TraceOf(events) +
+             R"({"i":900,"t":900000,"e":"violation","rule":"R","text":"t"})" +
+             "\n")
+            .run;
+    EXPECT_EQ(std::count(all.begin(), all.end(), '\n'), 42) << all;
+    EXPECT_NE(all.find("lines left out"), std::string::npos) << all;
+    const std::string one =
+        Told(
+            TraceOf(events) +
+            R"({"i":900,"t":900000,"e":"violation","rule":"R","text":"t","ops":[1]})" +
+            "\n")
+            .run;
+    EXPECT_NE(one.find("(op 1)"), std::string::npos) << one;
+    EXPECT_EQ(one.find("(op 2)"), std::string::npos) << one;
+    // It matters from then on.
+    EXPECT_NE(one.find("its clock is 5 ms behind"), std::string::npos) << one;
+}
+
+// What the judge has seen names a write of another operation, and another get.
+TEST(RunStoryTest, TellsTheWriteThatIsNamed)
+{
+    const std::string get = R"(,"client":0,"n":1,"do":"get","key":"x")",
+                      end = R"(,"client":0,"code":0,"values":[])";
+    const RunStory story = Told(TraceOf(
+        {R"("e":"invoke","op":3)" + get, R"("e":"return","op":3)" + end,
+         R"("e":"invoke","op":1)" + get, R"("e":"return","op":1)" + end,
+         R"("e":"invoke","op":2)" + get,
+         R"("e":"request","n":1,"op":2,"request":2)",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"merge","operation":2,"key":"x")",
+         R"("e":"recv","n":2,"from":1,"m":1)",
+         R"("e":"put","n":2,"key":"kx","value":"","holds":"(1, 1) b of <1:1>")",
+         R"("e":"put","n":2,"key":"kx","value":"","holds":"(1, 2) c of <1:2>")",
+         R"("e":"invoke","op":4)" + get, R"("e":"return","op":4)" + end,
+         R"("e":"violation","rule":"R","text":"op 1 has the context of op 3, see #8","ops":[1,4])"}));
+
+    EXPECT_EQ(story.operations,
+              R"(op 3   #0 to #1        get x by client 0 at n1: nothing
+op 1   #2 to #3        get x by client 0 at n1: nothing
+op 4   #10 to #11      get x by client 0 at n1: nothing
+)");
+    EXPECT_NE(story.run.find(R"(
+       #7       0.7 ms  n2 <- n1    merge x (op 2)
+       #8       0.8 ms                own store: kx = (1, 1) b of <1:1> (op 2)
+>>    #10)"),
+              std::string::npos)
+        << story.run;
+    EXPECT_EQ(story.run.find("op 3"), std::string::npos) << story.run;
+}
+
+// In so many lines the story of two operations that are too long for them.
+std::string TwoLongOperations(size_t lines_most, const std::string &violation)
+{
+    std::vector<std::string> events;
+
+    for (const std::string op : {"1", "2"}) {
+        events.push_back(R"("e":"invoke","op":)" + op +
+                         R"(,"client":0,"n":1,"do":"get","key":"x")");
+        events.push_back(R"("e":"request","n":1,"op":)" + op +
+                         R"(,"request":)" + op);
+        for (int i = 0; i < 50; i++)
+            events.push_back(R"("e":"note","n":1,"text":"note )" + op + "." +
+                             std::to_string(i) + "\"");
+        events.push_back(R"("e":"reply","n":1,"op":)" + op + R"(,"request":)" +
+                         op + R"(,"code":0,"values":[])");
+        events.push_back(R"("e":"return","op":)" + op +
+                         R"(,"client":0,"code":0,"values":[])");
+    }
+    events.push_back(R"("e":"violation","rule":"R","text":"t","ops":[1,2])" +
+                     violation);
+    return Told(TraceOf(events), lines_most).run;
+}
+
+// The first may be the wrong one, and the last only show it.
+TEST(RunStoryTest, TellsTheLastLinesOfEachOperation)
+{
+    const std::string run = TwoLongOperations(24, "");
+
+    for (const char *told :
+         {"note 1.49", "note 2.49", "note 1.46", "note 2.46"})
+        EXPECT_NE(run.find(told), std::string::npos) << told << "\n" << run;
+    for (const char *untold : {"note 1.30", "note 2.30"})
+        EXPECT_EQ(run.find(untold), std::string::npos) << untold << "\n" << run;
+}
+
+TEST(RunStoryTest, TellsMostOfThePutThatIsMissing)
+{
+    const std::string run = TwoLongOperations(40, ",\"missing\":1");
+    const size_t missing = judge::Times(run, "note 1."),
+                 other = judge::Times(run, "note 2.");
+
+    EXPECT_GE(missing, 2 * other - 1) << run;
+    EXPECT_GT(other, 5u) << run;
+}
+
+TEST(RunStoryTest, MarksThePutThatIsMissing)
+{
+    const std::string told =
+        Told(
+            TraceOf(
+                {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+                 R"("e":"return","op":1,"client":0,"code":0,"values":[])",
+                 R"("e":"invoke","op":2,"client":0,"n":1,"do":"get","key":"x")",
+                 R"("e":"return","op":2,"client":0,"code":0,"values":[])",
+                 R"("e":"violation","rule":"r","text":"t","ops":[2,1],"missing":1)"}))
+            .operations;
+
+    EXPECT_EQ(told, R"(op 1   #0 to #1        put x "a" by client 0 at n1: ok
+                       This is the put that is missing.
+op 2   #2 to #3        get x by client 0 at n1: nothing
+)");
+}
+
+TEST(RunStoryTest, SaysHowMuchIsTheTestsOwnReading)
+{
+    EXPECT_EQ(Told(kStaleGet).length, "28 events are left.");
+    EXPECT_EQ(
+        Told(
+            TraceOf(
+                {R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")",
+                 R"("e":"invoke","op":2,"client":-1,"n":1,"do":"get","key":"x")",
+                 R"("e":"invoke","op":3,"client":-1,"n":1,"do":"get","key":"x")"}))
+            .length,
+        "3 events are left, the last 2 of them, from #1 on, while the test "
+        "itself asks at the end.");
+}
+
+TEST(RunStoryTest, FitsItsColumns)
+{
+    for (const std::string &text :
+         {Told(kStaleGet, 40, 60).run, Told(kStaleGet, 40, 60).operations}) {
+        std::istringstream lines(text);
+        std::string line;
+
+        while (std::getline(lines, line))
+            EXPECT_LE(line.size(), 60u) << line;
+    }
+}
+
+} // namespace
+} // namespace judge
