@@ -1,4 +1,4 @@
-/* err.c: names and sentences of the errors. */
+/* err.c: names and descriptions of the error codes. */
 #include "dynamo/err.h"
 
 const char *dyn_error_name(int code)

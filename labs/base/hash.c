@@ -1,8 +1,8 @@
-/* hash.c: MD5 by OpenSSL.
+/* hash.c: MD5, implemented with OpenSSL.
  *
- * The one-shot MD5() is deprecated in favour of EVP, yet used on purpose: EVP
- * loads configuration files and providers at its first call, which a process
- * without the right to open files cannot do. */
+ * The one-shot MD5() is deprecated in favour of EVP, but we use it
+ * deliberately. EVP loads configuration files and providers on first use, which
+ * fails in a process that is not allowed to open files. */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "dynamo/hash.h"
 

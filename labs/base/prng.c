@@ -1,5 +1,6 @@
-/* prng.c: SplitMix64 (Steele, Lea and Flood, 2014): a counter that strides by
- * the golden ratio, mixed until every bit depends on every other. */
+/* prng.c: SplitMix64 (Steele, Lea and Flood, 2014). The state is a counter that
+ * is incremented by the golden ratio, and the output is a hash of the
+ * counter. */
 #include "dynamo/prng.h"
 
 struct prng prng_seeded(uint64_t seed)
@@ -24,8 +25,8 @@ uint64_t prng_below(struct prng *prng, uint64_t bound)
 
     if (bound == 0)
         return 0;
-    /* Of the 2^64 draws, refuse the last few that would favour small numbers:
-     * what remains is a multiple of bound. */
+    /* Avoid modulo bias by rejecting the highest values, so that the number of
+     * accepted values is a multiple of `bound`. */
     limit = UINT64_MAX - (UINT64_MAX % bound + 1) % bound;
     do
         draw = prng_next(prng);

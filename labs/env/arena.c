@@ -1,4 +1,4 @@
-/* arena.c: see arena.h. A list of chunks, filled one after the other. */
+/* arena.c: the arena is a linked list of chunks, which are filled in order. */
 #include "env/arena.h"
 
 #include <stdlib.h>
@@ -11,7 +11,8 @@ struct arena_chunk {
     uint8_t bytes[];
 };
 
-/* A chunk with room for `size` bytes, put behind the current one. */
+/* Allocates a chunk of at least `size` bytes and links it after the current
+ * chunk. */
 static struct arena_chunk *add_chunk(struct arena *arena, size_t size)
 {
     size_t capacity = size > CHUNK_SIZE ? size : CHUNK_SIZE;

@@ -1,6 +1,7 @@
-/* arena.h: memory for what one event records, used again for the next.
+/* arena.h: a bump allocator for the effects of one event. Its memory is reused
+ * for the next event.
  *
- * Blocks stay where they are until the arena is emptied. */
+ * Allocated blocks never move, and remain valid until the arena is reset. */
 #ifndef ENV_ARENA_H
 #define ENV_ARENA_H
 
@@ -9,24 +10,25 @@
 
 struct arena_chunk;
 
-/* All zero: an empty arena. */
+/* A zero-initialized arena is empty. */
 struct arena {
     struct arena_chunk *first, *current;
-    size_t taken; /* bytes since it was last emptied */
+    size_t taken; /* bytes allocated since the last reset */
 };
 
-/* A block of `size` bytes, not aligned, valid until the arena is emptied or
- * closed. NULL when there is no memory. */
+/* Allocates `size` unaligned bytes, valid until the arena is reset or closed.
+ * Returns NULL if out of memory. */
 uint8_t *arena_take(struct arena *arena, size_t size);
 
-/* Where the next block will lie if it has at most *size bytes: one may write
- * there first and take it then. *size may become 0, and the result NULL. */
+/* Returns the free space in the current chunk and stores its length in *size.
+ * The next allocation starts at this address if it fits, so the caller can
+ * write first and allocate afterwards. May return NULL with a length of 0. */
 uint8_t *arena_room(struct arena *arena, size_t *size);
 
-/* Forgets all blocks and keeps the memory. */
+/* Invalidates all blocks, but keeps the memory for reuse. */
 void arena_empty(struct arena *arena);
 
-/* Frees the memory. */
+/* Frees all of the arena's memory. */
 void arena_close(struct arena *arena);
 
 #endif

@@ -1,4 +1,3 @@
-/* borrowed.c: see borrowed.h. */
 #include "env/borrowed.h"
 
 #include "dynamo/err.h"
@@ -9,13 +8,14 @@
 
 struct borrowed_value {
     struct borrowed_value *before;
-    uint8_t *value;    /* a block of its own */
-    uint8_t *key_copy; /* the same; NULL: only the value was borrowed */
+    uint8_t *value;    /* allocated separately */
+    uint8_t *key_copy; /* allocated separately; NULL if no key was returned */
     size_t key_size;
     uint8_t key[];
 };
 
-/* A block of exactly the slice's size, also of size 0. NULL: no memory. */
+/* Copies a slice into an allocation of exactly its size, which may be 0.
+ * Returns NULL if out of memory. */
 static uint8_t *copy_of(struct slice bytes)
 {
     uint8_t *copy = malloc(bytes.size);

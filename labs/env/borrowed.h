@@ -1,10 +1,10 @@
-/* borrowed.h: the keys and values that a handler borrows from its store by env_get and
- * env_next.
+/* borrowed.h: tracks the keys and values that env_get and env_next return to a
+ * handler.
  *
- * env.h says how long a handler may read them. Each is a copy in a block of exactly its
- * size, which is freed when that time is over. So it lasts as long whichever engine the
- * store has, and the address sanitizer reports a handler that reads it too late, or
- * beyond its end. */
+ * env.h specifies their lifetime. Each key or value is copied into an
+ * allocation of exactly its size, which is freed when that lifetime ends. The
+ * lifetime is therefore the same for every storage engine, and AddressSanitizer
+ * reports a use after free or an out-of-bounds read in a handler. */
 #ifndef ENV_BORROWED_H
 #define ENV_BORROWED_H
 
@@ -12,21 +12,22 @@
 
 struct borrowed_value;
 
-/* All zero: nothing is borrowed. */
+/* A zero-initialized list is empty. */
 struct borrowed {
     struct borrowed_value *latest;
 };
 
-/* Puts a copy of *value, which is the value of `key`, in its place. If `key_copy` is not
- * NULL, it becomes a copy of the key, and both last until the store changes. DYN_ENOMEM:
- * nothing is written. */
+/* Replaces *value, the value of `key`, with a tracked copy. If `key_copy` is
+ * not NULL, it receives a copy of the key, and both copies are valid until the
+ * next write to the store. Returns DYN_ENOMEM, with the outputs unchanged, if
+ * out of memory. */
 int borrowed_add(struct borrowed *borrowed, struct slice key,
                  struct slice *value, struct slice *key_copy);
 
-/* Frees what a change of `key` ends. */
+/* Frees the copies that a write to `key` invalidates. */
 void borrowed_key_changes(struct borrowed *borrowed, struct slice key);
 
-/* Frees everything: the handler has returned. */
+/* Frees all copies. Call this after the handler has returned. */
 void borrowed_free(struct borrowed *borrowed);
 
 #endif

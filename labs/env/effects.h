@@ -1,8 +1,9 @@
-/* effects.h: what handlers have recorded, and the one interpreter of it.
+/* effects.h: the effects that handlers record, and their interpreter.
  *
- * A runtime (the host in a simulated world, dynamo-node in the real one) owns
- * one env a node. For each event it calls env_begin, one handler of the
- * program, and then effects_apply, which does in order what was recorded. */
+ * A runtime (the host process in a simulation, dynamo-node in a real cluster)
+ * owns one env per node. For each event it calls env_begin, then one of the
+ * program's handlers, and then effects_apply, which executes the recorded
+ * effects in order. */
 #ifndef ENV_EFFECTS_H
 #define ENV_EFFECTS_H
 
@@ -12,13 +13,13 @@
 #include <stdbool.h>
 
 enum effect_kind {
-    EFFECT_SEND = 1, /* to, bytes: an encoded message */
-    EFFECT_REPLY,    /* id: the request, bytes: an encoded reply */
+    EFFECT_SEND = 1, /* to, bytes (an encoded message) */
+    EFFECT_REPLY,    /* id (of the request), bytes (an encoded reply) */
     EFFECT_TIMER,    /* id, after_ms, timer_kind, arg */
     EFFECT_CANCEL,   /* id */
-    EFFECT_PUT,      /* key, bytes: the value */
+    EFFECT_PUT,      /* key, bytes (the value) */
     EFFECT_DELETE,   /* key */
-    EFFECT_NOTE,     /* bytes: text */
+    EFFECT_NOTE,     /* bytes (the text) */
 };
 
 struct effect {
@@ -32,54 +33,59 @@ struct effect {
     struct slice bytes;
 };
 
-/* What one event may record. */
+/* Limits on the effects of a single event. */
 enum {
-    EFFECTS_MAX = 65536,          /* effects */
-    EFFECTS_BYTES_MAX = 32 << 20, /* bytes that they point to */
-    NOTE_SIZE_MAX = 500,          /* bytes of a note */
+    EFFECTS_MAX = 65536,          /* number of effects */
+    EFFECTS_BYTES_MAX = 32 << 20, /* total size of their payloads */
+    NOTE_SIZE_MAX = 500,          /* length of a note in bytes */
 };
 
-/* `store` is borrowed as long as the env lives: puts and deletes change it when
- * they are recorded; it is never synced from here. `random_seed` begins
- * env_random's sequence. NULL when there is no memory. */
+/* Creates an env, or returns NULL if out of memory. `store` must outlive the
+ * env. Puts and deletes are applied to the store as they are recorded, but the
+ * env never syncs it. `random_seed` seeds env_random. */
 struct env *env_open(struct store *store, uint64_t random_seed);
 void env_close(struct env *env);
 
-/* A new event at `now_ms`: what was recorded before is forgotten. */
+/* Starts a new event at time `now_ms`, and discards the previous event's
+ * effects. */
 void env_begin(struct env *env, uint64_t now_ms);
 
-/* All that was recorded since, in order; borrowed until the next env_begin. */
+/* Returns the effects of the current event in order. The array is valid until
+ * the next env_begin. */
 const struct effect *env_effects(const struct env *env, size_t *count);
 
-/* DYN_OK, or the first error since env_begin: what the store gave, DYN_ENOMEM,
- * or DYN_ERANGE when more was recorded than one event may. Then the node has to
- * end, as in a crash (its handler may not have been told); nothing was recorded
- * or put from the error on. */
+/* Returns DYN_OK, or the first error since env_begin: a store error,
+ * DYN_ENOMEM, or DYN_ERANGE if the event exceeded the limits above. No effects
+ * are recorded and no writes are applied after an error. The handler may not
+ * have seen the error, so the caller must terminate the node as if it had
+ * crashed. */
 int env_error(const struct env *env);
 
 /* Records a copy of an effect that a handler produced in another process. A put or delete
  * also changes the store. Errors are reported by env_error. */
 void env_replay(struct env *env, const struct effect *effect);
 
-/* What a world does for an effect. */
+/* The callbacks with which a runtime executes effects. */
 struct world_actions {
-    /* What was put and deleted is to be durable when it returns. */
+    /* Makes all earlier puts and deletes durable. */
     int (*sync)(void *world);
     void (*send)(void *world, node_id to, struct slice message);
     void (*reply)(void *world, request_id request, struct slice reply);
     void (*timer)(void *world, timer_id timer, uint64_t after_ms, int kind,
                   uint64_t arg);
     void (*cancel)(void *world, timer_id timer);
-    /* Already seen by the node's own store; a world that keeps another copy
-     * changes it here. A NULL value: a delete. Both may be NULL functions. */
+    /* Reports a write that has already been applied to the node's store, so
+     * that the runtime can update a copy. A NULL value means a delete. The
+     * `put` and `note` callbacks are optional. */
     void (*put)(void *world, struct slice key, const struct slice *value);
     void (*note)(void *world, struct slice text);
 };
 
-/* Applies effects in order, and syncs before the first send or reply that
- * follows a put or delete. `*unsynced` tells between calls whether a put or
- * delete still waits for that; it begins as false. Returns DYN_OK, or sync's
- * error: then the rest was not applied, and nothing unsynced has left. */
+/* Executes effects in order, and syncs before the first send or reply that
+ * follows a put or delete. `*unsynced` persists between calls and records
+ * whether a write still needs a sync; initialize it to false. Returns DYN_OK or
+ * the sync error. If a sync fails, the remaining effects are skipped, so no
+ * message or reply can reveal an unsynced write. */
 int effects_apply(const struct effect *effects, size_t count, bool *unsynced,
                   const struct world_actions *actions, void *world);
 

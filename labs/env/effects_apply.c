@@ -1,4 +1,5 @@
-/* effects_apply.c: the one interpreter of recorded effects; see effects.h. */
+/* effects_apply.c: the effect interpreter, shared by the simulator and real
+ * nodes. */
 #include "env/effects.h"
 
 #include "dynamo/err.h"
@@ -41,7 +42,8 @@ int effects_apply(const struct effect *effects, size_t count, bool *unsynced,
     for (size_t i = 0; i < count; i++) {
         enum effect_kind kind = effects[i].kind;
 
-        /* What a message or reply rests on must be durable before it leaves. */
+        /* A message or reply may depend on earlier writes, so those writes must
+         * be durable before it is sent. */
         if (*unsynced && (kind == EFFECT_SEND || kind == EFFECT_REPLY)) {
             int rv = actions->sync(world);
 

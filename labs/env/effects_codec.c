@@ -1,4 +1,3 @@
-/* effects_codec.c: see effects_codec.h. */
 #include "env/effects_codec.h"
 
 #include "dynamo/err.h"
@@ -18,7 +17,7 @@ enum part {
     BYTES = 1 << 6,
 };
 
-/* What a kind of effect consists of. */
+/* The set of fields that each kind of effect uses. */
 static const uint8_t parts_of[] = {
     [EFFECT_SEND] = TO | BYTES,
     [EFFECT_REPLY] = ID | BYTES,
@@ -144,7 +143,7 @@ static size_t bytes_max(enum effect_kind kind)
     return kind == EFFECT_NOTE ? NOTE_SIZE_MAX : EFFECTS_BYTES_MAX;
 }
 
-/* What env.c never records. */
+/* Returns false for values that env.c would never record. */
 static bool is_in_range(const struct effect *effect, unsigned parts)
 {
     if ((parts & KEY) &&
@@ -178,7 +177,7 @@ static bool read_effect(struct cursor *in, struct effect *effect)
            is_in_range(effect, parts);
 }
 
-/* Makes room for `count` effects. */
+/* Grows the list to hold at least `count` effects. */
 static bool reserve(struct effect_list *effects, size_t count)
 {
     size_t capacity = effects->capacity > 0 ? effects->capacity : 64;

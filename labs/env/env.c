@@ -1,5 +1,5 @@
-/* env.c: records what a handler asks for (env.h) until the runtime takes it
- * (effects.h). */
+/* env.c: implements env.h by recording a handler's calls as effects, which the
+ * runtime then retrieves through effects.h. */
 #include "dynamo/prng.h"
 #include "env/arena.h"
 #include "env/borrowed.h"
@@ -12,18 +12,18 @@
 #include <string.h>
 
 struct env {
-    struct store *store; /* borrowed */
+    struct store *store; /* not owned */
     struct prng prng;
     uint64_t now_ms;
     timer_id last_timer;
     int error;
-    struct effect *effects; /* the first `count` of `capacity` are recorded */
+    struct effect *effects; /* `count` used, `capacity` allocated */
     size_t count, capacity;
-    struct arena arena; /* what they point to */
+    struct arena arena; /* holds the effects' payloads */
     struct borrowed borrowed;
 };
 
-/* ---- For the runtime ---- */
+/* ---- Runtime interface ---- */
 
 struct env *env_open(struct store *store, uint64_t random_seed)
 {
@@ -75,8 +75,9 @@ static int fail(struct env *env, int error)
     return error;
 }
 
-/* The effect that is to be recorded next, all zero but for its kind: it counts
- * when `record` is called. NULL after an error, and when there is no room. */
+/* Returns the next free effect, zeroed except for its kind. The effect is not
+ * added to the list until `record` is called. Returns NULL after an earlier
+ * error, or if the list cannot grow. */
 static struct effect *prepare(struct env *env, enum effect_kind kind)
 {
     struct effect *effect;
@@ -110,7 +111,8 @@ static void record(struct env *env)
     env->count++;
 }
 
-/* A block for an effect's bytes. NULL: too many of them, or no memory. */
+/* Allocates `size` bytes for an effect's payload. Returns NULL and records an
+ * error if the event's limit is exceeded or memory runs out. */
 static uint8_t *take(struct env *env, size_t size)
 {
     uint8_t *block;
@@ -149,7 +151,8 @@ static size_t encode_reply(const void *what, uint8_t *room, size_t capacity)
     return reply_encode(what, room, capacity);
 }
 
-/* Encodes in place, and a second time only where the place was too small. */
+/* Encodes directly into the arena's free space, and encodes again only if that
+ * space was too small. */
 static bool copy_encoded(struct env *env, struct slice *copied,
                          encode_fn *encode, const void *what)
 {
@@ -234,7 +237,7 @@ void env_note(struct env *env, const char *format, ...)
         record(env);
 }
 
-/* ---- Time and chance ---- */
+/* ---- Time and randomness ---- */
 
 uint64_t env_now_ms(const struct env *env)
 {
@@ -279,7 +282,8 @@ int env_put(struct env *env, struct slice key, struct slice value)
     if (!is_key(key) || value.size > STORE_VALUE_MAX)
         return DYN_EINVAL;
     effect = prepare(env, EFFECT_PUT);
-    /* The store gets the copies: the originals may be borrowed from it. */
+    /* Pass the copies to the store, because the put may invalidate the
+     * originals. */
     if (effect == NULL || !copy(env, &effect->key, key) ||
         !copy(env, &effect->bytes, value))
         return env->error;
@@ -315,7 +319,8 @@ int env_next(struct env *env, struct slice after, struct slice *key,
     struct slice found_key, found_value, key_copy;
     int rv;
 
-    /* No key is longer, so none lies between `after` and its beginning. */
+    /* No key is longer than STORE_KEY_MAX, so truncating `after` does not
+     * change the result. */
     if (after.size > STORE_KEY_MAX)
         after.size = STORE_KEY_MAX;
     rv = env->store->engine->next(env->store, after, &found_key, &found_value);

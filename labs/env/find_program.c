@@ -1,4 +1,3 @@
-/* find_program.c: see find_program.h. */
 #include "env/find_program.h"
 
 #include <stdbool.h>
@@ -10,7 +9,7 @@ static bool is(struct slice name, const char *text)
     return name.size == strlen(text) && memcmp(name.data, text, name.size) == 0;
 }
 
-/* Lab 4's node, by its name of today or the one before. */
+/* Matches the name of lab 4's program and its alias. */
 static bool is_dynamo(struct slice name)
 {
     return is(name, "dynamo") || is(name, "failure");

@@ -1,4 +1,4 @@
-/* alarm.c: see alarm.h. The kernel's clock is uv_hrtime's. */
+/* alarm.c: uses a timerfd on CLOCK_MONOTONIC, the same clock as uv_hrtime. */
 #define _GNU_SOURCE
 #include "load/alarm.h"
 
@@ -15,7 +15,7 @@ static void on_poll(uv_poll_t *poll, int status, int events)
     uint64_t times;
 
     (void)events;
-    /* Nothing to read: it was set anew in the meantime. */
+    /* The read fails if the timer was rearmed after it became readable. */
     if (status != 0 || read(alarm->fd, &times, sizeof times) < 0)
         return;
     alarm->set_ns = 0;

@@ -1,4 +1,3 @@
-/* connection.c: see connection.h. */
 #define _GNU_SOURCE
 #include "load/connection.h"
 
@@ -12,8 +11,8 @@ enum { BACKOFF_FIRST_MS = 10, BACKOFF_MAX_MS = 500 };
 enum state {
     CONNECTING,
     UP,
-    CLOSING, /* the handle is closed; then it is tried again */
-    WAITING, /* to try again */
+    CLOSING, /* the socket is closing; WAITING follows */
+    WAITING, /* waiting to reconnect */
     ENDING,
 };
 
@@ -26,14 +25,15 @@ struct connection {
     uv_write_t write;
     uint64_t backoff_ms;
     struct answer_reader *reader;
-    struct buffer queue, writing; /* to be sent, being sent */
-    size_t first, count;          /* of the ring of flights */
+    /* output not yet written; write in progress */
+    struct buffer queue, writing;
+    size_t first, count; /* head and length of the ring buffer `flights` */
     struct flight flights[];
 };
 
 static void connect_again(struct connection *connection);
 
-/* ---- Its end ---- */
+/* ---- Shutdown ---- */
 
 static void free_connection(uv_handle_t *retry)
 {
@@ -67,10 +67,11 @@ void connection_close(struct connection *connection)
         uv_close((uv_handle_t *)&connection->tcp, end_when_closed);
     else if (was == WAITING)
         end(connection);
-    connection->state = ENDING; /* also for a handle that closes already */
+    /* on_closed checks this if the socket is already closing */
+    connection->state = ENDING;
 }
 
-/* ---- When it breaks ---- */
+/* ---- Failure and reconnection ---- */
 
 static void on_retry(uv_timer_t *timer)
 {
@@ -155,7 +156,8 @@ static void take_answers(struct connection *connection)
             return;
         }
         flight = take_flight(connection);
-        /* A target that accepts and breaks off at once is not tried often. */
+        /* Reset the backoff only after a response, so that it keeps growing for
+         * a target that accepts connections and closes them immediately. */
         connection->backoff_ms = BACKOFF_FIRST_MS;
         setup->watcher->answered(setup->owner, &flight, answer);
     }
@@ -230,12 +232,13 @@ struct connection *connection_open(const struct connection_setup *setup)
     connection->state = WAITING;
     uv_timer_init(setup->loop, &connection->retry);
     connection->retry.data = connection;
-    /* Not at once: its owner does not know it yet. */
+    /* Connect in the next loop iteration, so that no callback runs before the
+     * caller has stored the connection. */
     uv_timer_start(&connection->retry, on_retry, 0, 0);
     return connection;
 }
 
-/* ---- Asking ---- */
+/* ---- Sending ---- */
 
 size_t connection_vacancies(const struct connection *connection)
 {
@@ -280,7 +283,6 @@ static void on_written(uv_write_t *write, int status)
         connection_flush(connection);
 }
 
-/* One write at a time. */
 void connection_flush(struct connection *connection)
 {
     int rv;

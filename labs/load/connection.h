@@ -1,7 +1,8 @@
-/* connection.h: a connection to a target, which is made again when it breaks.
+/* connection.h: a connection to a target that reconnects automatically.
  *
- * Requests are answered in their order. Those under way when it breaks are lost: whether
- * the target did them is unknown. */
+ * Responses arrive in request order. If the connection breaks, its in-flight
+ * requests are reported as lost, and the target may or may not have executed
+ * them. */
 #ifndef LOAD_CONNECTION_H
 #define LOAD_CONNECTION_H
 
@@ -18,62 +19,69 @@ enum { CONNECTION_READ_SIZE = 64 << 10 };
 
 struct connection;
 
-/* A request under way. */
+/* A request in flight. */
 struct flight {
     struct op op;
-    uint64_t due_ns;  /* when it should have been sent, by uv_hrtime */
-    uint64_t sent_ns; /* when it was */
-    bool counted;     /* not of the warm-up */
+    uint64_t due_ns;  /* scheduled send time, on the uv_hrtime clock */
+    uint64_t sent_ns; /* actual send time */
+    bool counted;     /* false during the warm-up */
 };
 
-/* What a connection calls, with the `owner` of its setup. All is borrowed. */
+/* A connection's callbacks. Each receives the `owner` from the setup. Pointer
+ * arguments are valid only during the call. */
 struct connection_watcher {
-    /* The connection is up, or got an answer: it has room for a request. */
+    /* Called when the connection can accept a request, after connecting or
+     * after receiving data. */
     void (*ready)(void *owner);
     void (*answered)(void *owner, const struct flight *flight,
                      const struct server_answer *answer);
-    /* `kind` is one word for the reason, `why` a sentence without its full stop. */
+    /* Called for each lost request. `kind` is a one-word category, and `why` is
+     * an error message. */
     void (*lost)(void *owner, const struct flight *flight, const char *kind,
                  const char *why);
-    /* The connection broke or could not be made. `lost` was called for its requests. */
+    /* Called when the connection breaks or cannot be established, after `lost`
+     * has been called for its requests. */
     void (*broke)(void *owner, bool was_up, const char *why);
 };
 
 struct connection_setup {
     uv_loop_t *loop;
     const struct sockaddr *address;
-    size_t most; /* requests under way at a time */
-    char *room;  /* CONNECTION_READ_SIZE bytes that all connections share */
+    size_t most; /* maximum number of requests in flight */
+    char *room;  /* CONNECTION_READ_SIZE bytes, shared by all connections */
     const struct connection_watcher *watcher;
     void *owner;
 };
 
-/* Begins to connect. What `setup` points to is borrowed until it is closed.
- * NULL when there is no memory. */
+/* Creates a connection and starts connecting. The objects that `setup` points
+ * to must outlive the connection. Returns NULL if out of memory. */
 struct connection *connection_open(const struct connection_setup *setup);
 
-/* How many requests may be asked now. */
+/* Returns how many more requests the connection can accept now. */
 size_t connection_vacancies(const struct connection *connection);
 
 bool connection_is_up(const struct connection *connection);
 
-/* How many requests are under way. */
+/* Returns the number of requests in flight. */
 size_t connection_flights(const struct connection *connection);
 
-/* Where the next request is to be written before connection_ask. */
+/* Returns the output buffer. Append a request to it, then call
+ * connection_submit. */
 struct buffer *connection_buffer(struct connection *connection);
 
-/* What was written is a request; only while there are vacancies. */
+/* Registers the request that was just appended to the buffer.
+ * connection_vacancies must be greater than 0. */
 void connection_ask(struct connection *connection, const struct flight *flight);
 
-/* Sends what was asked. */
+/* Writes the buffered requests, unless a write is already in progress. */
 void connection_flush(struct connection *connection);
 
-/* Breaks the connection if its oldest request was sent before `since_ns`. */
+/* Times out the connection if its oldest in-flight request was sent before
+ * `since_ns`. */
 void connection_expire(struct connection *connection, uint64_t since_ns);
 
-/* Ends the connection without a call for the requests under way. The loop has to run on
- * until its handles are closed. NULL is ignored. */
+/* Closes the connection without reporting its in-flight requests. The caller
+ * must keep running the loop until the handles are closed. Accepts NULL. */
 void connection_close(struct connection *connection);
 
 #endif

@@ -1,4 +1,3 @@
-/* count_answer.c: see count_answer.h. */
 #define _GNU_SOURCE
 #include "load/count_answer.h"
 
@@ -19,14 +18,15 @@ static void check_value(struct tally *tally, const struct writer *writer,
         tally->old += flight->counted;
         break;
     case VALUE_WRONG:
-        /* Also in the warm-up: it must not go unseen. */
+        /* Report wrong values even during the warm-up. */
         operations_key(&writer->operations, flight->op.key, key);
         tally_wrong(tally, key, why);
         break;
     }
 }
 
-/* What is wrong with that kind of answer; NULL: nothing. */
+/* Returns an error message if the response has the wrong type for the request,
+ * or NULL otherwise. */
 static const char *mismatch(const struct flight *flight,
                             const struct server_answer *answer)
 {

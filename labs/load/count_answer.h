@@ -1,4 +1,4 @@
-/* count_answer.h: checks a server's answer to a request, and counts it. */
+/* count_response.h: validates a response and adds it to the statistics. */
 #ifndef LOAD_COUNT_ANSWER_H
 #define LOAD_COUNT_ANSWER_H
 
@@ -9,8 +9,8 @@
 
 #include <stdint.h>
 
-/* Counts the answer to a request of the writer's, which came at that time of
- * uv_hrtime. */
+/* Validates and counts the response to `flight`. `now_ns` is its arrival time
+ * on the uv_hrtime clock. */
 void count_answer(struct tally *tally, const struct writer *writer,
                   const struct flight *flight,
                   const struct server_answer *answer, uint64_t now_ns);

@@ -1,10 +1,10 @@
-/* fraction.h: random fractions. */
+/* fraction.h: random floating-point numbers. */
 #ifndef LOAD_FRACTION_H
 #define LOAD_FRACTION_H
 
 #include "dynamo/prng.h"
 
-/* In [0, 1): as many bits as a double has. */
+/* Returns a uniform random number in [0, 1) with 53 bits of precision. */
 static inline double fraction_draw(struct prng *prng)
 {
     return (double)(prng_next(prng) >> 11) * 0x1p-53;

@@ -1,7 +1,7 @@
-/* main.c: dynamo-load, which loads a store and measures it.
+/* main.c: dynamo-load, a load generator for key-value stores.
  *
- * Exit status: 0 when it ran, 1 when it could not or could not write its
- * results, 2 when a wrong value was read. */
+ * The exit status is 0 if the run completed, 1 if it failed or the results
+ * could not be written, and 2 if a wrong value was read. */
 #define _GNU_SOURCE
 #include "load/options.h"
 #include "load/progress.h"
@@ -20,10 +20,10 @@
 
 enum { STATUS_GOOD, STATUS_FAILED, STATUS_WRONG, NS_IN_US = 1000 };
 
-/* A file for results. It is opened before the run, so that a wrong name is reported at
- * once, but keeps its contents until the results are written. */
+/* An output file. It is opened before the run so that a bad path is reported
+ * immediately, but it is not truncated until the results are written. */
 struct output {
-    const char *name; /* NULL: not wanted */
+    const char *name; /* NULL if this output was not requested */
     FILE *file;
 };
 
@@ -39,7 +39,8 @@ static bool open_output(struct output *output, const char *name)
     return output->file != NULL;
 }
 
-/* Begins to write. What cannot be emptied, a pipe say, is none the worse. */
+/* Truncates an output file before writing. Errors are ignored, because pipes
+ * and devices cannot be truncated. */
 static FILE *emptied(const struct output *output)
 {
     if (output->file != stdout && ftruncate(fileno(output->file), 0) != 0)
@@ -47,7 +48,8 @@ static FILE *emptied(const struct output *output)
     return output->file;
 }
 
-/* Whether all has been written. */
+/* Flushes and closes an output file. Prints an error and returns false if any
+ * write failed. */
 static bool close_output(struct output *output)
 {
     bool failed;
@@ -66,7 +68,8 @@ static bool close_output(struct output *output)
     return !failed;
 }
 
-/* A connection needs a descriptor. */
+/* Raises the file descriptor limit, because each connection needs a
+ * descriptor. */
 static void raise_limit(void)
 {
     struct rlimit limit;
@@ -77,7 +80,7 @@ static void raise_limit(void)
     setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-/* ---- A dry run ---- */
+/* ---- Dry run ---- */
 
 static void print_request(const struct operations *operations, uint64_t number,
                           uint64_t due_us)
@@ -97,7 +100,7 @@ static int dry_run(const struct load_options *options)
         schedule_open(options->rate, options->poisson, options->workload.seed);
     struct output output;
 
-    /* Ends early when a pipe's reader has read enough. */
+    /* Stop early on a write error, such as a closed pipe. */
     for (uint64_t number = 0; number < options->requests && !ferror(stdout);
          number++) {
         uint64_t due_ns = options->rate > 0 ? schedule_next_ns(&schedule) : 0;
@@ -109,7 +112,7 @@ static int dry_run(const struct load_options *options)
     return close_output(&output) ? STATUS_GOOD : STATUS_FAILED;
 }
 
-/* ---- A load ---- */
+/* ---- Real run ---- */
 
 static bool write_results(const struct load_options *options,
                           const struct result *result, struct output *json,
@@ -119,7 +122,7 @@ static bool write_results(const struct load_options *options,
     bool written;
 
     open_output(&table, "-");
-    /* Programs that read JSON from standard output want nothing else there. */
+    /* If machine-readable output goes to stdout, move the table to stderr. */
     if (json->file == stdout || histogram->file == stdout)
         table.file = stderr;
     report_table(table.file, options, result);

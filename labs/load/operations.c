@@ -1,4 +1,3 @@
-/* operations.c: see operations.h. */
 #include "load/operations.h"
 
 #include "load/fraction.h"
@@ -10,7 +9,7 @@ struct operations operations_open(const struct workload *workload)
 {
     struct prng prng = prng_seeded(workload->seed);
 
-    /* From seeds that follow each other come bases far apart. */
+    /* Hash the seed so that consecutive seeds produce unrelated sequences. */
     return (struct operations){
         .workload = *workload,
         .base = prng_next(&prng),

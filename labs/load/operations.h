@@ -1,8 +1,8 @@
-/* operations.h: which operations a load is made of.
+/* operations.h: generates the operations of a workload.
  *
- * The seed and an operation's number determine the operation. So nothing that was sent has
- * to be remembered: a value that was read names its put by number, and the put can be
- * computed again. */
+ * Each operation is a pure function of the seed and its sequence number, so
+ * sent requests do not need to be stored. A value contains the number of the
+ * put that wrote it, and the checker recomputes that put. */
 #ifndef LOAD_OPERATIONS_H
 #define LOAD_OPERATIONS_H
 
@@ -19,22 +19,22 @@ enum op_kind { OP_GET, OP_PUT, OP_KINDS };
 struct op {
     enum op_kind kind;
     uint64_t key; /* in [0, keys) */
-    size_t size;  /* of a put's value, in bytes */
+    size_t size;  /* value size of a put, in bytes */
 };
 
 struct workload {
     uint64_t seed;
     uint64_t keys; /* at least 1 */
     const char *prefix;
-    bool zipf; /* or else all keys are equally likely */
+    bool zipf; /* Zipf distribution if true, otherwise uniform */
     double theta;
-    double reads; /* the share of gets, 0 to 1 */
+    double reads; /* fraction of gets, from 0 to 1 */
     size_t size_least, size_most;
 };
 
-/* A plain value. */
+/* Owns no resources, and can be copied. */
 struct operations {
-    struct workload workload; /* its prefix is borrowed */
+    struct workload workload; /* workload.prefix is not owned */
     uint64_t base;
     struct zipf zipf;
 };
@@ -43,7 +43,8 @@ struct operations operations_open(const struct workload *workload);
 
 struct op operations_at(const struct operations *operations, uint64_t number);
 
-/* The key's name, "load:42", ended by 0. Its length. */
+/* Formats a key as a NUL-terminated string, such as "load:42", and returns its
+ * length. */
 size_t operations_key(const struct operations *operations, uint64_t key,
                       char text[KEY_TEXT_MAX]);
 

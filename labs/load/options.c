@@ -1,4 +1,3 @@
-/* options.c: see options.h. */
 #define _GNU_SOURCE
 #include "load/options.h"
 
@@ -115,7 +114,8 @@ static const char about[] =
     "Exit status: 0 when it ran, whatever the errors; 1 when it could not, or "
     "could not write its results; 2 when a wrong value was read.";
 
-/* What was given, before it is known whether it fits together. */
+/* Parser state. Options are validated against each other after all of them have
+ * been read. */
 struct reading {
     struct load_options *options;
     bool has_theta, has_arrivals, has_seconds;
@@ -135,7 +135,7 @@ static double decimal(struct argp_state *state, const char *name,
     return value;
 }
 
-/* Whether it is the second of the two words. */
+/* Parses an option that has two possible values. Returns true for `second`. */
 static bool choice(struct argp_state *state, const char *name, const char *text,
                    const char *first, const char *second)
 {
@@ -145,7 +145,8 @@ static bool choice(struct argp_state *state, const char *name, const char *text,
     return strcmp(text, second) == 0;
 }
 
-/* The host of "HOST:PORT" and of "[HOST]:PORT", as IPv6 has it. */
+/* Splits "HOST:PORT", or "[HOST]:PORT" for IPv6, into `target`. Returns false
+ * if the syntax is invalid. */
 static bool split_target(struct target *target, char *word)
 {
     char *colon = strrchr(word, ':'), *host = word;
@@ -241,7 +242,7 @@ static void check(struct argp_state *state, struct reading *reading)
                    options->target_count);
     if (!reading->has_seconds && options->requests == 0)
         options->seconds = SECONDS;
-    /* Both at once would be one text in the other. */
+    /* The two outputs would corrupt each other in a shared file. */
     if (options->json != NULL && options->histogram != NULL &&
         strcmp(options->json, options->histogram) == 0)
         argp_error(state,

@@ -11,27 +11,27 @@
 enum { TARGETS_MAX = 64, HOST_MAX = 256, PORT_TEXT_MAX = 6 };
 
 struct target {
-    char name[HOST_MAX + PORT_TEXT_MAX + 4]; /* as it was given */
+    char name[HOST_MAX + PORT_TEXT_MAX + 4]; /* as given on the command line */
     char host[HOST_MAX], port[PORT_TEXT_MAX];
 };
 
 struct load_options {
     struct target targets[TARGETS_MAX];
     size_t target_count;
-    struct workload workload; /* its prefix is argv's */
-    double rate;              /* requests a second; 0: a closed loop */
+    struct workload workload; /* workload.prefix points into argv */
+    double rate;              /* requests per second, or 0 for a closed loop */
     bool poisson;
     size_t connections, pipeline;
-    double warmup_s, seconds; /* seconds 0: without such an end */
-    uint64_t requests;        /* 0: without such an end */
+    double warmup_s, seconds; /* `seconds` is 0 if there is no time limit */
+    uint64_t requests;        /* 0 if there is no request limit */
     double timeout_s;
-    const char *json, *histogram; /* files, or NULL; "-" is standard output */
-    bool progress;                /* wanted even if stderr is no terminal */
+    const char *json, *histogram; /* file names or NULL; "-" means stdout */
+    bool progress; /* show progress even if stderr is not a terminal */
     bool dry_run;
 };
 
-/* Fills in `options`. Says on standard error what is wrong with the command
- * line, and then exits with status 1. */
+/* Parses the command line into `options`. If the command line is invalid,
+ * prints an error and exits with status 1. */
 void load_options_read(struct load_options *options, int argc, char **argv);
 
 #endif

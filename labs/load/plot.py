@@ -1,12 +1,12 @@
 #!/usr/bin/python3
-"""Draws what dynamo-load has measured.
+"""Plots the results of dynamo-load.
 
     python3 labs/load/plot.py one.json another.json --out=latency.svg
 
-Each file is what --json or --histogram wrote. On the left is how long which share of
-the requests took, up to 99.99 %: latency, counted from when a request was due, and
-dashed, if it differs, service time, counted from when it was sent. On the right is
-how it went over time, of the files that are JSON.
+Each input is a file written by --json or --histogram. The left panel shows latency by
+percentile, up to p99.99. Latency is measured from a request's scheduled time. Service
+time, measured from the actual send time, is drawn as a dashed line if it differs. The
+right panel shows latency over time, for JSON inputs only.
 """
 
 from __future__ import annotations
@@ -19,17 +19,17 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-# Safe for colour-blind eyes.
+# A colour-blind-safe palette.
 COLOURS = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#e69f00", "#444444"]
 SHARE_MOST = 0.9999
 SHARES = [0.0, 0.9, 0.99, 0.999, 0.9999]
 OVER_TIME = {"p50": ":", "p99": "-", "p99.9": "--"}
 
-Rows = list[tuple[int, int]]  # us, and how many took so long
+Rows = list[tuple[int, int]]  # (latency in microseconds, number of requests)
 
 
 class Trouble(Exception):
-    """One sentence, for whoever has typed the command."""
+    """An error that is shown to the user as a one-line message."""
 
 
 @dataclass
@@ -44,7 +44,7 @@ class Run:
 
 
 def from_json(name: str, result: dict[str, Any]) -> Run:
-    # What follows the last whole second is too little to tell anything.
+    # Drop the final partial second, which has too few samples.
     whole = max(1, int(result["elapsed"]))
     return Run(
         name,
@@ -88,15 +88,14 @@ def read(path: Path) -> Run:
 
 
 def curve(rows: Rows) -> tuple[list[float], list[float]]:
-    """Shares, drawn by how few are left, and the times in ms within which they
-    are."""
+    """Returns the points of a percentile curve: x is 1 / (1 - p), and y is in ms."""
     total = sum(count for _, count in rows)
     most = min(SHARE_MOST, 1 - 1 / total) if total > 1 else 0.0
     left, times, seen = [], [], 0
     for us, count in rows:
         if count == 0:
             continue
-        # From what was seen before this bucket to what is seen with it.
+        # Draw each bucket as a step between its lower and upper cumulative fraction.
         for share in (seen / total, (seen + count) / total):
             left.append(1 / (1 - min(share, most)))
             times.append(max(us, 1) / 1000)
@@ -135,7 +134,7 @@ def draw_seconds(axes: Any, runs: list[Run]) -> None:
     from matplotlib.lines import Line2D
 
     for run, colour in zip(runs, COLOURS):
-        # In a second without an answer there is nothing to show.
+        # Leave a gap for seconds with no responses.
         for name, style in OVER_TIME.items():
             axes.plot(
                 [row["second"] + 0.5 for row in run.seconds],
@@ -161,7 +160,7 @@ def draw(runs: list[Run], out: Path) -> None:
     matplotlib.use("Agg")
     from matplotlib import pyplot
 
-    # The same numbers make the same bytes; and text is text.
+    # Make the SVG reproducible, and keep its labels as text instead of paths.
     matplotlib.rcParams.update({"svg.hashsalt": "load", "svg.fonttype": "none"})
     timed = any(run.seconds for run in runs)
     figure, panels = pyplot.subplots(

@@ -1,4 +1,3 @@
-/* progress.c: see progress.h. */
 #define _GNU_SOURCE
 #include "load/progress.h"
 

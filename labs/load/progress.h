@@ -1,16 +1,16 @@
-/* progress.h: a line a second on the terminal. */
+/* progress.h: prints a progress line every second. */
 #ifndef LOAD_PROGRESS_H
 #define LOAD_PROGRESS_H
 
 #include "load/options.h"
 #include "load/tally.h"
 
-/* Shows the last second on standard error, if that is a terminal or it is
- * wanted anyway. */
+/* Prints the last second's statistics to stderr, if stderr is a terminal or
+ * --progress was given. */
 void progress_show(const struct load_options *options,
                    const struct tally *tally);
 
-/* What is printed next begins on a line of its own. */
+/* Terminates the progress line, so that further output starts on a new line. */
 void progress_end(void);
 
 #endif

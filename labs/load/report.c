@@ -1,4 +1,3 @@
-/* report.c: see report.h. */
 #include "load/report.h"
 
 #include <inttypes.h>

@@ -1,7 +1,6 @@
-/* report.h: the results of a load, for people, for programs, and as a
- * histogram.
+/* report.h: writes the results as a table, as JSON or as a histogram.
  *
- * All write to a file of the caller's. The caller checks whether that has failed. */
+ * The caller owns the output file, and must check it for write errors. */
 #ifndef LOAD_REPORT_H
 #define LOAD_REPORT_H
 
@@ -10,10 +9,10 @@
 
 #include <stdio.h>
 
-/* Shares of all requests of which the times are reported. */
+/* A percentile that appears in the reports. */
 struct share {
-    const char *name;  /* in JSON */
-    const char *title; /* in the table */
+    const char *name;  /* JSON key */
+    const char *title; /* column heading in the table */
     uint32_t millionths;
 };
 
@@ -22,32 +21,36 @@ extern const struct share report_shares[SHARES];
 
 extern const char *const report_kinds[OP_KINDS];
 
-/* Of all kinds of operations together. */
+/* Merges the histograms of all operation kinds into *all. */
 void report_sum(struct latency *all, const struct latency kinds[OP_KINDS]);
 
-/* Requests that were answered without an error. */
+/* Returns the number of successful requests. */
 uint64_t report_answered(const struct result *result);
 
-/* They, in a second. */
+/* Returns the number of successful requests per second. */
 double report_throughput(const struct result *result);
 
 void report_table(FILE *file, const struct load_options *options,
                   const struct result *result);
 
-/* One object. Times are in us, as latency_us and service_us by the kind of
- * operation; what failed is in neither. latency_histogram and service_histogram
- * have [us, count] of all kinds: so many took at most so long, but longer than
- * the row before. `seconds` has a row for each second in which answers came.
- * counts: `old` values are of other runs, `late` requests were sent more than 1 ms
- * after they were due, `dawdled` ones though a connection was free, `never_sent`
- * ones were due before the end. */
+/* Writes the results as one JSON object. All latencies are in microseconds, and
+ * exclude failed requests.
+ * - latency_us, service_us: statistics per operation kind.
+ * - latency_histogram, service_histogram: [upper bound, count] for each
+ *   non-empty bucket, over all operation kinds.
+ * - seconds: one row of statistics per second.
+ * - counts.old: values that were written by other runs.
+ * - counts.late: requests sent more than 1 ms after their scheduled time.
+ * - counts.dawdled: requests that were late even though a connection was free.
+ * - counts.never_sent: requests scheduled before the end of the run, but not
+ *   sent. */
 void report_json(FILE *file, const struct load_options *options,
                  const struct result *result);
 
-/* Lines of six numbers: a time in us, and how many requests took so long, but
- * longer than the line before: latency of gets, of puts, service time of gets,
- * of puts; and the share of all whose latency is not longer. Lines that begin
- * with a # say so. */
+/* Writes one line per non-empty bucket, after a header whose lines start with
+ * #. The six columns are the bucket's upper bound in microseconds, the counts
+ * of gets and puts by latency, the counts of gets and puts by service time, and
+ * the cumulative fraction of requests by latency. */
 void report_histogram(FILE *file, const struct result *result);
 
 #endif

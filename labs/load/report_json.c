@@ -1,4 +1,4 @@
-/* report_json.c: the results as JSON. */
+/* report_json.c: writes the results as JSON. */
 #define _GNU_SOURCE
 #include "load/report.h"
 
@@ -7,7 +7,7 @@
 
 /* ---- Values ---- */
 
-/* Members of an object follow each other after commas. */
+/* Writes an object member's name, preceded by the separator in *comma. */
 static void begin_member(FILE *file, const char **comma, const char *name)
 {
     fprintf(file, "%s\n  \"%s\": ", *comma, name);
@@ -37,7 +37,7 @@ static void write_count(FILE *file, const char **comma, const char *name,
     *comma = ", ";
 }
 
-/* ---- Parts ---- */
+/* ---- Sections ---- */
 
 static void write_config(FILE *file, const struct load_options *options)
 {
@@ -148,7 +148,8 @@ static void write_all_times(FILE *file, const struct latency kinds[OP_KINDS])
     fputc('}', file);
 }
 
-/* Of all kinds together: [us, count] of each bucket that has some. */
+/* Writes [upper bound, count] for each non-empty bucket, over all operation
+ * kinds. */
 static void write_buckets(FILE *file, const struct latency kinds[OP_KINDS])
 {
     const char *comma = "";
@@ -183,7 +184,7 @@ static void write_rows(FILE *file, const struct tally *tally)
     fputc(']', file);
 }
 
-/* ---- All ---- */
+/* ---- The top-level object ---- */
 
 void report_json(FILE *file, const struct load_options *options,
                  const struct result *result)

@@ -1,4 +1,3 @@
-/* request.c: see request.h. */
 #include "load/request.h"
 
 bool request_write(struct buffer *buffer, const struct writer *writer,

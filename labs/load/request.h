@@ -1,4 +1,4 @@
-/* request.h: operations as commands of the Redis protocol. */
+/* request.h: serializes operations as Redis commands. */
 #ifndef LOAD_REQUEST_H
 #define LOAD_REQUEST_H
 
@@ -7,8 +7,8 @@
 
 #include <stdbool.h>
 
-/* Adds the writer's next operation, GET key or SET key value, to the buffer.
- * False when there is no memory. */
+/* Appends the writer's next operation to `buffer` as a GET or SET command.
+ * Returns false if out of memory. */
 bool request_write(struct buffer *buffer, const struct writer *writer,
                    const struct op *op);
 

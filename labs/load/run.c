@@ -1,4 +1,5 @@
-/* run.c: see run.h. */
+/* run.c: drives a run through its phases (see run_state.h), from connecting to
+ * the targets to collecting the last response. */
 #define _GNU_SOURCE
 #include "load/run.h"
 
@@ -15,14 +16,15 @@
 
 enum {
     TICK_MS = 100,
-    START_MS = 5000, /* to wait for targets that neither accept nor refuse */
+    START_MS = 5000, /* maximum wait for the initial connections */
 };
 
 static const double NS_IN_S = 1e9;
 
-/* ---- The end ---- */
+/* ---- Finishing ---- */
 
-/* Requests that were due and will not be sent any more. */
+/* Counts the requests that were scheduled before `until_ns` but not sent,
+ * excluding the warm-up. */
 static uint64_t count_never_sent(const struct load *load, uint64_t until_ns)
 {
     struct schedule schedule = load->schedule;
@@ -46,8 +48,9 @@ static double seconds_counted(const struct load *load, uint64_t now_ns)
     if (load->result->end == RUN_REQUESTS && load->last_answer_ns > 0)
         until_ns = load->last_answer_ns;
     else if (load->result->end == RUN_TIME)
-        /* In a closed loop, answers after the end make up for answers to requests of the
-         * warm-up, which came after it and do not count. */
+        /* A closed loop needs no extension for responses that arrive after the
+         * end. They compensate for the uncounted responses to warm-up requests
+         * that arrived after the start. */
         until_ns = is_open_loop(load) && load->last_answer_ns > load->end_ns
                        ? load->last_answer_ns
                        : load->end_ns;
@@ -67,7 +70,7 @@ static void close_handles(struct load *load)
     uv_close((uv_handle_t *)&load->terminate, NULL);
 }
 
-/* Brings the rows up to date. */
+/* Completes the per-second rows up to `now_ns`. */
 static void pass_time(struct load *load, uint64_t now_ns)
 {
     if (load->phase != STARTING && now_ns > load->counted_from_ns)
@@ -113,7 +116,8 @@ void run_drain(struct load *load, enum run_end end)
         return;
     load->phase = DRAINING;
     load->result->end = end;
-    /* Connections that do not answer time out before. */
+    /* This deadline is only a fallback, because unresponsive connections time
+     * out earlier. */
     uv_timer_start(&load->deadline, on_drained,
                    (uint64_t)(load->options->timeout_s * 1000) + 5 * TICK_MS,
                    0);
@@ -132,7 +136,7 @@ static void on_signal(uv_signal_t *handle, int number)
     end_early(handle->data, RUN_INTERRUPTED);
 }
 
-/* ---- While it lasts ---- */
+/* ---- Sending ---- */
 
 static void on_alarm(void *owner)
 {
@@ -145,7 +149,7 @@ static void on_time_over(uv_timer_t *timer)
     run_drain(timer->data, RUN_TIME);
 }
 
-/* ---- The beginning ---- */
+/* ---- Starting ---- */
 
 static size_t count_up(const struct load *load, const struct target *target)
 {
@@ -157,11 +161,12 @@ static size_t count_up(const struct load *load, const struct target *target)
     return count;
 }
 
-/* Names the targets that no connection has reached. */
+/* Prints an error for each target that has no established connection. */
 static void name_unreached(const struct load *load)
 {
     for (size_t i = 0; i < load->options->target_count; i++) {
-        /* The first connections go to the targets in their order. */
+        /* Connections are assigned round-robin, so slot i belongs to target
+         * i. */
         const struct slot *slot = &load->slots[i];
 
         if (count_up(load, slot->target) == 0)
@@ -214,7 +219,7 @@ static void begin_if_all_tried(struct load *load)
     begin(load);
 }
 
-/* ---- What connections tell ---- */
+/* ---- Connection callbacks ---- */
 
 static void on_ready(void *owner)
 {
@@ -273,7 +278,7 @@ static void on_broke(void *owner, bool was_up, const char *why)
     }
 }
 
-/* ---- Ten times a second ---- */
+/* ---- Periodic tick ---- */
 
 static void on_tick(uv_timer_t *timer)
 {
@@ -294,12 +299,12 @@ static void on_tick(uv_timer_t *timer)
         return;
     if (count_up(load, NULL) > 0)
         load->last_up_ns = now_ns;
-    /* Without a time to end at, the load would go on for ever. */
+    /* Without a time limit, the run would otherwise never finish. */
     else if (load->end_ns == 0 && now_ns - load->last_up_ns > patience_ns)
         end_early(load, RUN_UNREACHABLE);
 }
 
-/* ---- A load ---- */
+/* ---- Setup ---- */
 
 static int open_connections(struct load *load)
 {
@@ -327,7 +332,8 @@ static int open_connections(struct load *load)
     return 0;
 }
 
-/* From here on the handles are to be closed. */
+/* Opens the run's timers and signal handlers. On success, they must be closed
+ * with close_handles. */
 static int open_handles(struct load *load)
 {
     int rv = alarm_open(&load->alarm, &load->loop, on_alarm, load);
@@ -362,7 +368,7 @@ static int run(struct load *load)
     }
     if (rv != 0)
         fprintf(stderr, "dynamo-load: cannot begin: %s\n", uv_strerror(rv));
-    /* name_unreached has told why. */
+    /* report_unreachable has already printed the reason. */
     if (load->begin_ns == 0 && load->result->end == RUN_UNREACHABLE)
         rv = -1;
     return rv == 0 ? 0 : -1;

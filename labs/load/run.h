@@ -1,4 +1,4 @@
-/* run.h: a load from its first connection to its last answer. */
+/* run.h: executes one benchmark run. */
 #ifndef LOAD_RUN_H
 #define LOAD_RUN_H
 
@@ -9,21 +9,22 @@
 #include <time.h>
 
 enum run_end {
-    RUN_TIME,        /* its seconds are over */
-    RUN_REQUESTS,    /* its requests are sent */
-    RUN_INTERRUPTED, /* Ctrl-C, or SIGTERM */
-    RUN_UNREACHABLE, /* no target could be reached any more */
+    RUN_TIME,        /* the time limit was reached */
+    RUN_REQUESTS,    /* the request limit was reached */
+    RUN_INTERRUPTED, /* SIGINT or SIGTERM */
+    RUN_UNREACHABLE, /* no target was reachable */
 };
 
 struct result {
-    struct tally *tally; /* the caller ends it by tally_close */
-    uint32_t run;        /* by which its values are told from other runs' */
+    struct tally *tally; /* the caller frees it with tally_close */
+    uint32_t run;        /* run ID, embedded in every value written */
     time_t began;
-    double elapsed_s; /* that are counted */
+    double elapsed_s; /* measured time, excluding the warm-up */
     enum run_end end;
 };
 
-/* 0 and *result; or -1 when it could not begin, and standard error says why. */
+/* Runs the benchmark, fills in *result and returns 0. If the run cannot start,
+ * prints an error and returns -1. */
 int run_load(const struct load_options *options, struct result *result);
 
 #endif

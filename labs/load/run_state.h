@@ -1,4 +1,5 @@
-/* run_state.h: a load that runs. run.c begins and ends it, send.c sends its requests. */
+/* run_state.h: the state of a run, shared by run.c (phases) and send.c
+ * (sending). */
 #ifndef LOAD_RUN_STATE_H
 #define LOAD_RUN_STATE_H
 
@@ -17,23 +18,23 @@
 enum { WHY_MAX = 100 };
 
 enum phase {
-    STARTING, /* until every connection is up, or has failed once */
+    STARTING, /* waiting for every connection's first attempt */
     SENDING,
-    DRAINING, /* nothing is sent, but answers are due */
+    DRAINING, /* no longer sending; waiting for the remaining responses */
     FINISHED,
 };
 
 struct load;
 
-/* A connection, and whether it waits for something to send. */
+/* A connection and its entry in the list of ready connections. */
 struct slot {
     struct load *load;
     struct connection *connection;
     const struct target *target;
-    bool tried; /* it was up, or could not be made */
+    bool tried; /* the first connection attempt has finished */
     bool listed;
-    uint64_t free_since_ns; /* when it is listed */
-    char why[WHY_MAX];      /* it could not be made */
+    uint64_t free_since_ns; /* when it joined the ready list */
+    char why[WHY_MAX];      /* error of the last failed attempt at startup */
     struct slot *prev, *next;
 };
 
@@ -45,13 +46,14 @@ struct load {
     struct schedule schedule;
     uv_loop_t loop;
     struct sockaddr_storage addresses[TARGETS_MAX];
-    struct slot *slots, *ready; /* ready: the one that waited longest first */
-    struct alarm alarm;         /* when the next request is due */
-    uv_timer_t tick, deadline;  /* the deadline is the phase's */
+    struct slot *slots, *ready; /* `ready` is a FIFO list of free slots */
+    struct alarm alarm;         /* fires when the next request is due */
+    uv_timer_t tick, deadline;  /* `deadline` ends the current phase */
     uv_signal_t interrupt, terminate;
     enum phase phase;
-    uint64_t begin_ns, counted_from_ns, end_ns; /* no end: 0 */
-    uint64_t counted;                           /* operations */
+    /* end_ns is 0 if there is no time limit */
+    uint64_t begin_ns, counted_from_ns, end_ns;
+    uint64_t counted; /* requests sent after the warm-up */
     uint64_t last_answer_ns, last_up_ns;
     size_t under_way, rows_shown;
     char room[CONNECTION_READ_SIZE];
@@ -64,18 +66,18 @@ static inline bool is_open_loop(const struct load *load)
 
 /* ---- run.c ---- */
 
-/* Sends nothing more, and ends the load when all answers are there. */
+/* Stops sending, and finishes the run once all responses have arrived. */
 void run_drain(struct load *load, enum run_end end);
 
 /* ---- send.c ---- */
 
-/* Sends the requests that are due, while connections are free. */
+/* Sends the requests that are due, as long as a connection is free. */
 void run_send_due(struct load *load);
 
-/* A connection has room for a request: it waits for its turn. */
+/* Appends a slot to the ready list if its connection can accept a request. */
 void slot_list(struct slot *slot);
 
-/* It waits no more. */
+/* Removes a slot from the ready list, if it is listed. */
 void slot_unlist(struct slot *slot);
 
 #endif

@@ -1,4 +1,3 @@
-/* schedule.c: see schedule.h. */
 #include "load/schedule.h"
 
 #include "load/fraction.h"
@@ -7,7 +6,8 @@
 
 static const double NS_IN_S = 1e9;
 
-/* The gaps of a Poisson process are distributed exponentially. */
+/* The inter-arrival times of a Poisson process are exponentially
+ * distributed. */
 static double draw_gap(struct prng *prng)
 {
     return -log1p(-fraction_draw(prng));

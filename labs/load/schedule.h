@@ -1,7 +1,8 @@
-/* schedule.h: when the requests of an open loop are due, whatever the answers.
+/* schedule.h: the send times of an open loop, which do not depend on responses.
  *
- * The sender steps through it. Late requests are not stored anywhere: they are those
- * between the schedule's next request and now. */
+ * The sender iterates over the schedule. Overdue requests need no queue,
+ * because they are simply the entries between the schedule's position and the
+ * current time. */
 #ifndef LOAD_SCHEDULE_H
 #define LOAD_SCHEDULE_H
 
@@ -10,23 +11,23 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A plain value. */
+/* Owns no resources, and can be copied. */
 struct schedule {
-    double rate; /* requests a second */
+    double rate; /* requests per second */
     bool poisson;
     struct prng prng;
-    uint64_t count; /* that were passed */
-    double gaps;    /* the sum of gaps so far, where 1 is the mean gap */
+    uint64_t count; /* requests sent so far */
+    double gaps;    /* sum of the inter-arrival times, in units of their mean */
 };
 
-/* Evenly spaced requests, or such as many independent clients send (a Poisson
- * process). */
+/* Creates a schedule with either evenly spaced or Poisson arrivals. */
 struct schedule schedule_open(double rate, bool poisson, uint64_t seed);
 
-/* When the next one is due, in nanoseconds since the load began. */
+/* Returns the next request's scheduled time, in nanoseconds since the start of
+ * the run. */
 uint64_t schedule_next_ns(const struct schedule *schedule);
 
-/* The next one was sent. */
+/* Advances to the next request. */
 void schedule_pass(struct schedule *schedule);
 
 #endif

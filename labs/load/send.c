@@ -1,4 +1,4 @@
-/* send.c: which connection sends which request, and when. */
+/* send.c: decides when each request is sent, and on which connection. */
 #define _GNU_SOURCE
 #include "load/run_state.h"
 
@@ -8,7 +8,7 @@
 
 enum { NS_IN_US = 1000 };
 
-/* The next request, if one is due. */
+/* Fills in *flight and returns true if a request is due now. */
 static bool next_flight(struct load *load, struct flight *flight)
 {
     uint64_t now_ns = uv_hrtime(), due_ns = now_ns;
@@ -17,8 +17,8 @@ static bool next_flight(struct load *load, struct flight *flight)
         return false;
     if (is_open_loop(load))
         due_ns = load->begin_ns + schedule_next_ns(&load->schedule);
-    /* A request that is due before the end may leave after it, when a connection gets
-     * free. */
+    /* Compare the scheduled time, not the current time. A request that is due
+     * before the end may still be sent after it, once a connection is free. */
     if (load->end_ns > 0 && due_ns >= load->end_ns) {
         run_drain(load, RUN_TIME);
         return false;
@@ -39,7 +39,7 @@ static bool next_flight(struct load *load, struct flight *flight)
 static void send_one(struct load *load, struct slot *slot,
                      const struct flight *flight)
 {
-    /* Without memory for the request, the connection breaks when its buffer is flushed. */
+    /* An allocation failure is detected later, in connection_flush. */
     request_write(connection_buffer(slot->connection), &load->writer,
                   &flight->op);
     connection_ask(slot->connection, flight);
@@ -53,8 +53,9 @@ static void send_one(struct load *load, struct slot *slot,
     load->counted++;
 }
 
-/* In a closed loop, a connection sends all requests that it has room for in one write. In
- * an open loop, requests are spread over the connections. */
+/* Sends due requests on one connection, and returns true if it sent any. A
+ * closed loop fills the connection's pipeline in one write. An open loop sends
+ * a single request, to spread the load over the connections. */
 static bool send_by(struct load *load, struct slot *slot)
 {
     size_t most =
@@ -92,7 +93,8 @@ void slot_list(struct slot *slot)
     slot->free_since_ns = uv_hrtime();
 }
 
-/* A connection that has sent goes to the end of the list. */
+/* Moves a slot to the back of the ready list, or removes it if its connection
+ * is full. */
 static void take_turns(struct slot *slot)
 {
     if (connection_vacancies(slot->connection) == 0) {

@@ -1,4 +1,3 @@
-/* server_answer.c: see server_answer.h. */
 #include "load/server_answer.h"
 
 #include "dynamo/err.h"
@@ -13,19 +12,21 @@ enum { ANSWER_SIZE_MAX = 64 << 20 };
 struct answer_reader {
     redisReader *redis;
     struct server_answer answer;
-    struct buffer bytes; /* the answer's */
+    struct buffer bytes; /* backing storage for response.bytes */
 };
 
-/* ---- What hiredis builds: the one answer, never an array ----
+/* ---- hiredis callbacks ----
  *
- * A result of NULL makes it give up. */
+ * The callbacks fill in the reader's single response object. Returning NULL
+ * makes hiredis fail, which is how arrays are rejected. */
 
 static void *make_text(const redisReadTask *task, char *bytes, size_t size)
 {
     struct answer_reader *reader = task->privdata;
     struct server_answer *answer = &reader->answer;
 
-    /* hiredis moves its own bytes before we see the answer. */
+    /* Copy the bytes, because hiredis may compact its buffer before it returns
+     * the response. */
     reader->bytes.size = 0;
     if (!buffer_add(&reader->bytes, bytes, size))
         return NULL;
@@ -71,8 +72,8 @@ static void keep(void *answer)
     (void)answer;
 }
 
-/* hiredis does not change it, though its type does not say so. From 1.0 on it has more
- * members, for types that only version 3 of the protocol has. */
+/* hiredis does not modify this table, but its API takes a non-const pointer.
+ * Version 1.0 adds members for RESP3 types, which we leave NULL. */
 static redisReplyObjectFunctions functions = {
     .createString = make_text,
     .createArray = refuse_array,

@@ -1,4 +1,4 @@
-/* server_answer.h: answers of the Redis protocol, read by hiredis. */
+/* server_response.h: parses Redis responses with hiredis. */
 #ifndef LOAD_SERVER_ANSWER_H
 #define LOAD_SERVER_ANSWER_H
 
@@ -6,7 +6,7 @@
 
 enum server_answer_kind {
     ANSWER_STATUS, /* +OK */
-    ANSWER_ERROR,  /* -ERR and why */
+    ANSWER_ERROR,  /* -ERR message */
     ANSWER_VALUE,
     ANSWER_NIL,
     ANSWER_NUMBER,
@@ -14,20 +14,24 @@ enum server_answer_kind {
 
 struct server_answer {
     enum server_answer_kind kind;
-    struct slice bytes; /* of the first three; the reader's, until it goes on */
+    /* Set for statuses, errors and values. Valid until the next response is
+     * parsed. */
+    struct slice bytes;
 };
 
 struct answer_reader;
 
-/* NULL when there is no memory. */
+/* Creates a reader. Returns NULL if out of memory. */
 struct answer_reader *answer_reader_open(void);
 void answer_reader_close(struct answer_reader *reader);
 
-/* Copies bytes that arrived. DYN_OK or DYN_ENOMEM. */
+/* Appends received bytes to the reader's input. Returns DYN_OK or
+ * DYN_ENOMEM. */
 int answer_reader_feed(struct answer_reader *reader, struct slice bytes);
 
-/* The next answer, or NULL when none is whole. DYN_ECORRUPT for what is none;
- * then *why says so, borrowed as long as the reader lives. */
+/* Stores the next response in *response, or NULL if more input is needed. On a
+ * protocol error, returns DYN_ECORRUPT and sets *why to a message that is valid
+ * until the reader is closed. */
 int answer_reader_next(struct answer_reader *reader,
                        const struct server_answer **answer, const char **why);
 

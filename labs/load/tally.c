@@ -1,4 +1,3 @@
-/* tally.c: see tally.h. */
 #include "load/tally.h"
 
 #include <stdio.h>
@@ -20,9 +19,10 @@ void tally_close(struct tally *tally)
     free(tally);
 }
 
-/* ---- Rows ---- */
+/* ---- Per-second rows ---- */
 
-/* Without memory for another row, the last one is overwritten. */
+/* Appends a row. If memory runs out, returns the last row instead, or NULL if
+ * there is none. */
 static struct row *next_row(struct tally *tally)
 {
     if (tally->row_count == tally->row_capacity) {
@@ -74,9 +74,10 @@ void tally_end(struct tally *tally)
         end_second(tally);
 }
 
-/* ---- Words ---- */
+/* ---- Error messages ---- */
 
-/* Copies what others wrote as one line of printable ASCII. */
+/* Copies untrusted text, truncating it and replacing unprintable characters
+ * with '?'. */
 static void copy_text(char *room, size_t room_size, const char *text,
                       size_t size)
 {
@@ -96,7 +97,8 @@ static size_t first_word(const char *text, size_t size)
     return length;
 }
 
-/* The kind's count, a new one while there is room. */
+/* Returns the counter for an error kind, and creates it if necessary. Once the
+ * table is full, new kinds share the last counter. */
 static struct error_count *find_kind(struct tally *tally, const char *name)
 {
     struct error_count *last = &tally->kinds[ERROR_KINDS_MAX - 1];

@@ -1,5 +1,5 @@
-/* tally.h: what came of a load, counted in bounded memory but for a row a
- * second. */
+/* tally.h: the statistics of a run. Memory use is constant, apart from one row
+ * per second. */
 #ifndef LOAD_TALLY_H
 #define LOAD_TALLY_H
 
@@ -11,73 +11,75 @@
 #include <stdint.h>
 
 enum {
-    ERROR_KINDS_MAX = 16, /* the last one is for all others */
+    ERROR_KINDS_MAX = 16, /* the last slot collects all other kinds */
     ERROR_NAME_MAX = 32,
     EXAMPLE_MAX = 300,
     WRONG_SHOWN_MAX = 5,
-    LATE_US = 1000, /* sent so much after its time is late */
+    LATE_US = 1000, /* a request delayed by more than this is late */
 };
 
 struct error_count {
     char name[ERROR_NAME_MAX];
     uint64_t count;
-    char example[EXAMPLE_MAX]; /* the first one's words */
+    char example[EXAMPLE_MAX]; /* message of the first occurrence */
 };
 
-/* What was answered within one second. */
+/* Statistics for the responses received in one second. */
 struct row {
     uint64_t ops, errors;
-    uint64_t p50_us, p99_us, p999_us, most_us; /* of ops' latency */
+    /* latency of successful requests */
+    uint64_t p50_us, p99_us, p999_us, most_us;
 };
 
 struct tally {
-    /* Of what was answered without an error. Latency is counted from when the
-     * request was due, service time from when it was sent. */
+    /* Successful requests only. Latency is measured from the scheduled time,
+     * and service time from the actual send time. */
     struct latency latency[OP_KINDS], service[OP_KINDS];
     uint64_t misses, old, wrong;
     uint64_t sent, never_sent, unanswered;
-    uint64_t late;    /* sent */
-    uint64_t dawdled; /* late, though a connection was free: our own fault */
+    uint64_t late;    /* requests sent more than LATE_US behind schedule */
+    uint64_t dawdled; /* late requests for which a connection was free */
     uint64_t errors;
     struct error_count kinds[ERROR_KINDS_MAX];
     size_t kind_count;
     uint64_t connections_lost, connects_failed;
-    struct error_count broke; /* why the first connection broke */
+    struct error_count broke; /* connection failures, with the first message */
     char wrong_shown[WRONG_SHOWN_MAX][EXAMPLE_MAX];
     size_t wrong_shown_count;
     struct latency this_second;
-    struct row *rows; /* of whole seconds, and the last one by tally_end */
+    struct row *rows; /* one per second; tally_end adds a partial row */
     size_t row_count, row_capacity;
-    uint64_t errors_before; /* this second */
+    uint64_t errors_before; /* value of `errors` at the start of this second */
 };
 
-/* NULL when there is no memory. */
+/* Creates an empty tally. Returns NULL if out of memory. */
 struct tally *tally_open(void);
 void tally_close(struct tally *tally);
 
-/* So many seconds of what is counted are over. */
+/* Completes the rows for the first `seconds` seconds of the measurement. */
 void tally_seconds(struct tally *tally, uint64_t seconds);
 
-/* A request was answered, and well. */
+/* Records a successful request. */
 void tally_answer(struct tally *tally, enum op_kind kind, uint64_t latency_us,
                   uint64_t service_us);
 
-/* A request was sent so long after it was due; a connection may have been free
- * all the time. */
+/* Records that a request was sent `late_us` after its scheduled time.
+ * `was_free` is true if a connection was available during that whole delay. */
 void tally_sent(struct tally *tally, uint64_t late_us, bool was_free);
 
-/* A request failed; `text` begins with the kind of the error if `kind` is
- * NULL. */
+/* Records a failed request. If `kind` is NULL, the first word of `text` is used
+ * as the error kind. */
 void tally_error(struct tally *tally, const char *kind, const char *text,
                  size_t size);
 
-/* A get found what it must not. */
+/* Records a get that returned a wrong value. */
 void tally_wrong(struct tally *tally, const char *key, const char *why);
 
-/* A connection broke, or could not be made. */
+/* Records a lost connection or a failed connection attempt. */
 void tally_broke(struct tally *tally, bool was_up, const char *why);
 
-/* The last row, of part of a second, is there too. */
+/* Adds a row for the final partial second, if it saw any responses or
+ * errors. */
 void tally_end(struct tally *tally);
 
 #endif

@@ -1,11 +1,11 @@
-/* targets.c: see targets.h. */
 #define _GNU_SOURCE
 #include "load/targets.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* Of a name with several, as localhost, IPv4's: dynamo-node listens there. */
+/* Prefers IPv4 if a name such as localhost has several addresses, because
+ * dynamo-node listens only on IPv4. */
 static const struct addrinfo *choose_address(const struct addrinfo *list)
 {
     for (const struct addrinfo *info = list; info != NULL; info = info->ai_next)

@@ -1,4 +1,4 @@
-/* targets.h: where the targets are. */
+/* targets.h: resolves the targets' host names. */
 #ifndef LOAD_TARGETS_H
 #define LOAD_TARGETS_H
 
@@ -7,8 +7,8 @@
 #include <sys/socket.h>
 #include <uv.h>
 
-/* Looks up all targets' addresses. 0; or -1 when one has none, and standard
- * error says which. */
+/* Resolves all targets and returns 0. If a lookup fails, prints an error and
+ * returns -1. */
 int targets_resolve(const struct load_options *options, uv_loop_t *loop,
                     struct sockaddr_storage addresses[TARGETS_MAX]);
 

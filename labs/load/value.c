@@ -1,4 +1,3 @@
-/* value.c: see value.h. */
 #include "load/value.h"
 
 #include "dynamo/prng.h"
@@ -12,7 +11,7 @@ enum {
     RUN_BYTES = 3,
     NUMBER_BYTES = 5,
     HEAD_BYTES = RUN_BYTES + NUMBER_BYTES,
-    SHOWN_BYTES = 20, /* of a value that nobody knows */
+    SHOWN_BYTES = 20, /* bytes of an unrecognized value to print */
 };
 
 static uint64_t mixed(uint64_t so_far, uint64_t more)
@@ -22,7 +21,7 @@ static uint64_t mixed(uint64_t so_far, uint64_t more)
     return prng_next(&prng);
 }
 
-/* From which the bytes behind the head come. */
+/* Returns the generator for the bytes that follow the header. */
 static struct prng filler(size_t size, struct slice key, uint64_t head)
 {
     uint64_t seed = mixed(size, head);
@@ -67,7 +66,8 @@ void value_write(uint8_t *bytes, size_t size, struct slice key, uint32_t run,
     }
 }
 
-/* Whether the value is one that was written at this key. */
+/* Returns true if the value's filler bytes match its header, its size and
+ * `key`. */
 static bool is_whole(struct slice value, struct slice key)
 {
     struct prng prng = filler(value.size, key, read_head(value.data));
@@ -95,8 +95,8 @@ static void say_unknown(struct slice value, char why[VALUE_WHY_MAX])
              value.size, begin, value.size > SHOWN_BYTES ? "..." : "");
 }
 
-/* What is known of a value that is not one of this key: names what it comes
- * from, if it names a put of this run itself. */
+/* Describes a value that failed verification. If its header refers to a put of
+ * this run, the message explains how the value differs from that put. */
 static void explain(const struct writer *writer, uint64_t key,
                     struct slice value, char why[VALUE_WHY_MAX])
 {
@@ -146,7 +146,8 @@ enum value_verdict value_check(const struct writer *writer, uint64_t key,
     head = read_head(value.data);
     if (run_of(head) != writer->run)
         return VALUE_OLD;
-    /* It is well made, and yet it must have been sent. */
+    /* The value is well-formed, but it must also match a put that has actually
+     * been sent. */
     op = operations_at(&writer->operations, number_of(head));
     if (number_of(head) < writer->count && op.kind == OP_PUT && op.key == key &&
         op.size == value.size)

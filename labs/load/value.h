@@ -1,9 +1,9 @@
-/* value.h: values that tell which put wrote them, and can be checked.
+/* value.h: self-verifying values that identify the put that wrote them.
  *
- * A value is the number of the run (3 bytes), the number of the operation in it
- * (5 bytes), both with the highest byte first, and then bytes that follow from
- * these two, the key and the size. So with the key, a value that some run wrote there can
- * be told from anything else. */
+ * A value starts with the run ID (3 bytes) and the operation number (5 bytes),
+ * both big-endian. The remaining bytes are pseudorandom, seeded by that header,
+ * the key and the size. Given the key, a value that any run wrote to it can
+ * therefore be distinguished from other data. */
 #ifndef LOAD_VALUE_H
 #define LOAD_VALUE_H
 
@@ -14,33 +14,34 @@
 #include <stdint.h>
 
 enum {
-    VALUE_SIZE_LEAST = 10, /* two bytes to check */
+    VALUE_SIZE_LEAST = 10, /* the header plus two bytes to verify */
     VALUE_SIZE_MOST = 16 << 20,
     VALUE_WHY_MAX = 160,
 };
 
 #define VALUE_RUN_MAX 0xffffffu
 
-/* A run: its requests, its number, which differs from that of other runs with the same
- * seed, and how many operations it has made. */
+/* The state needed to generate and verify a run's values. The run ID
+ * distinguishes runs that use the same seed, and `count` is the number of
+ * operations sent so far. */
 struct writer {
     struct operations operations;
-    uint32_t run; /* to VALUE_RUN_MAX */
+    uint32_t run; /* at most VALUE_RUN_MAX */
     uint64_t count;
 };
 
-/* The value that operation `number` of `run` puts at the key. */
+/* Generates the value that operation `number` of `run` writes to `key`. */
 void value_write(uint8_t *bytes, size_t size, struct slice key, uint32_t run,
                  uint64_t number);
 
 enum value_verdict {
-    VALUE_OURS,  /* of this run */
-    VALUE_OLD,   /* another run wrote it at this key */
-    VALUE_WRONG, /* no run wrote it there */
+    VALUE_OURS,  /* written to this key by this run */
+    VALUE_OLD,   /* written to this key by another run */
+    VALUE_WRONG, /* not written to this key by any run */
 };
 
-/* Judges what a get of `key` found. Of a wrong value `why` becomes a sentence,
- * without its end. */
+/* Verifies the value that a get of `key` returned. For VALUE_WRONG, writes an
+ * explanation to `why`. */
 enum value_verdict value_check(const struct writer *writer, uint64_t key,
                                struct slice value, char why[VALUE_WHY_MAX]);
 

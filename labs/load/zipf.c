@@ -1,17 +1,18 @@
-/* zipf.c: rejection-inversion (Hörmann and Derflinger, 1996).
+/* zipf.c: rejection-inversion sampling (Hörmann and Derflinger, 1996).
  *
- * Let f(x) = x^-theta, and F its integral from 1. The strip of F's values that
- * belongs to the number k = 1, 2, ... is from F(k - 1/2) to F(k + 1/2). As f is
- * convex it is at least f(k) wide. So a point that is drawn from all strips,
- * and taken only when it is in the last f(k) of its strip, gives each k its
- * right share. The strip of 1 is cut to f(1) at once. */
+ * Let f(x) = x^-theta, and let F be its integral from 1. Each integer k >= 1 is
+ * assigned the interval from F(k - 1/2) to F(k + 1/2). Because f is convex,
+ * that interval is at least f(k) wide. We draw a uniform point from the union
+ * of the intervals, and accept it only if it lies in the last f(k) of its
+ * interval, so k is chosen with a probability proportional to f(k). The
+ * interval for k = 1 is trimmed to width f(1) in advance. */
 #include "load/zipf.h"
 
 #include "load/fraction.h"
 
 #include <math.h>
 
-/* F(x). expm1 keeps it exact for theta close to 1. */
+/* Computes F(x). expm1 preserves precision when theta is close to 1. */
 static double area(double theta, double x)
 {
     double rest = 1 - theta;
@@ -19,7 +20,7 @@ static double area(double theta, double x)
     return rest == 0 ? log(x) : expm1(rest * log(x)) / rest;
 }
 
-/* The x of which that is the area. */
+/* Computes the inverse of F. */
 static double edge(double theta, double area)
 {
     double rest = 1 - theta;
@@ -45,7 +46,7 @@ uint64_t zipf_draw(const struct zipf *zipf, struct prng *prng)
         point =
             zipf->lowest + fraction_draw(prng) * (zipf->highest - zipf->lowest);
         x = edge(zipf->theta, point);
-        /* Also what rounding has made too large, or no number. */
+        /* Clamp x, which rounding may have made too large or NaN. */
         k = x < (double)zipf->count ? floor(x + 0.5) : (double)zipf->count;
         k = k < 1 ? 1 : k;
     } while (point < area(zipf->theta, k + 0.5) - pow(k, -zipf->theta));

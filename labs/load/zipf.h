@@ -1,6 +1,7 @@
-/* zipf.h: numbers of which the first ones are drawn most often.
+/* zipf.h: samples from a Zipf distribution.
  *
- * The number k, from 0, has a chance in proportion to 1 / (k + 1)^theta. */
+ * The probability of k, counting from 0, is proportional to 1 / (k +
+ * 1)^theta. */
 #ifndef LOAD_ZIPF_H
 #define LOAD_ZIPF_H
 
@@ -8,15 +9,15 @@
 
 #include <stdint.h>
 
-/* A plain value, whatever the count: no table is kept. */
+/* Has a constant size regardless of `count`, and can be copied. */
 struct zipf {
     uint64_t count;
     double theta;
-    double lowest, highest; /* see zipf.c */
+    double lowest, highest; /* range of the uniform draw; see zipf.c */
 };
 
-/* Numbers in [0, count). `count` is at least 1 and less than 2^50, `theta` more
- * than 0, and may be 1 or more. */
+/* Creates a sampler for [0, count). `count` must be at least 1 and less than
+ * 2^50. `theta` can be any positive number, including 1 or more. */
 struct zipf zipf_open(uint64_t count, double theta);
 
 uint64_t zipf_draw(const struct zipf *zipf, struct prng *prng);

@@ -1,4 +1,3 @@
-/* buffer.c: see buffer.h. */
 #include "runtime/buffer.h"
 
 #include <stdarg.h>
@@ -8,7 +7,7 @@
 
 enum {
     BUFFER_FIRST = 1024,
-    BUFFER_KEPT = 1 << 20, /* by one that is in use */
+    BUFFER_KEPT = 1 << 20, /* largest capacity kept once drained */
     BUFFER_REUSED = 4096,
 };
 

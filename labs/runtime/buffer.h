@@ -1,4 +1,5 @@
-/* buffer.h: bytes that grow at the end and are taken from the front. */
+/* buffer.h: a growable byte queue. Bytes are appended at the end and consumed
+ * from the front. */
 #ifndef RUNTIME_BUFFER_H
 #define RUNTIME_BUFFER_H
 
@@ -8,18 +9,19 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* All zero is an empty buffer. Its owner ends it by buffer_free. */
+/* A zero-initialized buffer is empty. Release it with buffer_free. */
 struct buffer {
     uint8_t *data;
     size_t size, capacity;
-    bool failed; /* there was no memory once: something is missing */
+    bool failed; /* an allocation failed, so data may be missing */
 };
 
-/* Room for `more` bytes behind what is there, for the caller to write and then
- * to add to `size`. NULL when there is no memory. */
+/* Reserves space for `more` bytes and returns a pointer to it. The caller
+ * writes the bytes and then increases `size`. Returns NULL if out of memory. */
 uint8_t *buffer_room(struct buffer *buffer, size_t more);
 
-/* Copies bytes to the end. False when there is no memory: nothing changed. */
+/* Append to the buffer. These functions return false and leave the contents
+ * unchanged if out of memory. */
 bool buffer_add(struct buffer *buffer, const void *bytes, size_t size);
 bool buffer_add_text(struct buffer *buffer, const char *text);
 bool buffer_add_hex(struct buffer *buffer,
@@ -27,14 +29,14 @@ bool buffer_add_hex(struct buffer *buffer,
 bool buffer_print(struct buffer *buffer, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Removes the first `size` bytes, and gives memory back that a rare large
- * content took. */
+/* Removes the first `size` bytes. Releases the memory if this empties an
+ * unusually large buffer. */
 void buffer_take(struct buffer *buffer, size_t size);
 
-/* Empties it for another use, and keeps its memory if that is little. */
+/* Clears the buffer for reuse. Keeps the allocation only if it is small. */
 void buffer_reuse(struct buffer *buffer);
 
-/* Frees the memory; the buffer is empty and may be used again. */
+/* Frees the memory and leaves an empty buffer, which can be used again. */
 void buffer_free(struct buffer *buffer);
 
 #endif

@@ -1,4 +1,26 @@
-/* clients.c: see clients.h. */
+/* clients.c: serves Redis clients.
+ *
+ * Normal path: bytes from a connection are parsed into commands, and each
+ * command gets a response slot in the connection's pipeline. Commands such as
+ * PING are handled immediately. The others are submitted to the node's program
+ * as requests; a SET that needs a context goes through sets.c first.
+ * clients_reply fills in the response, and clients_flush sends completed
+ * responses in command order after the store has been synced.
+ *
+ * Failure modes:
+ * - A command is unknown or has invalid arguments. The client gets an error,
+ *   and the connection stays open.
+ * - The input violates the protocol. The client gets the outstanding responses
+ *   and then an error, and the connection is closed.
+ * - A client sends faster than it reads. We stop reading from the connection
+ *   until its backlog is below the limits defined below.
+ * - A client disconnects. Its requests keep running, but their replies are
+ *   discarded.
+ * - The program never replies. Later responses on that connection stay queued,
+ *   because there is no timeout at this level.
+ * - Memory runs out. The command fails, or the connection is closed.
+ * - More than CLIENTS_MAX clients connect. The excess clients get an error and
+ *   are disconnected. */
 #define _GNU_SOURCE
 #include "runtime/clients.h"
 
@@ -19,26 +41,29 @@ enum {
     NS_IN_US = 1000,
     READ_SIZE = 64 << 10,
     CLIENTS_MAX = 1024,
-    UNDER_WAY_MAX = 128,       /* commands of a connection */
-    UNSENT_MAX = 4 << 20,      /* bytes: beyond it no command is taken */
-    HELD_MAX = 64 << 20,       /* bytes that wait for earlier answers */
-    WRITING_KEPT_MAX = 1 << 20 /* bytes kept for the next write */
+    UNDER_WAY_MAX = 128,       /* commands per connection */
+    UNSENT_MAX = 4 << 20,      /* unsent bytes at which reading pauses */
+    HELD_MAX = 64 << 20,       /* bytes queued behind earlier responses */
+    WRITING_KEPT_MAX = 1 << 20 /* largest write buffer kept for reuse */
 };
 
 struct client {
-    uv_tcp_t tcp; /* first: its address is the client's */
+    uv_tcp_t tcp; /* must be first: the handle is cast to the client */
     uv_write_t write;
     struct clients *clients;
     uint16_t port;
     struct redis_session session;
     struct command_reader *reader;
-    struct command *held; /* it waits for an earlier one of its key, or NULL */
+    /* A command that is waiting for an earlier command on the same key, or
+     * NULL. */
+    struct command *held;
     struct pipeline pipeline;
     uint64_t commands;
-    struct buffer queue, writing; /* answers to be written, being written */
-    bool reading;                 /* from the connection */
-    bool hungry;                  /* what was read may hold another command */
-    bool quitting;                /* it ends when all is written */
+    /* output not yet written; write in progress */
+    struct buffer queue, writing;
+    bool reading;  /* uv_read_start is in effect */
+    bool hungry;   /* the reader may hold another command */
+    bool quitting; /* close once all output is written */
     struct client *prev, *next;
 };
 
@@ -46,12 +71,13 @@ struct clients {
     struct listener *listener;
     struct clients_setup setup;
     request_id next_id;
-    uint64_t connections;         /* so many there have been */
-    struct pending_answer *asked; /* by id */
+    uint64_t connections; /* total accepted, for CLIENT ID */
+    /* responses that await a reply, by request ID */
+    struct pending_answer *asked;
     struct sets sets;
     struct client *list;
     size_t count;
-    char room[READ_SIZE]; /* what was read just now */
+    char room[READ_SIZE]; /* shared by all connections */
 };
 
 static void take_commands(struct client *client);
@@ -69,8 +95,8 @@ static void free_client(uv_handle_t *handle)
     free(client);
 }
 
-/* The answer that the node still owes, which it then does not any more; NULL if
- * there is none. */
+/* Removes and returns the response that is waiting for the reply to request
+ * `id`. Returns NULL if there is none. */
 static struct pending_answer *take_asked(struct clients *clients, request_id id)
 {
     struct pending_answer *answer;
@@ -106,7 +132,7 @@ static void drop(struct client *client)
 
 /* ---- Commands ---- */
 
-/* Whether another command can be taken. */
+/* Returns true if the connection can start another command now. */
 static bool has_room(const struct client *client)
 {
     return !client->quitting && client->pipeline.under_way < UNDER_WAY_MAX &&
@@ -127,8 +153,8 @@ static struct pending_answer *new_answer(struct client *client)
     return answer;
 }
 
-/* The node may reply within the call, so that the answer must be to be found
- * before. */
+/* Submits a request to the program. The response is registered first, because
+ * the program may reply before the callback returns. */
 static void ask(struct clients *clients, struct pending_answer *answer,
                 const struct request *request)
 {
@@ -151,7 +177,7 @@ static void ask(struct clients *clients, struct pending_answer *answer,
         clients->setup.asked(clients->setup.owner, answer->id, request, &call);
 }
 
-/* Asks for what SETs need next. */
+/* Submits the next request, a get or a put, of every SET that is ready. */
 static void ask_for_sets(struct clients *clients)
 {
     struct set *set;
@@ -173,7 +199,8 @@ static void ask_for_sets(struct clients *clients)
     }
 }
 
-/* Keeps the key, for those that have to wait; a SET waits for others itself. */
+/* Saves the command's key so that conflicting commands can be delayed, and
+ * queues a deferred SET in sets.c. Returns false if out of memory. */
 static bool keep(struct clients *clients, struct pending_answer *answer,
                  const struct command *command)
 {
@@ -220,8 +247,8 @@ static void run(struct client *client, const struct command *command)
     buffer_free(&room);
 }
 
-/* Bytes that are no command: after the answers that are due comes the reason,
- * and then the end. */
+/* Handles a protocol error. Queues an error after the outstanding responses,
+ * and closes the connection once they are all sent. */
 static void refuse(struct client *client, const char *why)
 {
     struct pending_answer *answer = new_answer(client);
@@ -238,7 +265,7 @@ static void refuse(struct client *client, const char *why)
 
 /* ---- Reading ---- */
 
-/* One read at a time is handled, so all clients share the room. */
+/* Reads are processed one at a time, so all clients can share one buffer. */
 static void give_room(uv_handle_t *handle, size_t wanted, uv_buf_t *room)
 {
     struct clients *clients = ((struct client *)handle)->clients;
@@ -265,7 +292,9 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
     }
 }
 
-/* Reads on only while another command could be taken, and none is there. */
+/* Applies backpressure: reads from the socket only if the connection can start
+ * another command and none is buffered. A connection that is quitting keeps
+ * reading and discards the input. */
 static void set_reading(struct client *client)
 {
     bool wanted = (has_room(client) && !client->hungry) || client->quitting;
@@ -326,7 +355,7 @@ bool clients_wait(const struct clients *clients)
     return clients->sets.due != NULL;
 }
 
-/* ---- Answers ---- */
+/* ---- Responses ---- */
 
 static void count(struct clients *clients, enum request_kind kind,
                   uint64_t asked_us, const struct reply *reply)
@@ -359,7 +388,8 @@ static void answer_with(struct pending_answer *answer,
     pipeline_finish(answer);
 }
 
-/* What was read for a SET, or what came of its put. */
+/* Handles the reply to either step of a SET: the get that fetches the context,
+ * or the put. */
 static void reply_to_set(struct clients *clients, struct set *set,
                          const struct reply *reply)
 {
@@ -442,7 +472,7 @@ void clients_flush(struct clients *clients)
     }
 }
 
-/* ---- The port ---- */
+/* ---- Accepting connections ---- */
 
 static uint16_t port_of(const uv_tcp_t *tcp)
 {
@@ -514,8 +544,8 @@ int clients_open(struct clients **clients, const struct clients_setup *setup,
         return UV_ENOMEM;
     made->setup = *setup;
     sets_open(&made->sets);
-    /* A node that begins again must not repeat numbers that its program may
-     * have sent to others. */
+    /* Start from the clock so that a restarted node does not reuse request IDs
+     * that its program may have sent to other nodes. */
     made->next_id = uv_hrtime();
     rv = listener_open(&made->listener, &listener, port);
     if (rv != 0) {

@@ -1,8 +1,9 @@
-/* clients.h: the client port: connections that speak the Redis protocol.
+/* clients.h: the client port, which speaks the Redis protocol.
  *
- * Commands may be pipelined: answers leave in the order of the commands, though
- * a node replies in any. A connection has a bounded number of commands under
- * way and of bytes unsent; then it is not read from until there is room. */
+ * Commands may be pipelined. Responses are sent in command order, even if the
+ * program replies out of order. Each connection has a limit on commands in
+ * flight and on unsent bytes. When it reaches either limit, the node stops
+ * reading from it. */
 #ifndef RUNTIME_CLIENTS_H
 #define RUNTIME_CLIENTS_H
 
@@ -16,57 +17,59 @@
 
 struct clients;
 
-/* Where a request came from: the client's port, and its how manieth command on
- * that connection it is, from 1. */
+/* Identifies the origin of a request: the client's TCP port, and the command's
+ * sequence number on that connection, starting at 1. */
 struct call {
     uint16_t port;
     uint64_t number;
 };
 
-/* A client asks; everything is borrowed until the function returns. The answer
- * is due by clients_reply, once. */
+/* Called for each client request. The arguments are valid only during the call.
+ * The owner must eventually call clients_reply once for the request. */
 typedef void (*clients_asked)(void *owner, request_id id,
                               const struct request *request,
                               const struct call *call);
 
-/* The same for a command that the program receives as a message from a peer: DYN.HELD or
- * DYN.STATUS. The message's operation is the request ID. The reply has one value. */
+/* Called for DYN.HELD and DYN.STATUS, which the program receives as if they
+ * were messages from a peer. The message's `operation` is the request ID. A
+ * successful reply must have exactly one value. */
 typedef void (*clients_asked_as_peer)(void *owner,
                                       const struct message *message);
 
-/* `about` and what it points to are borrowed. */
+/* The objects that these pointers refer to must outlive the client port. */
 struct clients_setup {
     uv_loop_t *loop;
     const struct redis_about *about;
     struct counts *counts;
-    struct latency *gets, *puts; /* how long they took is added to these */
+    struct latency *gets, *puts; /* histograms that record request latency */
     clients_asked asked;
     clients_asked_as_peer asked_as_peer;
     void *owner;
 };
 
-/* Listens on `*port`, 0 for a free one, which *port becomes. 0 and *clients, or
- * libuv's error. */
+/* Starts listening on `*port`. If *port is 0, picks a free port and stores it
+ * there. Returns 0 or a libuv error. */
 int clients_open(struct clients **clients, const struct clients_setup *setup,
                  uint16_t *port);
 
-/* The answer to a request, which is copied, until clients_flush. The second one
- * to a request, and one to a client that has left, is ignored: then false is
- * returned, and otherwise *call tells which it was. */
+/* Copies the reply to request `id` into its response, which clients_flush sends
+ * later. Returns true and stores the request's origin in *call. Returns false
+ * if the reply is a duplicate or the client has disconnected. */
 bool clients_reply(struct clients *clients, request_id id,
                    const struct reply *reply, struct call *call);
 
-/* Sends the answers whose turn it is. */
+/* Sends the completed responses at the front of each connection's pipeline. */
 void clients_flush(struct clients *clients);
 
-/* Takes commands that had to wait for room, and puts what could not be put before
- * it was read what is there. */
+/* Starts the commands that were held back, and submits the requests of SETs
+ * that are ready. */
 void clients_take(struct clients *clients);
 
-/* Whether there is something that clients_take would do now. */
+/* Returns true if clients_process has work to do. */
 bool clients_wait(const struct clients *clients);
 
-/* Ends all; the loop has to run on until the handles are closed. */
+/* Closes the port and all connections. The caller must keep running the loop
+ * until the handles are closed. */
 void clients_close(struct clients *clients);
 
 #endif

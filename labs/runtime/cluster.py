@@ -1,4 +1,4 @@
-"""Runs dynamo-cluster on the reference solution, like `make cluster` but without make.
+"""Runs dynamo-cluster on the reference solution, like `make cluster` without make.
 
     python3 labs/runtime/cluster.py --nodes 5 --port 7001
 """
@@ -15,7 +15,7 @@ LAUNCHER = ROOT / "build/judge/dynamo-cluster"
 
 
 def main(options: Sequence[str]) -> NoReturn:
-    """Replaces this process with the launcher. Later options override earlier ones."""
+    """Execs the launcher. Later options override earlier ones."""
     hosts = sorted(ROOT.glob("build/hosts/solution/lab*/host"))
     defaults = [
         f"--root={ROOT}",

@@ -1,4 +1,3 @@
-/* control.c: see control.h. */
 #define _GNU_SOURCE
 #include "runtime/control.h"
 
@@ -15,9 +14,10 @@
 
 enum { LINE_SIZE_MAX = 256 };
 
-/* Pipe, socket or terminal: whatever it is, it can be polled and read. */
+/* Uses poll and read directly, which works the same for pipes, sockets and
+ * terminals. */
 struct control {
-    uv_poll_t poll; /* first: its address is the control's */
+    uv_poll_t poll; /* must be first: the handle is cast to the control */
     struct control_setup setup;
     int in, out;
     char line[LINE_SIZE_MAX];
@@ -29,7 +29,7 @@ static void complain(const char *line, const char *text)
     fprintf(stderr, "dynamo-node: control line '%s': %s\n", line, text);
 }
 
-/* ---- Lines ---- */
+/* ---- Commands ---- */
 
 static void take_peer(struct control *control, const char *line)
 {
@@ -88,7 +88,7 @@ static void take_lines(struct control *control)
     }
 }
 
-/* ---- The descriptor ---- */
+/* ---- I/O ---- */
 
 static void on_event(uv_poll_t *poll, int status, int events)
 {
@@ -112,7 +112,7 @@ static void on_event(uv_poll_t *poll, int status, int events)
 
 static void free_control(uv_handle_t *handle)
 {
-    free(handle); /* the control that begins with it */
+    free(handle); /* the handle is the control's first member */
 }
 
 int control_open(struct control **control, const struct control_setup *setup)
@@ -125,7 +125,9 @@ int control_open(struct control **control, const struct control_setup *setup)
     made->setup = *setup;
     made->in = setup->fd >= 0 ? setup->fd : STDIN_FILENO;
     made->out = setup->fd;
-    if (setup->fd < 0) { /* what programs print is nothing for the parent */
+    if (setup->fd < 0) {
+        /* Redirect stdout so that the program's output stays out of the control
+         * channel. */
         made->out = dup(STDOUT_FILENO);
         dup2(STDERR_FILENO, STDOUT_FILENO);
     }

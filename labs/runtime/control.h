@@ -1,12 +1,15 @@
-/* control.h: the channel to whoever started this node.
+/* control.h: the control channel between a node and its parent process.
  *
- * The parent writes lines:
- *     peer 2 127.0.0.1 40011     where node 2 listens, from now on
- *     clock 1500                 advance a stepped clock (--clock-ms) to this time
- *     stop                       end in good order
- * When the channel ends, the node ends at once: no node outlives its parent.
- * The node writes one line:
- *     node 1 peer 40001 client 40002 */
+ * The parent sends one command per line:
+ *
+ *   peer 2 127.0.0.1 40011   set the address of node 2
+ *   clock 1500               advance the stepped clock (--clock-ms)
+ *   stop                     shut down cleanly
+ *
+ * The node exits immediately when the channel is closed, so it never outlives
+ * its parent. At startup the node reports its ports in one line:
+ *
+ *   node 1 peer 40001 client 40002 */
 #ifndef RUNTIME_CONTROL_H
 #define RUNTIME_CONTROL_H
 
@@ -19,22 +22,23 @@ struct control;
 
 struct control_setup {
     uv_loop_t *loop;
-    int fd; /* for both ways; -1: standard input and output */
-    /* DYN_OK, or DYN_ENOENT when there is no such peer. */
+    int fd; /* bidirectional; -1 selects stdin and stdout */
+    /* Sets a peer's address. Returns DYN_ENOENT for an unknown peer. */
     int (*peer)(void *owner, node_id peer, const struct sockaddr_in *address);
     void (*clock)(void *owner, uint64_t now_ms);
-    void (*stop)(void *owner); /* end in good order */
-    void (*gone)(void *owner); /* the parent is gone */
+    void (*stop)(void *owner); /* shut down cleanly */
+    void (*gone)(void *owner); /* the parent closed the channel */
     void *owner;
 };
 
-/* 0, or libuv's error. */
+/* Starts reading commands. Returns 0 or a libuv error. */
 int control_open(struct control **control, const struct control_setup *setup);
 
-/* Writes a line, without delay; nobody need read it. */
+/* Writes a line to the parent without buffering. Write errors are ignored. */
 void control_say(struct control *control, const char *line);
 
-/* Ends it; the loop has to run on until its handle is closed. */
+/* Stops reading commands. The caller must keep running the loop until the
+ * handle is closed. */
 void control_close(struct control *control);
 
 #endif

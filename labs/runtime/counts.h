@@ -1,4 +1,4 @@
-/* counts.h: what a node counts; INFO at the client port tells it. */
+/* counts.h: a node's counters, which the INFO command reports. */
 #ifndef RUNTIME_COUNTS_H
 #define RUNTIME_COUNTS_H
 

@@ -1,4 +1,3 @@
-/* frame.c: see frame.h. */
 #include "runtime/frame.h"
 
 #include "dynamo/err.h"

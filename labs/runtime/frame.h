@@ -1,15 +1,17 @@
-/* frame.h: what goes over a connection between two nodes.
+/* frame.h: the framing protocol between nodes.
  *
- * Numbers are little endian. A connection carries messages one way only and
- * begins with a greeting:
- *     4 bytes   12, the length of what follows
- *     8         "dynamo 1"
- *     4         the sender
- * Then come frames:
- *     4 bytes   the length of what follows
- *     8         the message's number: no other message of this sender, in this
- *               run or a later one, has the same
- *     the rest  the message (wire.h) */
+ * Integers are little-endian. A connection carries messages in one direction
+ * only, and starts with a greeting:
+ *
+ *   4 bytes   length of the rest of the greeting (12)
+ *   8 bytes   "dynamo 1"
+ *   4 bytes   the sender's node ID
+ *
+ * The greeting is followed by frames:
+ *
+ *   4 bytes   length of the rest of the frame
+ *   8 bytes   message number, unique per sender even across restarts
+ *   the rest  the encoded message (wire.h) */
 #ifndef RUNTIME_FRAME_H
 #define RUNTIME_FRAME_H
 
@@ -27,15 +29,16 @@ enum {
 
 struct frame {
     uint64_t number;
-    struct slice message; /* points into the bytes that were read */
+    struct slice message; /* points into the input */
 };
 
 void greeting_write(uint8_t room[GREETING_SIZE], node_id sender);
 void frame_write_header(uint8_t room[FRAME_HEADER_SIZE], uint64_t number,
                         size_t message_size);
 
-/* Read from the front of `bytes`, and set *used to how many bytes that took; 0
- * when it is not whole yet. DYN_OK, or DYN_ECORRUPT for what no node sends. */
+/* Parse a greeting or a frame from the start of `bytes`. *used receives the
+ * number of bytes consumed, or 0 if more input is needed. Both functions return
+ * DYN_OK, or DYN_ECORRUPT on a protocol violation. */
 int greeting_read(struct slice bytes, node_id *sender, size_t *used);
 int frame_read(struct slice bytes, struct frame *frame, size_t *used);
 

@@ -1,4 +1,3 @@
-/* inbox.c: see inbox.h. */
 #define _GNU_SOURCE
 #include "runtime/inbox.h"
 
@@ -13,13 +12,13 @@
 
 enum {
     READ_SIZE = 64 << 10,
-    /* With more connections, the oldest one without a greeting is closed. A member needs
-     * one connection; a few more may be left from before a break. */
+    /* Limit on incoming connections. Each peer needs one, but a few stale
+     * connections may linger after reconnects. */
     SENDERS_MAX = 128,
 };
 
 struct sender {
-    uv_tcp_t tcp; /* first: its address is the sender's */
+    uv_tcp_t tcp; /* must be first: the handle is cast to the sender */
     struct inbox *inbox;
     bool greeted;
     node_id id;
@@ -30,7 +29,7 @@ struct sender {
 struct inbox {
     struct listener *listener;
     struct inbox_setup setup;
-    struct sender *senders; /* the oldest first */
+    struct sender *senders; /* oldest first */
     size_t count;
 };
 
@@ -59,7 +58,8 @@ static bool is_other_member(const struct inbox_setup *setup, node_id id)
     return false;
 }
 
-/* Takes what is whole from the front of `bytes`; *used tells how much. */
+/* Processes the greeting and all complete frames at the start of `bytes`.
+ * Stores the number of bytes consumed in *used. */
 static int take(struct sender *sender, struct slice bytes, size_t *used)
 {
     const struct inbox_setup *setup = &sender->inbox->setup;
@@ -90,7 +90,8 @@ static int take(struct sender *sender, struct slice bytes, size_t *used)
     }
 }
 
-/* The buffer grows with what has arrived, not with what a frame announces. */
+/* Grows the buffer as data arrives, rather than trusting the length in a
+ * frame's header. */
 static void give_room(uv_handle_t *handle, size_t wanted, uv_buf_t *room)
 {
     struct sender *sender = (struct sender *)handle;
@@ -122,7 +123,9 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
     buffer_take(&sender->bytes, used);
 }
 
-/* Connections without a greeting must not keep members out. */
+/* At the connection limit, closes the oldest connection that has not sent a
+ * greeting, so that idle connections cannot lock out peers. If all have sent
+ * one, closes the oldest connection. */
 static void make_room(struct inbox *inbox)
 {
     struct sender *sender;

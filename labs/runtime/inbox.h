@@ -1,4 +1,4 @@
-/* inbox.h: the peer port, where the messages of other nodes arrive. */
+/* inbox.h: the peer port, which receives messages from other nodes. */
 #ifndef RUNTIME_INBOX_H
 #define RUNTIME_INBOX_H
 
@@ -12,13 +12,14 @@
 
 struct inbox;
 
-/* A message arrived; its bytes are borrowed until the function returns. DYN_OK; another
- * code ends the connection, because no node sends such bytes. */
+/* Called for each incoming message. The frame is valid only during the call.
+ * Any result other than DYN_OK marks the message as malformed and closes the
+ * connection. */
 typedef int (*inbox_received)(void *owner, node_id from,
                               const struct frame *frame);
 
-/* Nodes that may send, and the function that gets their messages. `members` and `counts`
- * are borrowed. */
+/* Only nodes listed in `members` may connect. `members` and `counts` must
+ * outlive the inbox. */
 struct inbox_setup {
     uv_loop_t *loop;
     node_id self;
@@ -29,12 +30,13 @@ struct inbox_setup {
     void *owner;
 };
 
-/* Listens on `*port`, 0 for a free one, which *port becomes. 0 and *inbox, or
- * libuv's error. */
+/* Starts listening on `*port`. If *port is 0, picks a free port and stores it
+ * there. Returns 0 or a libuv error. */
 int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
                uint16_t *port);
 
-/* Ends all; the loop has to run on until the handles are closed. */
+/* Closes the port and all connections. The caller must keep running the loop
+ * until the handles are closed. */
 void inbox_close(struct inbox *inbox);
 
 #endif

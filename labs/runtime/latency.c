@@ -1,10 +1,9 @@
-/* latency.c: see latency.h. */
 #include "runtime/latency.h"
 
 enum { BITS = 8, HALF = 1 << BITS };
 
-/* Below 2 * HALF a number is its own bucket. Above, its first BITS + 1 bits and
- * how many follow. */
+/* Values below 2 * HALF have one bucket each. Larger values are bucketed by
+ * their top BITS + 1 bits and their magnitude. */
 static unsigned bucket_of(uint64_t us)
 {
     unsigned shift = 0;
@@ -45,8 +44,8 @@ void latency_merge(struct latency *latency, const struct latency *other)
 
 uint64_t latency_percentile(const struct latency *latency, uint32_t share)
 {
-    /* So many are not longer; rounded up, and written so that nothing is too
-     * large for 64 bits. */
+    /* Compute the percentile's rank, rounded up. The product is split to avoid
+     * 64-bit overflow. */
     uint64_t wanted = latency->count / 1000000 * share +
                       (latency->count % 1000000 * share + 999999) / 1000000;
     uint64_t seen = 0;

@@ -1,14 +1,14 @@
-/* latency.h: how long operations took, to be asked for percentiles. */
+/* latency.h: a latency histogram that supports percentile queries. */
 #ifndef RUNTIME_LATENCY_H
 #define RUNTIME_LATENCY_H
 
 #include <stdint.h>
 
-/* Times are counted in buckets: exact to the microsecond below 512 us, and to
- * 1/256 above. */
+/* Buckets are exact to the microsecond below 512 us. Above that, the relative
+ * error is at most 1/256. */
 enum { LATENCY_BUCKETS = 57 * 256 };
 
-/* All zero: none yet. */
+/* A zero-initialized histogram is empty. */
 struct latency {
     uint64_t buckets[LATENCY_BUCKETS];
     uint64_t count, most_us;
@@ -17,18 +17,18 @@ struct latency {
 
 void latency_add(struct latency *latency, uint64_t us);
 
-/* Adds all that `other` has. */
+/* Adds all samples of `other` to `latency`. */
 void latency_merge(struct latency *latency, const struct latency *other);
 
-/* The smallest time that at least `share` of 1,000,000 of all were not longer
- * than, in us, as exact as its bucket; never more than the longest. 0 if there
- * were none. */
+/* Returns a percentile in microseconds, or 0 if the histogram is empty.
+ * `per_million` is 990000 for p99, for example. The result is the upper bound
+ * of a bucket, capped at the largest sample. */
 uint64_t latency_percentile(const struct latency *latency, uint32_t share);
 
-/* 0 if there were none. */
+/* Returns the mean in microseconds, or 0 if the histogram is empty. */
 double latency_mean(const struct latency *latency);
 
-/* The longest time that is counted in the bucket, in us. */
+/* Returns the inclusive upper bound of a bucket in microseconds. */
 uint64_t latency_bucket_end(unsigned bucket);
 
 #endif

@@ -1,7 +1,8 @@
-/* listener.c: see listener.h.
+/* listener.c: accepts connections with accept4 instead of uv_listen.
  *
- * uv_listen stops listening for good once there is no memory for whoever connects, and
- * tries without a pause while there is no descriptor. */
+ * uv_listen stops listening permanently if there is no memory for a new
+ * connection, and it busy-loops while the process is out of file
+ * descriptors. */
 #define _GNU_SOURCE
 #include "runtime/listener.h"
 
@@ -13,15 +14,15 @@
 
 enum {
     BACKLOG = 128,
-    ACCEPTED_AT_ONCE = 64, /* then others have their turn */
-    PAUSE_MS = 50,         /* after an error */
+    ACCEPTED_AT_ONCE = 64, /* per iteration, for fairness */
+    PAUSE_MS = 50,         /* delay after a failed accept */
 };
 
 struct listener {
     uv_poll_t poll;
     uv_timer_t pause;
     int socket;
-    int handles; /* of the two above, that are open */
+    int handles; /* how many of `poll` and `pause` are still open */
     struct listener_setup setup;
 };
 
@@ -38,7 +39,7 @@ static void on_ready(uv_poll_t *poll, int status, int events)
 {
     struct listener *listener = poll->data;
 
-    (void)status; /* accept4 says the same */
+    (void)status; /* accept4 reports the same error */
     (void)events;
     for (int i = 0; i < ACCEPTED_AT_ONCE; i++) {
         const int made =
@@ -56,7 +57,7 @@ static void on_ready(uv_poll_t *poll, int status, int events)
     }
 }
 
-/* 0 or an errno. */
+/* Creates the listening socket. Returns 0 or an errno value. */
 static int open_socket(int *opened, uint16_t *port)
 {
     const int yes = 1;

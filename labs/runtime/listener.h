@@ -1,4 +1,4 @@
-/* listener.h: a TCP port of this machine's own that others connect to. */
+/* listener.h: a TCP listener on the loopback interface. */
 #ifndef RUNTIME_LISTENER_H
 #define RUNTIME_LISTENER_H
 
@@ -9,19 +9,22 @@ struct listener;
 
 struct listener_setup {
     uv_loop_t *loop;
-    /* Somebody has connected; the socket is for uv_tcp_open, and the callee's to close. */
+    /* Called for each new connection. The callee takes ownership of the socket,
+     * which is suitable for uv_tcp_open. */
     void (*connected)(void *owner, int socket);
-    void (*closed)(void *owner); /* after listener_close; may be NULL */
+    /* Called when listener_close has completed. May be NULL. */
+    void (*closed)(void *owner);
     void *owner;
 };
 
-/* Listens on 127.0.0.1 and `*port`; 0 takes a free one, which *port becomes. While there
- * is no memory or descriptor for another connection, whoever connects waits. 0 and
- * *listener, or libuv's error. */
+/* Starts listening on 127.0.0.1 at `*port`. If *port is 0, picks a free port
+ * and stores it there. New connections wait in the backlog while memory or file
+ * descriptors are exhausted. Returns 0 or a libuv error. */
 int listener_open(struct listener **listener,
                   const struct listener_setup *setup, uint16_t *port);
 
-/* The loop has to run on until `closed` was called. */
+/* Stops listening. The caller must keep running the loop until the `closed`
+ * callback has been called. */
 void listener_close(struct listener *listener);
 
 #endif

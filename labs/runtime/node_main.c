@@ -16,7 +16,7 @@
 #include <unistd.h>
 #include <uv.h>
 
-/* The node of this process, once it is open. */
+/* This process's node, or NULL until it has been opened. */
 static struct runtime *runtime;
 
 void node_flush_trace(void)
@@ -34,7 +34,8 @@ static void on_signal(uv_signal_t *handle, int number)
 /* Formatted in advance, because a signal handler cannot call printf. */
 static char bus_error_message[256];
 
-/* LMDB maps its file into memory, so reading past the end of a truncated file raises SIGBUS. */
+/* LMDB maps its file into memory, so reading past the end of a truncated file
+ * raises SIGBUS. */
 static void on_bus_error(int number)
 {
     const ssize_t written =
@@ -62,13 +63,15 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     uv_loop_t loop;
     int rv;
 
-    /* Exit with the parent, even while paused and unable to read the control channel. */
+    /* Exit when the parent does, even if this process is stopped and cannot
+     * read the control channel. */
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     signal(SIGPIPE, SIG_IGN);
     options_read(&options, argc, argv);
     if (options.store_folder != NULL)
         report_bus_errors(options.config.self);
-    /* Peers need descriptors too, however many clients there are. */
+    /* Raise the file descriptor limit so that clients do not use up the
+     * descriptors needed for peers. */
     if (getrlimit(RLIMIT_NOFILE, &files) == 0) {
         files.rlim_cur = files.rlim_max;
         setrlimit(RLIMIT_NOFILE, &files);

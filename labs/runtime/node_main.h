@@ -4,15 +4,16 @@
 
 #include "dynamo/program.h"
 
-/* Returns the program that --program names, or NULL if there is none. */
+/* Returns the program selected by --program, or NULL if the name is unknown. */
 typedef const struct program *program_lookup(const char *name);
 
-/* Runs a node with dynamo-node's command line. Returns the exit status: 0 after "stop" or
- * when the parent has exited, 64 for an invalid command line, and 70 if the node could not
- * start or continue. */
+/* Runs a node with dynamo-node's command line. Returns the exit status: 0 after
+ * "stop" or when the parent has exited, 64 for an invalid command line, and 70
+ * if the node could not start or continue. */
 int node_main(int argc, char **argv, program_lookup *lookup);
 
-/* Writes the events of the current turn to the trace. For a handler that will not return. */
+/* Flushes buffered events to the trace file. Call this from a handler that will
+ * not return. */
 void node_flush_trace(void);
 
 #endif

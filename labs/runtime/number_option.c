@@ -1,4 +1,3 @@
-/* number_option.c: see number_option.h. */
 #include "runtime/number_option.h"
 
 #include <errno.h>

@@ -1,4 +1,3 @@
-/* options.c: see options.h. */
 #define _GNU_SOURCE
 #include "runtime/options.h"
 
@@ -37,7 +36,7 @@ enum key {
     KEY_RANDOM_SEED,
     KEY_CONTROL_FD,
     KEY_DISK,
-    KEY_VALUES, /* the first value of config.def */
+    KEY_VALUES, /* key of the first option from config.def */
 };
 
 enum {
@@ -46,12 +45,13 @@ enum {
 #include "dynamo/config.def"
 };
 
-/* Groups of --help, in its order. */
+/* Option groups, in the order in which --help prints them. */
 enum { CLUSTER = 1, CLUSTER_LAB4, NODE };
 
 enum { OPTION_NAME_MAX = 32 };
 
-/* In the order of config.def, whose names have an underscore for each hyphen here. */
+/* One option per entry of config.def, in the same order. list_options replaces
+ * the underscores in their names with hyphens. */
 static const struct argp_option value_options[VALUE_COUNT] = {
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
     {#name, 0, "N", 0, text " (" #usual ")", CLUSTER},
@@ -106,14 +106,15 @@ static const char about[] =
     "each: \"peer 2 127.0.0.1 40011\". \"stop\" ends it, and so does the end "
     "of that input. To try it: redis-cli -p 40002 SET key value.";
 
-/* What was given, before it is known whether it fits together. */
+/* Parser state. Options are validated against each other after all of them have
+ * been read. */
 struct reading {
     struct node_options *options;
     bool has_id;
     struct value {
-        char name[OPTION_NAME_MAX]; /* as the command line has it: gossip-ms */
+        char name[OPTION_NAME_MAX]; /* option name, such as gossip-ms */
         bool given;
-        uint32_t *at; /* in options->config */
+        uint32_t *at; /* points into options->config */
     } values[VALUE_COUNT];
 };
 
@@ -164,9 +165,10 @@ static void read_store(struct argp_state *state, struct node_options *options,
         argp_error(state, "--store is memory or lmdb:FOLDER, not '%s'", text);
 }
 
-/* ---- The values of config.def ---- */
+/* ---- Options from config.def ---- */
 
-/* Their options, with other_options and an end, in `options`. */
+/* Fills `options` with the options from config.def, followed by other_options
+ * and its terminator. */
 static void list_options(struct reading *reading, struct argp_option *options)
 {
     struct config *const config = &reading->options->config;
@@ -189,7 +191,8 @@ static void list_options(struct reading *reading, struct argp_option *options)
     memcpy(options + VALUE_COUNT, other_options, sizeof other_options);
 }
 
-/* The value: what was given if it is in its range, else what is usual. */
+/* Applies the default if the option was not given, and returns the value. Exits
+ * if the value is out of range. */
 static uint32_t settle(struct argp_state *state, const struct value *value,
                        uint32_t least, uint32_t most, uint32_t usual)
 {

@@ -11,20 +11,21 @@ enum { MEMBERS_MAX = 1024 };
 
 struct node_options {
     const char *program;
-    struct config config; /* its members lie in `members` */
+    struct config config; /* config.members points to `members` */
     node_id members[MEMBERS_MAX];
-    const char *store_folder; /* NULL: the store is in memory */
+    const char *store_folder; /* NULL for an in-memory store */
     size_t store_bytes;
-    uint16_t port, client_port; /* 0: a free one */
-    const char *trace;          /* NULL: none */
-    size_t trace_bytes; /* the trace stops growing at this size; 0: no limit */
-    uint64_t clock_ms;  /* start of a stepped clock; 0: use the system clock */
-    uint64_t random_seed; /* 0: one that nobody knows */
-    int control_fd;       /* read from and written to; -1: 0 and 1 */
+    uint16_t port, client_port; /* 0 selects a free port */
+    const char *trace;          /* file name, or NULL for no trace */
+    size_t trace_bytes;         /* size limit of the trace, or 0 for no limit */
+    /* start of the stepped clock, or 0 for the system clock */
+    uint64_t clock_ms;
+    uint64_t random_seed; /* 0 selects a random seed */
+    int control_fd;       /* -1 selects stdin and stdout */
 };
 
-/* Fills in `options`, whose strings are argv's. Says on standard error what is
- * wrong with the command line, and then exits with status 64. */
+/* Parses the command line into `options`, whose strings point into argv. If the
+ * command line is invalid, prints an error and exits with status 64. */
 void options_read(struct node_options *options, int argc, char **argv);
 
 #endif

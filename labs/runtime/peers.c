@@ -1,4 +1,19 @@
-/* peers.c: see peers.h. */
+/* peers.c: sends messages to other nodes.
+ *
+ * Normal path: the parent supplies a peer's address, and we connect and queue
+ * the greeting. The peer's state goes from PEER_DOWN through PEER_CONNECTING to
+ * PEER_UP. peers_send appends a frame to the peer's queue, and peers_flush
+ * writes the queue after the store has been synced. Replies arrive on a
+ * separate connection (see inbox.c).
+ *
+ * Failure modes:
+ * - Connecting, reading or writing fails, or the peer sends data. We close the
+ *   connection, discard the queue, and reconnect with exponential backoff.
+ * - The peer is down, or reads so slowly that its queue is full. New messages
+ *   are dropped and counted.
+ * - The peer's address changes. We discard the queue and reconnect immediately.
+ *
+ * Lost messages are never retransmitted here. Retries are up to the program. */
 #define _GNU_SOURCE
 #include "runtime/peers.h"
 
@@ -12,27 +27,27 @@
 #include <string.h>
 
 enum {
-    QUEUE_MAX = 16 << 20, /* bytes for one peer; more than one frame */
+    QUEUE_MAX = 16 << 20, /* bytes per peer; exceeds the largest frame */
     BACKOFF_FIRST_MS = 5,
     BACKOFF_MAX_MS = 320,
-    GOOD_MS = 1000, /* a connection that held so long was a good one */
+    GOOD_MS = 1000, /* uptime after which the backoff is reset */
 };
 
 enum peer_state {
-    PEER_DOWN,       /* no address yet, or waiting to try again */
-    PEER_CONNECTING, /* what is sent meanwhile waits */
+    PEER_DOWN,       /* no address yet, or waiting to reconnect */
+    PEER_CONNECTING, /* messages are queued until the connection is up */
     PEER_UP,
 };
 
-/* A connection lives until libuv has closed its handle, longer than the peer refers to
- * it. */
+/* Allocated separately from the peer, because it must stay valid until libuv
+ * has closed its handle. */
 struct connection {
-    uv_tcp_t tcp; /* first: its address is the connection's */
+    uv_tcp_t tcp; /* must be first: the handle is cast to the connection */
     uv_connect_t connect;
     uv_write_t write;
-    struct buffer writing; /* what the write under way sends */
-    struct peer *peer;     /* NULL when the peer has given it up */
-    char ignored[256];     /* read from the peer, which sends nothing here */
+    struct buffer writing; /* data of the write in progress */
+    struct peer *peer;     /* NULL once the connection has been dropped */
+    char ignored[256]; /* read buffer; peers never send on this connection */
 };
 
 struct peer {
@@ -41,8 +56,8 @@ struct peer {
     bool located;
     struct sockaddr_in address;
     enum peer_state state;
-    struct connection *connection; /* NULL when down */
-    struct buffer queue;           /* whole frames, in order */
+    struct connection *connection; /* NULL in PEER_DOWN */
+    struct buffer queue;           /* complete frames, in order */
     uv_timer_t retry;
     uint64_t backoff_ms, up_since_ms;
 };
@@ -52,7 +67,7 @@ struct peers {
     node_id self;
     struct counts *counts;
     size_t count, open_timers;
-    struct peer list[]; /* all members but self */
+    struct peer list[]; /* all members except this node */
 };
 
 static void connect_to(struct peer *peer);
@@ -75,7 +90,8 @@ static void drop_connection(struct peer *peer)
         peer->peers->counts->peers_up--;
     peer->state = PEER_DOWN;
     peer->connection = NULL;
-    /* Messages may be lost, and old ones would not help. */
+    /* Discard queued messages. The network is allowed to lose them, and they
+     * would be stale after a reconnect. */
     buffer_free(&peer->queue);
     if (connection != NULL) {
         connection->peer = NULL;
@@ -88,7 +104,8 @@ static void retry(uv_timer_t *timer)
     connect_to(timer->data);
 }
 
-/* The connection broke, or could not be made: again, a little later. */
+/* Drops a connection that has failed, and schedules a reconnect with
+ * exponential backoff. */
 static void lose_connection(struct peer *peer)
 {
     if (peer->state == PEER_UP &&
@@ -108,7 +125,8 @@ static void give_room(uv_handle_t *handle, size_t wanted, uv_buf_t *room)
     *room = uv_buf_init(connection->ignored, sizeof connection->ignored);
 }
 
-/* Reads only to notice at once when the connection ends. The peer sends nothing. */
+/* Peers never send on this connection. We read only to detect promptly that it
+ * has been closed. */
 static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
 {
     struct peer *peer = ((struct connection *)stream)->peer;
@@ -252,7 +270,7 @@ static void on_written(uv_write_t *write, int status)
         lose_connection(connection->peer);
 }
 
-/* One write at a time. */
+/* Writes the peer's queue, unless a write is already in progress. */
 static void flush(struct peer *peer)
 {
     struct connection *connection = peer->connection;

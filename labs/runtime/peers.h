@@ -1,8 +1,8 @@
-/* peers.h: the connections over which a node sends to the others.
+/* peers.h: a node's outgoing connections to the other nodes.
  *
- * One a peer, made again when it breaks. Nothing here blocks or grows without
- * bound: what cannot be sent is dropped and counted, since messages may be
- * lost. */
+ * There is one connection per peer, which is re-established when it breaks.
+ * Sending never blocks, and queues are bounded. A message that cannot be sent
+ * is dropped and counted, because programs must tolerate message loss. */
 #ifndef RUNTIME_PEERS_H
 #define RUNTIME_PEERS_H
 
@@ -18,24 +18,28 @@
 
 struct peers;
 
-/* `members` are copied, `self` among them; `counts` is borrowed until the
- * loop has ended. NULL when there is no memory. */
+/* Creates the peer table from `members`, which includes `self` and is copied.
+ * `counts` must stay valid until the loop has finished. Returns NULL if out of
+ * memory. */
 struct peers *peers_open(uv_loop_t *loop, node_id self, const node_id *members,
                          size_t count, struct counts *counts);
 
-/* Where a peer listens, from now on. DYN_ENOENT: there is no such peer. */
+/* Sets a peer's address and connects to it. Returns DYN_ENOENT for an unknown
+ * peer. */
 int peers_address(struct peers *peers, node_id peer,
                   const struct sockaddr_in *address);
 
-/* Queues a message, which is copied, until peers_flush. False when it was
- * dropped: the peer is down, or its queue is full. */
+/* Queues a copy of a message for the next peers_flush. Returns false if the
+ * message was dropped, for example because the peer is down or its queue is
+ * full. */
 bool peers_send(struct peers *peers, node_id to, uint64_t number,
                 struct slice message);
 
-/* Sends what is queued, as far as the connections take it. */
+/* Starts writing the queued messages on every connection that is ready. */
 void peers_flush(struct peers *peers);
 
-/* Ends all; the loop has to run on until the handles are closed. */
+/* Closes all connections. The caller must keep running the loop until the
+ * handles are closed. */
 void peers_close(struct peers *peers);
 
 #endif

@@ -1,11 +1,11 @@
-/* pipeline.c: see pipeline.h. */
 #define _GNU_SOURCE
 #include "runtime/pipeline.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* An answer that is not used any more, as if it were new. NULL: there is none. */
+/* Takes a response from the free list and resets it, keeping its buffers.
+ * Returns NULL if the list is empty. */
 static struct pending_answer *take_spare(struct pipeline *pipeline)
 {
     struct pending_answer *answer = pipeline->spare;

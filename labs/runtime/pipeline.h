@@ -1,5 +1,5 @@
-/* pipeline.h: a client's commands that are under way: their answers are made in
- * any order, and leave in that of the commands. */
+/* pipeline.h: the in-flight commands of one client connection. Responses can
+ * complete in any order, but are sent in command order. */
 #ifndef RUNTIME_PIPELINE_H
 #define RUNTIME_PIPELINE_H
 
@@ -11,53 +11,56 @@
 #include <stddef.h>
 #include <uthash.h>
 
-/* The answer to one command, in the order of the commands. It belongs to the pipeline. The
- * caller of pipeline_add writes to `bytes` until pipeline_finish. */
+/* The response to one command. It is owned by the pipeline. The caller of
+ * pipeline_add may write to `bytes` until it calls pipeline_finish. */
 struct pending_answer {
     struct pipeline *pipeline;
-    request_id id; /* 0: the node is not asked */
+    request_id id; /* 0 if no request was submitted for it */
     struct call call;
     enum answer_form form;
-    bool resp3; /* the protocol's version that it is written in */
+    bool resp3; /* use RESP3 instead of RESP2 */
     bool done;
-    enum request_kind kind; /* what the node is asked */
-    uint64_t asked_us;      /* when */
+    enum request_kind kind; /* kind of the submitted request */
+    uint64_t asked_us;      /* when it was submitted */
     struct buffer bytes, key;
-    struct set *set; /* it is one of those that wait for it (sets.h), or NULL */
+    struct set *set; /* the SET that it waits for (sets.h), or NULL */
     struct pending_answer *set_prev, *set_next;
     struct pending_answer *next;
-    UT_hash_handle hh; /* clients.c's, by id, while the node is asked */
+    /* links it into clients.c's table of pending requests */
+    UT_hash_handle hh;
 };
 
-/* All zero: nothing is under way. */
+/* A zero-initialized pipeline is empty. */
 struct pipeline {
-    struct pending_answer *answers, *last; /* in the order of the commands */
-    struct pending_answer *spare;          /* their memory is used again */
+    struct pending_answer *answers, *last; /* in command order */
+    struct pending_answer *spare;          /* free list */
     size_t under_way;
-    size_t held; /* bytes of answers that are done */
+    size_t held; /* total size of the completed responses */
 };
 
-/* The answer to the next command, which is still to be written. NULL when there is no
+/* Appends an empty response for the next command. Returns NULL if out of
  * memory. */
 struct pending_answer *pipeline_add(struct pipeline *pipeline);
 
-/* The answer is whole. */
+/* Marks a response as complete. */
 void pipeline_finish(struct pending_answer *answer);
 
-/* Whether the oldest answer is whole, so that it can leave. */
+/* Returns true if the oldest response is complete and can be sent. */
 bool pipeline_due(const struct pipeline *pipeline);
 
-/* Moves answers that can leave to the end of `queue`, while that is smaller than `most`
- * bytes. False when some bytes are missing for lack of memory. */
+/* Moves completed responses from the front of the pipeline to `queue`, until
+ * the queue holds at least `max` bytes. Returns false if data was lost because
+ * memory ran out. */
 bool pipeline_take(struct pipeline *pipeline, struct buffer *queue,
                    size_t most);
 
-/* Whether a command has to wait, because an earlier one of its key is under way and one of
- * the two writes. Commands that write have more than two words. */
+/* Returns true if `command` must wait, because an earlier command on the same
+ * key is in flight and at least one of the two is a write. A command with more
+ * than two words counts as a write. */
 bool pipeline_delays(const struct pipeline *pipeline,
                      const struct command *command);
 
-/* Forgets all. */
+/* Frees all responses, including incomplete ones. */
 void pipeline_close(struct pipeline *pipeline);
 
 #endif

@@ -1,4 +1,3 @@
-/* redis.c: see redis.h. */
 #include "runtime/redis.h"
 
 #include "dynamo/err.h"
@@ -9,7 +8,7 @@
 
 #include <string.h>
 
-/* ---- Sizes ---- */
+/* ---- Size checks ---- */
 
 static bool key_is_good(struct slice key, struct buffer *answer)
 {
@@ -30,8 +29,10 @@ static bool value_is_good(struct slice value, struct buffer *answer)
     return false;
 }
 
-/* Whether the bytes of all words are there, and the key and the value are of a size that
- * can be stored. They are the words of these numbers; 0: there is none. */
+/* Checks that the key and the value have valid sizes, and that the parser did
+ * not discard any word as too long. Otherwise writes an error to `response` and
+ * returns false. `key` and `value` are word indexes, or 0 if the command has no
+ * such argument. */
 static bool sizes_are_good(const struct command *command, size_t key,
                            size_t value, struct buffer *answer)
 {
@@ -50,7 +51,7 @@ static bool sizes_are_good(const struct command *command, size_t key,
     return true;
 }
 
-/* ---- Commands that the node is asked ---- */
+/* ---- Commands that are forwarded to the program ---- */
 
 static enum redis_outcome ask_get(const struct command *command,
                                   struct request *request)
@@ -59,7 +60,8 @@ static enum redis_outcome ask_get(const struct command *command,
     return REDIS_ASK;
 }
 
-/* DYN.HELD: a client that asks all replicas itself gets what this one holds. */
+/* DYN.HELD returns this replica's local versions, for clients that coordinate
+ * reads themselves. */
 static enum redis_outcome ask_held(const struct command *command,
                                    const struct redis_about *about,
                                    struct buffer *answer,
@@ -92,7 +94,8 @@ static int digit_of(uint8_t letter)
     return at != NULL ? (int)(at - digits) : -1;
 }
 
-/* The bytes that write_context wrote, into `room`. */
+/* Decodes a hexadecimal context, as produced by write_context, into
+ * `scratch`. */
 static bool read_context(struct slice text, struct buffer *room)
 {
     uint8_t *bytes = buffer_room(room, text.size / 2 + 1);
@@ -126,7 +129,8 @@ static enum redis_outcome ask_put(struct slice key, struct slice context,
     return REDIS_ASK;
 }
 
-/* SET replaces the versions that are there. So they are read first, for their context. */
+/* SET overwrites all existing versions. If the program uses contexts, this
+ * takes a get for the current context, followed by a put. */
 static enum redis_outcome ask_set(const struct command *command,
                                   const struct redis_about *about,
                                   struct buffer *answer, struct buffer *room,
@@ -157,7 +161,7 @@ static bool read_number(struct slice text, uint32_t *number)
     return value <= UINT32_MAX;
 }
 
-/* DYN.JOIN and DYN.LEAVE. */
+/* Builds the request for DYN.JOIN or DYN.LEAVE. */
 static enum redis_outcome ask_membership(const struct command *command,
                                          const struct redis_about *about,
                                          enum request_kind kind,
@@ -180,9 +184,10 @@ static enum redis_outcome ask_membership(const struct command *command,
     return REDIS_ASK;
 }
 
-/* ---- All commands ---- */
+/* ---- Dispatch ---- */
 
-/* A word as part of a sentence: short, and without what ends a line. */
+/* Truncates a word and replaces its unprintable characters, so that it is safe
+ * to quote in an error. */
 static const char *shown(struct slice word, char room[40])
 {
     size_t size = word.size < 32 ? word.size : 32;
@@ -219,8 +224,9 @@ enum word {
     WORD_INCR,
 };
 
-/* `least` and `most` words with the name; `usage` is told when there are more
- * or fewer. `key` and `value` are numbers of words; 0: there is none. */
+/* The command table. `min` and `max` bound the number of words, including the
+ * command's name, and `usage` is shown if they are violated. `key` and `value`
+ * are word indexes, or 0 if the command has no such argument. */
 static const struct {
     const char *name;
     enum word word;
@@ -340,7 +346,9 @@ static enum redis_outcome run(enum word word, const struct command *command,
         resp_error(answer, "ERR Dynamo has get and put alone, and nothing is "
                            "deleted; SET an empty value instead");
         break;
-    case WORD_INCR: /* the first that redis-benchmark misses, and it ends */
+    /* INCR is the first unsupported command that redis-benchmark sends. It
+     * prints this error and exits. */
+    case WORD_INCR:
         resp_error(answer, "ERR unknown command 'INCR'; Dynamo has get and put "
                            "alone, which redis-benchmark measures with -t "
                            "ping,set,get");
@@ -381,7 +389,8 @@ enum redis_outcome redis_command(const struct command *command,
 
 /* ---- Replies ---- */
 
-/* Contexts are hexadecimal, so that users can copy and paste them in a terminal. */
+/* Writes a context in hexadecimal, so that users can copy and paste it in a
+ * terminal. */
 static void write_context(struct buffer *answer, struct slice context)
 {
     buffer_print(answer, "$%zu\r\n", 2 * context.size);
@@ -389,8 +398,8 @@ static void write_context(struct buffer *answer, struct slice context)
     buffer_add_text(answer, "\r\n");
 }
 
-/* "UNAVAILABLE too few nodes answered in time": clients of the Redis protocol
- * take the first word for the kind of the error. */
+/* Writes an error such as "UNAVAILABLE" followed by its description. Redis
+ * clients treat the first word as the error type. */
 static void write_code(struct buffer *answer, int code)
 {
     const char *name = dyn_error_name(code);
@@ -412,7 +421,7 @@ void redis_reply(struct buffer *answer, enum answer_form form, bool resp3,
     case ANSWER_WRITTEN:
         resp_ok(answer);
         break;
-    case ANSWER_LATER: /* not answered by this reply */
+    case ANSWER_LATER: /* clients.c responds after the put */
         break;
     case ANSWER_HELD:
     case ANSWER_STATUS:

@@ -1,5 +1,5 @@
-/* redis.h: what the client port's commands mean, and how answers are written.
- */
+/* redis.h: translates Redis commands into requests, and the program's replies
+ * into Redis responses. */
 #ifndef RUNTIME_REDIS_H
 #define RUNTIME_REDIS_H
 
@@ -11,45 +11,48 @@
 
 #include <stdbool.h>
 
-/* The form of the answer to a command. */
+/* Determines how the program's reply is formatted for the client. */
 enum answer_form {
-    ANSWER_VALUE,   /* GET: the value or nil; an error if there are several */
-    ANSWER_VALUES,  /* DYN.GET: the context, and the array of values */
+    ANSWER_VALUE,   /* GET: the value, nil, or an error if there are siblings */
+    ANSWER_VALUES,  /* DYN.GET: the context and an array of values */
     ANSWER_WRITTEN, /* SET, DYN.PUT, DYN.JOIN, DYN.LEAVE: OK */
-    ANSWER_LATER,   /* SET: what is there is read; then it is to be put */
-    ANSWER_HELD,    /* DYN.HELD: what this node holds, as replicas say it */
-    ANSWER_STATUS,  /* DYN.STATUS: the text of the node's "status" message */
+    ANSWER_LATER,   /* SET that needs a get and then a put (sets.h) */
+    ANSWER_HELD,    /* DYN.HELD: this replica's encoded versions */
+    ANSWER_STATUS,  /* DYN.STATUS: the text of the "status" message */
 };
 
 enum redis_outcome {
-    REDIS_ANSWERED, /* the answer was written */
-    REDIS_ASK,      /* the node is to be asked */
-    REDIS_QUIT,     /* answered, and the connection is to end */
+    REDIS_ANSWERED, /* the response has been written */
+    REDIS_ASK,      /* the request must be submitted to the program */
+    REDIS_QUIT,     /* send the response, then close the connection */
 };
 
-/* What INFO tells; borrowed. */
+/* Information about the node, for INFO and for capability checks. The pointers
+ * are not owned. */
 struct redis_about {
     node_id node;
     const char *program;
-    bool contexts;   /* its puts replace what their context says */
-    bool membership; /* it takes joins and leaves */
-    bool status;     /* it answers "status?" */
+    bool contexts;   /* puts carry contexts */
+    bool membership; /* the program supports joins and leaves */
+    bool status;     /* the program replies to "status?" */
     uint16_t peer_port, client_port;
     const struct counts *counts;
     const struct latency *gets, *puts;
 };
 
-/* What holds for one connection, from its beginning on: all zero but the number. */
+/* Per-connection state. Initially every field except `number` is zero. */
 struct redis_session {
-    uint64_t number; /* CLIENT ID; no other connection of the node has it */
-    bool resp3;      /* the protocol's version 3 was asked for */
-    bool refusing;   /* see redis_transaction.h */
-    char name[256];  /* CLIENT SETNAME; what is longer is cut */
+    uint64_t number; /* CLIENT ID, unique within this process */
+    bool resp3;      /* the client selected RESP3 */
+    bool refusing;   /* after MULTI; see redis_transaction.h */
+    char name[256];  /* set by CLIENT SETNAME, truncated if too long */
 };
 
-/* Either writes to `answer`, or sets *request, whose slices are the command's
- * and `room`'s, and *form. With ANSWER_LATER the request is a get, and the third
- * word is what is to be put with its context. */
+/* Executes or translates one command. Either writes the result to `response`,
+ * or fills in *request and *form and returns REDIS_REQUEST. The request's
+ * slices point into `command` and `scratch`. For RESPONSE_DEFERRED the request
+ * is a get, and the caller must then put the command's third word with the
+ * returned context. */
 enum redis_outcome redis_command(const struct command *command,
                                  const struct redis_about *about,
                                  struct redis_session *session,
@@ -57,7 +60,8 @@ enum redis_outcome redis_command(const struct command *command,
                                  struct request *request,
                                  enum answer_form *form);
 
-/* Writes what the node replied; `resp3` is the session's of when the command came. */
+/* Formats the program's reply. `resp3` is the protocol version that was in
+ * effect when the command arrived. */
 void redis_reply(struct buffer *answer, enum answer_form form, bool resp3,
                  const struct reply *reply);
 

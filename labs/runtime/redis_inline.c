@@ -1,4 +1,3 @@
-/* redis_inline.c: see redis_inline.h. */
 #include "runtime/redis_inline.h"
 
 #include "dynamo/err.h"
@@ -19,7 +18,8 @@ static int digit_of(uint8_t letter)
     return isxdigit(letter) ? tolower(letter) - 'a' + 10 : -1;
 }
 
-/* What a backslash between double quotes, which was just read, stands for. */
+/* Decodes an escape sequence in a double-quoted string. The backslash has
+ * already been consumed. */
 static uint8_t escaped(struct slice *line)
 {
     static const uint8_t meanings[][2] = {

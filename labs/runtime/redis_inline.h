@@ -1,4 +1,4 @@
-/* redis_inline.h: commands that are lines, as people type them into nc or telnet. */
+/* redis_inline.h: parses inline commands, as typed into nc or telnet. */
 #ifndef RUNTIME_REDIS_INLINE_H
 #define RUNTIME_REDIS_INLINE_H
 
@@ -7,11 +7,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Takes the next word of a line from its front, as Redis does: spaces separate words,
- * "..." may hold \n, \r, \t, \b, \a, \x41 and \ before any other character, and '...'
- * only \'. The word goes to `room`, which has place for the whole line; *size tells its
- * size. DYN_OK, DYN_ENOENT when there is no word left, or DYN_ECORRUPT for quotes that do
- * not end, or end within a word. */
+/* Consumes the next word of `line`, using Redis's quoting rules. Words are
+ * separated by white space. Double quotes support \n, \r, \t, \b, \a and \xHH,
+ * and a backslash escapes any other character. Single quotes support only \'.
+ *
+ * Writes the word to `buf`, which must be as large as the line, and its length
+ * to *size. Returns DYN_OK, DYN_ENOENT if no words remain, or DYN_ECORRUPT if a
+ * quote is unterminated or closes in the middle of a word. */
 int command_line_word(struct slice *line, uint8_t *room, size_t *size);
 
 #endif

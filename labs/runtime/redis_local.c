@@ -1,4 +1,3 @@
-/* redis_local.c: see redis_local.h. */
 #define _GNU_SOURCE
 #include "runtime/redis_local.h"
 
@@ -15,7 +14,8 @@ void answer_ping(const struct command *command, struct buffer *answer)
         buffer_add_text(answer, "+PONG\r\n");
 }
 
-/* From a request's arrival until the node's reply, in microseconds. */
+/* Prints latency statistics in microseconds, measured from the submission of a
+ * request to the program's reply. */
 static void print_latency(struct buffer *text, const char *what,
                           const struct latency *latency)
 {
@@ -32,7 +32,8 @@ static void print_latency(struct buffer *text, const char *what,
     buffer_print(text, "%s_us_most:%" PRIu64 "\r\n", what, latency->most_us);
 }
 
-/* Libraries look for the first lines before they go on. */
+/* Client libraries check the fields of the Server section before they use a
+ * connection. */
 void answer_info(const struct redis_about *about,
                  const struct redis_session *session, struct buffer *answer)
 {
@@ -57,7 +58,8 @@ void answer_info(const struct redis_about *about,
     buffer_free(&text);
 }
 
-/* What redis-benchmark and others look at; there is nothing else. */
+/* The only settings that CONFIG GET reports. Tools such as redis-benchmark
+ * query them. */
 static const struct {
     const char *name, *value;
 } settings[] = {{"save", ""}, {"appendonly", "no"}, {"databases", "1"}};
@@ -102,7 +104,7 @@ void answer_select(const struct command *command, struct buffer *answer)
         resp_error(answer, "ERR there is one database, number 0");
 }
 
-/* None is described, and clients go on without. */
+/* Returns an empty command table, which clients accept. */
 void answer_command(const struct command *command,
                     const struct redis_session *session, struct buffer *answer)
 {

@@ -1,4 +1,5 @@
-/* redis_local.h: commands that are answered without asking the node's program. */
+/* redis_local.h: commands that the runtime handles without involving the
+ * program. */
 #ifndef RUNTIME_REDIS_LOCAL_H
 #define RUNTIME_REDIS_LOCAL_H
 

@@ -1,7 +1,8 @@
-/* redis_parser.c: see redis_parser.h.
+/* redis_parser.c: an incremental parser for Redis commands.
  *
- * hiredis reads answers, and would keep a command of any length until it is whole. So
- * this file reads commands itself, word by word as they arrive. */
+ * We do not use hiredis here, because it is designed to parse replies and would
+ * buffer a command of any length. This parser processes words as they arrive,
+ * and discards those that are too long. */
 #include "runtime/redis_parser.h"
 
 #include "dynamo/err.h"
@@ -13,36 +14,36 @@
 #include <strings.h>
 
 enum {
-    DIGITS_MAX = 18,           /* of a number */
+    DIGITS_MAX = 18,           /* in a count or a length */
     WORDS_ASKED_MAX = 1 << 20, /* Redis's own limit */
     LETTER_CASE = 'a' ^ 'A',
 };
 
-/* What comes next of what arrives. */
+/* The parser's state, named after the input that it expects next. */
 enum place {
-    AT_COMMAND,   /* "*3\r\n", or a line of words */
+    AT_COMMAND,   /* "*3\r\n", or an inline command */
     AT_WORD,      /* "$5\r\n" */
-    IN_WORD,      /* its bytes */
+    IN_WORD,      /* the bytes of a bulk string */
     AT_WORD_END,  /* "\r\n" */
-    IN_LONG_LINE, /* the rest of a line of words that is too long */
+    IN_LONG_LINE, /* the rest of an oversized inline command */
 };
 
 struct command_reader {
     struct buffer arrived;
-    size_t taken; /* of it */
+    size_t taken; /* bytes of `input` already parsed */
     enum place place;
-    uint64_t words_left, word_left;   /* of the command; bytes of the word */
-    bool keeping;                     /* the word, and not only its size */
-    struct command *command;          /* the one that is being read */
-    struct command *spare;            /* its memory is used again; or NULL */
-    size_t starts[COMMAND_WORDS_MAX]; /* of its words, in its bytes */
+    uint64_t words_left, word_left; /* words left in the command */
+    bool keeping;            /* false if the current word is being discarded */
+    struct command *command; /* the command being parsed */
+    struct command *spare;   /* a command to reuse, or NULL */
+    size_t starts[COMMAND_WORDS_MAX]; /* word offsets in command->bytes */
 };
 
-/* What a step of reading came to. */
+/* The result of one parsing step. */
 enum progress {
     GOES_ON,
-    NEEDS_MORE, /* bytes */
-    IS_WHOLE,   /* the command */
+    NEEDS_MORE, /* more input is required */
+    IS_WHOLE,   /* a command is complete */
     IS_WRONG,
     HAS_NO_MEMORY,
 };
@@ -88,7 +89,7 @@ void command_reader_reuse(struct command_reader *reader,
     buffer_reuse(&command->bytes);
 }
 
-/* ---- The command that is being read ---- */
+/* ---- Building a command ---- */
 
 static struct slice rest(const struct command_reader *reader)
 {
@@ -102,7 +103,8 @@ static enum progress begin(struct command_reader *reader)
     reader->spare = NULL;
     if (reader->command == NULL)
         reader->command = calloc(1, sizeof *reader->command);
-    /* With room, even empty words lie somewhere. */
+    /* Allocate the buffer now so that even empty words have a non-NULL
+     * pointer. */
     if (reader->command == NULL ||
         buffer_room(&reader->command->bytes, 1) == NULL)
         return HAS_NO_MEMORY;
@@ -119,7 +121,8 @@ static void begin_word(struct command_reader *reader, size_t size)
     if (command->count == COMMAND_WORDS_MAX)
         return;
     reader->starts[command->count] = start;
-    /* Bytes may still move, so finish() says where they are. */
+    /* The buffer may still be reallocated, so finish() sets the final
+     * pointers. */
     command->words[command->count++] =
         (struct slice){reader->keeping ? command->bytes.data : NULL, size};
 }
@@ -137,7 +140,8 @@ static enum progress finish(struct command_reader *reader)
 
 /* ---- Arrays of bulk strings ---- */
 
-/* Takes a line such as "*3\r\n", of which the first letter is known. */
+/* Parses a line such as "*3\r\n". The caller has already checked the first
+ * character. */
 static enum progress take_number(struct command_reader *reader, int64_t *number)
 {
     const struct slice line = rest(reader);
@@ -173,7 +177,7 @@ static enum progress take_count(struct command_reader *reader, const char **why)
     if (count > WORDS_ASKED_MAX)
         return IS_WRONG;
     if (count <= 0)
-        return GOES_ON; /* no command, as in Redis */
+        return GOES_ON; /* ignore an empty array, as Redis does */
     reader->words_left = (uint64_t)count;
     reader->place = AT_WORD;
     return begin(reader);
@@ -229,7 +233,7 @@ static enum progress take_word_end(struct command_reader *reader,
     return --reader->words_left == 0 ? finish(reader) : GOES_ON;
 }
 
-/* ---- Lines of words ---- */
+/* ---- Inline commands ---- */
 
 static enum progress split(struct command_reader *reader, struct slice line,
                            const char **why)
@@ -251,12 +255,13 @@ static enum progress split(struct command_reader *reader, struct slice line,
         return IS_WRONG;
     if (command->count > 0)
         return finish(reader);
-    command_reader_reuse(reader, command); /* an empty line is nothing */
+    command_reader_reuse(reader, command); /* ignore an empty line */
     reader->command = NULL;
     return GOES_ON;
 }
 
-/* A page in a browser can send lines to this port, and what it sends begins so. */
+/* Detects an HTTP request. A web page can make a browser send one to this port,
+ * and its lines would otherwise run as commands. */
 static bool is_http(const struct command *command)
 {
     return command_word_is(command, 0, "POST") ||
@@ -275,7 +280,7 @@ static enum progress take_line(struct command_reader *reader, const char **why)
     if (progress != GOES_ON)
         return progress;
     if (end == NULL) {
-        begin_word(reader, SIZE_MAX); /* too long, as is known */
+        begin_word(reader, SIZE_MAX); /* marks the command as too long */
         reader->place = IN_LONG_LINE;
         return GOES_ON;
     }
@@ -347,7 +352,8 @@ bool command_word_is(const struct command *command, size_t at, const char *text)
     const struct slice word =
         at < command->count ? command->words[at] : (struct slice){0};
 
-    /* Most words differ in their first letter already. */
+    /* Compare the first letter first, because it rules out most mismatches
+     * cheaply. */
     return word.data != NULL && word.size > 0 &&
            ((word.data[0] ^ (uint8_t)text[0]) & ~LETTER_CASE) == 0 &&
            word.size == strlen(text) &&

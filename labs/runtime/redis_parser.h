@@ -1,5 +1,6 @@
-/* redis_parser.h: commands as clients of the Redis protocol send them: arrays of bulk
- * strings, or lines of words as people type them. */
+/* redis_parser.h: parses Redis commands, either as arrays of bulk strings or as
+ * inline commands. A command is a list of words: its name, followed by its
+ * arguments. */
 #ifndef RUNTIME_REDIS_PARSER_H
 #define RUNTIME_REDIS_PARSER_H
 
@@ -10,43 +11,48 @@
 #include <stddef.h>
 
 enum {
-    COMMAND_WORDS_MAX = 32, /* that are kept; more are read and forgotten */
-    /* Bytes that are kept: a key, a context, a value, a little. */
+    COMMAND_WORDS_MAX = 32, /* further words are parsed and discarded */
+    /* Maximum bytes stored per command: enough for a key, a hexadecimal context
+     * and a value, plus some slack. */
     COMMAND_SIZE_MAX = (3 << 20) + (64 << 10),
 };
 
 struct command {
     size_t count;
-    /* They point into `bytes`. The data of one that is too long is NULL: it was read and
-     * forgotten, and only its size is known. */
+    /* The words point into `bytes`. A word that was discarded as too long has
+     * NULL data, but keeps its size. */
     struct slice words[COMMAND_WORDS_MAX];
     struct buffer bytes;
 };
 
-/* NULL is ignored. */
+/* Frees a command. Accepts NULL. */
 void command_free(struct command *command);
 
 struct command_reader;
 
-/* NULL when there is no memory. */
+/* Creates a reader. Returns NULL if out of memory. */
 struct command_reader *command_reader_open(void);
 void command_reader_close(struct command_reader *reader);
 
-/* Copies bytes that arrived. DYN_OK or DYN_ENOMEM. */
+/* Appends received bytes to the reader's input. Returns DYN_OK or
+ * DYN_ENOMEM. */
 int command_reader_feed(struct command_reader *reader, struct slice bytes);
 
-/* The next command, which has a word at least and which the caller frees, or NULL when
- * none is whole. However long a command is, the reader needs little more memory than
- * COMMAND_SIZE_MAX. DYN_ECORRUPT for what is no command, and DYN_ENOMEM; then *why is a
- * sentence, a constant string, and the reader can only be closed. */
+/* Stores the next command in *command, or NULL if more input is needed. A
+ * command has at least one word, and the caller owns it. The reader's memory
+ * use stays close to COMMAND_SIZE_MAX, however long the command is.
+ *
+ * Returns DYN_OK, DYN_ECORRUPT on a protocol error, or DYN_ENOMEM. After an
+ * error, *why points to a static message and the reader can only be closed. */
 int command_reader_next(struct command_reader *reader, struct command **command,
                         const char **why);
 
-/* Frees a command that this reader has read, and may use its memory again. */
+/* Returns a command to the reader, which reuses its memory. */
 void command_reader_reuse(struct command_reader *reader,
                           struct command *command);
 
-/* Whether the command has such a word there, in large or small letters. */
+/* Returns true if the word at index `at` exists and equals `text`, ignoring
+ * case. */
 bool command_word_is(const struct command *command, size_t at,
                      const char *text);
 

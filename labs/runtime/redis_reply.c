@@ -1,4 +1,3 @@
-/* redis_reply.c: see redis_reply.h. */
 #include "runtime/redis_reply.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* redis_reply.h: writes answers to clients in the Redis protocol, RESP. */
+/* redis_reply.h: serializes responses in RESP, the Redis protocol. */
 #ifndef RUNTIME_REDIS_REPLY_H
 #define RUNTIME_REDIS_REPLY_H
 
@@ -13,17 +13,17 @@ void resp_text(struct buffer *answer, const char *text);
 void resp_number(struct buffer *answer, long long number);
 void resp_ok(struct buffer *answer);
 
-/* `count` more values follow, and are its elements. */
+/* Writes an array header. The caller then writes `count` elements. */
 void resp_array(struct buffer *answer, size_t count);
 
-/* What version 3 of the protocol writes in another way than version 2. */
+/* The next three types are encoded differently in RESP2 and RESP3. */
 void resp_nil(struct buffer *answer, bool resp3);
-/* `count` names follow, each with its value behind it. */
+/* Writes a map header. The caller then writes `count` key-value pairs. */
 void resp_map(struct buffer *answer, bool resp3, size_t count);
-/* For people to read. */
+/* Writes human-readable text, as a verbatim string in RESP3. */
 void resp_page(struct buffer *answer, bool resp3, struct slice text);
 
-/* "-text\r\n": clients take the first word for the kind of the error. */
+/* Writes "-text\r\n". Clients treat the first word as the error type. */
 void resp_error(struct buffer *answer, const char *text);
 
 #endif

@@ -1,13 +1,13 @@
-/* redis_session.c: see redis_session.h. */
 #include "runtime/redis_session.h"
 
 #include "runtime/redis_reply.h"
 
 #include <string.h>
 
-/* ---- Users ---- */
+/* ---- Authentication ---- */
 
-/* As in a Redis that has no users but "default", who needs no password: any is right. */
+/* Accepts the user "default" with any password, like a Redis server that has no
+ * authentication configured. */
 static bool user_is_good(const struct command *command, size_t user,
                          struct buffer *answer)
 {
@@ -27,7 +27,7 @@ void answer_auth(const struct command *command, struct buffer *answer)
         resp_ok(answer);
 }
 
-/* ---- Names ---- */
+/* ---- CLIENT ---- */
 
 static void set_name(struct redis_session *session, struct slice name)
 {
@@ -52,7 +52,8 @@ void answer_client(const struct command *command, struct redis_session *session,
         set_name(session, command->words[2]);
         resp_ok(answer);
     } else if (command_word_is(command, 1, "SETINFO") ||
-               /* Nothing of the following ever happens here. */
+               /* These features do not exist here, so accept and ignore their
+                * settings. */
                command_word_is(command, 1, "MAINT_NOTIFICATIONS") ||
                command_word_is(command, 1, "NO-EVICT") ||
                command_word_is(command, 1, "NO-TOUCH")) {
@@ -63,9 +64,10 @@ void answer_client(const struct command *command, struct redis_session *session,
     }
 }
 
-/* ---- The protocol ---- */
+/* ---- HELLO and RESET ---- */
 
-/* AUTH user password, and SETNAME name, from that word on. */
+/* Parses HELLO's options, "AUTH user password" and "SETNAME name", starting at
+ * word `at`. Writes an error and returns false if they are invalid. */
 static bool options_are_good(const struct command *command, size_t at,
                              struct slice *name, struct buffer *answer)
 {

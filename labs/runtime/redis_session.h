@@ -1,5 +1,4 @@
-/* redis_session.h: commands by which clients introduce themselves and agree on the protocol.
- */
+/* redis_session.h: connection setup commands: HELLO, AUTH, CLIENT and RESET. */
 #ifndef RUNTIME_REDIS_SESSION_H
 #define RUNTIME_REDIS_SESSION_H
 

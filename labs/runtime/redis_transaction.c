@@ -1,7 +1,6 @@
-/* redis_transaction.c: see redis_transaction.h.
- *
- * Clients send a whole transaction before they read what MULTI was answered. So what
- * follows it must not be done either. */
+/* redis_transaction.c: clients send an entire transaction before they read the
+ * response to MULTI. Rejecting only MULTI would let the remaining commands run,
+ * so we reject those as well. */
 #include "runtime/redis_transaction.h"
 
 #include "runtime/redis_reply.h"

@@ -1,4 +1,4 @@
-/* redis_transaction.h: refuses transactions, and all of what is in one. */
+/* redis_transaction.h: rejects transactions and every command inside them. */
 #ifndef RUNTIME_REDIS_TRANSACTION_H
 #define RUNTIME_REDIS_TRANSACTION_H
 
@@ -7,9 +7,9 @@
 
 #include <stdbool.h>
 
-/* Whether the command is refused, by an answer that was written, because it begins a
- * transaction, ends one, or is in one. *refusing belongs to the connection: false at
- * first, and true from MULTI to EXEC or DISCARD. */
+/* Writes a response and returns true if the command starts, ends or is part of
+ * a transaction. *in_multi is per-connection state: initially false, and true
+ * from MULTI until EXEC or DISCARD. */
 bool transaction_refuses(bool *refusing, const struct command *command,
                          struct buffer *answer);
 

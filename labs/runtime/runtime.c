@@ -1,4 +1,17 @@
-/* runtime.c: see runtime.h. */
+/* runtime.c: starts and stops a node. The event loop's work is in turn.c.
+ *
+ * Normal path: runtime_open opens the trace, the store, the control channel,
+ * the client port, the program and the peer port, in that order. It then
+ * reports both ports to the parent. The loop runs until the parent sends "stop"
+ * or the process receives SIGTERM or SIGINT. runtime_close commits one last
+ * time and closes everything.
+ *
+ * Failure modes:
+ * - A component fails to open. We log the reason and close the components that
+ *   are already open, and the process exits with status 70.
+ * - The parent closes the control channel. The process exits immediately
+ *   without a sync. This is safe, because unsynced writes have not been
+ *   acknowledged. */
 #define _GNU_SOURCE
 #include "runtime/runtime.h"
 
@@ -11,7 +24,7 @@
 #include <stdlib.h>
 #include <sysexits.h>
 
-/* ---- The parent ---- */
+/* ---- Control channel ---- */
 
 static int on_peer(void *owner, node_id peer, const struct sockaddr_in *address)
 {
@@ -185,7 +198,8 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
     made->loop = loop;
     made->options = options;
     made->program = program;
-    /* No number is used again after a restart, since a node sends fewer than one message a
+    /* Start from the clock so that message numbers are not reused after a
+     * restart. This works because a node sends less than one message per
      * nanosecond. */
     made->number = uv_hrtime();
     made->about =
@@ -208,7 +222,8 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
     }
     if ((rv = open_trace(made)) != DYN_OK || (rv = open_store(made)) != DYN_OK)
         goto end;
-    /* The program may print, reply and send as soon as it is open. */
+    /* The program may print, reply and send as soon as it opens, so the control
+     * channel and the client port must be opened first. */
     if ((rv = open_control(made)) != DYN_OK ||
         (rv = open_clients(made)) != DYN_OK ||
         (rv = open_program(made)) != DYN_OK ||

@@ -1,9 +1,10 @@
-/* runtime.h: the real world of one node: it runs the program's handlers and
- * does what they record, over TCP, the monotonic clock and a store.
+/* runtime.h: runs one real node. It calls the program's handlers and executes
+ * their effects using TCP, the monotonic clock and a store.
  *
- * One turn of the event loop is one step: the handlers of all events run, then the store is
- * made durable, once, and only then do their messages and replies leave. So no node or
- * client learns what a crash could take back, and a busy node still syncs seldom. */
+ * The runtime uses group commit. Each event loop iteration runs the handlers
+ * for all pending events, syncs the store once, and only then sends the
+ * messages and replies. No peer or client can observe a write that a crash
+ * could undo, and a busy node needs few syncs. */
 #ifndef RUNTIME_RUNTIME_H
 #define RUNTIME_RUNTIME_H
 
@@ -13,14 +14,16 @@
 
 struct runtime;
 
-/* Opens the store and the program, listens, and tells the parent where.
- * `options` is borrowed until runtime_close. `program` is NULL if the options name an unknown
- * one. DYN_OK, or another code after a sentence on standard error. */
+/* Opens the store and the program, starts listening, and reports the ports to
+ * the parent. `options` must stay valid until runtime_close. Pass NULL for
+ * `program` if --program is unknown. On failure, prints a message to stderr and
+ * returns an error code. */
 int runtime_open(struct runtime **runtime, const struct node_options *options,
                  const struct program *program, uv_loop_t *loop);
 
-/* Ends in good order: syncs, closes the program and all connections. The loop
- * has to run on until all handles are closed. */
+/* Shuts down cleanly: syncs the store, then closes the program and all
+ * connections. The caller must keep running the loop until all handles are
+ * closed. */
 void runtime_close(struct runtime *runtime);
 
 #endif

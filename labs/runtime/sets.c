@@ -1,4 +1,18 @@
-/* sets.c: see sets.h. */
+/* sets.c: serializes and coalesces SETs of the same key.
+ *
+ * Normal path: sets_add creates a SET, registers it in `by_key` and appends it
+ * to `ready`. sets_next moves it from `ready` to `by_id` while its get is in
+ * flight, and sets_take removes it from `by_id` when the reply arrives.
+ * sets_put makes it ready again, and the same steps repeat for the put.
+ * sets_finish then starts the key's successor, if there is one.
+ *
+ * Failure modes:
+ * - The get or the put fails. Every command that was coalesced into the SET
+ *   gets the error, and the successor starts as usual.
+ * - The program does not reply. After REPLY_TIMEOUT_NS, the next SET of the key
+ *   marks the old SET as expired and stops waiting for it. An expired SET still
+ *   completes if its reply arrives later.
+ * - A client disconnects. Its response is detached, but the SET still runs. */
 #define _GNU_SOURCE
 #include "runtime/sets.h"
 
@@ -10,7 +24,7 @@
 
 enum { SPARES_MAX = 64 };
 
-/* ---- Memory ---- */
+/* ---- Allocation ---- */
 
 static void free_set(struct set *set)
 {
@@ -35,7 +49,8 @@ static void retire(struct sets *sets, struct set *set)
     sets->spares++;
 }
 
-/* An empty one, or NULL. */
+/* Returns an empty SET from the free list or the heap, or NULL if out of
+ * memory. */
 static struct set *take_spare(struct sets *sets)
 {
     struct set *set = sets->spare;
@@ -52,7 +67,8 @@ static struct set *take_spare(struct sets *sets)
 void sets_open(struct sets *sets)
 {
     *sets = (struct sets){0};
-    /* No client's key is empty, and no request's id is 0. */
+    /* The sentinel cannot collide with a real SET, because keys are never empty
+     * and request IDs are never 0. */
     HASH_ADD_KEYPTR(hh, sets->by_key, "", 0, &sets->none);
     HASH_ADD(hh_id, sets->by_id, id, sizeof sets->none.id, &sets->none);
 }
@@ -61,7 +77,7 @@ void sets_close(struct sets *sets)
 {
     struct set *set, *next, *all = sets->spare;
 
-    /* Those that were overtaken are not known by their keys any more. */
+    /* Expired SETs are no longer in `by_key`, so collect them separately. */
     DL_FOREACH_SAFE(sets->due, set, next)
     if (set->overtaken)
         LL_PREPEND(all, set);
@@ -81,7 +97,7 @@ void sets_close(struct sets *sets)
     free_set(set);
 }
 
-/* ---- What waits for what ---- */
+/* ---- Ordering SETs of the same key ---- */
 
 static void begin(struct sets *sets, struct set *set)
 {
@@ -89,7 +105,7 @@ static void begin(struct sets *sets, struct set *set)
     DL_APPEND(sets->due, set);
 }
 
-/* Lets the next one of its key begin. */
+/* Removes a SET from `by_key` and starts its successor, if any. */
 static void make_way(struct sets *sets, struct set *set)
 {
     HASH_DEL(sets->by_key, set);
@@ -98,7 +114,8 @@ static void make_way(struct sets *sets, struct set *set)
     set->later = NULL;
 }
 
-/* The one of that key that is under way, or NULL. */
+/* Returns the active SET for `key`, or NULL. If that SET has timed out, expires
+ * it and returns its successor instead. */
 static struct set *find(struct sets *sets, const struct buffer *key)
 {
     struct set *set;
@@ -143,7 +160,8 @@ bool sets_add(struct sets *sets, struct pending_answer *answer,
             retire(sets, set);
         return false;
     }
-    set->value.size = 0; /* in the room is place for the new one */
+    /* The append below cannot fail, because the space was reserved above. */
+    set->value.size = 0;
     buffer_add(&set->value, value.data, value.size);
     if (is_new && now != NULL)
         now->later = set;
@@ -161,7 +179,7 @@ void sets_forget(struct pending_answer *answer)
     answer->set = NULL;
 }
 
-/* ---- What the node is asked ---- */
+/* ---- Requests to the program ---- */
 
 struct set *sets_ask(struct sets *sets, request_id id)
 {

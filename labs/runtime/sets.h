@@ -1,9 +1,11 @@
-/* sets.h: the SETs of this node's clients that are under way, by key.
+/* sets.h: tracks the SET commands that are in flight on this node, by key.
  *
- * A SET replaces the versions that are there: it reads them for their context, and then puts
- * its value with it. Two at the same time would leave two versions. So there is one at a time
- * of each key, and all that come meanwhile are the next one, which puts the latest value: as
- * if they had been done one after the other, and nobody had looked between. */
+ * A SET overwrites all existing versions: it gets the key's context and then
+ * puts its value with that context. Two concurrent SETs would create siblings,
+ * so only one SET per key is active at a time. All SETs that arrive in the
+ * meantime are coalesced into one successor, which puts the latest value. The
+ * result is the same as if they had run back to back with no read in
+ * between. */
 #ifndef RUNTIME_SETS_H
 #define RUNTIME_SETS_H
 
@@ -15,49 +17,58 @@
 
 struct set {
     struct buffer key, value, context;
-    bool has_context; /* it was read, and is to be put */
-    bool overtaken;   /* the next one does not wait for it any more */
-    struct pending_answer *answers; /* due when it is done */
-    struct call call;               /* of the first of them */
-    request_id id;                  /* of what the node is asked */
-    uint64_t asked_ns;              /* when */
-    struct set *later;              /* begins when this one is done, or NULL */
-    struct set *prev, *next;        /* among those that are due */
+    bool has_context; /* the get has completed, and the put is next */
+    bool overtaken;   /* timed out, so it no longer blocks its key */
+    struct pending_answer *answers; /* responses that wait for this SET */
+    struct call call;               /* origin of the first coalesced command */
+    request_id id;                  /* ID of the current request */
+    /* when the current request started, or 0 before the get */
+    uint64_t asked_ns;
+    struct set *later;       /* the next SET of this key, or NULL */
+    struct set *prev, *next; /* links in `ready` or `spare` */
     UT_hash_handle hh, hh_id;
 };
 
 struct sets {
     struct set *by_key, *by_id;
-    struct set *due;   /* the node is to be asked for these */
-    struct set *spare; /* their memory is used again */
+    struct set *due;   /* SETs whose next request can be submitted */
+    struct set *spare; /* free list */
     size_t spares;
     struct set
-        none; /* is always in both tables, as uthash frees an empty one */
+        /* Stays in both tables, because uthash frees a table when it becomes
+         * empty. */
+        none;
 };
 
-/* Sets up *sets, which must not move. */
+/* Initializes *sets, which must not be moved afterwards. */
 void sets_open(struct sets *sets);
 void sets_close(struct sets *sets);
 
-/* A SET of answer->key; the value is copied. Its answer will be written when it is done.
- * It does not wait for one that the program has owed a reply for 10 seconds: programs that
- * students write may never reply. False when there is no memory: nothing changed. */
+/* Queues a SET of response->key with a copy of `value`, and attaches `response`
+ * to it. Student programs may never reply, so the SET does not wait for an
+ * earlier SET whose request has been pending for 10 seconds. Returns false,
+ * without queuing anything, if out of memory. */
 bool sets_add(struct sets *sets, struct pending_answer *answer,
               struct slice value);
 
-/* The answer is not wanted any more. Others are ignored. */
+/* Detaches a response from its SET. Does nothing if it is not attached to
+ * one. */
 void sets_forget(struct pending_answer *answer);
 
-/* The next one for which the node is to be asked, by a request of that id, or NULL. */
+/* Dequeues the next SET that is ready and assigns it the request ID `id`. The
+ * caller must submit the request. Returns NULL if no SET is ready. */
 struct set *sets_ask(struct sets *sets, request_id id);
 
-/* The one for which the node was asked so, or NULL. sets_put or sets_end has to follow. */
+/* Returns the SET that is waiting for request `id`, or NULL. The caller must
+ * pass the SET to sets_put or sets_finish. */
 struct set *sets_asked(struct sets *sets, request_id id);
 
-/* The context was read; the node is to be asked again. False when there is no memory. */
+/* Stores the context that the get returned, and makes the SET ready for its
+ * put. Returns false if out of memory. */
 bool sets_put(struct sets *sets, struct set *set, struct slice context);
 
-/* It is done, and its answers were written. */
+/* Releases a SET after its responses have been written, and starts its
+ * successor. */
 void sets_end(struct sets *sets, struct set *set);
 
 #endif

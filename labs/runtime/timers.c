@@ -1,4 +1,3 @@
-/* timers.c: see timers.h. */
 #define _GNU_SOURCE
 #include "runtime/timers.h"
 
@@ -8,10 +7,10 @@
 #include <uthash.h>
 
 struct timer {
-    uv_timer_t handle; /* first: its address is the timer's */
+    uv_timer_t handle; /* must be first: the handle is cast to the timer */
     struct timers *timers;
     timer_id id;
-    uint64_t due_ns; /* on the clock of now_ns */
+    uint64_t due_ns; /* deadline, comparable with now_ns() */
     int kind;
     uint64_t arg;
     struct timer *next_spare;
@@ -22,9 +21,9 @@ struct timers {
     uv_loop_t *loop;
     timers_fired fired;
     void *owner;
-    uint64_t stepped_ms; /* 0: the system clock is used */
-    struct timer *all;   /* by id */
-    struct timer *spare; /* stopped, to be used again */
+    uint64_t stepped_ms; /* stepped time, or 0 for the system clock */
+    struct timer *all;   /* pending timers, by ID */
+    struct timer *spare; /* free list of stopped timers */
 };
 
 enum { NS_IN_MS = 1000000 };
@@ -55,7 +54,7 @@ uint64_t timers_now_ms(const struct timers *timers)
 
 static void free_handle(uv_handle_t *handle)
 {
-    free(handle); /* the timer that begins with it */
+    free(handle); /* the handle is the timer's first member */
 }
 
 static void forget(struct timer *timer)
@@ -68,7 +67,8 @@ static void forget(struct timer *timer)
     timers->spare = timer;
 }
 
-/* One that is not started. NULL: no memory. */
+/* Returns a stopped timer from the free list or the heap, or NULL if out of
+ * memory. */
 static struct timer *make(struct timers *timers)
 {
     struct timer *timer = timers->spare;
@@ -94,8 +94,8 @@ static void fire(uv_timer_t *handle)
     int kind = timer->kind;
     uint64_t arg = timer->arg;
 
-    /* The loop's clock is coarser than the node's: it must not find that its
-     * time is not up yet. */
+    /* libuv's clock is coarser than the node's, so a timer can fire early.
+     * Rearm it so that the handler never runs before the deadline. */
     if (now < timer->due_ns) {
         uv_timer_start(handle, fire, (timer->due_ns - now) / NS_IN_MS + 1, 0);
         return;
@@ -134,7 +134,8 @@ void timers_advance(struct timers *timers, uint64_t now_ms)
     if (timers->stepped_ms == 0 || now_ms <= timers->stepped_ms)
         return;
     timers->stepped_ms = now_ms;
-    /* libuv runs timers with equal timeouts in the order in which they were started. */
+    /* libuv runs timers with equal timeouts in the order in which they were
+     * started. */
     HASH_SORT(timers->all, compare_due);
     for (struct timer *timer = timers->all;
          timer != NULL && timer->due_ns <= now_ns(timers);

@@ -1,7 +1,8 @@
-/* timers.h: a node's clock, and the timers that its program has set.
+/* timers.h: a node's clock and its program's timers.
  *
- * The clock is either the system's monotonic clock or a stepped clock, which advances only
- * in timers_advance. Graded tests step the clock, so a slow machine cannot cause a timeout. */
+ * The clock is either the system's monotonic clock or a stepped clock, which
+ * advances only in timers_advance. Graded tests use the stepped clock, so that
+ * a slow machine cannot cause a timeout. */
 #ifndef RUNTIME_TIMERS_H
 #define RUNTIME_TIMERS_H
 
@@ -11,29 +12,33 @@
 
 struct timers;
 
-/* Called once a timer, when it is due; it may set and cancel others. */
+/* Called once when a timer expires. The callback may set and cancel other
+ * timers. */
 typedef void (*timers_fired)(void *owner, timer_id timer, int kind,
                              uint64_t arg);
 
-/* `owner` is handed to `fired`, and both outlive the timers. NULL when there is
- * no memory. `stepped_ms` is the start of a stepped clock, or 0 for the system clock. */
+/* Creates an empty set of timers, or returns NULL if out of memory. `owner` is
+ * passed to `fired`, and must outlive the timers. `stepped_ms` is the start
+ * time of a stepped clock, or 0 for the system clock. */
 struct timers *timers_open(uv_loop_t *loop, uint64_t stepped_ms,
                            timers_fired fired, void *owner);
 
 uint64_t timers_now_ms(const struct timers *timers);
 
-/* Advances a stepped clock. The timers that are now due fire in the next iteration of the
- * loop, earliest first. Has no effect on the system clock, or if `now_ms` is in the past. */
+/* Advances a stepped clock. Expired timers fire in the next event loop
+ * iteration, earliest first. Does nothing if the system clock is in use or
+ * `now_ms` is in the past. */
 void timers_advance(struct timers *timers, uint64_t now_ms);
 
-/* DYN_OK or DYN_ENOMEM. */
+/* Starts a timer. Returns DYN_OK or DYN_ENOMEM. */
 int timers_set(struct timers *timers, timer_id timer, uint64_t after_ms,
                int kind, uint64_t arg);
 
-/* Unknown timers are ignored. */
+/* Cancels a timer. Unknown IDs are ignored. */
 void timers_cancel(struct timers *timers, timer_id timer);
 
-/* Forgets all of them; the loop has to run on until their handles are closed. */
+/* Cancels and frees all timers. The caller must keep running the loop until
+ * their handles are closed. */
 void timers_close(struct timers *timers);
 
 #endif

@@ -1,4 +1,3 @@
-/* trace.c: see trace.h. */
 #define _GNU_SOURCE
 #include "runtime/trace.h"
 
@@ -16,10 +15,10 @@
 enum { SHOWN_MAX = 60, RAW_MAX = 1024, NS_IN_US = 1000 };
 
 struct trace {
-    int fd; /* -1 after it failed */
+    int fd; /* -1 after a write error */
     node_id node;
-    size_t written, limit; /* bytes; a limit of 0 means none */
-    struct buffer text;    /* what is not in the file yet */
+    size_t written, limit; /* in bytes; a limit of 0 means unlimited */
+    struct buffer text;    /* output not yet written to the file */
 };
 
 /* ---- Values ---- */
@@ -34,8 +33,7 @@ static void put_int(struct trace *trace, const char *name, int64_t number)
     buffer_print(&trace->text, ",\"%s\":%" PRId64, name, number);
 }
 
-/* Other bytes than printable ASCII, and backslashes, as \xNN; quotes as JSON
- * has them. */
+/* Escapes backslashes and unprintable bytes as \xNN, and quotes as in JSON. */
 static void put_escaped(struct trace *trace, struct slice bytes)
 {
     struct buffer *text = &trace->text;
@@ -70,8 +68,9 @@ static void put_bytes(struct trace *trace, const char *name, struct slice bytes)
     put_string(trace, bytes);
 }
 
-/* Adds the complete bytes in hexadecimal, unless they are long. The program that merges traces
- * decodes them, so that versions appear as they do in a simulated run. */
+/* Writes `bytes` in hexadecimal, unless there are more than RAW_MAX. The trace
+ * merger decodes this field, so that versions are displayed as in a simulated
+ * run. */
 static void put_raw(struct trace *trace, const char *name, struct slice bytes)
 {
     if (bytes.size > RAW_MAX)
@@ -111,7 +110,7 @@ static void put_call(struct trace *trace, const struct call *call)
                  call->number);
 }
 
-/* ---- The fields of messages, each from message.def ---- */
+/* ---- Message fields, generated from message.def ---- */
 
 #define MESSAGE_FIELD(number, type, name, text)                                \
     static void put_field_##name(struct trace *trace,                          \
@@ -123,7 +122,7 @@ static void put_call(struct trace *trace, const struct call *call)
 
 static void put_fields(struct trace *trace, const struct message *message)
 {
-    /* Kinds may well have the same fields. NOLINTBEGIN(bugprone-branch-clone) */
+    /* Kinds can share fields. NOLINTBEGIN(bugprone-branch-clone) */
     switch (message->kind) {
 #define HAS(name) put_field_##name(trace, message);
 #define MAY(name)                                                              \
@@ -138,7 +137,7 @@ static void put_fields(struct trace *trace, const struct message *message)
     /* NOLINTEND(bugprone-branch-clone) */
 }
 
-/* ---- Lines ---- */
+/* ---- Events ---- */
 
 static bool begin(struct trace *trace, const char *event)
 {

@@ -1,9 +1,10 @@
-/* trace.h: what happens on this node, as labs/trace/schema.md says it.
+/* trace.h: records this node's events in the format of labs/trace/schema.md.
  *
- * Times are of the monotonic clock, which all nodes of a machine share. `i` and `op` are
- * missing: the program that merges the files of several nodes numbers events and
- * operations. `call` identifies an operation until then: "client's port.number of the
- * command". A message's number is "sender.number". */
+ * Timestamps come from the monotonic clock, which all nodes on a machine share.
+ * The fields `i` and `op` are omitted, because events and operations are
+ * numbered when the nodes' traces are merged. Until then, `call` identifies an
+ * operation as "PORT.N", the client's port and the command's sequence number.
+ * Messages are identified as "SENDER.NUMBER". */
 #ifndef RUNTIME_TRACE_H
 #define RUNTIME_TRACE_H
 
@@ -15,7 +16,9 @@
 
 struct trace;
 
-/* NULL: off. Every function below does nothing then. */
+/* Opens the trace file. Sets *trace to NULL if tracing is disabled; all other
+ * functions accept NULL and do nothing. On failure, sets *why to an error
+ * message. */
 int trace_open(struct trace **trace, const struct node_options *options,
                const char **why);
 void trace_close(struct trace *trace);
@@ -32,7 +35,7 @@ void trace_timer(struct trace *trace, timer_id timer, uint64_t after_ms,
 void trace_fire(struct trace *trace, timer_id timer, int kind, uint64_t arg);
 void trace_cancel(struct trace *trace, timer_id timer);
 void trace_put(struct trace *trace, struct slice key,
-               const struct slice *value); /* NULL: deleted */
+               const struct slice *value); /* NULL for a delete */
 void trace_sync(struct trace *trace);
 void trace_note(struct trace *trace, struct slice text);
 void trace_request(struct trace *trace, const struct call *call, request_id id,
@@ -40,8 +43,8 @@ void trace_request(struct trace *trace, const struct call *call, request_id id,
 void trace_reply(struct trace *trace, const struct call *call, request_id id,
                  const struct reply *reply);
 
-/* Writes to the file what was traced since. False when that failed: then the
- * trace is off, and errno says why. */
+/* Writes the buffered events to the file. On failure, disables tracing, sets
+ * errno and returns false. */
 bool trace_flush(struct trace *trace);
 
 #endif

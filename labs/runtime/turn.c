@@ -1,4 +1,28 @@
-/* turn.c: see turn.h. */
+/* turn.c: the core of the runtime. A "turn" is one event loop iteration.
+ *
+ * Normal path:
+ * 1. libuv delivers events: messages from peers, client requests and timers.
+ * 2. Each event runs one handler, between turn_begin and turn_finish. Its
+ *    writes go to the store unsynced, and its messages and replies are only
+ *    queued.
+ * 3. Before the loop polls again, on_turn runs the commands that were held back
+ *    and the messages that the node sent to itself.
+ * 4. turn_commit syncs the store once, flushes the trace, and only then sends
+ *    the queued output.
+ *
+ * Failure modes:
+ * - The store fails, memory runs out, or a handler exceeds the limits in
+ *   effects.h. The process exits with status 70 and sends none of the queued
+ *   output, so peers and clients see an ordinary crash.
+ * - The program produces a malformed reply, or sends itself a malformed
+ *   message. The process exits in the same way, except that an oversized
+ *   message is dropped.
+ * - A peer is down or its queue is full. The message is dropped and traced as
+ *   lost.
+ * - A peer sends a malformed message. inbox.c closes that connection. A
+ *   well-formed message of an unknown kind is counted and ignored.
+ * - The trace cannot be written. We log the error and continue without a
+ *   trace. */
 #define _GNU_SOURCE
 #include "runtime/turn.h"
 
@@ -15,13 +39,15 @@
 
 enum {
     NS_IN_US = 1000,
-    OWN_ROUNDS = 4, /* a turn */
-    /* A longer message may exceed a limit of message.h. If it does, it is lost here, and
-     * does not break the connection. */
+    OWN_ROUNDS = 4, /* per event loop iteration */
+    /* Longer messages may exceed a limit in message.h, so they are validated
+     * before sending. Dropping an invalid message here keeps the receiver from
+     * closing the connection. */
     MESSAGE_SURELY_MAX = VALUE_SIZE_MAX,
 };
 
-/* The sender of what a client asks as if it were a replica. No node has this number. */
+/* The sender ID of messages that are injected for DYN.HELD and DYN.STATUS. No
+ * node can have this ID. */
 static const node_id ASKING_CLIENT = UINT32_MAX;
 
 void runtime_complain(const struct runtime *runtime, const char *what,
@@ -31,7 +57,7 @@ void runtime_complain(const struct runtime *runtime, const char *what,
             runtime->options->config.self, what, why);
 }
 
-/* The node cannot go on: it ends as in a crash, and nothing more leaves. */
+/* Logs a fatal error and exits immediately, without sending queued output. */
 static _Noreturn void fail(const struct runtime *runtime, const char *what,
                            int code)
 {
@@ -45,8 +71,8 @@ static _Noreturn void fail(const struct runtime *runtime, const char *what,
 
 /* ---- Effects ---- */
 
-/* Nothing leaves before the end of the turn, so that one sync then serves all
- * handlers of the turn. */
+/* Defers the sync to turn_commit. Output is held back until then too, so one
+ * sync covers all handlers of the iteration. */
 static int do_sync(void *world)
 {
     struct runtime *runtime = world;
@@ -56,8 +82,8 @@ static int do_sync(void *world)
     return DYN_OK;
 }
 
-/* Counts read repairs: each "merge" of an operation that has asked for versions. Puts send
- * "merge" without asking. */
+/* Counts read repairs. A "merge" message is a read repair if its operation has
+ * requested versions before; a put sends "merge" without such a request. */
 static void look_at(struct runtime *runtime, struct slice bytes)
 {
     struct message message;
@@ -72,7 +98,8 @@ static void look_at(struct runtime *runtime, struct slice bytes)
         runtime->counts.repairs++;
 }
 
-/* Hands a client the program's answer to ASKING_CLIENT. */
+/* Converts a message addressed to CLIENT_SENDER into the reply to DYN.HELD or
+ * DYN.STATUS. */
 static void reply_to_asking_client(struct runtime *runtime, struct slice bytes)
 {
     struct message message;
@@ -175,7 +202,6 @@ void turn_begin(struct runtime *runtime)
     env_begin(runtime->env, timers_now_ms(runtime->timers));
 }
 
-/* What the handler recorded is done. */
 void turn_finish(struct runtime *runtime)
 {
     size_t count;
@@ -201,7 +227,7 @@ int turn_frame(void *owner, node_id from, const struct frame *frame)
         trace_lose(runtime->trace, from, frame->number, "malformed");
         if (rv != DYN_EUNKNOWN)
             return rv;
-        /* Perhaps a newer node sends kinds that this one does not know. */
+        /* A newer node may send kinds that this version does not support. */
         runtime->counts.messages_unknown++;
         return DYN_OK;
     }
@@ -234,7 +260,9 @@ void turn_client_message(void *owner, const struct message *message)
     runtime->program->on_message(runtime->node, runtime->env, ASKING_CLIENT,
                                  message);
     turn_finish(runtime);
-    /* A replica of the key has answered at once. Any other node may not have. */
+    /* A replica of the key replies immediately, in which case this call is
+     * ignored as a duplicate. Other nodes may not reply at all, so fail the
+     * command instead of leaving it pending. */
     clients_reply(runtime->clients, message->operation, &none, &call);
 }
 
@@ -248,9 +276,10 @@ void turn_timer(void *owner, timer_id timer, int kind, uint64_t arg)
     turn_finish(runtime);
 }
 
-/* ---- The turn ---- */
+/* ---- End of an iteration ---- */
 
-/* What the node sent to itself up to now. */
+/* Delivers the messages that the node has sent to itself. Messages sent during
+ * delivery are left for the next call. */
 static void take_own(struct runtime *runtime)
 {
     struct buffer frames = runtime->own;
@@ -272,8 +301,8 @@ static void take_own(struct runtime *runtime)
     runtime->own_taken = frames;
 }
 
-/* Makes the store durable, writes the trace, and only then lets messages and replies leave:
- * the trace never tells what a crash has undone. */
+/* The trace is written after the sync, so it never shows a write that a crash
+ * could undo. */
 void turn_commit(struct runtime *runtime)
 {
     int rv;
@@ -299,12 +328,12 @@ void turn_commit(struct runtime *runtime)
 
 static void on_again(uv_idle_t *idle)
 {
-    (void)idle; /* the loop does not sleep while this is started */
+    (void)idle; /* an active idle handle keeps the loop from blocking */
 }
 
-/* Handles commands that waited, and messages of this node to itself. A question to itself
- * and its answer are handled in one turn. Longer exchanges go on in the next turn, so that
- * peers and clients get their share. */
+/* Runs held-back commands and delivers the node's messages to itself. A request
+ * to itself and the reply fit into one iteration. Longer exchanges continue in
+ * the next iteration, so that they cannot starve peers and clients. */
 static void take_what_waits(struct runtime *runtime)
 {
     clients_take(runtime->clients);

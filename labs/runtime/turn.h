@@ -1,5 +1,6 @@
-/* turn.h: one turn of a node's event loop: it runs handlers, makes the store durable, and
- * lets messages and replies leave. For runtime.c, which opens and closes everything. */
+/* turn.h: one iteration ("turn") of a node's event loop: run the handlers, sync
+ * the store, and send the messages and replies. This header is private to
+ * turn.c, runtime.c and node_main.c. */
 #ifndef RUNTIME_TURN_H
 #define RUNTIME_TURN_H
 
@@ -32,41 +33,44 @@ struct runtime {
     struct control *control;
     struct trace *trace;
     uv_prepare_t turn;
-    uv_idle_t again;         /* runs while another turn is due at once */
-    size_t handles;          /* of the two above, that are open */
-    struct buffer own;       /* frames to this node itself */
-    struct buffer own_taken; /* empty; its room is for the next */
-    uint64_t number;         /* of the latest message */
-    bool unsynced;           /* effects_apply's */
-    bool sync_due;           /* before anything leaves */
+    uv_idle_t again;   /* active while work is left for the next iteration */
+    size_t handles;    /* how many of the two handles above are open */
+    struct buffer own; /* frames that this node sent to itself */
+    /* empty; swapped with `loopback` to reuse memory */
+    struct buffer own_taken;
+    uint64_t number; /* number of the last message sent */
+    bool unsynced;   /* state for effects_apply */
+    bool sync_due;   /* a sync must precede any output */
     struct counts counts;
     struct latency gets, puts;
-    /* Numbers of operations that this node has asked for sets, the latest of
-     * each remainder: what it then merges elsewhere is read repair. */
+    /* IDs of recent operations that requested versions, indexed by ID modulo
+     * READS_TRACKED. Used to count read repairs. */
     uint64_t asked[ASKED_KEPT];
     struct redis_about about;
-    struct slice values[REPLY_VALUES_MAX]; /* of the reply at hand */
+    struct slice values[REPLY_VALUES_MAX]; /* scratch space for reply_decode */
 };
 
-/* "dynamo-node 1: what: why" on standard error. */
+/* Prints "dynamo-node ID: what: why" to stderr. */
 void runtime_complain(const struct runtime *runtime, const char *what,
                       const char *why);
 
-/* What runs a handler of the program: before it, and after it. */
+/* Call these before and after each handler. turn_finish executes the handler's
+ * effects, and exits the process on failure. */
 void turn_begin(struct runtime *runtime);
 void turn_finish(struct runtime *runtime);
 
-/* What inbox, clients and timers call; `owner` is the runtime. */
+/* Callbacks for the inbox, the client port and the timers. `owner` is the
+ * runtime. */
 int turn_frame(void *owner, node_id from, const struct frame *frame);
 void turn_request(void *owner, request_id id, const struct request *request,
                   const struct call *call);
 void turn_client_message(void *owner, const struct message *message);
 void turn_timer(void *owner, timer_id timer, int kind, uint64_t arg);
 
-/* Makes the store durable, and lets messages and replies leave. */
+/* Syncs the store if necessary, then sends the queued messages and replies. */
 void turn_commit(struct runtime *runtime);
 
-/* Has every turn of the loop end in a commit. */
+/* Installs the loop hook that calls turn_commit in every iteration. */
 void turn_start(struct runtime *runtime);
 
 #endif

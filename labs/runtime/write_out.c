@@ -1,4 +1,3 @@
-/* write_out.c: see write_out.h. */
 #define _GNU_SOURCE
 #include "runtime/write_out.h"
 

@@ -1,8 +1,20 @@
-/* lmdb.c: the store on a disk: LMDB, with one transaction from sync to sync.
+/* lmdb.c: the on-disk store, backed by LMDB.
  *
- * The first write begins a transaction, which sync commits; until then reads go
- * through it, so that they see it. While nothing is unsynced, reads share one
- * read-only transaction, which ends with the next write. */
+ * Normal path: the first write after a sync opens a write transaction, and the
+ * next sync commits it. Reads use that transaction while it is open, so they
+ * see unsynced writes. Otherwise they share one read-only transaction, which is
+ * reset at the next write.
+ *
+ * Failure modes:
+ * - A write or commit fails, for example because the disk or the map is full.
+ *   The transaction is aborted, which discards all unsynced writes, and the
+ *   store is marked broken. Every later call returns DYN_EIO.
+ * - A read fails. The call returns an error, but the store remains usable.
+ * - The process crashes. The store reopens in the state of the last sync.
+ * - The folder is missing, locked by another process, or on a file system
+ *   without locks or mmap. store_lmdb fails with a message that suggests a fix.
+ * - The data file is truncated. store_lmdb either reports corruption or raises
+ *   SIGBUS (see check_length). */
 #define _GNU_SOURCE
 #include "store/store.h"
 
@@ -17,19 +29,19 @@
 
 enum {
     FILE_MODE = 0600,
-    LOCK_FILE_SIZE = 8192, /* LMDB's own, with room for 126 readers */
+    LOCK_FILE_SIZE = 8192, /* LMDB's default, enough for 126 readers */
 };
 
 struct lmdb {
     struct store store;
-    int folder, lock; /* descriptors, or -1 */
+    int folder, lock; /* file descriptors, or -1 */
     MDB_env *env;
     MDB_dbi dbi;
-    MDB_txn *reader; /* kept, and renewed when it is needed */
-    bool reading;    /* the reader is at work */
-    MDB_txn *writer; /* NULL when nothing is unsynced */
-    bool broken;     /* a write or sync failed */
-    const char *why; /* what failed last */
+    MDB_txn *reader; /* reset and renewed, not reallocated */
+    bool reading;    /* true while `reader` is active */
+    MDB_txn *writer; /* NULL if there are no unsynced writes */
+    bool broken;     /* true after a failed write or sync */
+    const char *why; /* message for the last error */
 };
 
 /* ---- Errors ---- */
@@ -100,15 +112,16 @@ static int code(int error)
     }
 }
 
-/* A call on an open store failed. */
+/* Records the error of an operation on an open store, and returns the matching
+ * DYN_ code. */
 static int fail(struct lmdb *lmdb, int error)
 {
     lmdb->why = sentence(error);
     return error == ENOMEM ? DYN_ENOMEM : DYN_EIO;
 }
 
-/* A failed write leaves its transaction unusable, and with it all that was
- * written since the last sync. */
+/* Handles a failed write or commit. The transaction is unusable, so all writes
+ * since the last sync are lost. */
 static int break_off(struct lmdb *lmdb, int error)
 {
     mdb_txn_abort(lmdb->writer);
@@ -126,7 +139,7 @@ const char *store_lmdb_why(const struct store *store)
 
 static MDB_val value_of(struct slice bytes)
 {
-    /* LMDB reads what it is given, though its type does not say so. */
+    /* LMDB does not modify its input, even though the pointer is not const. */
     return (MDB_val){bytes.size, (void *)(uintptr_t)bytes.data};
 }
 
@@ -135,7 +148,7 @@ static struct slice slice_of(MDB_val value)
     return (struct slice){value.mv_data, value.mv_size};
 }
 
-/* The transaction to read in. */
+/* Stores the transaction that reads should use in *txn. */
 static int begin_read(struct lmdb *lmdb, MDB_txn **txn)
 {
     int error = 0;
@@ -154,7 +167,8 @@ static int begin_read(struct lmdb *lmdb, MDB_txn **txn)
     return DYN_OK;
 }
 
-/* The reader sees what was synced when it began, so it must not outlive that. */
+/* Resets the read-only transaction. Its snapshot would be stale after the next
+ * commit. */
 static void end_read(struct lmdb *lmdb)
 {
     if (lmdb->reading)
@@ -222,7 +236,8 @@ static int lmdb_remove(struct store *store, struct slice key)
     return rv == 0 || rv == MDB_NOTFOUND ? DYN_OK : break_off(lmdb, rv);
 }
 
-/* The first entry after the key; the cursor is new. 0 or LMDB's error. */
+/* Positions a new cursor at the first key greater than `after`. Returns 0 or an
+ * LMDB error. */
 static int seek(MDB_cursor *cursor, struct slice after, MDB_val *name,
                 MDB_val *content)
 {
@@ -275,7 +290,7 @@ static int lmdb_sync(struct store *store)
         return DYN_EIO;
     if (writer == NULL)
         return DYN_OK;
-    lmdb->writer = NULL; /* a commit frees it, also one that fails */
+    lmdb->writer = NULL; /* the commit frees it, even on failure */
     error = mdb_txn_commit(writer);
     return error == 0 ? DYN_OK : break_off(lmdb, error);
 }
@@ -297,14 +312,15 @@ static void lmdb_close(struct store *store)
 
 /* ---- Opening ---- */
 
-/* Makes this process the folder's only user. 0 or an errno; ENODEV means that the file
- * system cannot do what a store needs. */
+/* Takes an exclusive lock on the folder. Returns 0 or an errno value; ENODEV
+ * means that the file system does not support locking. */
 static int claim_folder(struct lmdb *lmdb, const char *folder)
 {
     lmdb->folder = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (lmdb->folder < 0)
         return errno;
-    /* LMDB would let several processes in; a node's store is its own. */
+    /* LMDB allows several processes to share a database, but two nodes must
+     * never share a store. */
     lmdb->lock = openat(lmdb->folder, "owner.lock",
                         O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
     if (lmdb->lock < 0)
@@ -314,8 +330,8 @@ static int claim_folder(struct lmdb *lmdb, const char *folder)
     return errno == EWOULDBLOCK ? errno : ENODEV;
 }
 
-/* LMDB writes to its lock file through memory, where a full disk is a bus error. So the
- * file gets its place on the disk before. 0 or an errno. */
+/* Preallocates LMDB's lock file. LMDB writes to that file through mmap, so a
+ * full disk would otherwise cause SIGBUS. Returns 0 or an errno value. */
 static int reserve_lock_file(const struct lmdb *lmdb)
 {
     const int file = openat(lmdb->folder, "lock.mdb",
@@ -326,21 +342,25 @@ static int reserve_lock_file(const struct lmdb *lmdb)
         return errno;
     error = posix_fallocate(file, 0, LOCK_FILE_SIZE);
     close(file);
-    /* Others mean that the file system reserves nothing. */
+    /* Treat any other error as a lack of support for preallocation. */
     return error == ENOSPC || error == EDQUOT ? error : 0;
 }
 
-/* The names of the files are to outlive a loss of power too. Some file systems cannot sync
- * folders and say EINVAL. 0 or an errno. */
+/* Syncs the folder so that its directory entries survive a power failure.
+ * Ignores EINVAL, because some file systems cannot sync directories. Returns 0
+ * or an errno value. */
 static int sync_folder(const struct lmdb *lmdb)
 {
     return fsync(lmdb->folder) == 0 || errno == EINVAL ? 0 : errno;
 }
 
-/* Detects a truncated data file before the node serves requests. A file that ends before its
- * last allocated page may still be intact, because LMDB does not write pages that were freed
- * in the transaction that allocated them. So this reads the last byte of every value, which
- * raises SIGBUS if a page in use is missing. Returns 0, an errno or LMDB's error. */
+/* Detects a truncated data file before the node serves requests.
+ *
+ * A file that ends before its last allocated page may still be intact, because
+ * LMDB does not write pages that are allocated and freed in the same
+ * transaction. In that case we read the last byte of every value, which raises
+ * SIGBUS if a live page is missing. Returns 0, an errno value or an LMDB
+ * error. */
 static int check_length(const struct lmdb *lmdb)
 {
     MDB_envinfo info;
@@ -368,7 +388,8 @@ static int check_length(const struct lmdb *lmdb)
     return error == MDB_NOTFOUND ? 0 : error;
 }
 
-/* 0, an errno or LMDB's error. */
+/* Opens the database and verifies its length. Returns 0, an errno value or an
+ * LMDB error. */
 static int open_environment(struct lmdb *lmdb, const char *folder,
                             size_t size_bytes)
 {
@@ -381,7 +402,7 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
     if (error == 0)
         error = mdb_env_open(lmdb->env, folder, MDB_NOTLS, FILE_MODE);
     if (error == EINVAL)
-        return ENODEV; /* mmap says either */
+        return ENODEV; /* mmap reports a lack of support as either code */
     if (error == 0)
         error = mdb_txn_begin(lmdb->env, NULL, MDB_RDONLY, &lmdb->reader);
     if (error == 0)

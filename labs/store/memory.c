@@ -1,9 +1,10 @@
-/* memory.c: the store in memory: a hash table for keys, a skip list (Pugh, 1990)
- * for their order, and a log of what each write since the last sync replaced.
+/* memory.c: the in-memory store. It uses a hash table for lookups, a skip list
+ * (Pugh, 1990) for ordered iteration, and an undo log for the writes since the
+ * last sync.
  *
- * An entry is in as many of the lists as its height says; of the entries in one
- * list about a quarter are in the next. The height comes from a hash of the
- * key, so the same writes always make the same store. */
+ * About a quarter of the entries on each level of the skip list also appear on
+ * the next level. An entry's height is derived from a hash of its key, so the
+ * structure is deterministic. */
 #include "store/memory.h"
 
 #include "dynamo/prng.h"
@@ -12,30 +13,32 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Where there is no memory for the table, the entry is not in it. */
+/* If uthash runs out of memory, leave the entry out of the table instead of
+ * exiting. */
 #define HASH_NONFATAL_OOM 1
 #define uthash_nonfatal_oom(entry) ((entry)->tabled = false)
 #include <uthash.h>
 
-/* Each entry of a chain that is passed over is another miss of the cache. */
+/* Keep the bucket chains short, because each entry in a chain costs a cache
+ * miss. */
 #undef HASH_BKT_CAPACITY_THRESH
 #define HASH_BKT_CAPACITY_THRESH 4U
 
 enum { HEIGHT_MAX = 12 }; /* enough for 4^12 entries */
 
 struct entry {
-    struct slice key;   /* its bytes lie behind the links */
-    struct slice value; /* in a block of its own */
+    struct slice key;   /* stored inline, after `next` */
+    struct slice value; /* allocated separately */
     unsigned height;    /* 1 .. HEIGHT_MAX */
-    bool tabled;        /* it is in the hash table */
+    bool tabled;        /* false if the hash table ran out of memory */
     UT_hash_handle hh;
-    struct entry *next[]; /* one for each list that it is in */
+    struct entry *next[]; /* one link per level */
 };
 
 enum undo_kind { UNDO_INSERT, UNDO_REPLACE, UNDO_REMOVE };
 
-/* How to take back one write. The log owns the value that was replaced and the
- * entry that was removed. */
+/* The information needed to undo one write. The log owns the replaced value or
+ * the removed entry. */
 struct undo {
     enum undo_kind kind;
     struct entry *entry;
@@ -46,17 +49,17 @@ struct memory {
     struct store store;
     struct undo *log;
     size_t logged, log_capacity;
-    struct entry *table;             /* by key */
-    bool table_lacks;                /* an entry, for want of memory */
-    struct entry *first[HEIGHT_MAX]; /* of each list */
+    struct entry *table;             /* hash table, by key */
+    bool table_lacks;                /* some entry is not in `table` */
+    struct entry *first[HEIGHT_MAX]; /* head of each level */
 };
 
-/* In each list the link that leads to a key, or past its place. */
+/* For each level, the link that points to the first entry at or after a key. */
 struct place {
     struct entry **link[HEIGHT_MAX];
 };
 
-/* ---- The lists ---- */
+/* ---- The skip list ---- */
 
 static int compare(struct slice a, struct slice b)
 {
@@ -75,8 +78,8 @@ static bool precedes(const struct entry *entry, struct slice key, bool or_is)
     return order < 0 || (or_is && order == 0);
 }
 
-/* The first entry that is not before the key (or, with `after`, not the key
- * either), and NULL if all are. `place` may be NULL. */
+/* Returns the first entry whose key is at least `key` (greater than `key` if
+ * `after` is set), or NULL. Fills in `position` unless it is NULL. */
 static struct entry *seek(struct memory *memory, struct slice key, bool after,
                           struct place *place)
 {
@@ -91,7 +94,7 @@ static struct entry *seek(struct memory *memory, struct slice key, bool after,
     return next[0];
 }
 
-/* The entry of this key, or NULL. */
+/* Returns the entry for `key`, or NULL if there is none. */
 static struct entry *find(struct memory *memory, struct slice key)
 {
     struct entry *entry;
@@ -147,7 +150,7 @@ static unsigned height_of(struct slice key)
     return height;
 }
 
-/* A copy in a block of its own, which may be of no bytes. */
+/* Copies `bytes`, which may be empty, into a new allocation. */
 static bool copy_bytes(struct slice bytes, struct slice *copied)
 {
     uint8_t *block = malloc(bytes.size);
@@ -160,13 +163,15 @@ static bool copy_bytes(struct slice bytes, struct slice *copied)
     return true;
 }
 
-/* The store's blocks are handed out as slices, which are read only. */
+/* Frees a slice that the store owns. The cast is needed because slices are
+ * const. */
 static void free_bytes(struct slice bytes)
 {
     free((void *)(uintptr_t)bytes.data);
 }
 
-/* An entry that is in no list yet; it takes over the value. NULL: no memory. */
+/* Creates an unlinked entry that takes ownership of `value`. Returns NULL if
+ * out of memory. */
 static struct entry *make_entry(struct slice key, struct slice value)
 {
     unsigned height = height_of(key);
@@ -190,7 +195,7 @@ static void free_entry(struct entry *entry)
     free(entry);
 }
 
-/* ---- The log ---- */
+/* ---- The undo log ---- */
 
 static bool reserve_log(struct memory *memory)
 {
@@ -234,7 +239,8 @@ void store_memory_rollback(struct store *store, size_t writes)
 {
     struct memory *memory = (struct memory *)store;
 
-    /* The latest first, so that each finds the lists as it left them. */
+    /* Undo in reverse order, so that each record is applied to the state that
+     * its write produced. */
     for (; writes > 0 && memory->logged > 0; writes--)
         undo(memory, &memory->log[--memory->logged]);
 }

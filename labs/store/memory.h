@@ -1,5 +1,5 @@
-/* memory.h: a store in memory that can crash: what simulated worlds need of it
- * beside store.h. These are for stores of store_memory alone. */
+/* memory.h: crash simulation for the in-memory store. These functions extend
+ * store.h, and accept only stores created by store_memory. */
 #ifndef STORE_MEMORY_H
 #define STORE_MEMORY_H
 
@@ -7,12 +7,12 @@
 
 #include <stddef.h>
 
-/* How many writes since the last sync: puts, and removals of a key that was
- * there. */
+/* Returns the number of writes since the last sync. Removing a key that does
+ * not exist does not count as a write. */
 size_t store_memory_unsynced(const struct store *store);
 
-/* Takes back the latest `writes` of the unsynced ones, or all of them if they
- * are fewer, as a crash does; what is before them stays unsynced. */
+/* Simulates a crash by undoing the last `writes` unsynced writes, or all of
+ * them if there are fewer. Any earlier unsynced writes remain unsynced. */
 void store_memory_rollback(struct store *store, size_t writes);
 
 #endif

@@ -1,9 +1,10 @@
-/* store.h: what a node's local store is to the runtimes.
+/* store.h: the interface between a runtime and a node's local store.
  *
- * Two engines: memory (simulated worlds) and LMDB (real nodes). Writes are seen
- * at once and are durable from the next sync; a crash before it loses the
- * latest ones. Keys have 1 to STORE_KEY_MAX bytes, values up to
- * STORE_VALUE_MAX; callers have checked that. */
+ * There are two engines: in-memory (for simulations) and LMDB (for real nodes).
+ * A write is visible immediately and becomes durable at the next sync. A crash
+ * before that sync loses the most recent writes. Callers must ensure that keys
+ * are 1 to STORE_KEY_MAX bytes long, and values at most STORE_VALUE_MAX
+ * bytes. */
 #ifndef STORE_STORE_H
 #define STORE_STORE_H
 
@@ -13,14 +14,15 @@
 
 struct store;
 
-/* Every function returns DYN_OK or what is stated; any may return DYN_EIO, and
- * a writing one DYN_ENOMEM. Slices that come back are borrowed until the next
- * call that writes or syncs. */
+/* All functions return DYN_OK on success and may fail with DYN_EIO. Writes may
+ * also fail with DYN_ENOMEM, and lookups with DYN_ENOENT. Returned slices are
+ * valid until the next write or sync. */
 struct store_engine {
     int (*get)(struct store *store, struct slice key, struct slice *value);
     int (*put)(struct store *store, struct slice key, struct slice value);
     int (*remove)(struct store *store, struct slice key);
-    /* The first key greater than `after`; empty: the first. DYN_ENOENT. */
+    /* Finds the smallest key greater than `after`, or the first key if `after`
+     * is empty. Returns DYN_ENOENT if there is no such key. */
     int (*next)(struct store *store, struct slice after, struct slice *key,
                 struct slice *value);
     int (*sync)(struct store *store);
@@ -32,22 +34,27 @@ struct store {
     const struct store_engine *engine;
 };
 
-/* An empty store in memory. NULL when there is none. */
+/* Creates an empty in-memory store. Returns NULL if out of memory. */
 struct store *store_memory(void);
 
-/* The LMDB environment in an existing folder, for this process alone: the lock
- * on the file owner.lock there goes with the process. Keeps at most
- * `size_bytes`, its own pages among them. After a write or sync that failed,
- * every call but close is DYN_EIO: what was not synced is lost, and the node
- * has to end.
- * When it fails, `*why` is set to a sentence, a constant string. DYN_EINVAL: no
- * such folder, or a size that cannot be. DYN_EEXIST: another process has it.
- * DYN_ECORRUPT: what is in the folder is not LMDB's. DYN_EIO, DYN_ENOMEM. */
+/* Opens the LMDB environment in an existing folder. The process gets exclusive
+ * access through a lock on the file owner.lock, which is released when the
+ * process exits. `size_bytes` limits the size of the database, including LMDB's
+ * overhead.
+ *
+ * If a write or sync fails, all unsynced writes are lost and every later call
+ * except close returns DYN_EIO. The node must then exit.
+ *
+ * On failure, sets `*why` to a static error message and returns:
+ * - DYN_EINVAL if the folder does not exist or the size is invalid;
+ * - DYN_EEXIST if another process holds the lock;
+ * - DYN_ECORRUPT if the folder's files are not a valid LMDB database;
+ * - DYN_EIO or DYN_ENOMEM otherwise. */
 int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
                const char **why);
 
-/* A sentence on why a call on a store of store_lmdb failed last, or "nothing
- * has failed". A constant string. */
+/* Returns a static message that describes the last error of an LMDB store, or
+ * "nothing has failed". */
 const char *store_lmdb_why(const struct store *store);
 
 #endif

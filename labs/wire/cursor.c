@@ -1,4 +1,3 @@
-/* cursor.c: see cursor.h. */
 #include "wire/cursor.h"
 
 #include <msgpuck.h>
@@ -27,7 +26,7 @@ static size_t bytes_left(const struct cursor *cursor)
 
 bool cursor_uint(struct cursor *cursor, uint64_t *value)
 {
-    enum { BYTE_MAX = 0x7f }; /* up to it a number is its own form */
+    enum { BYTE_MAX = 0x7f }; /* a positive fixint is its own encoding */
 
     if (cursor->at < cursor->end && (uint8_t)*cursor->at <= BYTE_MAX) {
         *value = (uint8_t)*cursor->at++;
@@ -62,7 +61,7 @@ bool cursor_bytes(struct cursor *cursor, struct slice *bytes)
     struct cursor ahead = *cursor;
     uint32_t size;
 
-    /* mp_check_binl asserts that there is more than the type's own byte. */
+    /* mp_check_binl asserts that at least one byte follows the type byte. */
     if (!is_next(cursor, MP_BIN) || bytes_left(cursor) < 2 ||
         mp_check_binl(cursor->at, cursor->end) > 0)
         return false;
@@ -106,10 +105,10 @@ bool cursor_map(struct cursor *cursor, uint32_t *pairs)
     return true;
 }
 
-/* Steps over a value that contains no others. */
+/* Skips a value that is not an array or a map. */
 static bool skip_plain(struct cursor *cursor)
 {
-    const uint8_t never_used = 0xc1; /* msgpuck takes it for an extension */
+    const uint8_t never_used = 0xc1; /* msgpuck treats it as an extension */
     const char *after = cursor->at;
 
     if (cursor->at == cursor->end || (uint8_t)*cursor->at == never_used ||
@@ -123,8 +122,8 @@ bool cursor_skip(struct cursor *cursor)
 {
     struct cursor ahead = *cursor;
 
-    /* Every value that is still due takes a byte at least, so a count that
-     * exceeds the bytes left is refused before it can overflow. */
+    /* Every pending value occupies at least one byte. Failing as soon as the
+     * count exceeds the remaining bytes keeps it from overflowing. */
     for (uint64_t due = 1; due > 0; due--) {
         uint32_t count;
 

@@ -1,10 +1,12 @@
-/* cursor.h: reading MessagePack from untrusted bytes.
+/* cursor.h: reads MessagePack from untrusted input.
  *
- * Each function reads one value at the cursor and steps over it. It returns
- * false, and leaves the cursor and the result as they were, if the bytes there
- * are of another type or end too early. (msgpuck's own mp_check counts nested
- * elements in an int, which an array of 2^32 - 1 elements overflows: it takes
- * such an array for whole when none of its elements is there.) */
+ * Each function reads one value and advances the cursor. If the value has the
+ * wrong type or is truncated, the function returns false and leaves the cursor
+ * and the output unchanged.
+ *
+ * We cannot rely on msgpuck's mp_check. It counts nested elements in an int,
+ * which overflows for an array of 2^32 - 1 elements, so it accepts such an
+ * array even if all of its elements are missing. */
 #ifndef WIRE_CURSOR_H
 #define WIRE_CURSOR_H
 
@@ -14,7 +16,7 @@
 #include <stdint.h>
 
 struct cursor {
-    const char *at, *end; /* into the bytes that it was begun with */
+    const char *at, *end; /* point into the input */
 };
 
 struct cursor cursor_begin(struct slice bytes);
@@ -22,15 +24,16 @@ bool cursor_at_end(const struct cursor *cursor);
 
 bool cursor_uint(struct cursor *cursor, uint64_t *value);
 bool cursor_int(struct cursor *cursor, int64_t *value);
-bool cursor_bytes(struct cursor *cursor, struct slice *bytes); /* borrowed */
+bool cursor_bytes(struct cursor *cursor, struct slice *bytes); /* no copy */
 
-/* Steps into an array or a map: its elements, or its pairs, come next. There
- * are no more of them than bytes are left. */
+/* Reads the header of an array or map, and leaves the cursor at the first
+ * element or pair. The returned count never exceeds the number of remaining
+ * bytes. */
 bool cursor_array(struct cursor *cursor, uint32_t *elements);
 bool cursor_map(struct cursor *cursor, uint32_t *pairs);
 
-/* Steps over a value of any type with all that it contains, in time linear in
- * its bytes and without recursion. */
+/* Skips a value of any type, including nested values. Runs in linear time and
+ * does not recurse. */
 bool cursor_skip(struct cursor *cursor);
 
 #endif

@@ -1,4 +1,3 @@
-/* fields.c: see fields.h. */
 #include "wire/fields.h"
 
 #include <limits.h>
@@ -48,7 +47,7 @@ char *pack_bytes(char *at, struct slice bytes, size_t most)
 {
     uint32_t size = bounded_size(bytes, most);
 
-    /* memcpy must not be given a NULL pointer, even for no bytes. */
+    /* Passing NULL to memcpy is undefined, even with a length of 0. */
     return mp_encode_bin(at, size > 0 ? (const char *)bytes.data : "", size);
 }
 

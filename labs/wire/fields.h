@@ -1,8 +1,8 @@
-/* fields.h: the map from field numbers to values that everything on the wire
- * is: read in order, and what writing it needs.
+/* fields.h: helpers to read and write maps from field numbers to values. Every
+ * message, request and reply is encoded as such a map.
  *
- * Field 0 comes first and the numbers ascend, so that a value has one form and
- * no field can occur twice. */
+ * Field 0 comes first and the numbers are strictly ascending, so the field
+ * order is canonical and no field can occur twice. */
 #ifndef WIRE_FIELDS_H
 #define WIRE_FIELDS_H
 
@@ -11,29 +11,32 @@
 #include <stddef.h>
 
 struct fields {
-    struct cursor in; /* at the value of field `number` */
+    struct cursor in; /* points to the value of field `number` */
     uint64_t number;
-    uint32_t left; /* fields after this one */
+    uint32_t left; /* number of fields after the current one */
     bool damaged;
 };
 
-/* Begins with field 0. False, and damaged, if there is no such map. */
+/* Positions the reader at field 0. Returns false and sets `malformed` if the
+ * input is not a map that starts with field 0. */
 bool fields_begin(struct fields *fields, struct slice bytes);
 
-/* The next field, when the value of the last has been read. False at the end,
- * or, with `damaged`, where the map is not as it should be. */
+/* Advances to the next field. The current field's value must have been
+ * consumed. Returns false at the end of the map, or on invalid input, in which
+ * case it also sets `malformed`. */
 bool fields_next(struct fields *fields);
 
-/* To be asked when fields_next has said false: all was well, and nothing comes
- * after the map. */
+/* Returns true if the map was well-formed and no bytes follow it. Call this
+ * after fields_next has returned false. */
 bool fields_whole(const struct fields *fields);
 
-/* A slice as it is written: one that is longer than the `most` that decoders take
- * is cut to one byte more, which is no more acceptable, but has a bounded size. */
+/* Measure and encode a byte string. A string longer than `max`, the decoder's
+ * limit, is truncated to max + 1 bytes. This bounds the encoded size, and the
+ * decoder still rejects the string. */
 size_t packed_size(struct slice bytes, size_t most);
 char *pack_bytes(char *at, struct slice bytes, size_t most);
 
-/* An int: a code of err.h, mostly. */
+/* Measure, encode and decode an int, typically an error code from err.h. */
 size_t int_size(int value);
 char *int_write(char *at, int value);
 bool int_read(struct cursor *in, int *value);

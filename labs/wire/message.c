@@ -1,5 +1,5 @@
-/* message.c: messages between nodes as bytes; message.def says what they are
- * made of. */
+/* message.c: encodes and decodes messages between nodes. Their fields are
+ * defined in message.def. */
 #include "dynamo/env.h"
 #include "wire/fields.h"
 #include "wire/wire.h"
@@ -9,12 +9,12 @@
 enum field {
 #define MESSAGE_FIELD(number, type, name, text) FIELD_##name = number,
 #include "dynamo/message.def"
-    FIELDS_MAX = 64 /* their numbers are below it */
+    FIELDS_MAX = 64 /* all field numbers are less than this */
 };
 
 #define BIT(number) ((uint64_t)1 << (number))
 
-/* What a kind is called, and the set of the fields that it has. */
+/* The label and the bit set of required fields for each message kind. */
 static const struct kind {
     const char *label;
     uint64_t has;
@@ -26,7 +26,7 @@ static const struct kind {
 #undef HAS
 };
 
-/* The fields that a kind may have. */
+/* The bit set of optional fields for each message kind. */
 static const uint64_t optional[] = {
 #define HAS(name)
 #define MAY(name) | BIT(FIELD_##name)
@@ -35,7 +35,7 @@ static const uint64_t optional[] = {
 #undef HAS
 };
 
-/* NULL for an unknown kind. */
+/* Returns NULL for an unknown kind. */
 static const struct kind *find_kind(uint64_t number)
 {
     if (number >= sizeof kinds / sizeof *kinds || kinds[number].label == NULL)
@@ -50,7 +50,7 @@ const char *message_label(enum message_kind kind)
     return found != NULL ? found->label : "?";
 }
 
-/* ---- Encoding: for each type of field its size and its form ---- */
+/* ---- Encoding: a size and a write function per field type ---- */
 
 static size_t uint_size(uint64_t value)
 {
@@ -105,7 +105,7 @@ static char *node_write(char *at, node_id value)
     return mp_encode_uint(at, value);
 }
 
-/* Those of its optional fields that are not 0. */
+/* Returns the bit set of the message's optional fields that are nonzero. */
 static uint64_t given(const struct message *message)
 {
     const uint64_t may = optional[message->kind];
@@ -224,7 +224,7 @@ int message_decode(struct message *message, struct slice bytes)
     has = kind != NULL ? kind->has : 0;
     may = kind != NULL ? optional[number] : 0;
     while (fields_next(&fields)) {
-        /* What this kind has not, a later version of it may have. */
+        /* Skip unknown fields, which a newer version may have added. */
         if (fields.number >= FIELDS_MAX || !((has | may) & BIT(fields.number)))
             fields.damaged = !cursor_skip(&fields.in);
         else if (read_field(&fields.in, fields.number, &found))

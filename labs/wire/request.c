@@ -1,21 +1,20 @@
-/* request.c: what clients ask and what they are answered, as bytes: maps
- * {0: kind, 1: key, 2: value, 3: context, 4: node, 5: weight} (of these what the kind
- * has) and {0: code, 1: [value, ...], 2: context}. */
+/* request.c: encodes and decodes client requests and replies. wire.h describes
+ * the format. */
 #include "wire/fields.h"
 #include "wire/wire.h"
 
 #include <msgpuck.h>
 
-/* Fields of a request. */
+/* Field numbers of a request. */
 enum { KEY = 1, VALUE, CONTEXT, NODE, WEIGHT };
-enum { VALUES = 1, REPLY_CONTEXT = 2 }; /* fields of a reply */
+enum { VALUES = 1, REPLY_CONTEXT = 2 }; /* field numbers of a reply */
 enum { REPLY_PAIRS = 3 };
 
 /* ---- Requests ---- */
 
 #define BIT(field) (1u << (field))
 
-/* The set of a kind's fields; 0 for an unknown kind. */
+/* Returns the bit set of a request kind's fields, or 0 for an unknown kind. */
 static unsigned fields_of(uint64_t kind)
 {
     switch (kind) {
@@ -48,7 +47,7 @@ size_t request_encode(const struct request *request, uint8_t *room,
                       size_t capacity)
 {
     const unsigned kind = (unsigned)request->kind;
-    /* Of an unknown kind the key goes with it, as it always has. */
+    /* A request of an unknown kind is encoded with its key only. */
     const unsigned has = fields_of(kind) != 0 ? fields_of(kind) : BIT(KEY);
     const uint32_t pairs = 1 + (uint32_t)__builtin_popcount(has);
     size_t size =
@@ -144,7 +143,8 @@ int request_decode(struct request *request, struct slice bytes)
 
 /* ---- Replies ---- */
 
-/* Any count that is too large is as malformed as the smallest such one. */
+/* Caps the number of values at one more than the limit, which the decoder still
+ * rejects. */
 static uint32_t bounded_count(const struct reply *reply)
 {
     return reply->count <= REPLY_VALUES_MAX ? (uint32_t)reply->count
@@ -174,7 +174,8 @@ size_t reply_encode(const struct reply *reply, uint8_t *room, size_t capacity)
     return size;
 }
 
-/* Reads the elements of an array of `count` values; `values` may be NULL. */
+/* Reads `count` array elements into `values`, or only validates them if
+ * `values` is NULL. */
 static bool read_values(struct cursor *in, uint32_t count, struct slice *values)
 {
     for (uint32_t i = 0; i < count; i++) {
@@ -217,7 +218,7 @@ int reply_decode(struct reply *reply, struct slice *values, struct slice bytes)
     }
     if (!fields_whole(&fields) || seen != REPLY_PAIRS - 1)
         return DYN_ECORRUPT;
-    /* Only now, when nothing can fail, is the caller's room written to. */
+    /* Write to the caller's array only now that decoding can no longer fail. */
     read_values(&elements, count, values);
     found.values = values;
     found.count = count;
