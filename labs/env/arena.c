@@ -32,7 +32,7 @@ static struct arena_chunk *add_chunk(struct arena *arena, size_t size)
     return chunk;
 }
 
-uint8_t *arena_take(struct arena *arena, size_t size)
+uint8_t *arena_alloc(struct arena *arena, size_t size)
 {
     struct arena_chunk *chunk = arena->current;
     uint8_t *block;
@@ -52,11 +52,11 @@ uint8_t *arena_take(struct arena *arena, size_t size)
     }
     block = chunk->bytes + chunk->used;
     chunk->used += size;
-    arena->taken += size;
+    arena->allocated += size;
     return block;
 }
 
-uint8_t *arena_room(struct arena *arena, size_t *size)
+uint8_t *arena_peek(struct arena *arena, size_t *size)
 {
     struct arena_chunk *chunk = arena->current;
 
@@ -64,12 +64,12 @@ uint8_t *arena_room(struct arena *arena, size_t *size)
     return chunk != NULL ? chunk->bytes + chunk->used : NULL;
 }
 
-void arena_empty(struct arena *arena)
+void arena_reset(struct arena *arena)
 {
     arena->current = arena->first;
     if (arena->current != NULL)
         arena->current->used = 0;
-    arena->taken = 0;
+    arena->allocated = 0;
 }
 
 void arena_close(struct arena *arena)

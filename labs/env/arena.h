@@ -13,20 +13,20 @@ struct arena_chunk;
 /* A zero-initialized arena is empty. */
 struct arena {
     struct arena_chunk *first, *current;
-    size_t taken; /* bytes allocated since the last reset */
+    size_t allocated; /* bytes allocated since the last reset */
 };
 
 /* Allocates `size` unaligned bytes, valid until the arena is reset or closed.
  * Returns NULL if out of memory. */
-uint8_t *arena_take(struct arena *arena, size_t size);
+uint8_t *arena_alloc(struct arena *arena, size_t size);
 
 /* Returns the free space in the current chunk and stores its length in *size.
  * The next allocation starts at this address if it fits, so the caller can
  * write first and allocate afterwards. May return NULL with a length of 0. */
-uint8_t *arena_room(struct arena *arena, size_t *size);
+uint8_t *arena_peek(struct arena *arena, size_t *size);
 
 /* Invalidates all blocks, but keeps the memory for reuse. */
-void arena_empty(struct arena *arena);
+void arena_reset(struct arena *arena);
 
 /* Frees all of the arena's memory. */
 void arena_close(struct arena *arena);

@@ -7,7 +7,7 @@
 #include <string.h>
 
 struct borrowed_value {
-    struct borrowed_value *before;
+    struct borrowed_value *next;
     uint8_t *value;    /* allocated separately */
     uint8_t *key_copy; /* allocated separately; NULL if no key was returned */
     size_t key_size;
@@ -47,7 +47,7 @@ int borrowed_add(struct borrowed *borrowed, struct slice key,
         goto no_memory;
     entry->key_size = key.size;
     memcpy(entry->key, key.data, key.size);
-    entry->before = borrowed->latest;
+    entry->next = borrowed->latest;
     borrowed->latest = entry;
     value->data = entry->value;
     if (key_copy != NULL)
@@ -59,25 +59,26 @@ no_memory:
     return DYN_ENOMEM;
 }
 
-static bool ends(const struct borrowed_value *entry, struct slice key)
+static bool is_invalidated_by(const struct borrowed_value *entry,
+                              struct slice key)
 {
     return entry->key_copy != NULL ||
            (entry->key_size == key.size &&
             memcmp(entry->key, key.data, key.size) == 0);
 }
 
-void borrowed_key_changes(struct borrowed *borrowed, struct slice key)
+void borrowed_invalidate(struct borrowed *borrowed, struct slice key)
 {
     struct borrowed_value **link = &borrowed->latest;
 
     while (*link != NULL) {
         struct borrowed_value *entry = *link;
 
-        if (ends(entry, key)) {
-            *link = entry->before;
+        if (is_invalidated_by(entry, key)) {
+            *link = entry->next;
             free_value(entry);
         } else {
-            link = &entry->before;
+            link = &entry->next;
         }
     }
 }
@@ -87,7 +88,7 @@ void borrowed_free(struct borrowed *borrowed)
     while (borrowed->latest != NULL) {
         struct borrowed_value *entry = borrowed->latest;
 
-        borrowed->latest = entry->before;
+        borrowed->latest = entry->next;
         free_value(entry);
     }
 }

@@ -25,7 +25,7 @@ int borrowed_add(struct borrowed *borrowed, struct slice key,
                  struct slice *value, struct slice *key_copy);
 
 /* Frees the copies that a write to `key` invalidates. */
-void borrowed_key_changes(struct borrowed *borrowed, struct slice key);
+void borrowed_invalidate(struct borrowed *borrowed, struct slice key);
 
 /* Frees all copies. Call this after the handler has returned. */
 void borrowed_free(struct borrowed *borrowed);

@@ -61,8 +61,8 @@ const struct effect *env_effects(const struct env *env, size_t *count);
  * crashed. */
 int env_error(const struct env *env);
 
-/* Records a copy of an effect that a handler produced in another process. A put or delete
- * also changes the store. Errors are reported by env_error. */
+/* Records a copy of an effect that a handler produced in another process. A put
+ * or delete also changes the store. Errors are reported by env_error. */
 void env_replay(struct env *env, const struct effect *effect);
 
 /* The callbacks with which a runtime executes effects. */

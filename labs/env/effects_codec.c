@@ -98,11 +98,11 @@ static char *effect_write(char *at, const struct effect *effect)
     return at;
 }
 
-size_t effects_encode(const struct effect *effects, size_t count, uint8_t *room,
+size_t effects_encode(const struct effect *effects, size_t count, uint8_t *buf,
                       size_t capacity)
 {
     size_t size = mp_sizeof_array((uint32_t)count);
-    char *at = (char *)room;
+    char *at = (char *)buf;
 
     for (size_t i = 0; i < count; i++)
         size += effect_size(&effects[i]);

@@ -11,7 +11,7 @@
 
 /* Returns the encoded length. Writes the encoding to `buf` only if it fits in
  * `capacity`. `buf` may be NULL if `capacity` is 0. */
-size_t effects_encode(const struct effect *effects, size_t count, uint8_t *room,
+size_t effects_encode(const struct effect *effects, size_t count, uint8_t *buf,
                       size_t capacity);
 
 /* A reusable array of decoded effects. Zero-initialize it, and release it with

@@ -49,7 +49,7 @@ void env_close(struct env *env)
 void env_begin(struct env *env, uint64_t now_ms)
 {
     borrowed_free(&env->borrowed);
-    arena_empty(&env->arena);
+    arena_reset(&env->arena);
     env->count = 0;
     env->error = DYN_OK;
     env->now_ms = now_ms;
@@ -113,15 +113,15 @@ static void record(struct env *env)
 
 /* Allocates `size` bytes for an effect's payload. Returns NULL and records an
  * error if the event's limit is exceeded or memory runs out. */
-static uint8_t *take(struct env *env, size_t size)
+static uint8_t *allocate(struct env *env, size_t size)
 {
     uint8_t *block;
 
-    if (size > EFFECTS_BYTES_MAX - env->arena.taken) {
+    if (size > EFFECTS_BYTES_MAX - env->arena.allocated) {
         fail(env, DYN_ERANGE);
         return NULL;
     }
-    block = arena_take(&env->arena, size);
+    block = arena_alloc(&env->arena, size);
     if (block == NULL)
         fail(env, DYN_ENOMEM);
     return block;
@@ -129,7 +129,7 @@ static uint8_t *take(struct env *env, size_t size)
 
 static bool copy(struct env *env, struct slice *copied, struct slice bytes)
 {
-    uint8_t *block = take(env, bytes.size);
+    uint8_t *block = allocate(env, bytes.size);
 
     if (block == NULL)
         return false;
@@ -139,32 +139,32 @@ static bool copy(struct env *env, struct slice *copied, struct slice bytes)
     return true;
 }
 
-typedef size_t encode_fn(const void *what, uint8_t *room, size_t capacity);
+typedef size_t encode_fn(const void *object, uint8_t *buf, size_t capacity);
 
-static size_t encode_message(const void *what, uint8_t *room, size_t capacity)
+static size_t encode_message(const void *object, uint8_t *buf, size_t capacity)
 {
-    return message_encode(what, room, capacity);
+    return message_encode(object, buf, capacity);
 }
 
-static size_t encode_reply(const void *what, uint8_t *room, size_t capacity)
+static size_t encode_reply(const void *object, uint8_t *buf, size_t capacity)
 {
-    return reply_encode(what, room, capacity);
+    return reply_encode(object, buf, capacity);
 }
 
 /* Encodes directly into the arena's free space, and encodes again only if that
  * space was too small. */
 static bool copy_encoded(struct env *env, struct slice *copied,
-                         encode_fn *encode, const void *what)
+                         encode_fn *encode, const void *object)
 {
     size_t free_size, size;
-    uint8_t *room = arena_room(&env->arena, &free_size), *block;
+    uint8_t *buf = arena_peek(&env->arena, &free_size), *block;
 
-    size = encode(what, room, free_size);
-    block = take(env, size);
+    size = encode(object, buf, free_size);
+    block = allocate(env, size);
     if (block == NULL)
         return false;
     if (size > free_size)
-        encode(what, block, size);
+        encode(object, block, size);
     *copied = (struct slice){block, size};
     return true;
 }
@@ -290,7 +290,7 @@ int env_put(struct env *env, struct slice key, struct slice value)
     rv = env->store->engine->put(env->store, effect->key, effect->bytes);
     if (rv != DYN_OK)
         return fail(env, rv);
-    borrowed_key_changes(&env->borrowed, effect->key);
+    borrowed_invalidate(&env->borrowed, effect->key);
     record(env);
     return DYN_OK;
 }
@@ -308,7 +308,7 @@ int env_delete(struct env *env, struct slice key)
     rv = env->store->engine->remove(env->store, effect->key);
     if (rv != DYN_OK)
         return fail(env, rv);
-    borrowed_key_changes(&env->borrowed, effect->key);
+    borrowed_invalidate(&env->borrowed, effect->key);
     record(env);
     return DYN_OK;
 }

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <string.h>
 
-static bool is(struct slice name, const char *text)
+static bool equals(struct slice name, const char *text)
 {
     return name.size == strlen(text) && memcmp(name.data, text, name.size) == 0;
 }
@@ -12,18 +12,19 @@ static bool is(struct slice name, const char *text)
 /* Matches the name of lab 4's program and its alias. */
 static bool is_dynamo(struct slice name)
 {
-    return is(name, "dynamo") || is(name, "failure");
+    return equals(name, "dynamo") || equals(name, "failure");
 }
 
 const struct program *find_program(const struct program *const *programs,
                                    struct slice name)
 {
     for (; *programs != NULL; programs++) {
-        const char *const own = (*programs)->name;
+        const char *const candidate = (*programs)->name;
 
-        if (is(name, own) ||
+        if (equals(name, candidate) ||
             (is_dynamo(name) &&
-             is_dynamo((struct slice){(const uint8_t *)own, strlen(own)})))
+             is_dynamo((struct slice){(const uint8_t *)candidate,
+                                      strlen(candidate)})))
             return *programs;
     }
     return NULL;

@@ -19,15 +19,15 @@ static void on_poll(uv_poll_t *poll, int status, int events)
     if (status != 0 || read(alarm->fd, &times, sizeof times) < 0)
         return;
     alarm->set_ns = 0;
-    alarm->rings(alarm->owner);
+    alarm->callback(alarm->owner);
 }
 
-int alarm_open(struct alarm *alarm, uv_loop_t *loop, void (*rings)(void *owner),
-               void *owner)
+int alarm_open(struct alarm *alarm, uv_loop_t *loop,
+               void (*callback)(void *owner), void *owner)
 {
     int rv;
 
-    *alarm = (struct alarm){.rings = rings, .owner = owner};
+    *alarm = (struct alarm){.callback = callback, .owner = owner};
     alarm->fd = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
     if (alarm->fd < 0)
         return -errno;

@@ -11,13 +11,13 @@ struct alarm {
     uv_poll_t poll;
     int fd;
     uint64_t set_ns; /* expiry time, or 0 if not armed */
-    void (*rings)(void *owner);
+    void (*callback)(void *owner);
     void *owner;
 };
 
 /* Initializes a disarmed alarm. Returns 0 or a libuv error. */
-int alarm_open(struct alarm *alarm, uv_loop_t *loop, void (*rings)(void *owner),
-               void *owner);
+int alarm_open(struct alarm *alarm, uv_loop_t *loop,
+               void (*callback)(void *owner), void *owner);
 
 /* Arms the alarm to fire once at `at_ns` on the uv_hrtime clock. A time in the
  * past fires as soon as possible. */

@@ -13,7 +13,7 @@ enum state {
     UP,
     CLOSING, /* the socket is closing; WAITING follows */
     WAITING, /* waiting to reconnect */
-    ENDING,
+    SHUTTING_DOWN,
 };
 
 struct connection {
@@ -24,14 +24,14 @@ struct connection {
     uv_connect_t connect;
     uv_write_t write;
     uint64_t backoff_ms;
-    struct answer_reader *reader;
-    /* output not yet written; write in progress */
-    struct buffer queue, writing;
-    size_t first, count; /* head and length of the ring buffer `flights` */
+    struct response_reader *reader;
+    struct buffer queue;   /* output not yet passed to libuv */
+    struct buffer writing; /* data of the write in progress */
+    size_t first, count;   /* head and length of the ring buffer `flights` */
     struct flight flights[];
 };
 
-static void connect_again(struct connection *connection);
+static void start_connecting(struct connection *connection);
 
 /* ---- Shutdown ---- */
 
@@ -39,7 +39,7 @@ static void free_connection(uv_handle_t *retry)
 {
     struct connection *connection = retry->data;
 
-    answer_reader_close(connection->reader);
+    response_reader_close(connection->reader);
     buffer_free(&connection->queue);
     buffer_free(&connection->writing);
     free(connection);
@@ -47,7 +47,7 @@ static void free_connection(uv_handle_t *retry)
 
 static void end(struct connection *connection)
 {
-    connection->state = ENDING;
+    connection->state = SHUTTING_DOWN;
     uv_close((uv_handle_t *)&connection->retry, free_connection);
 }
 
@@ -67,18 +67,18 @@ void connection_close(struct connection *connection)
         uv_close((uv_handle_t *)&connection->tcp, end_when_closed);
     else if (was == WAITING)
         end(connection);
-    /* on_closed checks this if the socket is already closing */
-    connection->state = ENDING;
+    /* If the socket is already closing, on_closed completes the shutdown. */
+    connection->state = SHUTTING_DOWN;
 }
 
 /* ---- Failure and reconnection ---- */
 
 static void on_retry(uv_timer_t *timer)
 {
-    connect_again(timer->data);
+    start_connecting(timer->data);
 }
 
-static void wait_a_little(struct connection *connection)
+static void schedule_reconnect(struct connection *connection)
 {
     connection->state = WAITING;
     uv_timer_start(&connection->retry, on_retry, connection->backoff_ms, 0);
@@ -91,23 +91,24 @@ static void on_closed(uv_handle_t *tcp)
 {
     struct connection *connection = tcp->data;
 
-    if (connection->state == ENDING)
+    if (connection->state == SHUTTING_DOWN)
         end(connection);
     else
-        wait_a_little(connection);
+        schedule_reconnect(connection);
 }
 
 static struct flight take_flight(struct connection *connection)
 {
     struct flight flight = connection->flights[connection->first];
 
-    connection->first = (connection->first + 1) % connection->setup.most;
+    connection->first =
+        (connection->first + 1) % connection->setup.max_in_flight;
     connection->count--;
     return flight;
 }
 
-static void break_off(struct connection *connection, const char *kind,
-                      const char *why)
+static void fail_connection(struct connection *connection, const char *kind,
+                            const char *why)
 {
     const struct connection_setup *setup = &connection->setup;
     bool was_up = connection->state == UP;
@@ -127,56 +128,59 @@ static void break_off(struct connection *connection, const char *kind,
 
 /* ---- Reading ---- */
 
-static void give_room(uv_handle_t *tcp, size_t wanted, uv_buf_t *room)
+static void on_alloc(uv_handle_t *tcp, size_t wanted, uv_buf_t *buf)
 {
     struct connection *connection = tcp->data;
 
     (void)wanted;
-    *room = uv_buf_init(connection->setup.room, CONNECTION_READ_SIZE);
+    *buf = uv_buf_init(connection->setup.buf, CONNECTION_READ_SIZE);
 }
 
-static void take_answers(struct connection *connection)
+static void handle_responses(struct connection *connection)
 {
     const struct connection_setup *setup = &connection->setup;
-    const struct server_answer *answer;
+    const struct server_response *response;
     const char *why;
 
     while (connection->state == UP) {
         struct flight flight;
 
-        if (answer_reader_next(connection->reader, &answer, &why) != DYN_OK) {
-            break_off(connection, "protocol", why);
+        if (response_reader_next(connection->reader, &response, &why) !=
+            DYN_OK) {
+            fail_connection(connection, "protocol", why);
             return;
         }
-        if (answer == NULL)
+        if (response == NULL)
             return;
         if (connection->count == 0) {
-            break_off(connection, "protocol",
-                      "an answer that nobody asked for");
+            fail_connection(connection, "protocol",
+                            "unexpected response with no request in flight");
             return;
         }
         flight = take_flight(connection);
         /* Reset the backoff only after a response, so that it keeps growing for
          * a target that accepts connections and closes them immediately. */
         connection->backoff_ms = BACKOFF_FIRST_MS;
-        setup->watcher->answered(setup->owner, &flight, answer);
+        setup->watcher->responded(setup->owner, &flight, response);
     }
 }
 
-static void on_read(uv_stream_t *tcp, ssize_t size, const uv_buf_t *room)
+static void on_read(uv_stream_t *tcp, ssize_t size, const uv_buf_t *buf)
 {
     struct connection *connection = tcp->data;
-    struct slice bytes = {(const uint8_t *)room->base, (size_t)size};
+    struct slice bytes = {(const uint8_t *)buf->base, (size_t)size};
 
     if (size == UV_EOF) {
-        break_off(connection, "closed", "the target closed the connection");
+        fail_connection(connection, "closed",
+                        "the target closed the connection");
     } else if (size < 0) {
-        break_off(connection, "closed", uv_strerror((int)size));
+        fail_connection(connection, "closed", uv_strerror((int)size));
     } else if (size > 0) {
-        if (answer_reader_feed(connection->reader, bytes) != DYN_OK)
-            break_off(connection, "memory", "no memory for what was read");
+        if (response_reader_feed(connection->reader, bytes) != DYN_OK)
+            fail_connection(connection, "memory",
+                            "out of memory while reading a response");
         else
-            take_answers(connection);
+            handle_responses(connection);
         if (connection_vacancies(connection) > 0)
             connection->setup.watcher->ready(connection->setup.owner);
     }
@@ -192,9 +196,9 @@ static void on_connect(uv_connect_t *request, int status)
     if (connection->state != CONNECTING)
         return;
     if (status == 0)
-        status = uv_read_start(stream, give_room, on_read);
+        status = uv_read_start(stream, on_alloc, on_read);
     if (status != 0) {
-        break_off(connection, "closed", uv_strerror(status));
+        fail_connection(connection, "closed", uv_strerror(status));
         return;
     }
     uv_tcp_nodelay(&connection->tcp, 1);
@@ -202,12 +206,12 @@ static void on_connect(uv_connect_t *request, int status)
     connection->setup.watcher->ready(connection->setup.owner);
 }
 
-static void connect_again(struct connection *connection)
+static void start_connecting(struct connection *connection)
 {
     int rv;
 
-    answer_reader_close(connection->reader);
-    connection->reader = answer_reader_open();
+    response_reader_close(connection->reader);
+    connection->reader = response_reader_open();
     connection->writing.size = 0;
     connection->state = CONNECTING;
     uv_tcp_init(connection->setup.loop, &connection->tcp);
@@ -217,13 +221,13 @@ static void connect_again(struct connection *connection)
              : uv_tcp_connect(&connection->connect, &connection->tcp,
                               connection->setup.address, on_connect);
     if (rv != 0)
-        break_off(connection, "closed", uv_strerror(rv));
+        fail_connection(connection, "closed", uv_strerror(rv));
 }
 
 struct connection *connection_open(const struct connection_setup *setup)
 {
-    struct connection *connection =
-        calloc(1, sizeof *connection + setup->most * sizeof(struct flight));
+    struct connection *connection = calloc(
+        1, sizeof *connection + setup->max_in_flight * sizeof(struct flight));
 
     if (connection == NULL)
         return NULL;
@@ -242,8 +246,9 @@ struct connection *connection_open(const struct connection_setup *setup)
 
 size_t connection_vacancies(const struct connection *connection)
 {
-    return connection->state == UP ? connection->setup.most - connection->count
-                                   : 0;
+    return connection->state == UP
+               ? connection->setup.max_in_flight - connection->count
+               : 0;
 }
 
 bool connection_is_up(const struct connection *connection)
@@ -261,10 +266,11 @@ struct buffer *connection_buffer(struct connection *connection)
     return &connection->queue;
 }
 
-void connection_ask(struct connection *connection, const struct flight *flight)
+void connection_submit(struct connection *connection,
+                       const struct flight *flight)
 {
-    size_t last =
-        (connection->first + connection->count) % connection->setup.most;
+    size_t last = (connection->first + connection->count) %
+                  connection->setup.max_in_flight;
 
     connection->flights[last] = *flight;
     connection->count++;
@@ -278,7 +284,7 @@ static void on_written(uv_write_t *write, int status)
     if (connection->state != UP)
         return;
     if (status != 0)
-        break_off(connection, "closed", uv_strerror(status));
+        fail_connection(connection, "closed", uv_strerror(status));
     else
         connection_flush(connection);
 }
@@ -288,7 +294,8 @@ void connection_flush(struct connection *connection)
     int rv;
 
     if (connection->queue.failed) {
-        break_off(connection, "memory", "no memory for the request");
+        fail_connection(connection, "memory",
+                        "out of memory while writing a request");
         return;
     }
     if (connection->state != UP || connection->queue.size == 0 ||
@@ -298,12 +305,13 @@ void connection_flush(struct connection *connection)
                    (uv_stream_t *)&connection->tcp, &connection->write,
                    on_written);
     if (rv != 0)
-        break_off(connection, "closed", uv_strerror(rv));
+        fail_connection(connection, "closed", uv_strerror(rv));
 }
 
 void connection_expire(struct connection *connection, uint64_t since_ns)
 {
     if (connection->state == UP && connection->count > 0 &&
         connection->flights[connection->first].sent_ns < since_ns)
-        break_off(connection, "timeout", "no answer in time");
+        fail_connection(connection, "timeout",
+                        "timed out waiting for a response");
 }

@@ -7,7 +7,7 @@
 #define LOAD_CONNECTION_H
 
 #include "load/operations.h"
-#include "load/server_answer.h"
+#include "load/server_response.h"
 #include "runtime/buffer.h"
 
 #include <stdbool.h>
@@ -33,8 +33,8 @@ struct connection_watcher {
     /* Called when the connection can accept a request, after connecting or
      * after receiving data. */
     void (*ready)(void *owner);
-    void (*answered)(void *owner, const struct flight *flight,
-                     const struct server_answer *answer);
+    void (*responded)(void *owner, const struct flight *flight,
+                      const struct server_response *response);
     /* Called for each lost request. `kind` is a one-word category, and `why` is
      * an error message. */
     void (*lost)(void *owner, const struct flight *flight, const char *kind,
@@ -47,8 +47,8 @@ struct connection_watcher {
 struct connection_setup {
     uv_loop_t *loop;
     const struct sockaddr *address;
-    size_t most; /* maximum number of requests in flight */
-    char *room;  /* CONNECTION_READ_SIZE bytes, shared by all connections */
+    size_t max_in_flight; /* maximum number of requests in flight */
+    char *buf; /* CONNECTION_READ_SIZE bytes, shared by all connections */
     const struct connection_watcher *watcher;
     void *owner;
 };
@@ -71,7 +71,8 @@ struct buffer *connection_buffer(struct connection *connection);
 
 /* Registers the request that was just appended to the buffer.
  * connection_vacancies must be greater than 0. */
-void connection_ask(struct connection *connection, const struct flight *flight);
+void connection_submit(struct connection *connection,
+                       const struct flight *flight);
 
 /* Writes the buffered requests, unless a write is already in progress. */
 void connection_flush(struct connection *connection);

@@ -41,7 +41,7 @@ static bool open_output(struct output *output, const char *name)
 
 /* Truncates an output file before writing. Errors are ignored, because pipes
  * and devices cannot be truncated. */
-static FILE *emptied(const struct output *output)
+static FILE *truncate_output(const struct output *output)
 {
     if (output->file != stdout && ftruncate(fileno(output->file), 0) != 0)
         errno = 0;
@@ -106,7 +106,7 @@ static int dry_run(const struct load_options *options)
         uint64_t due_ns = options->rate > 0 ? schedule_next_ns(&schedule) : 0;
 
         print_request(&operations, number, due_ns / NS_IN_US);
-        schedule_pass(&schedule);
+        schedule_advance(&schedule);
     }
     open_output(&output, "-");
     return close_output(&output) ? STATUS_GOOD : STATUS_FAILED;
@@ -128,10 +128,10 @@ static bool write_results(const struct load_options *options,
     report_table(table.file, options, result);
     written = table.file == stderr || close_output(&table);
     if (json->file != NULL)
-        report_json(emptied(json), options, result);
+        report_json(truncate_output(json), options, result);
     written = close_output(json) && written;
     if (histogram->file != NULL)
-        report_histogram(emptied(histogram), result);
+        report_histogram(truncate_output(histogram), result);
     return close_output(histogram) && written;
 }
 

@@ -25,8 +25,8 @@ struct op operations_at(const struct operations *operations, uint64_t number)
     struct op op;
 
     op.kind = fraction_draw(&prng) < workload->reads ? OP_GET : OP_PUT;
-    op.size = workload->size_least +
-              prng_below(&prng, workload->size_most - workload->size_least + 1);
+    op.size = workload->size_min +
+              prng_below(&prng, workload->size_max - workload->size_min + 1);
     op.key = workload->zipf ? zipf_draw(&operations->zipf, &prng)
                             : prng_below(&prng, workload->keys);
     return op;

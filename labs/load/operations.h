@@ -29,7 +29,7 @@ struct workload {
     bool zipf; /* Zipf distribution if true, otherwise uniform */
     double theta;
     double reads; /* fraction of gets, from 0 to 1 */
-    size_t size_least, size_most;
+    size_t size_min, size_max;
 };
 
 /* Owns no resources, and can be copied. */

@@ -19,9 +19,9 @@ enum {
     TIMEOUT_S = 10,
 };
 
-static const double SHARE = 0.5, THETA = 0.99, THETA_MAX = 20;
-static const double RATE_MAX = 1e7, RATE_LEAST = 1e-3;
-static const double SECONDS_MAX = 1e6, SECONDS_LEAST = 1e-3;
+static const double READ_FRACTION = 0.5, THETA = 0.99, THETA_MAX = 20;
+static const double RATE_MAX = 1e7, RATE_MIN = 1e-3;
+static const double SECONDS_MAX = 1e6, SECONDS_MIN = 1e-3;
 static const uint64_t KEYS_MAX = UINT64_C(1) << 40;
 
 enum key {
@@ -47,76 +47,81 @@ enum key {
     KEY_DRY_RUN,
 };
 
-static const struct argp_option known[] = {
-    {0, 0, 0, 0, "Whom to load, and how hard:", 1},
+static const struct argp_option all_options[] = {
+    {0, 0, 0, 0, "Targets and load:", 1},
     {"target", KEY_TARGET, "HOST:PORT", 0,
-     "a server of the Redis protocol (127.0.0.1:6379); several with commas, or "
-     "by several options: connections are spread over them",
+     "address of a Redis-protocol server (127.0.0.1:6379); repeat the option "
+     "or use commas to spread the connections over several servers",
      1},
-    {"connections", KEY_CONNECTIONS, "N", 0, "to all targets together (50)", 1},
+    {"connections", KEY_CONNECTIONS, "N", 0, "total number of connections (50)",
+     1},
     {"pipeline", KEY_PIPELINE, "N", 0,
-     "requests under way at a time on a connection (1)", 1},
+     "maximum requests in flight per connection (1)", 1},
     {"rate", KEY_RATE, "OPS", 0,
-     "an open loop: so many requests a second are due, whatever the answers. "
-     "Without it, a closed loop: each connection sends its next request when "
-     "it is answered",
+     "run an open loop that schedules OPS requests per second, regardless of "
+     "responses. The default is a closed loop, in which each connection "
+     "sends its next request when it receives a response",
      1},
     {"arrivals", KEY_ARRIVALS, "even|poisson", 0,
-     "of an open loop: evenly spaced, or as from many independent clients "
-     "(even)",
+     "arrival process of an open loop: evenly spaced, or Poisson to model "
+     "many independent clients (even)",
      1},
-    {0, 0, 0, 0, "What to ask:", 2},
-    {"keys", KEY_KEYS, "N", 0, "how many there are (10000)", 2},
+    {0, 0, 0, 0, "Workload:", 2},
+    {"keys", KEY_KEYS, "N", 0, "number of keys (10000)", 2},
     {"prefix", KEY_PREFIX, "TEXT", 0,
-     "what their names begin with (load:); a number follows", 2},
+     "key prefix, which is followed by a number (load:)", 2},
     {"distribution", KEY_DISTRIBUTION, "uniform|zipf", 0,
-     "of requests over keys (uniform)", 2},
+     "distribution of requests over keys (uniform)", 2},
     {"theta", KEY_THETA, "T", 0,
-     "of zipf: key k, from 0, has a share in proportion to 1 / (k + 1)^T "
-     "(0.99)",
+     "Zipf exponent: key k, counting from 0, has a probability proportional "
+     "to 1 / (k + 1)^T (0.99)",
      2},
-    {"reads", KEY_READS, "SHARE", 0, "of gets, from 0 to 1 (0.5)", 2},
-    {"size", KEY_SIZE, "BYTES|LEAST-MOST", 0,
-     "of a value, at least 10 (100); between two, all sizes are equally likely",
+    {"reads", KEY_READS, "FRACTION", 0, "fraction of gets, from 0 to 1 (0.5)",
      2},
-    {"seed", KEY_SEED, "N", 0, "determines all requests, but not when (1)", 2},
-    {0, 0, 0, 0, "How long:", 3},
-    {"warmup", KEY_WARMUP, "S", 0,
-     "seconds at the beginning that are not counted (0)", 3},
+    {"size", KEY_SIZE, "BYTES|MIN-MAX", 0,
+     "value size in bytes, at least 10, or a range to sample uniformly (100)",
+     2},
+    {"seed", KEY_SEED, "N", 0, "random seed for the sequence of requests (1)",
+     2},
+    {0, 0, 0, 0, "Duration:", 3},
+    {"warmup", KEY_WARMUP, "S", 0, "seconds to run before measuring (0)", 3},
     {"seconds", KEY_SECONDS, "S", 0,
-     "that are counted (10, unless --requests is given)", 3},
-    {"requests", KEY_REQUESTS, "N", 0, "end after so many that are counted", 3},
+     "seconds to measure (10, unless --requests is given)", 3},
+    {"requests", KEY_REQUESTS, "N", 0, "stop after N measured requests", 3},
     {"timeout", KEY_TIMEOUT, "S", 0,
-     "break a connection that does not answer within so many seconds (10)", 3},
-    {0, 0, 0, 0, "What to tell:", 4},
+     "reconnect if a response takes more than S seconds (10)", 3},
+    {0, 0, 0, 0, "Output:", 4},
     {"json", KEY_JSON, "FILE", 0,
-     "write all results there; - is standard output, and the table goes to "
-     "standard error",
+     "write the results to FILE as JSON; with -, write them to standard "
+     "output and the table to standard error",
      4},
     {"histogram", KEY_HISTOGRAM, "FILE", 0,
-     "write how many requests took how long there", 4},
+     "write the latency histogram to FILE", 4},
     {"progress", KEY_PROGRESS, 0, 0,
-     "a line a second on standard error, also if that is no terminal", 4},
+     "print progress to standard error every second, even if it is not a "
+     "terminal",
+     4},
     {"dry-run", KEY_DRY_RUN, 0, 0,
-     "ask nobody: print the requests, --requests of them, a line each: number, "
-     "when it is due (us), get or put, key, size of the value",
+     "print the first --requests requests without sending them, one per "
+     "line: number, scheduled time (us), get or put, key, value size",
      4},
     {0},
 };
 
-static const char about[] =
-    "Loads a store that speaks the Redis protocol, and measures it.\v"
-    "In an open loop, latency is counted from the time at which a request was "
-    "due, so that a store that stands still does not get fewer requests that "
-    "tell; service time is counted from when it was sent. Each value tells "
-    "which put wrote it, and what is read is checked. Ctrl-C ends a run early, "
-    "with what there is so far.\n\n"
-    "Exit status: 0 when it ran, whatever the errors; 1 when it could not, or "
-    "could not write its results; 2 when a wrong value was read.";
+static const char description[] =
+    "Generates load on a Redis-protocol server and measures its latency.\v"
+    "In an open loop, latency is measured from a request's scheduled time, "
+    "which avoids coordinated omission when the server stalls. Service time is "
+    "measured from the actual send time. Every value identifies the put that "
+    "wrote it, and every value that is read is verified. Ctrl-C stops the run "
+    "and prints the results so far.\n\n"
+    "Exit status: 0 if the run completed, even if requests failed; 1 if the "
+    "run failed or the results could not be written; 2 if a wrong value was "
+    "read.";
 
 /* Parser state. Options are validated against each other after all of them have
  * been read. */
-struct reading {
+struct parse_state {
     struct load_options *options;
     bool has_theta, has_arrivals, has_seconds;
 };
@@ -124,14 +129,14 @@ struct reading {
 /* ---- Values ---- */
 
 static double decimal(struct argp_state *state, const char *name,
-                      const char *text, double least, double most)
+                      const char *text, double min, double max)
 {
     char *end;
     double value = strtod(text, &end);
 
-    if (end == text || *end != '\0' || !(value >= least) || !(value <= most))
+    if (end == text || *end != '\0' || !(value >= min) || !(value <= max))
         argp_error(state, "--%s takes a number from %g to %g, not '%s'", name,
-                   least, most, text);
+                   min, max, text);
     return value;
 }
 
@@ -140,8 +145,8 @@ static bool choice(struct argp_state *state, const char *name, const char *text,
                    const char *first, const char *second)
 {
     if (strcmp(text, first) != 0 && strcmp(text, second) != 0)
-        argp_error(state, "--%s is %s or %s, not '%s'", name, first, second,
-                   text);
+        argp_error(state, "--%s must be %s or %s, not '%s'", name, first,
+                   second, text);
     return strcmp(text, second) == 0;
 }
 
@@ -174,12 +179,12 @@ static void read_targets(struct argp_state *state, struct load_options *options,
     char *copy = strdup(text), *rest = copy, *word;
 
     if (copy == NULL)
-        argp_failure(state, EXIT_FAILURE, 0, "no memory");
+        argp_failure(state, EXIT_FAILURE, 0, "out of memory");
     while ((word = strsep(&rest, ",")) != NULL) {
         struct target *target = &options->targets[options->target_count];
 
         if (options->target_count++ == TARGETS_MAX)
-            argp_error(state, "there are at most %d targets", TARGETS_MAX);
+            argp_error(state, "at most %d targets are supported", TARGETS_MAX);
         if (!split_target(target, word))
             argp_error(state,
                        "--target takes HOST:PORT, as in 127.0.0.1:6379, not "
@@ -192,23 +197,23 @@ static void read_targets(struct argp_state *state, struct load_options *options,
 
 static size_t size_of_value(struct argp_state *state, const char *text)
 {
-    return (size_t)number_option(state, "size", text, VALUE_SIZE_LEAST,
-                                 VALUE_SIZE_MOST);
+    return (size_t)number_option(state, "size", text, VALUE_SIZE_MIN,
+                                 VALUE_SIZE_LIMIT);
 }
 
 static void read_size(struct argp_state *state, struct workload *workload,
                       const char *text)
 {
     const char *dash = strchr(text, '-');
-    char least[32];
+    char min[32];
 
-    snprintf(least, sizeof least, "%.*s",
+    snprintf(min, sizeof min, "%.*s",
              dash == NULL ? (int)strlen(text) : (int)(dash - text), text);
-    workload->size_least = size_of_value(state, least);
-    workload->size_most =
-        dash == NULL ? workload->size_least : size_of_value(state, dash + 1);
-    if (workload->size_most < workload->size_least)
-        argp_error(state, "--size takes the smaller number first, not '%s'",
+    workload->size_min = size_of_value(state, min);
+    workload->size_max =
+        dash == NULL ? workload->size_min : size_of_value(state, dash + 1);
+    if (workload->size_max < workload->size_min)
+        argp_error(state, "--size must list the smaller number first, not '%s'",
                    text);
 }
 
@@ -216,45 +221,44 @@ static void read_prefix(struct argp_state *state, struct workload *workload,
                         const char *text)
 {
     if (strlen(text) > KEY_PREFIX_MAX)
-        argp_error(state, "--prefix has at most %d bytes", KEY_PREFIX_MAX);
+        argp_error(state, "--prefix must be at most %d bytes long",
+                   KEY_PREFIX_MAX);
     workload->prefix = text;
 }
 
 /* ---- All options ---- */
 
-static void check(struct argp_state *state, struct reading *reading)
+static void check(struct argp_state *state, struct parse_state *parse_state)
 {
-    struct load_options *options = reading->options;
+    struct load_options *options = parse_state->options;
 
-    if (reading->has_arrivals && options->rate == 0)
-        argp_error(state, "--arrivals is for an open loop; say --rate too");
-    if (reading->has_theta && !options->workload.zipf)
-        argp_error(state, "--theta is for --distribution=zipf; say that too");
+    if (parse_state->has_arrivals && options->rate == 0)
+        argp_error(state, "--arrivals requires --rate");
+    if (parse_state->has_theta && !options->workload.zipf)
+        argp_error(state, "--theta requires --distribution=zipf");
     if (options->dry_run && options->requests == 0)
-        argp_error(state, "--dry-run prints --requests lines; say how many");
+        argp_error(state, "--dry-run requires --requests");
     if (options->target_count == 0)
         read_targets(state, options, "127.0.0.1:6379");
     if (options->connections < options->target_count)
         argp_error(state,
-                   "--connections=%zu are too few for %zu targets; say "
-                   "--connections=%zu, or more",
+                   "--connections=%zu is too few for %zu targets; use at "
+                   "least --connections=%zu",
                    options->connections, options->target_count,
                    options->target_count);
-    if (!reading->has_seconds && options->requests == 0)
+    if (!parse_state->has_seconds && options->requests == 0)
         options->seconds = SECONDS;
     /* The two outputs would corrupt each other in a shared file. */
     if (options->json != NULL && options->histogram != NULL &&
         strcmp(options->json, options->histogram) == 0)
-        argp_error(state,
-                   "--json and --histogram need a file each, not both "
-                   "'%s'",
+        argp_error(state, "--json and --histogram cannot both write to '%s'",
                    options->json);
 }
 
 static error_t read_workload(int key, char *text, struct argp_state *state)
 {
-    struct reading *reading = state->input;
-    struct workload *workload = &reading->options->workload;
+    struct parse_state *parse_state = state->input;
+    struct workload *workload = &parse_state->options->workload;
 
     switch (key) {
     case KEY_KEYS:
@@ -267,7 +271,7 @@ static error_t read_workload(int key, char *text, struct argp_state *state)
         workload->zipf = choice(state, "distribution", text, "uniform", "zipf");
         return 0;
     case KEY_THETA:
-        reading->has_theta = true;
+        parse_state->has_theta = true;
         workload->theta = decimal(state, "theta", text, 0.01, THETA_MAX);
         return 0;
     case KEY_READS:
@@ -286,17 +290,17 @@ static error_t read_workload(int key, char *text, struct argp_state *state)
 
 static error_t read_length(int key, char *text, struct argp_state *state)
 {
-    struct reading *reading = state->input;
-    struct load_options *options = reading->options;
+    struct parse_state *parse_state = state->input;
+    struct load_options *options = parse_state->options;
 
     switch (key) {
     case KEY_WARMUP:
         options->warmup_s = decimal(state, "warmup", text, 0, SECONDS_MAX);
         return 0;
     case KEY_SECONDS:
-        reading->has_seconds = true;
+        parse_state->has_seconds = true;
         options->seconds =
-            decimal(state, "seconds", text, SECONDS_LEAST, SECONDS_MAX);
+            decimal(state, "seconds", text, SECONDS_MIN, SECONDS_MAX);
         return 0;
     case KEY_REQUESTS:
         options->requests =
@@ -304,7 +308,7 @@ static error_t read_length(int key, char *text, struct argp_state *state)
         return 0;
     case KEY_TIMEOUT:
         options->timeout_s =
-            decimal(state, "timeout", text, SECONDS_LEAST, SECONDS_MAX);
+            decimal(state, "timeout", text, SECONDS_MIN, SECONDS_MAX);
         return 0;
     default:
         return read_workload(key, text, state);
@@ -313,8 +317,8 @@ static error_t read_length(int key, char *text, struct argp_state *state)
 
 static error_t read_option(int key, char *text, struct argp_state *state)
 {
-    struct reading *reading = state->input;
-    struct load_options *options = reading->options;
+    struct parse_state *parse_state = state->input;
+    struct load_options *options = parse_state->options;
 
     switch (key) {
     case KEY_TARGET:
@@ -329,10 +333,10 @@ static error_t read_option(int key, char *text, struct argp_state *state)
             (size_t)number_option(state, "pipeline", text, 1, PIPELINE_MAX);
         return 0;
     case KEY_RATE:
-        options->rate = decimal(state, "rate", text, RATE_LEAST, RATE_MAX);
+        options->rate = decimal(state, "rate", text, RATE_MIN, RATE_MAX);
         return 0;
     case KEY_ARRIVALS:
-        reading->has_arrivals = true;
+        parse_state->has_arrivals = true;
         options->poisson = choice(state, "arrivals", text, "even", "poisson");
         return 0;
     case KEY_JSON:
@@ -348,10 +352,10 @@ static error_t read_option(int key, char *text, struct argp_state *state)
         options->dry_run = true;
         return 0;
     case ARGP_KEY_ARG:
-        argp_error(state, "'%s' is not an option; they begin with --", text);
+        argp_error(state, "'%s' is not an option; options start with --", text);
         return 0;
     case ARGP_KEY_END:
-        check(state, reading);
+        check(state, parse_state);
         return 0;
     default:
         return read_length(key, text, state);
@@ -360,23 +364,23 @@ static error_t read_option(int key, char *text, struct argp_state *state)
 
 void load_options_read(struct load_options *options, int argc, char **argv)
 {
-    static const struct argp parser = {known, read_option, NULL, about,
-                                       NULL,  NULL,        NULL};
-    struct reading reading = {.options = options};
+    static const struct argp parser = {
+        all_options, read_option, NULL, description, NULL, NULL, NULL};
+    struct parse_state parse_state = {.options = options};
 
     *options = (struct load_options){
         .workload = {.seed = 1,
                      .keys = KEYS,
                      .prefix = "load:",
                      .theta = THETA,
-                     .reads = SHARE,
-                     .size_least = VALUE_SIZE,
-                     .size_most = VALUE_SIZE},
+                     .reads = READ_FRACTION,
+                     .size_min = VALUE_SIZE,
+                     .size_max = VALUE_SIZE},
         .connections = CONNECTIONS,
         .pipeline = 1,
         .timeout_s = TIMEOUT_S,
     };
     argp_err_exit_status = EXIT_FAILURE;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &reading) != 0)
+    if (argp_parse(&parser, argc, argv, 0, NULL, &parse_state) != 0)
         exit(EXIT_FAILURE);
 }

@@ -21,14 +21,14 @@ from typing import Any
 
 # A colour-blind-safe palette.
 COLOURS = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#e69f00", "#444444"]
-SHARE_MOST = 0.9999
-SHARES = [0.0, 0.9, 0.99, 0.999, 0.9999]
+MAX_QUANTILE = 0.9999
+QUANTILES = [0.0, 0.9, 0.99, 0.999, 0.9999]
 OVER_TIME = {"p50": ":", "p99": "-", "p99.9": "--"}
 
 Rows = list[tuple[int, int]]  # (latency in microseconds, number of requests)
 
 
-class Trouble(Exception):
+class PlotError(Exception):
     """An error that is shown to the user as a one-line message."""
 
 
@@ -69,18 +69,18 @@ def read(path: Path) -> Run:
     try:
         text = path.read_text("utf-8")
     except OSError as error:
-        raise Trouble(f"{path} cannot be read: {error.strerror}") from None
+        raise PlotError(f"cannot read {path}: {error.strerror}") from None
     try:
         if text.startswith("{"):
             run = from_json(path.stem, json.loads(text))
         else:
             run = from_histogram(path.stem, text)
     except (ValueError, KeyError, TypeError):
-        raise Trouble(
-            f"{path} is not what dynamo-load --json or --histogram writes"
+        raise PlotError(
+            f"{path} was not written by dynamo-load --json or --histogram"
         ) from None
     if not any(count for _, count in run.latency):
-        raise Trouble(f"{path} holds no request that was answered")
+        raise PlotError(f"{path} contains no successful requests")
     return run
 
 
@@ -90,26 +90,26 @@ def read(path: Path) -> Run:
 def curve(rows: Rows) -> tuple[list[float], list[float]]:
     """Returns the points of a percentile curve: x is 1 / (1 - p), and y is in ms."""
     total = sum(count for _, count in rows)
-    most = min(SHARE_MOST, 1 - 1 / total) if total > 1 else 0.0
-    left, times, seen = [], [], 0
+    highest = min(MAX_QUANTILE, 1 - 1 / total) if total > 1 else 0.0
+    xs, times, seen = [], [], 0
     for us, count in rows:
         if count == 0:
             continue
         # Draw each bucket as a step between its lower and upper cumulative fraction.
-        for share in (seen / total, (seen + count) / total):
-            left.append(1 / (1 - min(share, most)))
+        for quantile in (seen / total, (seen + count) / total):
+            xs.append(1 / (1 - min(quantile, highest)))
             times.append(max(us, 1) / 1000)
         seen += count
-        if seen / total >= most:
+        if seen / total >= highest:
             break
-    return left, times
+    return xs, times
 
 
 def ms_text(number: float, _: object = None) -> str:
     return f"{number / 1000:g} s" if number >= 1000 else f"{number:g} ms"
 
 
-def draw_shares(axes: Any, runs: list[Run]) -> None:
+def draw_percentiles(axes: Any, runs: list[Run]) -> None:
     for run, colour in zip(runs, COLOURS):
         axes.plot(*curve(run.latency), color=colour, label=run.name)
         if run.service != run.latency:
@@ -121,12 +121,12 @@ def draw_shares(axes: Any, runs: list[Run]) -> None:
                 label=f"{run.name}, service time",
             )
     axes.set_xscale("log")
-    axes.set_xlim(1, 1 / (1 - SHARE_MOST))
-    axes.set_xticks([1 / (1 - share) for share in SHARES])
-    axes.set_xticklabels([f"{100 * share:g} %" for share in SHARES])
+    axes.set_xlim(1, 1 / (1 - MAX_QUANTILE))
+    axes.set_xticks([1 / (1 - quantile) for quantile in QUANTILES])
+    axes.set_xticklabels([f"{100 * quantile:g} %" for quantile in QUANTILES])
     axes.minorticks_off()
-    axes.set_xlabel("share of requests that took no longer")
-    axes.set_title("How long requests took")
+    axes.set_xlabel("percentile")
+    axes.set_title("Latency distribution")
     axes.legend(frameon=False)
 
 
@@ -151,7 +151,7 @@ def draw_seconds(axes: Any, runs: list[Run]) -> None:
     axes.legend(lines, [f"{name[1:]} %" for name in OVER_TIME], frameon=False)
     axes.set_xlim(0, max(len(run.seconds) for run in runs))
     axes.set_xlabel("seconds since the warm-up")
-    axes.set_title("Latency of each second")
+    axes.set_title("Latency over time")
 
 
 def draw(runs: list[Run], out: Path) -> None:
@@ -171,7 +171,7 @@ def draw(runs: list[Run], out: Path) -> None:
         sharey=True,
         squeeze=False,
     )
-    draw_shares(panels[0][0], runs)
+    draw_percentiles(panels[0][0], runs)
     if timed:
         draw_seconds(panels[0][1], runs)
     for axes in panels[0]:
@@ -184,25 +184,28 @@ def draw(runs: list[Run], out: Path) -> None:
     try:
         figure.savefig(out, dpi=150, metadata=metadata)
     except (OSError, ValueError) as error:
-        raise Trouble(f"{out} cannot be drawn: {error}") from None
+        raise PlotError(f"cannot write {out}: {error}") from None
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(
-        description="Draws what dynamo-load has measured.",
-        epilog="A file's name without its ending is its name in the picture.",
+        description="Plots the results of dynamo-load.",
+        epilog="Each curve is labelled with its file's name, without the extension.",
     )
     parser.add_argument("files", nargs="+", type=Path, metavar="FILE")
     parser.add_argument(
-        "--out", type=Path, default=Path("latency.svg"), help=".svg or .png"
+        "--out",
+        type=Path,
+        default=Path("latency.svg"),
+        help="output file, .svg or .png",
     )
     options = parser.parse_args()
     try:
         if len(options.files) > len(COLOURS):
-            raise Trouble(f"at most {len(COLOURS)} files can be told apart")
+            raise PlotError(f"at most {len(COLOURS)} files can be plotted together")
         draw([read(path) for path in options.files], options.out)
-    except Trouble as trouble:
-        print(f"plot: {trouble}.", file=sys.stderr)
+    except PlotError as error:
+        print(f"plot: {error}.", file=sys.stderr)
         return 1
     return 0
 

@@ -2,11 +2,12 @@
 
 #include <inttypes.h>
 
-const struct share report_shares[SHARES] = {{"p50", "50 %", 500000},
-                                            {"p90", "90 %", 900000},
-                                            {"p99", "99 %", 990000},
-                                            {"p99.9", "99.9 %", 999000},
-                                            {"p99.99", "99.99 %", 999900}};
+const struct percentile report_percentiles[PERCENTILES] = {
+    {"p50", "50 %", 500000},
+    {"p90", "90 %", 900000},
+    {"p99", "99 %", 990000},
+    {"p99.9", "99.9 %", 999000},
+    {"p99.99", "99.99 %", 999900}};
 
 const char *const report_kinds[OP_KINDS] = {"get", "put"};
 
@@ -17,7 +18,7 @@ void report_sum(struct latency *all, const struct latency kinds[OP_KINDS])
         latency_merge(all, &kinds[kind]);
 }
 
-uint64_t report_answered(const struct result *result)
+uint64_t report_succeeded(const struct result *result)
 {
     uint64_t count = 0;
 
@@ -29,7 +30,7 @@ uint64_t report_answered(const struct result *result)
 double report_throughput(const struct result *result)
 {
     return result->elapsed_s > 0
-               ? (double)report_answered(result) / result->elapsed_s
+               ? (double)report_succeeded(result) / result->elapsed_s
                : 0;
 }
 
@@ -47,7 +48,7 @@ static void show_head(FILE *file, const struct load_options *options,
     const struct workload *workload = &options->workload;
 
     if (options->rate > 0)
-        fprintf(file, "open loop, %g requests a second (%s)", options->rate,
+        fprintf(file, "open loop, %g requests/s (%s)", options->rate,
                 options->poisson ? "poisson" : "even");
     else
         fprintf(file, "closed loop");
@@ -59,9 +60,9 @@ static void show_head(FILE *file, const struct load_options *options,
     else
         fprintf(file, "uniform");
     fprintf(file, ", %g %% gets, values of %zu", 100 * workload->reads,
-            workload->size_least);
-    if (workload->size_most > workload->size_least)
-        fprintf(file, " to %zu", workload->size_most);
+            workload->size_min);
+    if (workload->size_max > workload->size_min)
+        fprintf(file, " to %zu", workload->size_max);
     fprintf(file, " bytes, seed %" PRIu64 ", run %06" PRIx32 "\n\n",
             workload->seed, result->run);
 }
@@ -73,17 +74,17 @@ static void show_times(FILE *file, const char *kind, const char *what,
         return;
     fprintf(file, "%-4s%-9s%10" PRIu64 "%10.0f", kind, what, latency->count,
             latency_mean(latency));
-    for (size_t i = 0; i < SHARES; i++)
+    for (size_t i = 0; i < PERCENTILES; i++)
         fprintf(file, "%10" PRIu64,
-                latency_percentile(latency, report_shares[i].millionths));
-    fprintf(file, "%10" PRIu64 "\n", latency->most_us);
+                latency_percentile(latency, report_percentiles[i].millionths));
+    fprintf(file, "%10" PRIu64 "\n", latency->max_us);
 }
 
 static void show_all_times(FILE *file, const struct tally *tally)
 {
     fprintf(file, "us           %10s%10s", "count", "mean");
-    for (size_t i = 0; i < SHARES; i++)
-        fprintf(file, "%10s", report_shares[i].title);
+    for (size_t i = 0; i < PERCENTILES; i++)
+        fprintf(file, "%10s", report_percentiles[i].title);
     fprintf(file, "%10s\n", "longest");
     for (size_t kind = 0; kind < OP_KINDS; kind++) {
         show_times(file, report_kinds[kind], "latency", &tally->latency[kind]);
@@ -96,36 +97,37 @@ static void show_end(FILE *file, const struct result *result)
     const struct tally *tally = result->tally;
 
     fprintf(file,
-            "\n%" PRIu64 " answered in %.3f s, %.1f a second; %" PRIu64
-            " misses, %" PRIu64 " values of earlier runs\n",
-            report_answered(result), result->elapsed_s,
+            "\n%" PRIu64 " succeeded in %.3f s (%.1f/s); %" PRIu64
+            " misses, %" PRIu64 " values from earlier runs\n",
+            report_succeeded(result), result->elapsed_s,
             report_throughput(result), tally->misses, tally->old);
     if (result->end == RUN_INTERRUPTED)
-        fprintf(file, "It was ended early.\n");
+        fprintf(file, "The run was interrupted.\n");
     if (result->end == RUN_UNREACHABLE)
-        fprintf(file,
-                "It was ended, as no target could be reached any more.\n");
+        fprintf(file, "The run was aborted because no target was reachable.\n");
 }
 
 static void show_lateness(FILE *file, const struct tally *tally)
 {
     if (tally->late > 0)
         fprintf(file,
-                "%" PRIu64 " of %" PRIu64 " requests were sent more than %d "
-                "us late, which their latency tells\n",
+                "%" PRIu64 " of %" PRIu64
+                " requests were sent more than %d us late; their latency "
+                "includes the delay\n",
                 tally->late, tally->sent, LATE_US);
-    if (tally->dawdled > 0)
+    if (tally->late_while_free > 0)
         fprintf(file,
-                "%" PRIu64 " of them were late though a connection was free: "
-                "this machine is too slow, or too busy, for this rate\n",
-                tally->dawdled);
+                "%" PRIu64
+                " of them were late even though a connection was free: this "
+                "machine is too slow or too busy for this rate\n",
+                tally->late_while_free);
     if (tally->never_sent > 0)
         fprintf(file,
-                "%" PRIu64 " requests that were due were never sent: the true "
-                "latency is worse than what is shown\n",
+                "%" PRIu64 " scheduled requests were never sent, so the true "
+                "latency is worse than reported\n",
                 tally->never_sent);
     if (tally->unanswered > 0)
-        fprintf(file, "%" PRIu64 " requests had no answer when it ended\n",
+        fprintf(file, "%" PRIu64 " requests were still in flight at the end\n",
                 tally->unanswered);
 }
 
@@ -134,12 +136,13 @@ static void show_errors(FILE *file, const struct tally *tally)
     if (tally->errors > 0)
         fprintf(file, "%" PRIu64 " errors:\n", tally->errors);
     for (size_t i = 0; i < tally->kind_count; i++)
-        fprintf(file, "  %8" PRIu64 " %s, such as: %s\n", tally->kinds[i].count,
-                tally->kinds[i].name, tally->kinds[i].example);
+        fprintf(file, "  %8" PRIu64 " %s, for example: %s\n",
+                tally->kinds[i].count, tally->kinds[i].name,
+                tally->kinds[i].example);
     if (tally->broke.count > 0)
         fprintf(file,
-                "%" PRIu64 " connections broke, %" PRIu64
-                " could not be made; the first one: %s\n",
+                "%" PRIu64 " connections lost, %" PRIu64
+                " connection attempts failed; first error: %s\n",
                 tally->connections_lost, tally->connects_failed,
                 tally->broke.example);
 }
@@ -168,12 +171,12 @@ void report_table(FILE *file, const struct load_options *options,
 void report_histogram(FILE *file, const struct result *result)
 {
     const struct tally *tally = result->tally;
-    uint64_t all = report_answered(result), seen = 0;
+    uint64_t all = report_succeeded(result), seen = 0;
 
     fprintf(file,
-            "# dynamo-load: how many of %" PRIu64 " requests took how long\n"
-            "# us, latency: gets puts, service time: gets puts, share of "
-            "all with such a latency or less\n",
+            "# dynamo-load: latency histogram of %" PRIu64
+            " requests\n# us, latency: gets puts, service time: gets puts, "
+            "cumulative fraction by latency\n",
             all);
     for (unsigned bucket = 0; bucket < LATENCY_BUCKETS; bucket++) {
         uint64_t gets = tally->latency[OP_GET].buckets[bucket];

@@ -10,14 +10,14 @@
 #include <stdio.h>
 
 /* A percentile that appears in the reports. */
-struct share {
+struct percentile {
     const char *name;  /* JSON key */
     const char *title; /* column heading in the table */
     uint32_t millionths;
 };
 
-enum { SHARES = 5 };
-extern const struct share report_shares[SHARES];
+enum { PERCENTILES = 5 };
+extern const struct percentile report_percentiles[PERCENTILES];
 
 extern const char *const report_kinds[OP_KINDS];
 
@@ -25,7 +25,7 @@ extern const char *const report_kinds[OP_KINDS];
 void report_sum(struct latency *all, const struct latency kinds[OP_KINDS]);
 
 /* Returns the number of successful requests. */
-uint64_t report_answered(const struct result *result);
+uint64_t report_succeeded(const struct result *result);
 
 /* Returns the number of successful requests per second. */
 double report_throughput(const struct result *result);

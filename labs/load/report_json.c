@@ -59,7 +59,7 @@ static void write_config(FILE *file, const struct load_options *options)
         file, ", \"distribution\": \"%s\", \"theta\": %.9g, \"reads\": %.9g",
         workload->zipf ? "zipf" : "uniform", workload->theta, workload->reads);
     fprintf(file, ", \"size\": [%zu, %zu], \"seed\": %" PRIu64,
-            workload->size_least, workload->size_most, workload->seed);
+            workload->size_min, workload->size_max, workload->seed);
     fprintf(file,
             ", \"warmup\": %.9g, \"seconds\": %.9g, \"requests\": %" PRIu64
             ", \"timeout\": %.9g}",
@@ -90,7 +90,7 @@ static void write_counts(FILE *file, const struct tally *tally)
     write_count(file, &comma, "errors", tally->errors);
     write_count(file, &comma, "sent", tally->sent);
     write_count(file, &comma, "late", tally->late);
-    write_count(file, &comma, "dawdled", tally->dawdled);
+    write_count(file, &comma, "dawdled", tally->late_while_free);
     write_count(file, &comma, "never_sent", tally->never_sent);
     write_count(file, &comma, "unanswered", tally->unanswered);
     write_count(file, &comma, "connections_lost", tally->connections_lost);
@@ -128,10 +128,10 @@ static void write_times(FILE *file, const char *name,
 {
     fprintf(file, "\n    \"%s\": {\"count\": %" PRIu64 ", \"mean\": %.3f", name,
             latency->count, latency_mean(latency));
-    for (size_t i = 0; i < SHARES; i++)
-        fprintf(file, ", \"%s\": %" PRIu64, report_shares[i].name,
-                latency_percentile(latency, report_shares[i].millionths));
-    fprintf(file, ", \"max\": %" PRIu64 "}", latency->most_us);
+    for (size_t i = 0; i < PERCENTILES; i++)
+        fprintf(file, ", \"%s\": %" PRIu64, report_percentiles[i].name,
+                latency_percentile(latency, report_percentiles[i].millionths));
+    fprintf(file, ", \"max\": %" PRIu64 "}", latency->max_us);
 }
 
 static void write_all_times(FILE *file, const struct latency kinds[OP_KINDS])
@@ -179,7 +179,7 @@ static void write_rows(FILE *file, const struct tally *tally)
                 ", \"p99\": %" PRIu64 ", \"p99.9\": %" PRIu64
                 ", \"max\": %" PRIu64 "}",
                 i > 0 ? "," : "", i, row->ops, row->errors, row->p50_us,
-                row->p99_us, row->p999_us, row->most_us);
+                row->p99_us, row->p999_us, row->max_us);
     }
     fputc(']', file);
 }

@@ -6,7 +6,7 @@ bool request_write(struct buffer *buffer, const struct writer *writer,
     char text[KEY_TEXT_MAX];
     struct slice key = {(const uint8_t *)text,
                         operations_key(&writer->operations, op->key, text)};
-    uint8_t *room;
+    uint8_t *buf;
 
     if (op->kind == OP_GET)
         return buffer_print(buffer, "*2\r\n$3\r\nGET\r\n$%zu\r\n%s\r\n",
@@ -14,10 +14,10 @@ bool request_write(struct buffer *buffer, const struct writer *writer,
     if (!buffer_print(buffer, "*3\r\n$3\r\nSET\r\n$%zu\r\n%s\r\n$%zu\r\n",
                       key.size, text, op->size))
         return false;
-    room = buffer_room(buffer, op->size);
-    if (room == NULL)
+    buf = buffer_reserve(buffer, op->size);
+    if (buf == NULL)
         return false;
-    value_write(room, op->size, key, writer->run, writer->count);
+    value_write(buf, op->size, key, writer->run, writer->count);
     buffer->size += op->size;
     return buffer_add_text(buffer, "\r\n");
 }

@@ -3,7 +3,7 @@
 #define _GNU_SOURCE
 #include "load/run.h"
 
-#include "load/count_answer.h"
+#include "load/count_response.h"
 #include "load/progress.h"
 #include "load/run_state.h"
 #include "load/targets.h"
@@ -28,15 +28,15 @@ static const double NS_IN_S = 1e9;
 static uint64_t count_never_sent(const struct load *load, uint64_t until_ns)
 {
     struct schedule schedule = load->schedule;
-    uint64_t most = load->options->requests, count = 0;
+    uint64_t limit = load->options->requests, count = 0;
 
-    while (most == 0 || load->counted + count < most) {
+    while (limit == 0 || load->counted + count < limit) {
         uint64_t due_ns = load->begin_ns + schedule_next_ns(&schedule);
 
         if (due_ns >= until_ns)
             break;
         count += due_ns >= load->counted_from_ns;
-        schedule_pass(&schedule);
+        schedule_advance(&schedule);
     }
     return count;
 }
@@ -45,14 +45,14 @@ static double seconds_counted(const struct load *load, uint64_t now_ns)
 {
     uint64_t until_ns = now_ns;
 
-    if (load->result->end == RUN_REQUESTS && load->last_answer_ns > 0)
-        until_ns = load->last_answer_ns;
+    if (load->result->end == RUN_REQUESTS && load->last_response_ns > 0)
+        until_ns = load->last_response_ns;
     else if (load->result->end == RUN_TIME)
         /* A closed loop needs no extension for responses that arrive after the
          * end. They compensate for the uncounted responses to warm-up requests
          * that arrived after the start. */
-        until_ns = is_open_loop(load) && load->last_answer_ns > load->end_ns
-                       ? load->last_answer_ns
+        until_ns = is_open_loop(load) && load->last_response_ns > load->end_ns
+                       ? load->last_response_ns
                        : load->end_ns;
     return until_ns > load->counted_from_ns
                ? (double)(until_ns - load->counted_from_ns) / NS_IN_S
@@ -71,7 +71,7 @@ static void close_handles(struct load *load)
 }
 
 /* Completes the per-second rows up to `now_ns`. */
-static void pass_time(struct load *load, uint64_t now_ns)
+static void update_rows(struct load *load, uint64_t now_ns)
 {
     if (load->phase != STARTING && now_ns > load->counted_from_ns)
         tally_seconds(
@@ -86,7 +86,7 @@ static void finish(struct load *load)
     if (load->phase == FINISHED)
         return;
     if (load->phase != STARTING) {
-        pass_time(load, now_ns);
+        update_rows(load, now_ns);
         tally_end(load->tally);
         load->result->elapsed_s = seconds_counted(load, now_ns);
         if (is_open_loop(load))
@@ -94,7 +94,7 @@ static void finish(struct load *load)
                 load, load->end_ns > 0 && load->end_ns < now_ns ? load->end_ns
                                                                 : now_ns);
     }
-    load->tally->unanswered = load->under_way;
+    load->tally->unanswered = load->in_flight;
     load->phase = FINISHED;
     close_handles(load);
 }
@@ -106,7 +106,7 @@ static void on_drained(uv_timer_t *timer)
 
 static void finish_if_drained(struct load *load)
 {
-    if (load->phase == DRAINING && load->under_way == 0)
+    if (load->phase == DRAINING && load->in_flight == 0)
         finish(load);
 }
 
@@ -143,7 +143,7 @@ static void on_alarm(void *owner)
     run_send_due(owner);
 }
 
-static void on_time_over(uv_timer_t *timer)
+static void on_time_limit(uv_timer_t *timer)
 {
     run_send_due(timer->data);
     run_drain(timer->data, RUN_TIME);
@@ -162,7 +162,7 @@ static size_t count_up(const struct load *load, const struct target *target)
 }
 
 /* Prints an error for each target that has no established connection. */
-static void name_unreached(const struct load *load)
+static void report_unreachable(const struct load *load)
 {
     for (size_t i = 0; i < load->options->target_count; i++) {
         /* Connections are assigned round-robin, so slot i belongs to target
@@ -170,9 +170,9 @@ static void name_unreached(const struct load *load)
         const struct slot *slot = &load->slots[i];
 
         if (count_up(load, slot->target) == 0)
-            fprintf(stderr, "dynamo-load: %s cannot be reached: %s\n",
+            fprintf(stderr, "dynamo-load: cannot connect to %s: %s\n",
                     slot->target->name,
-                    slot->why[0] != '\0' ? slot->why : "it does not answer");
+                    slot->why[0] != '\0' ? slot->why : "timed out");
     }
 }
 
@@ -182,7 +182,7 @@ static void begin(struct load *load)
 
     if (load->phase != STARTING)
         return;
-    name_unreached(load);
+    report_unreachable(load);
     if (count_up(load, NULL) == 0) {
         end_early(load, RUN_UNREACHABLE);
         return;
@@ -198,7 +198,7 @@ static void begin(struct load *load)
             load->counted_from_ns + (uint64_t)(options->seconds * NS_IN_S);
         uv_update_time(&load->loop);
         uv_timer_start(
-            &load->deadline, on_time_over,
+            &load->deadline, on_time_limit,
             (uint64_t)((options->warmup_s + options->seconds) * 1000) + 1, 0);
     }
     for (size_t i = 0; i < options->connections; i++)
@@ -206,7 +206,7 @@ static void begin(struct load *load)
     run_send_due(load);
 }
 
-static void on_start_over(uv_timer_t *timer)
+static void on_start_timeout(uv_timer_t *timer)
 {
     begin(timer->data);
 }
@@ -235,17 +235,17 @@ static void on_ready(void *owner)
     }
 }
 
-static void on_answered(void *owner, const struct flight *flight,
-                        const struct server_answer *answer)
+static void on_responded(void *owner, const struct flight *flight,
+                         const struct server_response *response)
 {
     struct load *load = ((struct slot *)owner)->load;
     uint64_t now_ns = uv_hrtime();
 
-    load->under_way--;
-    pass_time(load, now_ns);
+    load->in_flight--;
+    update_rows(load, now_ns);
     if (flight->counted)
-        load->last_answer_ns = now_ns;
-    count_answer(load->tally, &load->writer, flight, answer, now_ns);
+        load->last_response_ns = now_ns;
+    count_response(load->tally, &load->writer, flight, response, now_ns);
     finish_if_drained(load);
 }
 
@@ -256,8 +256,8 @@ static void on_lost(void *owner, const struct flight *flight, const char *kind,
 
     if (load->phase == FINISHED)
         return;
-    load->under_way--;
-    pass_time(load, uv_hrtime());
+    load->in_flight--;
+    update_rows(load, uv_hrtime());
     if (flight->counted)
         tally_error(load->tally, kind, why, strlen(why));
     finish_if_drained(load);
@@ -284,23 +284,23 @@ static void on_tick(uv_timer_t *timer)
 {
     struct load *load = timer->data;
     uint64_t now_ns = uv_hrtime();
-    uint64_t patience_ns = (uint64_t)(load->options->timeout_s * NS_IN_S);
+    uint64_t timeout_ns = (uint64_t)(load->options->timeout_s * NS_IN_S);
 
     if (load->phase == STARTING)
         return;
-    pass_time(load, now_ns);
+    update_rows(load, now_ns);
     if (load->tally->row_count > load->rows_shown)
         progress_show(load->options, load->tally);
     load->rows_shown = load->tally->row_count;
-    if (now_ns > patience_ns)
+    if (now_ns > timeout_ns)
         for (size_t i = 0; i < load->options->connections; i++)
-            connection_expire(load->slots[i].connection, now_ns - patience_ns);
+            connection_expire(load->slots[i].connection, now_ns - timeout_ns);
     if (load->phase == FINISHED)
         return;
     if (count_up(load, NULL) > 0)
         load->last_up_ns = now_ns;
     /* Without a time limit, the run would otherwise never finish. */
-    else if (load->end_ns == 0 && now_ns - load->last_up_ns > patience_ns)
+    else if (load->end_ns == 0 && now_ns - load->last_up_ns > timeout_ns)
         end_early(load, RUN_UNREACHABLE);
 }
 
@@ -308,7 +308,7 @@ static void on_tick(uv_timer_t *timer)
 
 static int open_connections(struct load *load)
 {
-    static const struct connection_watcher watcher = {on_ready, on_answered,
+    static const struct connection_watcher watcher = {on_ready, on_responded,
                                                       on_lost, on_broke};
     const struct load_options *options = load->options;
 
@@ -318,8 +318,8 @@ static int open_connections(struct load *load)
         const struct connection_setup setup = {
             .loop = &load->loop,
             .address = (const struct sockaddr *)&load->addresses[target],
-            .most = options->pipeline,
-            .room = load->room,
+            .max_in_flight = options->pipeline,
+            .buf = load->buf,
             .watcher = &watcher,
             .owner = slot};
 
@@ -347,7 +347,7 @@ static int open_handles(struct load *load)
     load->tick.data = load->deadline.data = load;
     load->interrupt.data = load->terminate.data = load;
     uv_timer_start(&load->tick, on_tick, TICK_MS, TICK_MS);
-    uv_timer_start(&load->deadline, on_start_over, START_MS, 0);
+    uv_timer_start(&load->deadline, on_start_timeout, START_MS, 0);
     uv_signal_start(&load->interrupt, on_signal, SIGINT);
     uv_signal_start(&load->terminate, on_signal, SIGTERM);
     return 0;
@@ -367,14 +367,14 @@ static int run(struct load *load)
         uv_run(&load->loop, UV_RUN_DEFAULT);
     }
     if (rv != 0)
-        fprintf(stderr, "dynamo-load: cannot begin: %s\n", uv_strerror(rv));
+        fprintf(stderr, "dynamo-load: cannot start: %s\n", uv_strerror(rv));
     /* report_unreachable has already printed the reason. */
     if (load->begin_ns == 0 && load->result->end == RUN_UNREACHABLE)
         rv = -1;
     return rv == 0 ? 0 : -1;
 }
 
-static uint32_t draw_run(void)
+static uint32_t random_run_id(void)
 {
     uint32_t run = 0;
 
@@ -389,12 +389,12 @@ int run_load(const struct load_options *options, struct result *result)
     struct tally *tally = tally_open();
     int rv = -1;
 
-    *result =
-        (struct result){.tally = tally, .run = draw_run(), .began = time(NULL)};
+    *result = (struct result){
+        .tally = tally, .run = random_run_id(), .began = time(NULL)};
     if (load != NULL)
         load->slots = calloc(options->connections, sizeof *load->slots);
     if (tally == NULL || load == NULL || load->slots == NULL) {
-        fprintf(stderr, "dynamo-load: no memory\n");
+        fprintf(stderr, "dynamo-load: out of memory\n");
     } else {
         load->options = options;
         load->result = result;

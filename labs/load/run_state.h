@@ -54,9 +54,9 @@ struct load {
     /* end_ns is 0 if there is no time limit */
     uint64_t begin_ns, counted_from_ns, end_ns;
     uint64_t counted; /* requests sent after the warm-up */
-    uint64_t last_answer_ns, last_up_ns;
-    size_t under_way, rows_shown;
-    char room[CONNECTION_READ_SIZE];
+    uint64_t last_response_ns, last_up_ns;
+    size_t in_flight, rows_shown;
+    char buf[CONNECTION_READ_SIZE];
 };
 
 static inline bool is_open_loop(const struct load *load)

@@ -30,7 +30,7 @@ uint64_t schedule_next_ns(const struct schedule *schedule)
     return (uint64_t)(gaps / schedule->rate * NS_IN_S);
 }
 
-void schedule_pass(struct schedule *schedule)
+void schedule_advance(struct schedule *schedule)
 {
     schedule->count++;
     if (schedule->poisson)

@@ -28,6 +28,6 @@ struct schedule schedule_open(double rate, bool poisson, uint64_t seed);
 uint64_t schedule_next_ns(const struct schedule *schedule);
 
 /* Advances to the next request. */
-void schedule_pass(struct schedule *schedule);
+void schedule_advance(struct schedule *schedule);
 
 #endif

@@ -42,10 +42,10 @@ static void send_one(struct load *load, struct slot *slot,
     /* An allocation failure is detected later, in connection_flush. */
     request_write(connection_buffer(slot->connection), &load->writer,
                   &flight->op);
-    connection_ask(slot->connection, flight);
+    connection_submit(slot->connection, flight);
     load->writer.count++;
-    load->under_way++;
-    schedule_pass(&load->schedule);
+    load->in_flight++;
+    schedule_advance(&load->schedule);
     if (!flight->counted)
         return;
     tally_sent(load->tally, (flight->sent_ns - flight->due_ns) / NS_IN_US,
@@ -56,15 +56,15 @@ static void send_one(struct load *load, struct slot *slot,
 /* Sends due requests on one connection, and returns true if it sent any. A
  * closed loop fills the connection's pipeline in one write. An open loop sends
  * a single request, to spread the load over the connections. */
-static bool send_by(struct load *load, struct slot *slot)
+static bool send_on_slot(struct load *load, struct slot *slot)
 {
-    size_t most =
+    size_t max =
         is_open_loop(load) ? 1 : connection_vacancies(slot->connection);
     uint64_t wanted = load->options->requests;
     struct flight flight;
     size_t sent = 0;
 
-    while (sent < most && next_flight(load, &flight)) {
+    while (sent < max && next_flight(load, &flight)) {
         send_one(load, slot, &flight);
         sent++;
         if (wanted > 0 && load->counted == wanted) {
@@ -95,7 +95,7 @@ void slot_list(struct slot *slot)
 
 /* Moves a slot to the back of the ready list, or removes it if its connection
  * is full. */
-static void take_turns(struct slot *slot)
+static void rotate_slot(struct slot *slot)
 {
     if (connection_vacancies(slot->connection) == 0) {
         slot_unlist(slot);
@@ -110,8 +110,8 @@ void run_send_due(struct load *load)
     while (load->phase == SENDING && load->ready != NULL) {
         struct slot *slot = load->ready;
 
-        if (!send_by(load, slot))
+        if (!send_on_slot(load, slot))
             return;
-        take_turns(slot);
+        rotate_slot(slot);
     }
 }

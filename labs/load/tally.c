@@ -51,7 +51,7 @@ static void end_second(struct tally *tally)
             .p50_us = latency_percentile(latency, 500000),
             .p99_us = latency_percentile(latency, 990000),
             .p999_us = latency_percentile(latency, 999000),
-            .most_us = latency->most_us,
+            .max_us = latency->max_us,
         };
     *latency = (struct latency){0};
     tally->errors_before = tally->errors;
@@ -78,14 +78,13 @@ void tally_end(struct tally *tally)
 
 /* Copies untrusted text, truncating it and replacing unprintable characters
  * with '?'. */
-static void copy_text(char *room, size_t room_size, const char *text,
-                      size_t size)
+static void copy_text(char *buf, size_t buf_size, const char *text, size_t size)
 {
-    size_t length = size < room_size ? size : room_size - 1;
+    size_t length = size < buf_size ? size : buf_size - 1;
 
     for (size_t i = 0; i < length; i++)
-        room[i] = text[i] >= ' ' && text[i] <= '~' ? text[i] : '?';
-    room[length] = '\0';
+        buf[i] = text[i] >= ' ' && text[i] <= '~' ? text[i] : '?';
+    buf[length] = '\0';
 }
 
 static size_t first_word(const char *text, size_t size)
@@ -117,8 +116,8 @@ static struct error_count *find_kind(struct tally *tally, const char *name)
 
 /* ---- Counting ---- */
 
-void tally_answer(struct tally *tally, enum op_kind kind, uint64_t latency_us,
-                  uint64_t service_us)
+void tally_success(struct tally *tally, enum op_kind kind, uint64_t latency_us,
+                   uint64_t service_us)
 {
     latency_add(&tally->latency[kind], latency_us);
     latency_add(&tally->service[kind], service_us);
@@ -129,7 +128,7 @@ void tally_sent(struct tally *tally, uint64_t late_us, bool was_free)
 {
     tally->sent++;
     tally->late += late_us > LATE_US;
-    tally->dawdled += late_us > LATE_US && was_free;
+    tally->late_while_free += late_us > LATE_US && was_free;
 }
 
 void tally_error(struct tally *tally, const char *kind, const char *text,

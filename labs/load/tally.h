@@ -27,8 +27,8 @@ struct error_count {
 /* Statistics for the responses received in one second. */
 struct row {
     uint64_t ops, errors;
-    /* latency of successful requests */
-    uint64_t p50_us, p99_us, p999_us, most_us;
+    /* Latency of the successful requests. */
+    uint64_t p50_us, p99_us, p999_us, max_us;
 };
 
 struct tally {
@@ -37,8 +37,9 @@ struct tally {
     struct latency latency[OP_KINDS], service[OP_KINDS];
     uint64_t misses, old, wrong;
     uint64_t sent, never_sent, unanswered;
-    uint64_t late;    /* requests sent more than LATE_US behind schedule */
-    uint64_t dawdled; /* late requests for which a connection was free */
+    uint64_t late; /* requests sent more than LATE_US behind schedule */
+    uint64_t
+        late_while_free; /* late requests for which a connection was free */
     uint64_t errors;
     struct error_count kinds[ERROR_KINDS_MAX];
     size_t kind_count;
@@ -60,8 +61,8 @@ void tally_close(struct tally *tally);
 void tally_seconds(struct tally *tally, uint64_t seconds);
 
 /* Records a successful request. */
-void tally_answer(struct tally *tally, enum op_kind kind, uint64_t latency_us,
-                  uint64_t service_us);
+void tally_success(struct tally *tally, enum op_kind kind, uint64_t latency_us,
+                   uint64_t service_us);
 
 /* Records that a request was sent `late_us` after its scheduled time.
  * `was_free` is true if a connection was available during that whole delay. */

@@ -24,7 +24,7 @@ static int resolve(const struct target *target, uv_loop_t *loop,
                             &hints);
 
     if (rv != 0) {
-        fprintf(stderr, "dynamo-load: %s cannot be found: %s\n", target->name,
+        fprintf(stderr, "dynamo-load: cannot resolve %s: %s\n", target->name,
                 uv_strerror(rv));
         return -1;
     }

@@ -68,7 +68,7 @@ void value_write(uint8_t *bytes, size_t size, struct slice key, uint32_t run,
 
 /* Returns true if the value's filler bytes match its header, its size and
  * `key`. */
-static bool is_whole(struct slice value, struct slice key)
+static bool is_intact(struct slice value, struct slice key)
 {
     struct prng prng = filler(value.size, key, read_head(value.data));
 
@@ -83,7 +83,7 @@ static bool is_whole(struct slice value, struct slice key)
     return true;
 }
 
-static void say_unknown(struct slice value, char why[VALUE_WHY_MAX])
+static void describe_unknown(struct slice value, char why[VALUE_WHY_MAX])
 {
     char begin[SHOWN_BYTES + 1] = "";
 
@@ -91,7 +91,7 @@ static void say_unknown(struct slice value, char why[VALUE_WHY_MAX])
         begin[i] = value.data[i] >= ' ' && value.data[i] <= '~'
                        ? (char)value.data[i]
                        : '?';
-    snprintf(why, VALUE_WHY_MAX, "nobody wrote these %zu bytes: \"%s\"%s",
+    snprintf(why, VALUE_WHY_MAX, "unrecognized value of %zu bytes: \"%s\"%s",
              value.size, begin, value.size > SHOWN_BYTES ? "..." : "");
 }
 
@@ -105,24 +105,26 @@ static void explain(const struct writer *writer, uint64_t key,
     struct slice other_key = {(const uint8_t *)other, 0};
     struct op op;
 
-    say_unknown(value, why);
+    describe_unknown(value, why);
     if (run_of(head) != writer->run || number >= writer->count)
         return;
     op = operations_at(&writer->operations, number);
     other_key.size = operations_key(&writer->operations, op.key, other);
     if (op.kind != OP_PUT)
         return;
-    if (op.key != key && is_whole(value, other_key))
-        snprintf(why, VALUE_WHY_MAX, "it was put at %s, by operation %" PRIu64,
-                 other, number);
+    if (op.key != key && is_intact(value, other_key))
+        snprintf(why, VALUE_WHY_MAX,
+                 "the value was written to %s by operation %" PRIu64, other,
+                 number);
     else if (op.key == key && value.size != op.size)
         snprintf(why, VALUE_WHY_MAX,
-                 "operation %" PRIu64 " put %zu bytes there, and these are %zu",
+                 "operation %" PRIu64
+                 " wrote %zu bytes, but the get returned %zu",
                  number, op.size, value.size);
     else if (op.key == key)
         snprintf(why, VALUE_WHY_MAX,
-                 "it is not what operation %" PRIu64
-                 " put there, bytes have changed",
+                 "the value written by operation %" PRIu64
+                 " has been corrupted",
                  number);
 }
 
@@ -135,11 +137,11 @@ enum value_verdict value_check(const struct writer *writer, uint64_t key,
     uint64_t head;
     struct op op;
 
-    if (value.size < VALUE_SIZE_LEAST) {
-        say_unknown(value, why);
+    if (value.size < VALUE_SIZE_MIN) {
+        describe_unknown(value, why);
         return VALUE_WRONG;
     }
-    if (!is_whole(value, name)) {
+    if (!is_intact(value, name)) {
         explain(writer, key, value, why);
         return VALUE_WRONG;
     }
@@ -152,7 +154,7 @@ enum value_verdict value_check(const struct writer *writer, uint64_t key,
     if (number_of(head) < writer->count && op.kind == OP_PUT && op.key == key &&
         op.size == value.size)
         return VALUE_OURS;
-    snprintf(why, VALUE_WHY_MAX, "operation %" PRIu64 " did not put it",
-             number_of(head));
+    snprintf(why, VALUE_WHY_MAX,
+             "operation %" PRIu64 " did not write this value", number_of(head));
     return VALUE_WRONG;
 }

@@ -14,8 +14,8 @@
 #include <stdint.h>
 
 enum {
-    VALUE_SIZE_LEAST = 10, /* the header plus two bytes to verify */
-    VALUE_SIZE_MOST = 16 << 20,
+    VALUE_SIZE_MIN = 10, /* the header plus two bytes to verify */
+    VALUE_SIZE_LIMIT = 16 << 20,
     VALUE_WHY_MAX = 160,
 };
 

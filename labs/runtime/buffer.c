@@ -11,7 +11,7 @@ enum {
     BUFFER_REUSED = 4096,
 };
 
-uint8_t *buffer_room(struct buffer *buffer, size_t more)
+uint8_t *buffer_reserve(struct buffer *buffer, size_t more)
 {
     size_t capacity = buffer->capacity > 0 ? buffer->capacity : BUFFER_FIRST;
     uint8_t *data;
@@ -36,12 +36,12 @@ uint8_t *buffer_room(struct buffer *buffer, size_t more)
 
 bool buffer_add(struct buffer *buffer, const void *bytes, size_t size)
 {
-    uint8_t *room = buffer_room(buffer, size);
+    uint8_t *buf = buffer_reserve(buffer, size);
 
-    if (room == NULL)
+    if (buf == NULL)
         return false;
     if (size > 0)
-        memcpy(room, bytes, size);
+        memcpy(buf, bytes, size);
     buffer->size += size;
     return true;
 }
@@ -54,16 +54,16 @@ bool buffer_add_text(struct buffer *buffer, const char *text)
 bool buffer_add_hex(struct buffer *buffer, struct slice bytes)
 {
     static const char digits[] = "0123456789abcdef";
-    uint8_t *room;
+    uint8_t *buf;
 
     if (bytes.size == 0)
         return true;
-    room = buffer_room(buffer, 2 * bytes.size);
-    if (room == NULL)
+    buf = buffer_reserve(buffer, 2 * bytes.size);
+    if (buf == NULL)
         return false;
     for (size_t i = 0; i < bytes.size; i++) {
-        room[2 * i] = (uint8_t)digits[bytes.data[i] >> 4];
-        room[2 * i + 1] = (uint8_t)digits[bytes.data[i] & 15];
+        buf[2 * i] = (uint8_t)digits[bytes.data[i] >> 4];
+        buf[2 * i + 1] = (uint8_t)digits[bytes.data[i] & 15];
     }
     buffer->size += 2 * bytes.size;
     return true;
@@ -85,7 +85,7 @@ bool buffer_print(struct buffer *buffer, const char *format, ...)
     return buffer_add(buffer, text, (size_t)length);
 }
 
-void buffer_take(struct buffer *buffer, size_t size)
+void buffer_consume(struct buffer *buffer, size_t size)
 {
     buffer->size -= size;
     if (buffer->size > 0)

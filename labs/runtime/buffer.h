@@ -18,7 +18,7 @@ struct buffer {
 
 /* Reserves space for `more` bytes and returns a pointer to it. The caller
  * writes the bytes and then increases `size`. Returns NULL if out of memory. */
-uint8_t *buffer_room(struct buffer *buffer, size_t more);
+uint8_t *buffer_reserve(struct buffer *buffer, size_t more);
 
 /* Append to the buffer. These functions return false and leave the contents
  * unchanged if out of memory. */
@@ -31,7 +31,7 @@ bool buffer_print(struct buffer *buffer, const char *format, ...)
 
 /* Removes the first `size` bytes. Releases the memory if this empties an
  * unusually large buffer. */
-void buffer_take(struct buffer *buffer, size_t size);
+void buffer_consume(struct buffer *buffer, size_t size);
 
 /* Clears the buffer for reuse. Keeps the allocation only if it is small. */
 void buffer_reuse(struct buffer *buffer);

@@ -41,9 +41,9 @@ enum {
     NS_IN_US = 1000,
     READ_SIZE = 64 << 10,
     CLIENTS_MAX = 1024,
-    UNDER_WAY_MAX = 128,       /* commands per connection */
+    IN_FLIGHT_MAX = 128,       /* commands per connection */
     UNSENT_MAX = 4 << 20,      /* unsent bytes at which reading pauses */
-    HELD_MAX = 64 << 20,       /* bytes queued behind earlier responses */
+    DONE_BYTES_MAX = 64 << 20, /* bytes queued behind earlier responses */
     WRITING_KEPT_MAX = 1 << 20 /* largest write buffer kept for reuse */
 };
 
@@ -56,14 +56,14 @@ struct client {
     struct command_reader *reader;
     /* A command that is waiting for an earlier command on the same key, or
      * NULL. */
-    struct command *held;
+    struct command *blocked;
     struct pipeline pipeline;
     uint64_t commands;
-    /* output not yet written; write in progress */
-    struct buffer queue, writing;
-    bool reading;  /* uv_read_start is in effect */
-    bool hungry;   /* the reader may hold another command */
-    bool quitting; /* close once all output is written */
+    struct buffer queue;   /* output not yet passed to libuv */
+    struct buffer writing; /* data of the write in progress */
+    bool reading;          /* uv_read_start is in effect */
+    bool has_input;        /* the reader may hold another command */
+    bool quitting;         /* close once all output is written */
     struct client *prev, *next;
 };
 
@@ -72,15 +72,15 @@ struct clients {
     struct clients_setup setup;
     request_id next_id;
     uint64_t connections; /* total accepted, for CLIENT ID */
-    /* responses that await a reply, by request ID */
-    struct pending_answer *asked;
+    /* Responses that are waiting for a reply, by request ID. */
+    struct pending_response *pending;
     struct sets sets;
     struct client *list;
     size_t count;
-    char room[READ_SIZE]; /* shared by all connections */
+    char read_buf[READ_SIZE]; /* shared by all connections */
 };
 
-static void take_commands(struct client *client);
+static void process_commands(struct client *client);
 
 /* ---- Connections ---- */
 
@@ -89,7 +89,7 @@ static void free_client(uv_handle_t *handle)
     struct client *client = (struct client *)handle;
 
     command_reader_close(client->reader);
-    command_free(client->held);
+    command_free(client->blocked);
     buffer_free(&client->queue);
     buffer_free(&client->writing);
     free(client);
@@ -97,14 +97,15 @@ static void free_client(uv_handle_t *handle)
 
 /* Removes and returns the response that is waiting for the reply to request
  * `id`. Returns NULL if there is none. */
-static struct pending_answer *take_asked(struct clients *clients, request_id id)
+static struct pending_response *remove_pending(struct clients *clients,
+                                               request_id id)
 {
-    struct pending_answer *answer;
+    struct pending_response *response;
 
-    HASH_FIND(hh, clients->asked, &id, sizeof id, answer);
-    if (answer != NULL)
-        HASH_DEL(clients->asked, answer);
-    return answer;
+    HASH_FIND(hh, clients->pending, &id, sizeof id, response);
+    if (response != NULL)
+        HASH_DEL(clients->pending, response);
+    return response;
 }
 
 static bool is_open(const struct client *client)
@@ -115,13 +116,13 @@ static bool is_open(const struct client *client)
 static void drop(struct client *client)
 {
     struct clients *clients = client->clients;
-    struct pending_answer *answer = client->pipeline.answers;
+    struct pending_response *response = client->pipeline.responses;
 
     if (!is_open(client))
         return;
-    for (; answer != NULL; answer = answer->next) {
-        take_asked(clients, answer->id);
-        sets_forget(answer);
+    for (; response != NULL; response = response->next) {
+        remove_pending(clients, response->id);
+        sets_detach(response);
     }
     pipeline_close(&client->pipeline);
     DL_DELETE(clients->list, client);
@@ -133,56 +134,57 @@ static void drop(struct client *client)
 /* ---- Commands ---- */
 
 /* Returns true if the connection can start another command now. */
-static bool has_room(const struct client *client)
+static bool can_start_command(const struct client *client)
 {
-    return !client->quitting && client->pipeline.under_way < UNDER_WAY_MAX &&
-           client->pipeline.held < HELD_MAX &&
+    return !client->quitting && client->pipeline.in_flight < IN_FLIGHT_MAX &&
+           client->pipeline.done_bytes < DONE_BYTES_MAX &&
            client->queue.size + client->writing.size < UNSENT_MAX &&
-           (client->held == NULL ||
-            !pipeline_delays(&client->pipeline, client->held));
+           (client->blocked == NULL ||
+            !pipeline_blocks(&client->pipeline, client->blocked));
 }
 
-static struct pending_answer *new_answer(struct client *client)
+static struct pending_response *new_response(struct client *client)
 {
-    struct pending_answer *answer = pipeline_add(&client->pipeline);
+    struct pending_response *response = pipeline_add(&client->pipeline);
 
-    if (answer == NULL)
+    if (response == NULL)
         return NULL;
-    answer->call.port = client->port;
-    answer->call.number = ++client->commands;
-    return answer;
+    response->call.port = client->port;
+    response->call.number = ++client->commands;
+    return response;
 }
 
 /* Submits a request to the program. The response is registered first, because
  * the program may reply before the callback returns. */
-static void ask(struct clients *clients, struct pending_answer *answer,
-                const struct request *request)
+static void submit(struct clients *clients, struct pending_response *response,
+                   const struct request *request)
 {
-    struct call call = answer->call;
+    struct call call = response->call;
 
-    answer->kind = request->kind;
-    answer->asked_us = uv_hrtime() / NS_IN_US;
-    answer->id = ++clients->next_id;
-    HASH_ADD(hh, clients->asked, id, sizeof answer->id, answer);
+    response->kind = request->kind;
+    response->submitted_us = uv_hrtime() / NS_IN_US;
+    response->id = ++clients->next_id;
+    HASH_ADD(hh, clients->pending, id, sizeof response->id, response);
     clients->setup.counts->requests++;
-    if (answer->form == ANSWER_HELD || answer->form == ANSWER_STATUS)
-        clients->setup.asked_as_peer(
+    if (response->form == RESPONSE_HELD || response->form == RESPONSE_STATUS)
+        clients->setup.on_message(
             clients->setup.owner,
-            &(struct message){.kind = answer->form == ANSWER_HELD
+            &(struct message){.kind = response->form == RESPONSE_HELD
                                           ? MESSAGE_ASK_VERSIONS
                                           : MESSAGE_ASK_STATUS,
-                              .operation = answer->id,
+                              .operation = response->id,
                               .key = request->key});
     else
-        clients->setup.asked(clients->setup.owner, answer->id, request, &call);
+        clients->setup.on_request(clients->setup.owner, response->id, request,
+                                  &call);
 }
 
 /* Submits the next request, a get or a put, of every SET that is ready. */
-static void ask_for_sets(struct clients *clients)
+static void submit_sets(struct clients *clients)
 {
     struct set *set;
 
-    while ((set = sets_ask(&clients->sets, clients->next_id + 1)) != NULL) {
+    while ((set = sets_next(&clients->sets, clients->next_id + 1)) != NULL) {
         const struct call call = set->call;
         const struct slice key = {set->key.data, set->key.size};
         struct request request = {.kind = REQUEST_GET, .key = key};
@@ -195,99 +197,101 @@ static void ask_for_sets(struct clients *clients)
                 .context = {set->context.data, set->context.size}};
         clients->next_id++;
         clients->setup.counts->requests++;
-        clients->setup.asked(clients->setup.owner, set->id, &request, &call);
+        clients->setup.on_request(clients->setup.owner, set->id, &request,
+                                  &call);
     }
 }
 
 /* Saves the command's key so that conflicting commands can be delayed, and
  * queues a deferred SET in sets.c. Returns false if out of memory. */
-static bool keep(struct clients *clients, struct pending_answer *answer,
-                 const struct command *command)
+static bool track_key(struct clients *clients,
+                      struct pending_response *response,
+                      const struct command *command)
 {
     const struct slice *words = command->words;
 
     if (command->count < 2)
         return true;
-    return buffer_add(&answer->key, words[1].data, words[1].size) &&
-           (answer->form != ANSWER_LATER ||
-            sets_add(&clients->sets, answer, words[2]));
+    return buffer_add(&response->key, words[1].data, words[1].size) &&
+           (response->form != RESPONSE_DEFERRED ||
+            sets_add(&clients->sets, response, words[2]));
 }
 
 static void run(struct client *client, const struct command *command)
 {
-    struct buffer room = {0};
+    struct buffer scratch = {0};
     struct request request;
-    struct pending_answer *answer;
+    struct pending_response *response;
 
-    answer = new_answer(client);
-    if (answer == NULL) {
+    response = new_response(client);
+    if (response == NULL) {
         drop(client);
         return;
     }
-    answer->resp3 = client->session.resp3;
-    switch (redis_command(command, client->clients->setup.about,
-                          &client->session, &answer->bytes, &room, &request,
-                          &answer->form)) {
-    case REDIS_ASK:
-        if (!keep(client->clients, answer, command)) {
-            resp_error(&answer->bytes, "ERR there is no memory");
-            pipeline_finish(answer);
-        } else if (answer->form != ANSWER_LATER) {
-            ask(client->clients, answer, &request);
+    response->resp3 = client->session.resp3;
+    switch (redis_command(command, client->clients->setup.info,
+                          &client->session, &response->bytes, &scratch,
+                          &request, &response->form)) {
+    case REDIS_REQUEST:
+        if (!track_key(client->clients, response, command)) {
+            resp_error(&response->bytes, "ERR out of memory");
+            pipeline_finish(response);
+        } else if (response->form != RESPONSE_DEFERRED) {
+            submit(client->clients, response, &request);
         }
         break;
     case REDIS_QUIT:
         client->quitting = true;
-        pipeline_finish(answer);
+        pipeline_finish(response);
         break;
-    case REDIS_ANSWERED:
-        pipeline_finish(answer);
+    case REDIS_HANDLED:
+        pipeline_finish(response);
         break;
     }
-    buffer_free(&room);
+    buffer_free(&scratch);
 }
 
 /* Handles a protocol error. Queues an error after the outstanding responses,
  * and closes the connection once they are all sent. */
-static void refuse(struct client *client, const char *why)
+static void reject_malformed(struct client *client, const char *why)
 {
-    struct pending_answer *answer = new_answer(client);
+    struct pending_response *response = new_response(client);
 
     client->clients->setup.counts->commands_malformed++;
-    if (answer == NULL) {
+    if (response == NULL) {
         drop(client);
         return;
     }
-    buffer_print(&answer->bytes, "-ERR %s\r\n", why);
-    pipeline_finish(answer);
+    buffer_print(&response->bytes, "-ERR %s\r\n", why);
+    pipeline_finish(response);
     client->quitting = true;
 }
 
 /* ---- Reading ---- */
 
 /* Reads are processed one at a time, so all clients can share one buffer. */
-static void give_room(uv_handle_t *handle, size_t wanted, uv_buf_t *room)
+static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
 {
     struct clients *clients = ((struct client *)handle)->clients;
 
     (void)wanted;
-    *room = uv_buf_init(clients->room, READ_SIZE);
+    *buf = uv_buf_init(clients->read_buf, READ_SIZE);
 }
 
-static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
+static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
 {
     struct client *client = (struct client *)stream;
 
     if (size < 0) {
         drop(client);
     } else if (size > 0 && !client->quitting) {
-        struct slice bytes = {(const uint8_t *)room->base, (size_t)size};
+        struct slice bytes = {(const uint8_t *)buf->base, (size_t)size};
 
         if (command_reader_feed(client->reader, bytes) != DYN_OK) {
             drop(client);
         } else {
-            client->hungry = true;
-            take_commands(client);
+            client->has_input = true;
+            process_commands(client);
         }
     }
 }
@@ -297,34 +301,34 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
  * reading and discards the input. */
 static void set_reading(struct client *client)
 {
-    bool wanted = (has_room(client) && !client->hungry) || client->quitting;
+    bool wanted =
+        (can_start_command(client) && !client->has_input) || client->quitting;
 
     if (wanted == client->reading)
         return;
     client->reading = wanted;
     if (!wanted)
         uv_read_stop((uv_stream_t *)&client->tcp);
-    else if (uv_read_start((uv_stream_t *)&client->tcp, give_room, on_read) !=
-             0)
+    else if (uv_read_start((uv_stream_t *)&client->tcp, on_alloc, on_read) != 0)
         drop(client);
 }
 
-static void take_commands(struct client *client)
+static void process_commands(struct client *client)
 {
     struct command *command;
     const char *why;
 
-    while (is_open(client) && client->hungry && has_room(client)) {
-        command = client->held;
-        client->held = NULL;
+    while (is_open(client) && client->has_input && can_start_command(client)) {
+        command = client->blocked;
+        client->blocked = NULL;
         if (command == NULL &&
             command_reader_next(client->reader, &command, &why) != DYN_OK) {
-            client->hungry = false;
-            refuse(client, why);
+            client->has_input = false;
+            reject_malformed(client, why);
         } else if (command == NULL) {
-            client->hungry = false;
-        } else if (pipeline_delays(&client->pipeline, command)) {
-            client->held = command;
+            client->has_input = false;
+        } else if (pipeline_blocks(&client->pipeline, command)) {
+            client->blocked = command;
         } else {
             run(client, command);
             command_reader_reuse(client->reader, command);
@@ -334,31 +338,31 @@ static void take_commands(struct client *client)
         set_reading(client);
 }
 
-void clients_take(struct clients *clients)
+void clients_process(struct clients *clients)
 {
     struct client *client, *next;
 
     DL_FOREACH_SAFE(clients->list, client, next)
     {
-        take_commands(client);
+        process_commands(client);
     }
-    ask_for_sets(clients);
+    submit_sets(clients);
 }
 
-bool clients_wait(const struct clients *clients)
+bool clients_have_work(const struct clients *clients)
 {
     const struct client *client;
 
     DL_FOREACH(clients->list, client)
-    if (client->hungry && has_room(client))
+    if (client->has_input && can_start_command(client))
         return true;
-    return clients->sets.due != NULL;
+    return clients->sets.ready != NULL;
 }
 
 /* ---- Responses ---- */
 
 static void count(struct clients *clients, enum request_kind kind,
-                  uint64_t asked_us, const struct reply *reply)
+                  uint64_t submitted_us, const struct reply *reply)
 {
     struct counts *counts = clients->setup.counts;
 
@@ -366,7 +370,7 @@ static void count(struct clients *clients, enum request_kind kind,
     if (kind == REQUEST_GET || kind == REQUEST_PUT)
         latency_add(kind == REQUEST_PUT ? clients->setup.puts
                                         : clients->setup.gets,
-                    uv_hrtime() / NS_IN_US - asked_us);
+                    uv_hrtime() / NS_IN_US - submitted_us);
     counts->timeouts += reply->code == DYN_EUNAVAILABLE;
     if (reply->code != DYN_OK || reply->count < 2)
         return;
@@ -375,17 +379,18 @@ static void count(struct clients *clients, enum request_kind kind,
         counts->siblings_most = reply->count;
 }
 
-static void answer_with(struct pending_answer *answer,
-                        const struct reply *reply)
+static void complete_response(struct pending_response *response,
+                              const struct reply *reply)
 {
-    redis_reply(&answer->bytes, answer->form, answer->resp3, reply);
-    if (answer->pipeline->held + answer->bytes.size > HELD_MAX) {
-        buffer_free(&answer->bytes);
-        resp_error(&answer->bytes,
-                   "ERR the answers that wait on this connection are too "
-                   "large together; send fewer commands at a time");
+    redis_reply(&response->bytes, response->form, response->resp3, reply);
+    if (response->pipeline->done_bytes + response->bytes.size >
+        DONE_BYTES_MAX) {
+        buffer_free(&response->bytes);
+        resp_error(&response->bytes,
+                   "ERR too much response data is queued on this connection; "
+                   "pipeline fewer commands");
     }
-    pipeline_finish(answer);
+    pipeline_finish(response);
 }
 
 /* Handles the reply to either step of a SET: the get that fetches the context,
@@ -394,38 +399,38 @@ static void reply_to_set(struct clients *clients, struct set *set,
                          const struct reply *reply)
 {
     const struct reply no_memory = {.code = DYN_ENOMEM};
-    struct pending_answer *answer;
+    struct pending_response *response;
 
     if (!set->has_context && reply->code == DYN_OK) {
         if (sets_put(&clients->sets, set, reply->context))
             return;
         reply = &no_memory;
     }
-    DL_FOREACH2(set->answers, answer, set_next)
+    DL_FOREACH2(set->responses, response, set_next)
     {
-        answer->form = ANSWER_WRITTEN;
-        answer_with(answer, reply);
+        response->form = RESPONSE_WRITTEN;
+        complete_response(response, reply);
     }
-    sets_end(&clients->sets, set);
+    sets_finish(&clients->sets, set);
 }
 
 bool clients_reply(struct clients *clients, request_id id,
                    const struct reply *reply, struct call *call)
 {
-    struct pending_answer *answer = take_asked(clients, id);
-    struct set *set = answer == NULL ? sets_asked(&clients->sets, id) : NULL;
+    struct pending_response *response = remove_pending(clients, id);
+    struct set *set = response == NULL ? sets_take(&clients->sets, id) : NULL;
 
-    if (answer != NULL) {
-        *call = answer->call;
-        count(clients, answer->kind, answer->asked_us, reply);
-        answer_with(answer, reply);
+    if (response != NULL) {
+        *call = response->call;
+        count(clients, response->kind, response->submitted_us, reply);
+        complete_response(response, reply);
     } else if (set != NULL) {
         *call = set->call;
         count(clients, set->has_context ? REQUEST_PUT : REQUEST_GET,
-              set->asked_ns / NS_IN_US, reply);
+              set->submitted_ns / NS_IN_US, reply);
         reply_to_set(clients, set, reply);
     }
-    return answer != NULL || set != NULL;
+    return response != NULL || set != NULL;
 }
 
 static void on_written(uv_write_t *write, int status)
@@ -446,17 +451,17 @@ static bool is_idle(const struct client *client)
 
 static void flush(struct client *client)
 {
-    bool whole;
+    bool ok;
 
     do {
-        whole = pipeline_take(&client->pipeline, &client->queue, UNSENT_MAX);
-        if (whole && client->writing.size == 0 && client->queue.size > 0)
-            whole = write_out(&client->queue, &client->writing,
-                              (uv_stream_t *)&client->tcp, &client->write,
-                              on_written) == 0;
-    } while (whole && is_idle(client) && pipeline_due(&client->pipeline));
-    if (!whole || (is_idle(client) && client->quitting &&
-                   client->pipeline.answers == NULL))
+        ok = pipeline_drain(&client->pipeline, &client->queue, UNSENT_MAX);
+        if (ok && client->writing.size == 0 && client->queue.size > 0)
+            ok = write_out(&client->queue, &client->writing,
+                           (uv_stream_t *)&client->tcp, &client->write,
+                           on_written) == 0;
+    } while (ok && is_idle(client) && pipeline_ready(&client->pipeline));
+    if (!ok || (is_idle(client) && client->quitting &&
+                client->pipeline.responses == NULL))
         drop(client);
 }
 
@@ -483,10 +488,11 @@ static uint16_t port_of(const uv_tcp_t *tcp)
     return ntohs(address.sin_port);
 }
 
-static void refuse_connection(struct client *client)
+static void reject_connection(struct client *client)
 {
     buffer_add_text(&client->queue,
-                    "-ERR too many clients; end some and try again\r\n");
+                    "-ERR too many clients; close some connections and try "
+                    "again\r\n");
     client->quitting = true;
 }
 
@@ -518,7 +524,7 @@ static void on_connection(void *owner, int socket)
     client->port = port_of(&client->tcp);
     client->session.number = ++clients->connections;
     if (clients->count > CLIENTS_MAX)
-        refuse_connection(client);
+        reject_connection(client);
     set_reading(client);
 }
 
@@ -533,26 +539,26 @@ static void free_clients(void *owner)
 int clients_open(struct clients **clients, const struct clients_setup *setup,
                  uint16_t *port)
 {
-    struct clients *made = calloc(1, sizeof *made);
+    struct clients *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
                                             .connected = on_connection,
                                             .closed = free_clients,
-                                            .owner = made};
+                                            .owner = created};
     int rv;
 
-    if (made == NULL)
+    if (created == NULL)
         return UV_ENOMEM;
-    made->setup = *setup;
-    sets_open(&made->sets);
+    created->setup = *setup;
+    sets_open(&created->sets);
     /* Start from the clock so that a restarted node does not reuse request IDs
      * that its program may have sent to other nodes. */
-    made->next_id = uv_hrtime();
-    rv = listener_open(&made->listener, &listener, port);
+    created->next_id = uv_hrtime();
+    rv = listener_open(&created->listener, &listener, port);
     if (rv != 0) {
-        free_clients(made);
+        free_clients(created);
         return rv;
     }
-    *clients = made;
+    *clients = created;
     return 0;
 }
 

@@ -26,24 +26,23 @@ struct call {
 
 /* Called for each client request. The arguments are valid only during the call.
  * The owner must eventually call clients_reply once for the request. */
-typedef void (*clients_asked)(void *owner, request_id id,
-                              const struct request *request,
-                              const struct call *call);
+typedef void (*clients_request_cb)(void *owner, request_id id,
+                                   const struct request *request,
+                                   const struct call *call);
 
 /* Called for DYN.HELD and DYN.STATUS, which the program receives as if they
  * were messages from a peer. The message's `operation` is the request ID. A
  * successful reply must have exactly one value. */
-typedef void (*clients_asked_as_peer)(void *owner,
-                                      const struct message *message);
+typedef void (*clients_message_cb)(void *owner, const struct message *message);
 
 /* The objects that these pointers refer to must outlive the client port. */
 struct clients_setup {
     uv_loop_t *loop;
-    const struct redis_about *about;
+    const struct node_info *info;
     struct counts *counts;
     struct latency *gets, *puts; /* histograms that record request latency */
-    clients_asked asked;
-    clients_asked_as_peer asked_as_peer;
+    clients_request_cb on_request;
+    clients_message_cb on_message;
     void *owner;
 };
 
@@ -63,10 +62,10 @@ void clients_flush(struct clients *clients);
 
 /* Starts the commands that were held back, and submits the requests of SETs
  * that are ready. */
-void clients_take(struct clients *clients);
+void clients_process(struct clients *clients);
 
 /* Returns true if clients_process has work to do. */
-bool clients_wait(const struct clients *clients);
+bool clients_have_work(const struct clients *clients);
 
 /* Closes the port and all connections. The caller must keep running the loop
  * until the handles are closed. */

@@ -24,14 +24,14 @@ struct control {
     size_t size;
 };
 
-static void complain(const char *line, const char *text)
+static void log_bad_line(const char *line, const char *text)
 {
     fprintf(stderr, "dynamo-node: control line '%s': %s\n", line, text);
 }
 
 /* ---- Commands ---- */
 
-static void take_peer(struct control *control, const char *line)
+static void handle_peer(struct control *control, const char *line)
 {
     struct sockaddr_in address;
     char host[64], rest;
@@ -40,13 +40,15 @@ static void take_peer(struct control *control, const char *line)
     if (sscanf(line, "peer %lu %63s %lu %c", &id, host, &port, &rest) != 3 ||
         id > UINT32_MAX || port < 1 || port > UINT16_MAX ||
         uv_ip4_addr(host, (int)port, &address) != 0)
-        complain(line, "it is to be as 'peer 2 127.0.0.1 40011'");
+        log_bad_line(line,
+                     "expected an ID, an address and a port, as in 'peer 2 "
+                     "127.0.0.1 40011'");
     else if (control->setup.peer(control->setup.owner, (node_id)id, &address) !=
              DYN_OK)
-        complain(line, "no other member has this number");
+        log_bad_line(line, "no peer has this ID");
 }
 
-static void take_clock(struct control *control, const char *line)
+static void handle_clock(struct control *control, const char *line)
 {
     uint64_t now_ms;
     char rest;
@@ -54,22 +56,24 @@ static void take_clock(struct control *control, const char *line)
     if (sscanf(line, "clock %" SCNu64 " %c", &now_ms, &rest) == 1)
         control->setup.clock(control->setup.owner, now_ms);
     else
-        complain(line, "expected a time in milliseconds, as in 'clock 1500'");
+        log_bad_line(line,
+                     "expected a time in milliseconds, as in 'clock 1500'");
 }
 
-static void take_line(struct control *control, const char *line)
+static void handle_line(struct control *control, const char *line)
 {
     if (strncmp(line, "peer ", 5) == 0)
-        take_peer(control, line);
+        handle_peer(control, line);
     else if (strncmp(line, "clock ", 6) == 0)
-        take_clock(control, line);
+        handle_clock(control, line);
     else if (strcmp(line, "stop") == 0)
         control->setup.stop(control->setup.owner);
     else if (line[0] != '\0')
-        complain(line, "there are 'peer', 'clock' and 'stop'");
+        log_bad_line(line,
+                     "unknown command; expected 'peer', 'clock' or 'stop'");
 }
 
-static void take_lines(struct control *control)
+static void handle_lines(struct control *control)
 {
     char *end;
 
@@ -77,13 +81,13 @@ static void take_lines(struct control *control)
         size_t used = (size_t)(end - control->line) + 1;
 
         *end = '\0';
-        take_line(control, control->line);
+        handle_line(control, control->line);
         control->size -= used;
         memmove(control->line, control->line + used, control->size);
     }
     if (control->size == LINE_SIZE_MAX) {
         control->line[LINE_SIZE_MAX - 1] = '\0';
-        complain(control->line, "it is too long");
+        log_bad_line(control->line, "line too long");
         control->size = 0;
     }
 }
@@ -103,11 +107,11 @@ static void on_event(uv_poll_t *poll, int status, int events)
         return;
     if (got <= 0) {
         uv_poll_stop(poll);
-        control->setup.gone(control->setup.owner);
+        control->setup.parent_gone(control->setup.owner);
         return;
     }
     control->size += (size_t)got;
-    take_lines(control);
+    handle_lines(control);
 }
 
 static void free_control(uv_handle_t *handle)
@@ -117,43 +121,43 @@ static void free_control(uv_handle_t *handle)
 
 int control_open(struct control **control, const struct control_setup *setup)
 {
-    struct control *made = calloc(1, sizeof *made);
+    struct control *created = calloc(1, sizeof *created);
     int rv;
 
-    if (made == NULL)
+    if (created == NULL)
         return UV_ENOMEM;
-    made->setup = *setup;
-    made->in = setup->fd >= 0 ? setup->fd : STDIN_FILENO;
-    made->out = setup->fd;
+    created->setup = *setup;
+    created->in = setup->fd >= 0 ? setup->fd : STDIN_FILENO;
+    created->out = setup->fd;
     if (setup->fd < 0) {
         /* Redirect stdout so that the program's output stays out of the control
          * channel. */
-        made->out = dup(STDOUT_FILENO);
+        created->out = dup(STDOUT_FILENO);
         dup2(STDERR_FILENO, STDOUT_FILENO);
     }
-    rv = uv_poll_init(setup->loop, &made->poll, made->in);
+    rv = uv_poll_init(setup->loop, &created->poll, created->in);
     if (rv != 0) {
-        free(made);
+        free(created);
         return rv;
     }
-    rv = uv_poll_start(&made->poll, UV_READABLE, on_event);
+    rv = uv_poll_start(&created->poll, UV_READABLE, on_event);
     if (rv != 0) {
-        uv_close((uv_handle_t *)&made->poll, free_control);
+        uv_close((uv_handle_t *)&created->poll, free_control);
         return rv;
     }
-    *control = made;
+    *control = created;
     return 0;
 }
 
-void control_say(struct control *control, const char *line)
+void control_write(struct control *control, const char *line)
 {
     size_t size = strlen(line), done = 0;
 
     while (done < size) {
-        ssize_t put = write(control->out, line + done, size - done);
+        ssize_t written = write(control->out, line + done, size - done);
 
-        if (put >= 0)
-            done += (size_t)put;
+        if (written >= 0)
+            done += (size_t)written;
         else if (errno != EINTR)
             return;
     }

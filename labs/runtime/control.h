@@ -26,8 +26,8 @@ struct control_setup {
     /* Sets a peer's address. Returns DYN_ENOENT for an unknown peer. */
     int (*peer)(void *owner, node_id peer, const struct sockaddr_in *address);
     void (*clock)(void *owner, uint64_t now_ms);
-    void (*stop)(void *owner); /* shut down cleanly */
-    void (*gone)(void *owner); /* the parent closed the channel */
+    void (*stop)(void *owner);        /* shut down cleanly */
+    void (*parent_gone)(void *owner); /* the parent closed the channel */
     void *owner;
 };
 
@@ -35,7 +35,7 @@ struct control_setup {
 int control_open(struct control **control, const struct control_setup *setup);
 
 /* Writes a line to the parent without buffering. Write errors are ignored. */
-void control_say(struct control *control, const char *line);
+void control_write(struct control *control, const char *line);
 
 /* Stops reading commands. The caller must keep running the loop until the
  * handle is closed. */

@@ -5,25 +5,22 @@
 #include <stdint.h>
 
 #define NODE_COUNTS(X)                                                         \
-    X(requests, "asked by clients")                                            \
-    X(replies, "answered to clients")                                          \
-    X(gets_with_siblings, "gets that found more than one version")             \
-    X(siblings_most, "versions that one of them found, at most")               \
-    X(repairs, "sets sent for a get, to replicas that held less")              \
-    X(timeouts, "requests that too few nodes answered in time")                \
-    X(messages_sent, "given to a connection")                                  \
-    X(messages_received, "handled")                                            \
-    X(messages_dropped, "not sent: the peer is down or its queue is full")     \
-    X(messages_unknown, "ignored: of a kind that this node does not know")     \
-    X(frames_malformed, "connections of peers ended for bytes that no node "   \
-                        "sends")                                               \
-    X(commands_malformed, "connections of clients ended for bytes that are "   \
-                          "not the Redis protocol")                            \
-    X(syncs, "times that the store was made durable")                          \
-    X(sync_us, "microseconds that this took, in which the node did nothing "   \
-               "else")                                                         \
-    X(peers_up, "peers that this node is connected to now")                    \
-    X(clients_connected, "clients that are connected now")
+    X(requests, "requests received from clients")                              \
+    X(replies, "replies to clients")                                           \
+    X(gets_with_siblings, "gets that returned more than one version")          \
+    X(siblings_most, "largest number of siblings that a get returned")         \
+    X(repairs, "read repairs sent to stale replicas")                          \
+    X(timeouts, "requests that failed with DYN_EUNAVAILABLE")                  \
+    X(messages_sent, "messages queued for a peer")                             \
+    X(messages_received, "messages passed to the program")                     \
+    X(messages_dropped, "messages dropped: peer down or queue full")           \
+    X(messages_unknown, "messages ignored because of an unknown kind")         \
+    X(frames_malformed, "peer connections closed on protocol errors")          \
+    X(commands_malformed, "client connections closed on protocol errors")      \
+    X(syncs, "number of times the store was synced")                           \
+    X(sync_us, "microseconds for which syncs blocked the event loop")          \
+    X(peers_up, "peers currently connected")                                   \
+    X(clients_connected, "clients currently connected")
 
 struct counts {
 #define NODE_COUNT(name, text) uint64_t name;

@@ -8,10 +8,10 @@ enum { LENGTH_SIZE = 4, NUMBER_SIZE = 8 };
 
 static const char greeting_words[NUMBER_SIZE + 1] = "dynamo 1";
 
-static void put_number(uint8_t *room, uint64_t number, size_t size)
+static void put_number(uint8_t *buf, uint64_t number, size_t size)
 {
     for (size_t i = 0; i < size; i++)
-        room[i] = (uint8_t)(number >> 8 * i);
+        buf[i] = (uint8_t)(number >> 8 * i);
 }
 
 static uint64_t number_at(const uint8_t *bytes, size_t size)
@@ -23,18 +23,18 @@ static uint64_t number_at(const uint8_t *bytes, size_t size)
     return number;
 }
 
-void greeting_write(uint8_t room[GREETING_SIZE], node_id sender)
+void greeting_write(uint8_t buf[GREETING_SIZE], node_id sender)
 {
-    put_number(room, GREETING_SIZE - LENGTH_SIZE, LENGTH_SIZE);
-    memcpy(room + LENGTH_SIZE, greeting_words, NUMBER_SIZE);
-    put_number(room + LENGTH_SIZE + NUMBER_SIZE, sender, sizeof sender);
+    put_number(buf, GREETING_SIZE - LENGTH_SIZE, LENGTH_SIZE);
+    memcpy(buf + LENGTH_SIZE, greeting_words, NUMBER_SIZE);
+    put_number(buf + LENGTH_SIZE + NUMBER_SIZE, sender, sizeof sender);
 }
 
-void frame_write_header(uint8_t room[FRAME_HEADER_SIZE], uint64_t number,
+void frame_write_header(uint8_t buf[FRAME_HEADER_SIZE], uint64_t number,
                         size_t message_size)
 {
-    put_number(room, NUMBER_SIZE + message_size, LENGTH_SIZE);
-    put_number(room + LENGTH_SIZE, number, NUMBER_SIZE);
+    put_number(buf, NUMBER_SIZE + message_size, LENGTH_SIZE);
+    put_number(buf + LENGTH_SIZE, number, NUMBER_SIZE);
 }
 
 int greeting_read(struct slice bytes, node_id *sender, size_t *used)

@@ -32,8 +32,8 @@ struct frame {
     struct slice message; /* points into the input */
 };
 
-void greeting_write(uint8_t room[GREETING_SIZE], node_id sender);
-void frame_write_header(uint8_t room[FRAME_HEADER_SIZE], uint64_t number,
+void greeting_write(uint8_t buf[GREETING_SIZE], node_id sender);
+void frame_write_header(uint8_t buf[FRAME_HEADER_SIZE], uint64_t number,
                         size_t message_size);
 
 /* Parse a greeting or a frame from the start of `bytes`. *used receives the

@@ -60,7 +60,7 @@ static bool is_other_member(const struct inbox_setup *setup, node_id id)
 
 /* Processes the greeting and all complete frames at the start of `bytes`.
  * Stores the number of bytes consumed in *used. */
-static int take(struct sender *sender, struct slice bytes, size_t *used)
+static int consume(struct sender *sender, struct slice bytes, size_t *used)
 {
     const struct inbox_setup *setup = &sender->inbox->setup;
     struct frame frame;
@@ -92,21 +92,21 @@ static int take(struct sender *sender, struct slice bytes, size_t *used)
 
 /* Grows the buffer as data arrives, rather than trusting the length in a
  * frame's header. */
-static void give_room(uv_handle_t *handle, size_t wanted, uv_buf_t *room)
+static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
 {
     struct sender *sender = (struct sender *)handle;
-    uint8_t *bytes = buffer_room(&sender->bytes, READ_SIZE);
+    uint8_t *bytes = buffer_reserve(&sender->bytes, READ_SIZE);
 
     (void)wanted;
-    *room = uv_buf_init((char *)bytes, bytes != NULL ? READ_SIZE : 0);
+    *buf = uv_buf_init((char *)bytes, bytes != NULL ? READ_SIZE : 0);
 }
 
-static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
+static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
 {
     struct sender *sender = (struct sender *)stream;
     size_t used;
 
-    (void)room;
+    (void)buf;
     if (size == 0)
         return;
     if (size < 0) {
@@ -114,19 +114,19 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
         return;
     }
     sender->bytes.size += (size_t)size;
-    if (take(sender, (struct slice){sender->bytes.data, sender->bytes.size},
-             &used) != DYN_OK) {
+    if (consume(sender, (struct slice){sender->bytes.data, sender->bytes.size},
+                &used) != DYN_OK) {
         sender->inbox->setup.counts->frames_malformed++;
         drop(sender);
         return;
     }
-    buffer_take(&sender->bytes, used);
+    buffer_consume(&sender->bytes, used);
 }
 
 /* At the connection limit, closes the oldest connection that has not sent a
  * greeting, so that idle connections cannot lock out peers. If all have sent
  * one, closes the oldest connection. */
-static void make_room(struct inbox *inbox)
+static void evict_if_full(struct inbox *inbox)
 {
     struct sender *sender;
 
@@ -151,7 +151,7 @@ static void on_connection(void *owner, int socket)
         close(socket);
         return;
     }
-    make_room(inbox);
+    evict_if_full(inbox);
     sender->inbox = inbox;
     uv_tcp_init(inbox->setup.loop, &sender->tcp);
     DL_APPEND(inbox->senders, sender);
@@ -159,7 +159,7 @@ static void on_connection(void *owner, int socket)
     if (uv_tcp_open(&sender->tcp, socket) != 0) {
         close(socket);
         drop(sender);
-    } else if (uv_read_start((uv_stream_t *)&sender->tcp, give_room, on_read) !=
+    } else if (uv_read_start((uv_stream_t *)&sender->tcp, on_alloc, on_read) !=
                0) {
         drop(sender);
     }
@@ -173,22 +173,22 @@ static void free_inbox(void *owner)
 int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
                uint16_t *port)
 {
-    struct inbox *made = calloc(1, sizeof *made);
+    struct inbox *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
                                             .connected = on_connection,
                                             .closed = free_inbox,
-                                            .owner = made};
+                                            .owner = created};
     int rv;
 
-    if (made == NULL)
+    if (created == NULL)
         return UV_ENOMEM;
-    made->setup = *setup;
-    rv = listener_open(&made->listener, &listener, port);
+    created->setup = *setup;
+    rv = listener_open(&created->listener, &listener, port);
     if (rv != 0) {
-        free(made);
+        free(created);
         return rv;
     }
-    *inbox = made;
+    *inbox = created;
     return 0;
 }
 

@@ -28,8 +28,8 @@ void latency_add(struct latency *latency, uint64_t us)
     latency->buckets[bucket_of(us)]++;
     latency->count++;
     latency->sum_us += (double)us;
-    if (us > latency->most_us)
-        latency->most_us = us;
+    if (us > latency->max_us)
+        latency->max_us = us;
 }
 
 void latency_merge(struct latency *latency, const struct latency *other)
@@ -38,16 +38,16 @@ void latency_merge(struct latency *latency, const struct latency *other)
         latency->buckets[bucket] += other->buckets[bucket];
     latency->count += other->count;
     latency->sum_us += other->sum_us;
-    if (other->most_us > latency->most_us)
-        latency->most_us = other->most_us;
+    if (other->max_us > latency->max_us)
+        latency->max_us = other->max_us;
 }
 
-uint64_t latency_percentile(const struct latency *latency, uint32_t share)
+uint64_t latency_percentile(const struct latency *latency, uint32_t per_million)
 {
     /* Compute the percentile's rank, rounded up. The product is split to avoid
      * 64-bit overflow. */
-    uint64_t wanted = latency->count / 1000000 * share +
-                      (latency->count % 1000000 * share + 999999) / 1000000;
+    uint64_t rank = latency->count / 1000000 * per_million +
+                    (latency->count % 1000000 * per_million + 999999) / 1000000;
     uint64_t seen = 0;
     unsigned bucket;
 
@@ -55,12 +55,12 @@ uint64_t latency_percentile(const struct latency *latency, uint32_t share)
         return 0;
     for (bucket = 0; bucket < LATENCY_BUCKETS; bucket++) {
         seen += latency->buckets[bucket];
-        if (seen >= wanted && seen > 0)
+        if (seen >= rank && seen > 0)
             break;
     }
     if (bucket == LATENCY_BUCKETS ||
-        latency_bucket_end(bucket) > latency->most_us)
-        return latency->most_us;
+        latency_bucket_end(bucket) > latency->max_us)
+        return latency->max_us;
     return latency_bucket_end(bucket);
 }
 

@@ -11,7 +11,7 @@ enum { LATENCY_BUCKETS = 57 * 256 };
 /* A zero-initialized histogram is empty. */
 struct latency {
     uint64_t buckets[LATENCY_BUCKETS];
-    uint64_t count, most_us;
+    uint64_t count, max_us;
     double sum_us;
 };
 
@@ -23,7 +23,8 @@ void latency_merge(struct latency *latency, const struct latency *other);
 /* Returns a percentile in microseconds, or 0 if the histogram is empty.
  * `per_million` is 990000 for p99, for example. The result is the upper bound
  * of a bucket, capped at the largest sample. */
-uint64_t latency_percentile(const struct latency *latency, uint32_t share);
+uint64_t latency_percentile(const struct latency *latency,
+                            uint32_t per_million);
 
 /* Returns the mean in microseconds, or 0 if the histogram is empty. */
 double latency_mean(const struct latency *latency);

@@ -14,8 +14,8 @@
 
 enum {
     BACKLOG = 128,
-    ACCEPTED_AT_ONCE = 64, /* per iteration, for fairness */
-    PAUSE_MS = 50,         /* delay after a failed accept */
+    ACCEPT_BATCH = 64, /* per iteration, for fairness */
+    PAUSE_MS = 50,     /* delay after a failed accept */
 };
 
 struct listener {
@@ -41,12 +41,12 @@ static void on_ready(uv_poll_t *poll, int status, int events)
 
     (void)status; /* accept4 reports the same error */
     (void)events;
-    for (int i = 0; i < ACCEPTED_AT_ONCE; i++) {
-        const int made =
+    for (int i = 0; i < ACCEPT_BATCH; i++) {
+        const int fd =
             accept4(listener->socket, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 
-        if (made >= 0) {
-            listener->setup.connected(listener->setup.owner, made);
+        if (fd >= 0) {
+            listener->setup.connected(listener->setup.owner, fd);
         } else if (errno == EAGAIN) {
             return;
         } else if (errno != EINTR && errno != ECONNABORTED) {
@@ -65,49 +65,49 @@ static int open_socket(int *opened, uint16_t *port)
                                   .sin_port = htons(*port),
                                   .sin_addr = {htonl(INADDR_LOOPBACK)}};
     socklen_t size = sizeof address;
-    const int made =
+    const int fd =
         socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     int error = 0;
 
-    if (made < 0)
+    if (fd < 0)
         return errno;
-    if (setsockopt(made, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
-        bind(made, (const struct sockaddr *)&address, size) != 0 ||
-        listen(made, BACKLOG) != 0 ||
-        getsockname(made, (struct sockaddr *)&address, &size) != 0) {
+    if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
+        bind(fd, (const struct sockaddr *)&address, size) != 0 ||
+        listen(fd, BACKLOG) != 0 ||
+        getsockname(fd, (struct sockaddr *)&address, &size) != 0) {
         error = errno;
-        close(made);
+        close(fd);
         return error;
     }
     *port = ntohs(address.sin_port);
-    *opened = made;
+    *opened = fd;
     return 0;
 }
 
 int listener_open(struct listener **listener,
                   const struct listener_setup *setup, uint16_t *port)
 {
-    struct listener *made = calloc(1, sizeof *made);
+    struct listener *created = calloc(1, sizeof *created);
     int rv = ENOMEM;
 
-    if (made != NULL)
-        rv = open_socket(&made->socket, port);
+    if (created != NULL)
+        rv = open_socket(&created->socket, port);
     if (rv != 0) {
-        free(made);
+        free(created);
         return uv_translate_sys_error(rv);
     }
-    made->setup = *setup;
-    rv = uv_poll_init_socket(setup->loop, &made->poll, made->socket);
+    created->setup = *setup;
+    rv = uv_poll_init_socket(setup->loop, &created->poll, created->socket);
     if (rv != 0) {
-        close(made->socket);
-        free(made);
+        close(created->socket);
+        free(created);
         return rv;
     }
-    uv_timer_init(setup->loop, &made->pause);
-    made->handles = 2;
-    made->poll.data = made->pause.data = made;
-    uv_poll_start(&made->poll, UV_READABLE, on_ready);
-    *listener = made;
+    uv_timer_init(setup->loop, &created->pause);
+    created->handles = 2;
+    created->poll.data = created->pause.data = created;
+    uv_poll_start(&created->poll, UV_READABLE, on_ready);
+    *listener = created;
     return 0;
 }
 

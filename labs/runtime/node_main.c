@@ -78,7 +78,8 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     }
     rv = uv_loop_init(&loop);
     if (rv != 0) {
-        fprintf(stderr, "dynamo-node: no event loop: %s\n", uv_strerror(rv));
+        fprintf(stderr, "dynamo-node: cannot create the event loop: %s\n",
+                uv_strerror(rv));
         return EX_SOFTWARE;
     }
     uv_signal_init(&loop, &terminate);

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 uint64_t number_option(struct argp_state *state, const char *name,
-                       const char *text, uint64_t least, uint64_t most)
+                       const char *text, uint64_t min, uint64_t max)
 {
     char *end;
     unsigned long long value;
@@ -12,9 +12,9 @@ uint64_t number_option(struct argp_state *state, const char *name,
     errno = 0;
     value = strtoull(text, &end, 0);
     if (errno != 0 || end == text || *end != '\0' || *text == '-' ||
-        value < least || value > most)
+        value < min || value > max)
         argp_error(
             state, "--%s takes a whole number from %llu to %llu, not '%s'",
-            name, (unsigned long long)least, (unsigned long long)most, text);
+            name, (unsigned long long)min, (unsigned long long)max, text);
     return value;
 }

@@ -8,6 +8,6 @@
 /* Parses `text`, the argument of option --name. Prints an error and exits
  * unless it is an integer from `min` to `max`. */
 uint64_t number_option(struct argp_state *state, const char *name,
-                       const char *text, uint64_t least, uint64_t most);
+                       const char *text, uint64_t min, uint64_t max);
 
 #endif

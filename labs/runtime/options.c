@@ -41,7 +41,7 @@ enum key {
 
 enum {
     VALUE_COUNT = 0
-#define CONFIG_VALUE(name, least, most, usual, text) +1
+#define CONFIG_VALUE(name, min, max, default_value, text) +1
 #include "dynamo/config.def"
 };
 
@@ -53,37 +53,43 @@ enum { OPTION_NAME_MAX = 32 };
 /* One option per entry of config.def, in the same order. list_options replaces
  * the underscores in their names with hyphens. */
 static const struct argp_option value_options[VALUE_COUNT] = {
-#define CONFIG_VALUE(name, least, most, usual, text)                           \
-    {#name, 0, "N", 0, text " (" #usual ")", CLUSTER},
-#define CONFIG_VALUE_LAB4(name, least, most, usual, text)                      \
-    {#name, 0, "N", 0, text " (" #usual ")", CLUSTER_LAB4},
+#define CONFIG_VALUE(name, min, max, default_value, text)                      \
+    {#name, 0, "N", 0, text " (" #default_value ")", CLUSTER},
+#define CONFIG_VALUE_LAB4(name, min, max, default_value, text)                 \
+    {#name, 0, "N", 0, text " (" #default_value ")", CLUSTER_LAB4},
 #include "dynamo/config.def"
 };
 
 static const struct argp_option other_options[] = {
-    {0, 0, 0, 0, "The cluster, the same for all its nodes:", CLUSTER},
-    {"members", KEY_MEMBERS, "1,2,3", 0, "all nodes, this one among them",
+    {0, 0, 0, 0, "Cluster options (must be the same on all nodes):", CLUSTER},
+    {"members", KEY_MEMBERS, "1,2,3", 0, "IDs of all nodes, including this one",
      CLUSTER},
     {"program", KEY_PROGRAM, "NAME", 0,
-     "what the nodes run: ring, register, masking, vclock, dvv or dynamo",
+     "program to run: ring, register, masking, vclock, dvv or dynamo", CLUSTER},
+    {"strategy", KEY_STRATEGY, "1|2|3", 0, "partitioning strategy (1)",
      CLUSTER},
-    {"strategy", KEY_STRATEGY, "1|2|3", 0, "of the ring (1)", CLUSTER},
-    {"tokens", KEY_TOKENS, "T", 0, "a node, strategies 1 and 2 (8)", CLUSTER},
-    {"partitions", KEY_PARTITIONS, "Q", 0, "strategies 2 and 3 (64)", CLUSTER},
-    {"ring-seed", KEY_RING_SEED, "N", 0, "names the ring (0)", CLUSTER},
-    {0, 0, 0, 0, "The same, for --program=dynamo alone:", CLUSTER_LAB4},
-    {0, 0, 0, 0, "This node:", NODE},
-    {"id", KEY_ID, "N", 0, "which of the members it is", NODE},
-    {"store", KEY_STORE, "memory|lmdb:FOLDER", 0, "its store (memory)", NODE},
-    {"store-mb", KEY_STORE_MB, "MB", 0, "what the store may hold (256)", NODE},
-    {"disk", KEY_DISK, "N", 0,
-     "which of its stores this is: 1 the first; higher than any before when it "
-     "begins without its store (1)",
+    {"tokens", KEY_TOKENS, "T", 0,
+     "virtual nodes per node, for strategies 1 and 2 (8)", CLUSTER},
+    {"partitions", KEY_PARTITIONS, "Q", 0,
+     "number of partitions, for strategies 2 and 3 (64)", CLUSTER},
+    {"ring-seed", KEY_RING_SEED, "N", 0, "seed for the placement of tokens (0)",
+     CLUSTER},
+    {0, 0, 0, 0, "Cluster options for --program=dynamo only:", CLUSTER_LAB4},
+    {0, 0, 0, 0, "Node options:", NODE},
+    {"id", KEY_ID, "N", 0, "ID of this node; must be listed in --members",
      NODE},
-    {"port", KEY_PORT, "PORT", 0, "for its peers (a free one)", NODE},
+    {"store", KEY_STORE, "memory|lmdb:FOLDER", 0, "storage engine (memory)",
+     NODE},
+    {"store-mb", KEY_STORE_MB, "MB", 0, "maximum size of the store (256)",
+     NODE},
+    {"disk", KEY_DISK, "N", 0,
+     "generation of this node's store; increase it whenever the node "
+     "restarts after losing its store (1)",
+     NODE},
+    {"port", KEY_PORT, "PORT", 0, "port for peers (any free port)", NODE},
     {"client-port", KEY_CLIENT_PORT, "PORT", 0,
-     "for clients, which speak the Redis protocol (a free one)", NODE},
-    {"trace", KEY_TRACE, "FILE", 0, "write there what happens, as JSON lines",
+     "port for Redis clients (any free port)", NODE},
+    {"trace", KEY_TRACE, "FILE", 0, "write a trace to FILE as JSON lines",
      NODE},
     {"trace-mb", KEY_TRACE_MB, "MB", 0,
      "stop tracing at this file size (no limit)", NODE},
@@ -91,24 +97,26 @@ static const struct argp_option other_options[] = {
      "use a stepped clock: it starts at this time, and advances only when the "
      "parent sends a line such as \"clock 1500\"",
      NODE},
-    {"random-seed", KEY_RANDOM_SEED, "N", 0, "of the program's draws", NODE},
+    {"random-seed", KEY_RANDOM_SEED, "N", 0,
+     "seed for the program's random numbers", NODE},
     {"control-fd", KEY_CONTROL_FD, "FD", 0,
-     "talk to the parent over this descriptor, not over standard input and "
-     "output",
+     "use this file descriptor as the control channel instead of standard "
+     "input and output",
      NODE},
     {0},
 };
 
-static const char about[] =
-    "One node of a Dynamo store.\v"
-    "It listens on 127.0.0.1 and says where: \"node 1 peer 40001 client "
-    "40002\". Its parent tells it, at any time, where the others are, a line "
-    "each: \"peer 2 127.0.0.1 40011\". \"stop\" ends it, and so does the end "
-    "of that input. To try it: redis-cli -p 40002 SET key value.";
+static const char description[] =
+    "Runs one node of a Dynamo store.\v"
+    "The node listens on 127.0.0.1 and prints its ports, as in \"node 1 peer "
+    "40001 client 40002\". The parent process can send it peer addresses at "
+    "any time, one per line, as in \"peer 2 127.0.0.1 40011\". The node exits "
+    "on the line \"stop\" or at the end of its input. To try it, run: "
+    "redis-cli -p 40002 SET key value.";
 
 /* Parser state. Options are validated against each other after all of them have
  * been read. */
-struct reading {
+struct parse_state {
     struct node_options *options;
     bool has_id;
     struct value {
@@ -134,7 +142,7 @@ static void read_members(struct argp_state *state, struct node_options *options,
     char *copy = strdup(text), *rest = copy, *word;
 
     if (copy == NULL)
-        argp_failure(state, EX_OSERR, 0, "no memory");
+        argp_failure(state, EX_OSERR, 0, "out of memory");
     while ((word = strsep(&rest, ",")) != NULL) {
         if (count == MEMBERS_MAX)
             argp_error(state, "--members takes at most %d nodes", MEMBERS_MAX);
@@ -145,7 +153,7 @@ static void read_members(struct argp_state *state, struct node_options *options,
     qsort(options->members, count, sizeof options->members[0], compare_ids);
     for (size_t i = 1; i < count; i++)
         if (options->members[i] == options->members[i - 1])
-            argp_error(state, "--members names node %u twice",
+            argp_error(state, "--members lists node %u twice",
                        options->members[i]);
     options->config.members = options->members;
     options->config.member_count = count;
@@ -162,23 +170,25 @@ static void read_store(struct argp_state *state, struct node_options *options,
     else if (strncmp(text, prefix, length) == 0 && text[length] != '\0')
         options->store_folder = text + length;
     else
-        argp_error(state, "--store is memory or lmdb:FOLDER, not '%s'", text);
+        argp_error(state, "--store must be memory or lmdb:FOLDER, not '%s'",
+                   text);
 }
 
 /* ---- Options from config.def ---- */
 
 /* Fills `options` with the options from config.def, followed by other_options
  * and its terminator. */
-static void list_options(struct reading *reading, struct argp_option *options)
+static void list_options(struct parse_state *parse_state,
+                         struct argp_option *options)
 {
-    struct config *const config = &reading->options->config;
+    struct config *const config = &parse_state->options->config;
     uint32_t *const places[] = {
-#define CONFIG_VALUE(name, least, most, usual, text) &config->name,
+#define CONFIG_VALUE(name, min, max, default_value, text) &config->name,
 #include "dynamo/config.def"
     };
 
     for (int i = 0; i < VALUE_COUNT; i++) {
-        struct value *const value = &reading->values[i];
+        struct value *const value = &parse_state->values[i];
 
         snprintf(value->name, sizeof value->name, "%s", value_options[i].name);
         for (char *at = value->name; *at != '\0'; at++)
@@ -193,67 +203,66 @@ static void list_options(struct reading *reading, struct argp_option *options)
 
 /* Applies the default if the option was not given, and returns the value. Exits
  * if the value is out of range. */
-static uint32_t settle(struct argp_state *state, const struct value *value,
-                       uint32_t least, uint32_t most, uint32_t usual)
+static uint32_t resolve_value(struct argp_state *state,
+                              const struct value *value, uint32_t min,
+                              uint32_t max, uint32_t default_value)
 {
     if (!value->given)
-        *value->at = usual < most ? usual : most;
-    if (*value->at < least || *value->at > most)
-        argp_error(state, "--%s must be %u to %u, not %u", value->name, least,
-                   most, *value->at);
+        *value->at = default_value < max ? default_value : max;
+    if (*value->at < min || *value->at > max)
+        argp_error(state, "--%s must be %u to %u, not %u", value->name, min,
+                   max, *value->at);
     return *value->at;
 }
 
 static void check_values(struct argp_state *state,
-                         const struct reading *reading)
+                         const struct parse_state *parse_state)
 {
-    const struct config *const config = &reading->options->config;
+    const struct config *const config = &parse_state->options->config;
     const uint32_t member_count = (uint32_t)config->member_count;
-    const struct value *value = reading->values;
+    const struct value *value = parse_state->values;
 
-#define CONFIG_VALUE(name, least, most, usual, text)                           \
-    const uint32_t name = settle(state, value++, least, most, usual);          \
+#define CONFIG_VALUE(name, min, max, default_value, text)                      \
+    const uint32_t name =                                                      \
+        resolve_value(state, value++, min, max, default_value);                \
     (void)name;
 #include "dynamo/config.def"
     if (first > 0 && first < n)
         argp_error(state,
-                   "--first must be %u (--n) to %u, the number of members; or "
-                   "0, for all of them",
+                   "--first must be between %u (--n) and %u (the number of "
+                   "members), or 0 for all members",
                    n, member_count);
 }
 
 /* ---- All options ---- */
 
-static void check(struct argp_state *state, struct reading *reading)
+static void check(struct argp_state *state, struct parse_state *parse_state)
 {
-    struct config *config = &reading->options->config;
-    const char *program = reading->options->program;
+    struct config *config = &parse_state->options->config;
+    const char *program = parse_state->options->program;
     size_t i = 0;
 
     if (program == NULL)
-        argp_error(state, "--program says what the node runs, as in "
-                          "--program=register; it is missing");
+        argp_error(state, "--program is required, as in --program=register");
     if (config->member_count == 0)
-        argp_error(state, "--members names all nodes, as in --members=1,2,3; "
-                          "it is missing");
-    if (!reading->has_id)
-        argp_error(state, "--id says which of the members this node is; it is "
-                          "missing");
+        argp_error(state, "--members is required, as in --members=1,2,3");
+    if (!parse_state->has_id)
+        argp_error(state, "--id is required, as in --id=1");
     while (i < config->member_count && config->members[i] != config->self)
         i++;
     if (i == config->member_count)
-        argp_error(state, "--id=%u is not among the --members", config->self);
-    check_values(state, reading);
+        argp_error(state, "--id=%u is not listed in --members", config->self);
+    check_values(state, parse_state);
 }
 
 static error_t read_value(int key, const char *text, struct argp_state *state)
 {
-    struct reading *const reading = state->input;
+    struct parse_state *const parse_state = state->input;
     struct value *value;
 
     if (key < KEY_VALUES || key >= KEY_VALUES + VALUE_COUNT)
         return ARGP_ERR_UNKNOWN;
-    value = &reading->values[key - KEY_VALUES];
+    value = &parse_state->values[key - KEY_VALUES];
     value->given = true;
     *value->at =
         (uint32_t)number_option(state, value->name, text, 0, UINT32_MAX);
@@ -262,15 +271,15 @@ static error_t read_value(int key, const char *text, struct argp_state *state)
 
 static error_t read_cluster(int key, char *text, struct argp_state *state)
 {
-    struct reading *reading = state->input;
-    struct config *config = &reading->options->config;
+    struct parse_state *parse_state = state->input;
+    struct config *config = &parse_state->options->config;
 
     switch (key) {
     case KEY_PROGRAM:
-        reading->options->program = text;
+        parse_state->options->program = text;
         return 0;
     case KEY_MEMBERS:
-        read_members(state, reading->options, text);
+        read_members(state, parse_state->options, text);
         return 0;
     case KEY_STRATEGY:
         config->ring.strategy =
@@ -295,12 +304,12 @@ static error_t read_cluster(int key, char *text, struct argp_state *state)
 
 static error_t read_option(int key, char *text, struct argp_state *state)
 {
-    struct reading *reading = state->input;
-    struct node_options *options = reading->options;
+    struct parse_state *parse_state = state->input;
+    struct node_options *options = parse_state->options;
 
     switch (key) {
     case KEY_ID:
-        reading->has_id = true;
+        parse_state->has_id = true;
         options->config.self =
             (node_id)number_option(state, "id", text, 0, UINT32_MAX);
         return 0;
@@ -348,7 +357,7 @@ static error_t read_option(int key, char *text, struct argp_state *state)
         argp_error(state, "'%s' is not an option", text);
         return 0;
     case ARGP_KEY_END:
-        check(state, reading);
+        check(state, parse_state);
         return 0;
     default:
         return read_cluster(key, text, state);
@@ -357,18 +366,18 @@ static error_t read_option(int key, char *text, struct argp_state *state)
 
 void options_read(struct node_options *options, int argc, char **argv)
 {
-    struct argp_option
-        known[VALUE_COUNT + sizeof other_options / sizeof other_options[0]];
-    const struct argp parser = {known, read_option, NULL, about,
-                                NULL,  NULL,        NULL};
-    struct reading reading = {.options = options};
+    struct argp_option all_options[VALUE_COUNT + sizeof other_options /
+                                                     sizeof other_options[0]];
+    const struct argp parser = {all_options, read_option, NULL, description,
+                                NULL,        NULL,        NULL};
+    struct parse_state parse_state = {.options = options};
 
     *options = (struct node_options){
         .config = {.ring = {RING_TOKENS, TOKENS, PARTITIONS, 0}, .disk = 1},
         .store_bytes = (size_t)STORE_MB << 20,
         .control_fd = -1,
     };
-    list_options(&reading, known);
-    if (argp_parse(&parser, argc, argv, 0, NULL, &reading) != 0)
+    list_options(&parse_state, all_options);
+    if (argp_parse(&parser, argc, argv, 0, NULL, &parse_state) != 0)
         exit(EX_USAGE);
 }

@@ -18,7 +18,7 @@ struct node_options {
     uint16_t port, client_port; /* 0 selects a free port */
     const char *trace;          /* file name, or NULL for no trace */
     size_t trace_bytes;         /* size limit of the trace, or 0 for no limit */
-    /* start of the stepped clock, or 0 for the system clock */
+    /* Start time of the stepped clock, or 0 for the system clock. */
     uint64_t clock_ms;
     uint64_t random_seed; /* 0 selects a random seed */
     int control_fd;       /* -1 selects stdin and stdout */

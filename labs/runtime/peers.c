@@ -30,7 +30,7 @@ enum {
     QUEUE_MAX = 16 << 20, /* bytes per peer; exceeds the largest frame */
     BACKOFF_FIRST_MS = 5,
     BACKOFF_MAX_MS = 320,
-    GOOD_MS = 1000, /* uptime after which the backoff is reset */
+    STABLE_MS = 1000, /* uptime after which the backoff is reset */
 };
 
 enum peer_state {
@@ -106,10 +106,10 @@ static void retry(uv_timer_t *timer)
 
 /* Drops a connection that has failed, and schedules a reconnect with
  * exponential backoff. */
-static void lose_connection(struct peer *peer)
+static void reconnect_later(struct peer *peer)
 {
     if (peer->state == PEER_UP &&
-        uv_now(peer->peers->loop) - peer->up_since_ms >= GOOD_MS)
+        uv_now(peer->peers->loop) - peer->up_since_ms >= STABLE_MS)
         peer->backoff_ms = BACKOFF_FIRST_MS;
     drop_connection(peer);
     uv_timer_start(&peer->retry, retry, peer->backoff_ms, 0);
@@ -117,26 +117,26 @@ static void lose_connection(struct peer *peer)
         peer->backoff_ms *= 2;
 }
 
-static void give_room(uv_handle_t *handle, size_t wanted, uv_buf_t *room)
+static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
 {
     struct connection *connection = (struct connection *)handle;
 
     (void)wanted;
-    *room = uv_buf_init(connection->ignored, sizeof connection->ignored);
+    *buf = uv_buf_init(connection->ignored, sizeof connection->ignored);
 }
 
 /* Peers never send on this connection. We read only to detect promptly that it
  * has been closed. */
-static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *room)
+static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
 {
     struct peer *peer = ((struct connection *)stream)->peer;
 
-    (void)room;
+    (void)buf;
     if (size == 0 || peer == NULL)
         return;
     if (size > 0)
         peer->peers->counts->frames_malformed++;
-    lose_connection(peer);
+    reconnect_later(peer);
 }
 
 static void on_connect(uv_connect_t *request, int status)
@@ -147,7 +147,7 @@ static void on_connect(uv_connect_t *request, int status)
     if (peer == NULL)
         return;
     if (status != 0) {
-        lose_connection(peer);
+        reconnect_later(peer);
         return;
     }
     peer->state = PEER_UP;
@@ -155,8 +155,8 @@ static void on_connect(uv_connect_t *request, int status)
     peer->peers->counts->peers_up++;
     uv_tcp_nodelay(&connection->tcp, 1);
     if (!uv_is_writable((uv_stream_t *)&connection->tcp) ||
-        uv_read_start((uv_stream_t *)&connection->tcp, give_room, on_read) != 0)
-        lose_connection(peer);
+        uv_read_start((uv_stream_t *)&connection->tcp, on_alloc, on_read) != 0)
+        reconnect_later(peer);
 }
 
 static void connect_to(struct peer *peer)
@@ -167,7 +167,7 @@ static void connect_to(struct peer *peer)
 
     peer->state = PEER_CONNECTING;
     if (connection == NULL) {
-        lose_connection(peer);
+        reconnect_later(peer);
         return;
     }
     connection->peer = peer;
@@ -180,7 +180,7 @@ static void connect_to(struct peer *peer)
             uv_tcp_connect(&connection->connect, &connection->tcp,
                            (const struct sockaddr *)&peer->address, on_connect);
     if (rv != 0)
-        lose_connection(peer);
+        reconnect_later(peer);
 }
 
 /* ---- Peers ---- */
@@ -240,20 +240,20 @@ bool peers_send(struct peers *peers, node_id to, uint64_t number,
 {
     struct peer *peer = find(peers, to);
     uint8_t header[FRAME_HEADER_SIZE];
-    uint8_t *room = NULL;
+    uint8_t *buf = NULL;
 
     frame_write_header(header, number, message.size);
     if (peer != NULL && peer->state != PEER_DOWN &&
         message.size <= FRAME_MESSAGE_MAX &&
         peer->queue.size + sizeof header + message.size <= QUEUE_MAX)
-        room = buffer_room(&peer->queue, sizeof header + message.size);
-    if (room == NULL) {
+        buf = buffer_reserve(&peer->queue, sizeof header + message.size);
+    if (buf == NULL) {
         peers->counts->messages_dropped++;
         return false;
     }
-    memcpy(room, header, sizeof header);
+    memcpy(buf, header, sizeof header);
     if (message.size > 0)
-        memcpy(room + sizeof header, message.data, message.size);
+        memcpy(buf + sizeof header, message.data, message.size);
     peer->queue.size += sizeof header + message.size;
     peers->counts->messages_sent++;
     return true;
@@ -267,7 +267,7 @@ static void on_written(uv_write_t *write, int status)
     if (connection->writing.capacity > 1 << 20)
         buffer_free(&connection->writing);
     if (status != 0 && connection->peer != NULL)
-        lose_connection(connection->peer);
+        reconnect_later(connection->peer);
 }
 
 /* Writes the peer's queue, unless a write is already in progress. */
@@ -281,7 +281,7 @@ static void flush(struct peer *peer)
     if (write_out(&peer->queue, &connection->writing,
                   (uv_stream_t *)&connection->tcp, &connection->write,
                   on_written) != 0)
-        lose_connection(peer);
+        reconnect_later(peer);
 }
 
 void peers_flush(struct peers *peers)

@@ -6,51 +6,51 @@
 
 /* Takes a response from the free list and resets it, keeping its buffers.
  * Returns NULL if the list is empty. */
-static struct pending_answer *take_spare(struct pipeline *pipeline)
+static struct pending_response *take_spare(struct pipeline *pipeline)
 {
-    struct pending_answer *answer = pipeline->spare;
+    struct pending_response *response = pipeline->spare;
 
-    if (answer == NULL)
+    if (response == NULL)
         return NULL;
-    pipeline->spare = answer->next;
-    *answer =
-        (struct pending_answer){.bytes = answer->bytes, .key = answer->key};
-    return answer;
+    pipeline->spare = response->next;
+    *response = (struct pending_response){.bytes = response->bytes,
+                                          .key = response->key};
+    return response;
 }
 
-struct pending_answer *pipeline_add(struct pipeline *pipeline)
+struct pending_response *pipeline_add(struct pipeline *pipeline)
 {
-    struct pending_answer *answer = take_spare(pipeline);
+    struct pending_response *response = take_spare(pipeline);
 
-    if (answer == NULL)
-        answer = calloc(1, sizeof *answer);
-    if (answer == NULL)
+    if (response == NULL)
+        response = calloc(1, sizeof *response);
+    if (response == NULL)
         return NULL;
-    answer->pipeline = pipeline;
+    response->pipeline = pipeline;
     if (pipeline->last != NULL)
-        pipeline->last->next = answer;
+        pipeline->last->next = response;
     else
-        pipeline->answers = answer;
-    pipeline->last = answer;
-    pipeline->under_way++;
-    return answer;
+        pipeline->responses = response;
+    pipeline->last = response;
+    pipeline->in_flight++;
+    return response;
 }
 
-void pipeline_finish(struct pending_answer *answer)
+void pipeline_finish(struct pending_response *response)
 {
-    answer->done = true;
-    answer->pipeline->held += answer->bytes.size;
+    response->done = true;
+    response->pipeline->done_bytes += response->bytes.size;
 }
 
-static void end_first(struct pipeline *pipeline)
+static void pop_first(struct pipeline *pipeline)
 {
-    struct pending_answer *first = pipeline->answers;
+    struct pending_response *first = pipeline->responses;
 
     if (first->done)
-        pipeline->held -= first->bytes.size;
-    pipeline->under_way--;
-    pipeline->answers = first->next;
-    if (pipeline->answers == NULL)
+        pipeline->done_bytes -= first->bytes.size;
+    pipeline->in_flight--;
+    pipeline->responses = first->next;
+    if (pipeline->responses == NULL)
         pipeline->last = NULL;
     buffer_reuse(&first->bytes);
     buffer_reuse(&first->key);
@@ -58,60 +58,60 @@ static void end_first(struct pipeline *pipeline)
     pipeline->spare = first;
 }
 
-static void free_answer(struct pending_answer *answer)
+static void free_response(struct pending_response *response)
 {
-    buffer_free(&answer->bytes);
-    buffer_free(&answer->key);
-    free(answer);
+    buffer_free(&response->bytes);
+    buffer_free(&response->key);
+    free(response);
 }
 
-bool pipeline_due(const struct pipeline *pipeline)
+bool pipeline_ready(const struct pipeline *pipeline)
 {
-    return pipeline->answers != NULL && pipeline->answers->done;
+    return pipeline->responses != NULL && pipeline->responses->done;
 }
 
-bool pipeline_take(struct pipeline *pipeline, struct buffer *queue, size_t most)
+bool pipeline_drain(struct pipeline *pipeline, struct buffer *queue, size_t max)
 {
-    bool whole = true;
+    bool ok = true;
 
-    while (pipeline_due(pipeline) && queue->size < most) {
-        const struct pending_answer *first = pipeline->answers;
+    while (pipeline_ready(pipeline) && queue->size < max) {
+        const struct pending_response *first = pipeline->responses;
 
-        whole = whole && !first->bytes.failed &&
-                buffer_add(queue, first->bytes.data, first->bytes.size);
-        end_first(pipeline);
+        ok = ok && !first->bytes.failed &&
+             buffer_add(queue, first->bytes.data, first->bytes.size);
+        pop_first(pipeline);
     }
-    return whole;
+    return ok;
 }
 
 void pipeline_close(struct pipeline *pipeline)
 {
-    struct pending_answer *next;
+    struct pending_response *next;
 
-    while (pipeline->answers != NULL)
-        end_first(pipeline);
+    while (pipeline->responses != NULL)
+        pop_first(pipeline);
     for (; pipeline->spare != NULL; pipeline->spare = next) {
         next = pipeline->spare->next;
-        free_answer(pipeline->spare);
+        free_response(pipeline->spare);
     }
 }
 
-bool pipeline_delays(const struct pipeline *pipeline,
+bool pipeline_blocks(const struct pipeline *pipeline,
                      const struct command *command)
 {
-    const struct pending_answer *answer = pipeline->answers;
+    const struct pending_response *response = pipeline->responses;
     const bool is_set = command_word_is(command, 0, "SET");
 
     if (command->count < 2)
         return false;
-    for (; answer != NULL; answer = answer->next)
-        if (!answer->done && !(is_set && answer->set != NULL) &&
-            answer->key.size == command->words[1].size &&
-            answer->key.size > 0 &&
-            memcmp(answer->key.data, command->words[1].data,
-                   answer->key.size) == 0 &&
-            (command->count > 2 || answer->form == ANSWER_LATER ||
-             answer->form == ANSWER_WRITTEN))
+    for (; response != NULL; response = response->next)
+        if (!response->done && !(is_set && response->set != NULL) &&
+            response->key.size == command->words[1].size &&
+            response->key.size > 0 &&
+            memcmp(response->key.data, command->words[1].data,
+                   response->key.size) == 0 &&
+            (command->count > 2 || response->form == RESPONSE_DEFERRED ||
+             response->form == RESPONSE_WRITTEN))
             return true;
     return false;
 }

@@ -13,51 +13,50 @@
 
 /* The response to one command. It is owned by the pipeline. The caller of
  * pipeline_add may write to `bytes` until it calls pipeline_finish. */
-struct pending_answer {
+struct pending_response {
     struct pipeline *pipeline;
     request_id id; /* 0 if no request was submitted for it */
     struct call call;
-    enum answer_form form;
+    enum response_form form;
     bool resp3; /* use RESP3 instead of RESP2 */
     bool done;
     enum request_kind kind; /* kind of the submitted request */
-    uint64_t asked_us;      /* when it was submitted */
+    uint64_t submitted_us;  /* when it was submitted */
     struct buffer bytes, key;
     struct set *set; /* the SET that it waits for (sets.h), or NULL */
-    struct pending_answer *set_prev, *set_next;
-    struct pending_answer *next;
-    /* links it into clients.c's table of pending requests */
-    UT_hash_handle hh;
+    struct pending_response *set_prev, *set_next;
+    struct pending_response *next;
+    UT_hash_handle hh; /* for the table of pending requests in clients.c */
 };
 
 /* A zero-initialized pipeline is empty. */
 struct pipeline {
-    struct pending_answer *answers, *last; /* in command order */
-    struct pending_answer *spare;          /* free list */
-    size_t under_way;
-    size_t held; /* total size of the completed responses */
+    struct pending_response *responses, *last; /* in command order */
+    struct pending_response *spare;            /* free list */
+    size_t in_flight;
+    size_t done_bytes; /* total size of the completed responses */
 };
 
 /* Appends an empty response for the next command. Returns NULL if out of
  * memory. */
-struct pending_answer *pipeline_add(struct pipeline *pipeline);
+struct pending_response *pipeline_add(struct pipeline *pipeline);
 
 /* Marks a response as complete. */
-void pipeline_finish(struct pending_answer *answer);
+void pipeline_finish(struct pending_response *response);
 
 /* Returns true if the oldest response is complete and can be sent. */
-bool pipeline_due(const struct pipeline *pipeline);
+bool pipeline_ready(const struct pipeline *pipeline);
 
 /* Moves completed responses from the front of the pipeline to `queue`, until
  * the queue holds at least `max` bytes. Returns false if data was lost because
  * memory ran out. */
-bool pipeline_take(struct pipeline *pipeline, struct buffer *queue,
-                   size_t most);
+bool pipeline_drain(struct pipeline *pipeline, struct buffer *queue,
+                    size_t max);
 
 /* Returns true if `command` must wait, because an earlier command on the same
  * key is in flight and at least one of the two is a write. A command with more
  * than two words counts as a write. */
-bool pipeline_delays(const struct pipeline *pipeline,
+bool pipeline_blocks(const struct pipeline *pipeline,
                      const struct command *command);
 
 /* Frees all responses, including incomplete ones. */

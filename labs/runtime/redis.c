@@ -10,21 +10,21 @@
 
 /* ---- Size checks ---- */
 
-static bool key_is_good(struct slice key, struct buffer *answer)
+static bool check_key(struct slice key, struct buffer *response)
 {
     if (key.size >= 1 && key.size <= KEY_SIZE_MAX)
         return true;
-    buffer_print(answer, "-ERR a key has 1 to %d bytes, this one has %zu\r\n",
+    buffer_print(response, "-ERR key must be 1 to %d bytes long, got %zu\r\n",
                  KEY_SIZE_MAX, key.size);
     return false;
 }
 
-static bool value_is_good(struct slice value, struct buffer *answer)
+static bool check_value(struct slice value, struct buffer *response)
 {
     if (value.size <= VALUE_SIZE_MAX)
         return true;
-    buffer_print(answer,
-                 "-ERR a value has at most %d bytes, this one has %zu\r\n",
+    buffer_print(response,
+                 "-ERR value must be at most %d bytes long, got %zu\r\n",
                  VALUE_SIZE_MAX, value.size);
     return false;
 }
@@ -33,17 +33,17 @@ static bool value_is_good(struct slice value, struct buffer *answer)
  * not discard any word as too long. Otherwise writes an error to `response` and
  * returns false. `key` and `value` are word indexes, or 0 if the command has no
  * such argument. */
-static bool sizes_are_good(const struct command *command, size_t key,
-                           size_t value, struct buffer *answer)
+static bool check_sizes(const struct command *command, size_t key, size_t value,
+                        struct buffer *response)
 {
-    if (key > 0 && !key_is_good(command->words[key], answer))
+    if (key > 0 && !check_key(command->words[key], response))
         return false;
-    if (value > 0 && !value_is_good(command->words[value], answer))
+    if (value > 0 && !check_value(command->words[value], response))
         return false;
     for (size_t i = 0; i < command->count; i++)
         if (command->words[i].data == NULL) {
-            buffer_print(answer,
-                         "-ERR the command is too long: it has at most %d "
+            buffer_print(response,
+                         "-ERR the command is too long; the limit is %d "
                          "bytes\r\n",
                          COMMAND_SIZE_MAX);
             return false;
@@ -53,37 +53,38 @@ static bool sizes_are_good(const struct command *command, size_t key,
 
 /* ---- Commands that are forwarded to the program ---- */
 
-static enum redis_outcome ask_get(const struct command *command,
-                                  struct request *request)
+static enum redis_outcome build_get(const struct command *command,
+                                    struct request *request)
 {
     *request = (struct request){.kind = REQUEST_GET, .key = command->words[1]};
-    return REDIS_ASK;
+    return REDIS_REQUEST;
 }
 
 /* DYN.HELD returns this replica's local versions, for clients that coordinate
  * reads themselves. */
-static enum redis_outcome ask_held(const struct command *command,
-                                   const struct redis_about *about,
-                                   struct buffer *answer,
-                                   struct request *request)
-{
-    if (about->contexts)
-        return ask_get(command, request);
-    resp_error(answer, "ERR this program keeps no versions that a client "
-                       "could merge; --program=dvv does");
-    return REDIS_ANSWERED;
-}
-
-static enum redis_outcome ask_status(const struct redis_about *about,
-                                     struct buffer *answer,
+static enum redis_outcome build_held(const struct command *command,
+                                     const struct node_info *info,
+                                     struct buffer *response,
                                      struct request *request)
 {
+    if (info->contexts)
+        return build_get(command, request);
+    resp_error(response, "ERR this program does not store mergeable versions; "
+                         "use --program=dvv");
+    return REDIS_HANDLED;
+}
+
+static enum redis_outcome build_status(const struct node_info *info,
+                                       struct buffer *response,
+                                       struct request *request)
+{
     *request = (struct request){0};
-    if (about->status)
-        return REDIS_ASK;
-    resp_error(answer, "ERR this program has no failure detector; "
-                       "--program=dynamo has one");
-    return REDIS_ANSWERED;
+    if (info->status)
+        return REDIS_REQUEST;
+    resp_error(
+        response,
+        "ERR this program has no failure detector; use --program=dynamo");
+    return REDIS_HANDLED;
 }
 
 static int digit_of(uint8_t letter)
@@ -96,9 +97,9 @@ static int digit_of(uint8_t letter)
 
 /* Decodes a hexadecimal context, as produced by write_context, into
  * `scratch`. */
-static bool read_context(struct slice text, struct buffer *room)
+static bool read_context(struct slice text, struct buffer *scratch)
 {
-    uint8_t *bytes = buffer_room(room, text.size / 2 + 1);
+    uint8_t *bytes = buffer_reserve(scratch, text.size / 2 + 1);
 
     if (bytes == NULL || text.size % 2 != 0)
         return false;
@@ -109,41 +110,42 @@ static bool read_context(struct slice text, struct buffer *room)
             return false;
         bytes[i / 2] = (uint8_t)(16 * high + low);
     }
-    room->size += text.size / 2;
+    scratch->size += text.size / 2;
     return true;
 }
 
-static enum redis_outcome ask_put(struct slice key, struct slice context,
-                                  struct slice value, struct buffer *answer,
-                                  struct buffer *room, struct request *request)
+static enum redis_outcome build_put(struct slice key, struct slice context,
+                                    struct slice value, struct buffer *response,
+                                    struct buffer *scratch,
+                                    struct request *request)
 {
-    if (!read_context(context, room) || room->size > VALUE_SIZE_MAX) {
-        resp_error(answer, "CORRUPT a context is what DYN.GET answered first, "
-                           "unchanged");
-        return REDIS_ANSWERED;
+    if (!read_context(context, scratch) || scratch->size > VALUE_SIZE_MAX) {
+        resp_error(response,
+                   "CORRUPT invalid context; pass the first element of "
+                   "a DYN.GET reply unchanged");
+        return REDIS_HANDLED;
     }
     *request = (struct request){.kind = REQUEST_PUT,
                                 .key = key,
                                 .value = value,
-                                .context = {room->data, room->size}};
-    return REDIS_ASK;
+                                .context = {scratch->data, scratch->size}};
+    return REDIS_REQUEST;
 }
 
 /* SET overwrites all existing versions. If the program uses contexts, this
  * takes a get for the current context, followed by a put. */
-static enum redis_outcome ask_set(const struct command *command,
-                                  const struct redis_about *about,
-                                  struct buffer *answer, struct buffer *room,
-                                  struct request *request,
-                                  enum answer_form *form)
+static enum redis_outcome
+build_set(const struct command *command, const struct node_info *info,
+          struct buffer *response, struct buffer *scratch,
+          struct request *request, enum response_form *form)
 {
     const struct slice *words = command->words;
 
-    if (!about->contexts)
-        return ask_put(words[1], (struct slice){NULL, 0}, words[2], answer,
-                       room, request);
-    *form = ANSWER_LATER;
-    return ask_get(command, request);
+    if (!info->contexts)
+        return build_put(words[1], (struct slice){NULL, 0}, words[2], response,
+                         scratch, request);
+    *form = RESPONSE_DEFERRED;
+    return build_get(command, request);
 }
 
 static bool read_number(struct slice text, uint32_t *number)
@@ -162,41 +164,42 @@ static bool read_number(struct slice text, uint32_t *number)
 }
 
 /* Builds the request for DYN.JOIN or DYN.LEAVE. */
-static enum redis_outcome ask_membership(const struct command *command,
-                                         const struct redis_about *about,
-                                         enum request_kind kind,
-                                         struct buffer *answer,
-                                         struct request *request)
+static enum redis_outcome build_membership(const struct command *command,
+                                           const struct node_info *info,
+                                           enum request_kind kind,
+                                           struct buffer *response,
+                                           struct request *request)
 {
     uint32_t node, weight = 1;
 
-    if (!about->membership) {
-        resp_error(answer, "ERR membership never changes here; it does with "
-                           "--program=dynamo --gossip-ms=1000");
-        return REDIS_ANSWERED;
+    if (!info->membership) {
+        resp_error(response, "ERR membership changes are disabled; enable them "
+                             "with --program=dynamo --gossip-ms=1000");
+        return REDIS_HANDLED;
     }
     if (!read_number(command->words[1], &node) ||
         (command->count == 3 && !read_number(command->words[2], &weight))) {
-        resp_error(answer, "ERR nodes and weights are numbers");
-        return REDIS_ANSWERED;
+        resp_error(response,
+                   "ERR node and weight must be non-negative integers");
+        return REDIS_HANDLED;
     }
     *request = (struct request){.kind = kind, .node = node, .weight = weight};
-    return REDIS_ASK;
+    return REDIS_REQUEST;
 }
 
 /* ---- Dispatch ---- */
 
 /* Truncates a word and replaces its unprintable characters, so that it is safe
  * to quote in an error. */
-static const char *shown(struct slice word, char room[40])
+static const char *printable(struct slice word, char scratch[40])
 {
     size_t size = word.size < 32 ? word.size : 32;
 
     for (size_t i = 0; i < size; i++)
-        room[i] =
+        scratch[i] =
             word.data[i] > ' ' && word.data[i] < 127 ? (char)word.data[i] : '?';
-    room[size] = '\0';
-    return room;
+    scratch[size] = '\0';
+    return scratch;
 }
 
 enum word {
@@ -230,20 +233,19 @@ enum word {
 static const struct {
     const char *name;
     enum word word;
-    size_t least, most;
+    size_t min, max;
     size_t key, value;
     const char *usage;
 } commands[] = {
     {"GET", WORD_GET, 2, 2, 1, 0, "GET key"},
-    {"SET", WORD_SET, 3, 3, 1, 2, "SET key value, without options"},
+    {"SET", WORD_SET, 3, 3, 1, 2, "SET key value (options are not supported)"},
     {"DYN.GET", WORD_DYN_GET, 2, 2, 1, 0, "DYN.GET key"},
     {"DYN.PUT", WORD_DYN_PUT, 4, 4, 1, 3, "DYN.PUT key context value"},
     {"DYN.HELD", WORD_DYN_HELD, 2, 2, 1, 0, "DYN.HELD key"},
     {"DYN.STATUS", WORD_DYN_STATUS, 1, 1, 0, 0, "DYN.STATUS"},
-    {"DYN.JOIN", WORD_DYN_JOIN, 2, 3, 0, 0,
-     "DYN.JOIN node, or DYN.JOIN node weight"},
+    {"DYN.JOIN", WORD_DYN_JOIN, 2, 3, 0, 0, "DYN.JOIN node [weight]"},
     {"DYN.LEAVE", WORD_DYN_LEAVE, 2, 2, 0, 0, "DYN.LEAVE node"},
-    {"PING", WORD_PING, 1, 2, 0, 0, "PING, or PING text"},
+    {"PING", WORD_PING, 1, 2, 0, 0, "PING [text]"},
     {"ECHO", WORD_ECHO, 2, 2, 0, 0, "ECHO text"},
     {"INFO", WORD_INFO, 1, COMMAND_WORDS_MAX, 0, 0, "INFO"},
     {"COMMAND", WORD_COMMAND, 1, COMMAND_WORDS_MAX, 0, 0, "COMMAND"},
@@ -261,191 +263,189 @@ static const struct {
 
 enum { COMMANDS = sizeof commands / sizeof commands[0] };
 
-static void refuse_unknown(struct slice word, struct buffer *answer)
+static void reject_unknown(struct slice word, struct buffer *response)
 {
-    char room[40];
+    char scratch[40];
 
-    buffer_print(answer,
-                 "-ERR unknown command '%s'; there are GET, SET, DYN.GET, "
-                 "DYN.PUT, DYN.HELD, DYN.STATUS, DYN.JOIN, DYN.LEAVE, PING, "
-                 "ECHO, INFO and "
-                 "QUIT\r\n",
-                 shown(word, room));
+    buffer_print(response,
+                 "-ERR unknown command '%s'; supported commands are GET, "
+                 "SET, DYN.GET, DYN.PUT, DYN.HELD, DYN.STATUS, DYN.JOIN, "
+                 "DYN.LEAVE, PING, ECHO, INFO and QUIT\r\n",
+                 printable(word, scratch));
 }
 
 static enum redis_outcome run(enum word word, const struct command *command,
-                              const struct redis_about *about,
+                              const struct node_info *info,
                               struct redis_session *session,
-                              struct buffer *answer, struct buffer *room,
-                              struct request *request, enum answer_form *form)
+                              struct buffer *response, struct buffer *scratch,
+                              struct request *request, enum response_form *form)
 {
     const struct slice *words = command->words;
 
     switch (word) {
     case WORD_GET:
-        *form = ANSWER_VALUE;
-        return ask_get(command, request);
+        *form = RESPONSE_VALUE;
+        return build_get(command, request);
     case WORD_DYN_GET:
-        *form = ANSWER_VALUES;
-        return ask_get(command, request);
+        *form = RESPONSE_VALUES;
+        return build_get(command, request);
     case WORD_DYN_HELD:
-        *form = ANSWER_HELD;
-        return ask_held(command, about, answer, request);
+        *form = RESPONSE_HELD;
+        return build_held(command, info, response, request);
     case WORD_DYN_STATUS:
-        *form = ANSWER_STATUS;
-        return ask_status(about, answer, request);
+        *form = RESPONSE_STATUS;
+        return build_status(info, response, request);
     case WORD_SET:
-        *form = ANSWER_WRITTEN;
-        return ask_set(command, about, answer, room, request, form);
+        *form = RESPONSE_WRITTEN;
+        return build_set(command, info, response, scratch, request, form);
     case WORD_DYN_PUT:
-        *form = ANSWER_WRITTEN;
-        return ask_put(words[1], words[2], words[3], answer, room, request);
+        *form = RESPONSE_WRITTEN;
+        return build_put(words[1], words[2], words[3], response, scratch,
+                         request);
     case WORD_DYN_JOIN:
-        *form = ANSWER_WRITTEN;
-        return ask_membership(command, about, REQUEST_JOIN, answer, request);
+        *form = RESPONSE_WRITTEN;
+        return build_membership(command, info, REQUEST_JOIN, response, request);
     case WORD_DYN_LEAVE:
-        *form = ANSWER_WRITTEN;
-        return ask_membership(command, about, REQUEST_LEAVE, answer, request);
+        *form = RESPONSE_WRITTEN;
+        return build_membership(command, info, REQUEST_LEAVE, response,
+                                request);
     case WORD_PING:
-        answer_ping(command, answer);
+        handle_ping(command, response);
         break;
     case WORD_ECHO:
-        resp_bulk(answer, words[1]);
+        resp_bulk(response, words[1]);
         break;
     case WORD_INFO:
-        answer_info(about, session, answer);
+        handle_info(info, session, response);
         break;
     case WORD_COMMAND:
-        answer_command(command, session, answer);
+        handle_command(command, session, response);
         break;
     case WORD_CONFIG:
-        answer_config(command, session, answer);
+        handle_config(command, session, response);
         break;
     case WORD_SELECT:
-        answer_select(command, answer);
+        handle_select(command, response);
         break;
     case WORD_CLIENT:
-        answer_client(command, session, answer);
+        handle_client(command, session, response);
         break;
     case WORD_HELLO:
-        answer_hello(command, session, answer);
+        handle_hello(command, session, response);
         break;
     case WORD_AUTH:
-        answer_auth(command, answer);
+        handle_auth(command, response);
         break;
     case WORD_UNWATCH:
-        resp_ok(answer);
+        resp_ok(response);
         break;
     case WORD_RESET:
-        answer_reset(session, answer);
+        handle_reset(session, response);
         break;
     case WORD_QUIT:
-        resp_ok(answer);
+        resp_ok(response);
         return REDIS_QUIT;
     case WORD_DEL:
-        resp_error(answer, "ERR Dynamo has get and put alone, and nothing is "
-                           "deleted; SET an empty value instead");
+        resp_error(response, "ERR Dynamo supports only get and put, and cannot "
+                             "delete keys; SET an empty value instead");
         break;
-    /* INCR is the first unsupported command that redis-benchmark sends. It
-     * prints this error and exits. */
     case WORD_INCR:
-        resp_error(answer, "ERR unknown command 'INCR'; Dynamo has get and put "
-                           "alone, which redis-benchmark measures with -t "
-                           "ping,set,get");
+        /* INCR is the first unsupported command that redis-benchmark sends, so
+         * this is the error that its users see. */
+        resp_error(response,
+                   "ERR unknown command 'INCR'; Dynamo supports only get and "
+                   "put, so run redis-benchmark with -t ping,set,get");
         break;
     }
-    return REDIS_ANSWERED;
+    return REDIS_HANDLED;
 }
 
-enum redis_outcome redis_command(const struct command *command,
-                                 const struct redis_about *about,
-                                 struct redis_session *session,
-                                 struct buffer *answer, struct buffer *room,
-                                 struct request *request,
-                                 enum answer_form *form)
+enum redis_outcome
+redis_command(const struct command *command, const struct node_info *info,
+              struct redis_session *session, struct buffer *response,
+              struct buffer *scratch, struct request *request,
+              enum response_form *form)
 {
-    if (transaction_refuses(&session->refusing, command, answer))
-        return REDIS_ANSWERED;
+    if (transaction_reject(&session->in_multi, command, response))
+        return REDIS_HANDLED;
     for (size_t i = 0; i < COMMANDS; i++) {
         if (!command_word_is(command, 0, commands[i].name))
             continue;
-        if (command->count < commands[i].least ||
-            command->count > commands[i].most) {
-            buffer_print(answer,
-                         "-ERR wrong number of arguments; it is: %s\r\n",
+        if (command->count < commands[i].min ||
+            command->count > commands[i].max) {
+            buffer_print(response,
+                         "-ERR wrong number of arguments; usage: %s\r\n",
                          commands[i].usage);
-            return REDIS_ANSWERED;
+            return REDIS_HANDLED;
         }
-        if (!sizes_are_good(command, commands[i].key, commands[i].value,
-                            answer))
-            return REDIS_ANSWERED;
-        return run(commands[i].word, command, about, session, answer, room,
+        if (!check_sizes(command, commands[i].key, commands[i].value, response))
+            return REDIS_HANDLED;
+        return run(commands[i].word, command, info, session, response, scratch,
                    request, form);
     }
-    if (sizes_are_good(command, 0, 0, answer))
-        refuse_unknown(command->words[0], answer);
-    return REDIS_ANSWERED;
+    if (check_sizes(command, 0, 0, response))
+        reject_unknown(command->words[0], response);
+    return REDIS_HANDLED;
 }
 
 /* ---- Replies ---- */
 
 /* Writes a context in hexadecimal, so that users can copy and paste it in a
  * terminal. */
-static void write_context(struct buffer *answer, struct slice context)
+static void write_context(struct buffer *response, struct slice context)
 {
-    buffer_print(answer, "$%zu\r\n", 2 * context.size);
-    buffer_add_hex(answer, context);
-    buffer_add_text(answer, "\r\n");
+    buffer_print(response, "$%zu\r\n", 2 * context.size);
+    buffer_add_hex(response, context);
+    buffer_add_text(response, "\r\n");
 }
 
 /* Writes an error such as "UNAVAILABLE" followed by its description. Redis
  * clients treat the first word as the error type. */
-static void write_code(struct buffer *answer, int code)
+static void write_code(struct buffer *response, int code)
 {
     const char *name = dyn_error_name(code);
 
     if (strncmp(name, "DYN_E", 5) == 0)
         name += 5;
-    buffer_print(answer, "-%s %s\r\n", strcmp(name, "?") == 0 ? "ERR" : name,
+    buffer_print(response, "-%s %s\r\n", strcmp(name, "?") == 0 ? "ERR" : name,
                  dyn_error_text(code));
 }
 
-void redis_reply(struct buffer *answer, enum answer_form form, bool resp3,
+void redis_reply(struct buffer *response, enum response_form form, bool resp3,
                  const struct reply *reply)
 {
     if (reply->code != DYN_OK) {
-        write_code(answer, reply->code);
+        write_code(response, reply->code);
         return;
     }
     switch (form) {
-    case ANSWER_WRITTEN:
-        resp_ok(answer);
+    case RESPONSE_WRITTEN:
+        resp_ok(response);
         break;
-    case ANSWER_LATER: /* clients.c responds after the put */
+    case RESPONSE_DEFERRED: /* clients.c responds after the put */
         break;
-    case ANSWER_HELD:
-    case ANSWER_STATUS:
-        resp_bulk(answer, reply->values[0]);
+    case RESPONSE_HELD:
+    case RESPONSE_STATUS:
+        resp_bulk(response, reply->values[0]);
         break;
-    case ANSWER_VALUE:
+    case RESPONSE_VALUE:
         if (reply->count == 0)
-            resp_nil(answer, resp3);
+            resp_nil(response, resp3);
         else if (reply->count > 1)
-            buffer_print(answer,
-                         "-CONFLICT %zu versions of this key were written by "
-                         "clients that had not read each other's; DYN.GET "
-                         "reads them all, and DYN.PUT with its context "
-                         "replaces them\r\n",
+            buffer_print(response,
+                         "-CONFLICT %zu versions of this key are concurrent; "
+                         "read them with DYN.GET, then resolve them with "
+                         "DYN.PUT\r\n",
                          reply->count);
         else
-            resp_bulk(answer, reply->values[0]);
+            resp_bulk(response, reply->values[0]);
         break;
-    case ANSWER_VALUES:
-        resp_array(answer, 2);
-        write_context(answer, reply->context);
-        resp_array(answer, reply->count);
+    case RESPONSE_VALUES:
+        resp_array(response, 2);
+        write_context(response, reply->context);
+        resp_array(response, reply->count);
         for (size_t i = 0; i < reply->count; i++)
-            resp_bulk(answer, reply->values[i]);
+            resp_bulk(response, reply->values[i]);
         break;
     }
 }

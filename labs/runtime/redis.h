@@ -12,24 +12,24 @@
 #include <stdbool.h>
 
 /* Determines how the program's reply is formatted for the client. */
-enum answer_form {
-    ANSWER_VALUE,   /* GET: the value, nil, or an error if there are siblings */
-    ANSWER_VALUES,  /* DYN.GET: the context and an array of values */
-    ANSWER_WRITTEN, /* SET, DYN.PUT, DYN.JOIN, DYN.LEAVE: OK */
-    ANSWER_LATER,   /* SET that needs a get and then a put (sets.h) */
-    ANSWER_HELD,    /* DYN.HELD: this replica's encoded versions */
-    ANSWER_STATUS,  /* DYN.STATUS: the text of the "status" message */
+enum response_form {
+    RESPONSE_VALUE, /* GET: the value, nil, or an error if there are siblings */
+    RESPONSE_VALUES,   /* DYN.GET: the context and an array of values */
+    RESPONSE_WRITTEN,  /* SET, DYN.PUT, DYN.JOIN, DYN.LEAVE: OK */
+    RESPONSE_DEFERRED, /* SET that needs a get and then a put (sets.h) */
+    RESPONSE_HELD,     /* DYN.HELD: this replica's encoded versions */
+    RESPONSE_STATUS,   /* DYN.STATUS: the text of the "status" message */
 };
 
 enum redis_outcome {
-    REDIS_ANSWERED, /* the response has been written */
-    REDIS_ASK,      /* the request must be submitted to the program */
-    REDIS_QUIT,     /* send the response, then close the connection */
+    REDIS_HANDLED, /* the response has been written */
+    REDIS_REQUEST, /* the request must be submitted to the program */
+    REDIS_QUIT,    /* send the response, then close the connection */
 };
 
 /* Information about the node, for INFO and for capability checks. The pointers
  * are not owned. */
-struct redis_about {
+struct node_info {
     node_id node;
     const char *program;
     bool contexts;   /* puts carry contexts */
@@ -44,7 +44,7 @@ struct redis_about {
 struct redis_session {
     uint64_t number; /* CLIENT ID, unique within this process */
     bool resp3;      /* the client selected RESP3 */
-    bool refusing;   /* after MULTI; see redis_transaction.h */
+    bool in_multi;   /* after MULTI; see redis_transaction.h */
     char name[256];  /* set by CLIENT SETNAME, truncated if too long */
 };
 
@@ -53,16 +53,15 @@ struct redis_session {
  * slices point into `command` and `scratch`. For RESPONSE_DEFERRED the request
  * is a get, and the caller must then put the command's third word with the
  * returned context. */
-enum redis_outcome redis_command(const struct command *command,
-                                 const struct redis_about *about,
-                                 struct redis_session *session,
-                                 struct buffer *answer, struct buffer *room,
-                                 struct request *request,
-                                 enum answer_form *form);
+enum redis_outcome
+redis_command(const struct command *command, const struct node_info *info,
+              struct redis_session *session, struct buffer *response,
+              struct buffer *scratch, struct request *request,
+              enum response_form *form);
 
 /* Formats the program's reply. `resp3` is the protocol version that was in
  * effect when the command arrived. */
-void redis_reply(struct buffer *answer, enum answer_form form, bool resp3,
+void redis_reply(struct buffer *response, enum response_form form, bool resp3,
                  const struct reply *reply);
 
 #endif

@@ -38,7 +38,7 @@ static uint8_t escaped(struct slice *line)
     return letter;
 }
 
-int command_line_word(struct slice *line, uint8_t *room, size_t *size)
+int command_line_word(struct slice *line, uint8_t *buf, size_t *size)
 {
     uint8_t quote = 0, letter;
 
@@ -58,12 +58,12 @@ int command_line_word(struct slice *line, uint8_t *room, size_t *size)
                 return DYN_ECORRUPT;
             return DYN_OK;
         } else if (quote == '"' && letter == '\\' && line->size > 0) {
-            room[(*size)++] = escaped(line);
+            buf[(*size)++] = escaped(line);
         } else if (quote == '\'' && letter == '\\' && line->size > 0 &&
                    *line->data == '\'') {
-            room[(*size)++] = next(line);
+            buf[(*size)++] = next(line);
         } else {
-            room[(*size)++] = letter;
+            buf[(*size)++] = letter;
         }
     }
     return quote == 0 ? DYN_OK : DYN_ECORRUPT;

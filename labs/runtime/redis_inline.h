@@ -14,6 +14,6 @@
  * Writes the word to `buf`, which must be as large as the line, and its length
  * to *size. Returns DYN_OK, DYN_ENOENT if no words remain, or DYN_ECORRUPT if a
  * quote is unterminated or closes in the middle of a word. */
-int command_line_word(struct slice *line, uint8_t *room, size_t *size);
+int command_line_word(struct slice *line, uint8_t *buf, size_t *size);
 
 #endif

@@ -6,12 +6,12 @@
 #include <inttypes.h>
 #include <unistd.h>
 
-void answer_ping(const struct command *command, struct buffer *answer)
+void handle_ping(const struct command *command, struct buffer *response)
 {
     if (command->count == 2)
-        resp_bulk(answer, command->words[1]);
+        resp_bulk(response, command->words[1]);
     else
-        buffer_add_text(answer, "+PONG\r\n");
+        buffer_add_text(response, "+PONG\r\n");
 }
 
 /* Prints latency statistics in microseconds, measured from the submission of a
@@ -21,21 +21,22 @@ static void print_latency(struct buffer *text, const char *what,
 {
     static const struct {
         const char *name;
-        uint32_t share;
-    } shown[] = {
+        uint32_t per_million;
+    } percentiles[] = {
         {"p50", 500000}, {"p95", 950000}, {"p99", 990000}, {"p99.9", 999000}};
 
     buffer_print(text, "%ss:%" PRIu64 "\r\n", what, latency->count);
-    for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++)
-        buffer_print(text, "%s_us_%s:%" PRIu64 "\r\n", what, shown[i].name,
-                     latency_percentile(latency, shown[i].share));
-    buffer_print(text, "%s_us_most:%" PRIu64 "\r\n", what, latency->most_us);
+    for (size_t i = 0; i < sizeof percentiles / sizeof percentiles[0]; i++)
+        buffer_print(text, "%s_us_%s:%" PRIu64 "\r\n", what,
+                     percentiles[i].name,
+                     latency_percentile(latency, percentiles[i].per_million));
+    buffer_print(text, "%s_us_most:%" PRIu64 "\r\n", what, latency->max_us);
 }
 
 /* Client libraries check the fields of the Server section before they use a
  * connection. */
-void answer_info(const struct redis_about *about,
-                 const struct redis_session *session, struct buffer *answer)
+void handle_info(const struct node_info *info,
+                 const struct redis_session *session, struct buffer *response)
 {
     struct buffer text = {0};
 
@@ -43,18 +44,19 @@ void answer_info(const struct redis_about *about,
                            "redis_mode:standalone\r\nrole:master\r\n"
                            "loading:0\r\n\r\n");
     buffer_print(&text, "# Node\r\nnode_id:%" PRIu32 "\r\nprogram:%s\r\n",
-                 about->node, about->program);
+                 info->node, info->program);
     buffer_print(&text, "process_id:%ld\r\npeer_port:%u\r\nclient_port:%u\r\n",
-                 (long)getpid(), about->peer_port, about->client_port);
+                 (long)getpid(), info->peer_port, info->client_port);
     buffer_add_text(&text, "\r\n# Counts\r\n");
 #define NODE_COUNT(name, meaning)                                              \
-    buffer_print(&text, "%s:%" PRIu64 "\r\n", #name, about->counts->name);
+    buffer_print(&text, "%s:%" PRIu64 "\r\n", #name, info->counts->name);
     NODE_COUNTS(NODE_COUNT)
 #undef NODE_COUNT
     buffer_add_text(&text, "\r\n# Latency\r\n");
-    print_latency(&text, "get", about->gets);
-    print_latency(&text, "put", about->puts);
-    resp_page(answer, session->resp3, (struct slice){text.data, text.size});
+    print_latency(&text, "get", info->gets);
+    print_latency(&text, "put", info->puts);
+    resp_verbatim(response, session->resp3,
+                  (struct slice){text.data, text.size});
     buffer_free(&text);
 }
 
@@ -66,7 +68,7 @@ static const struct {
 
 enum { SETTINGS = sizeof settings / sizeof settings[0] };
 
-static bool asks_for(const struct command *command, const char *name)
+static bool is_requested(const struct command *command, const char *name)
 {
     for (size_t i = 2; i < command->count; i++)
         if (command_word_is(command, i, name) ||
@@ -75,43 +77,44 @@ static bool asks_for(const struct command *command, const char *name)
     return false;
 }
 
-void answer_config(const struct command *command,
-                   const struct redis_session *session, struct buffer *answer)
+void handle_config(const struct command *command,
+                   const struct redis_session *session, struct buffer *response)
 {
     size_t count = 0;
 
     if (!command_word_is(command, 1, "GET") || command->count < 3) {
-        resp_error(answer, "ERR CONFIG can only GET; a node is configured by "
-                           "its command line");
+        resp_error(response, "ERR only CONFIG GET is supported; configure the "
+                             "node on its command line");
         return;
     }
     for (size_t i = 0; i < SETTINGS; i++)
-        count += asks_for(command, settings[i].name);
-    resp_map(answer, session->resp3, count);
+        count += is_requested(command, settings[i].name);
+    resp_map(response, session->resp3, count);
     for (size_t i = 0; i < SETTINGS; i++) {
-        if (!asks_for(command, settings[i].name))
+        if (!is_requested(command, settings[i].name))
             continue;
-        resp_text(answer, settings[i].name);
-        resp_text(answer, settings[i].value);
+        resp_text(response, settings[i].name);
+        resp_text(response, settings[i].value);
     }
 }
 
-void answer_select(const struct command *command, struct buffer *answer)
+void handle_select(const struct command *command, struct buffer *response)
 {
     if (command_word_is(command, 1, "0"))
-        resp_ok(answer);
+        resp_ok(response);
     else
-        resp_error(answer, "ERR there is one database, number 0");
+        resp_error(response, "ERR only database 0 exists");
 }
 
 /* Returns an empty command table, which clients accept. */
-void answer_command(const struct command *command,
-                    const struct redis_session *session, struct buffer *answer)
+void handle_command(const struct command *command,
+                    const struct redis_session *session,
+                    struct buffer *response)
 {
     if (command_word_is(command, 1, "COUNT"))
-        resp_number(answer, 0);
+        resp_number(response, 0);
     else if (command_word_is(command, 1, "DOCS"))
-        resp_map(answer, session->resp3, 0);
+        resp_map(response, session->resp3, 0);
     else
-        resp_array(answer, 0);
+        resp_array(response, 0);
 }

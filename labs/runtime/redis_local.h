@@ -5,13 +5,15 @@
 
 #include "runtime/redis.h"
 
-void answer_ping(const struct command *command, struct buffer *answer);
-void answer_info(const struct redis_about *about,
-                 const struct redis_session *session, struct buffer *answer);
-void answer_config(const struct command *command,
-                   const struct redis_session *session, struct buffer *answer);
-void answer_select(const struct command *command, struct buffer *answer);
-void answer_command(const struct command *command,
-                    const struct redis_session *session, struct buffer *answer);
+void handle_ping(const struct command *command, struct buffer *response);
+void handle_info(const struct node_info *info,
+                 const struct redis_session *session, struct buffer *response);
+void handle_config(const struct command *command,
+                   const struct redis_session *session,
+                   struct buffer *response);
+void handle_select(const struct command *command, struct buffer *response);
+void handle_command(const struct command *command,
+                    const struct redis_session *session,
+                    struct buffer *response);
 
 #endif

@@ -14,13 +14,13 @@
 #include <strings.h>
 
 enum {
-    DIGITS_MAX = 18,           /* in a count or a length */
-    WORDS_ASKED_MAX = 1 << 20, /* Redis's own limit */
+    DIGITS_MAX = 18,            /* in a count or a length */
+    ARRAY_LENGTH_MAX = 1 << 20, /* Redis's own limit */
     LETTER_CASE = 'a' ^ 'A',
 };
 
 /* The parser's state, named after the input that it expects next. */
-enum place {
+enum state {
     AT_COMMAND,   /* "*3\r\n", or an inline command */
     AT_WORD,      /* "$5\r\n" */
     IN_WORD,      /* the bytes of a bulk string */
@@ -29,10 +29,11 @@ enum place {
 };
 
 struct command_reader {
-    struct buffer arrived;
-    size_t taken; /* bytes of `input` already parsed */
-    enum place place;
-    uint64_t words_left, word_left; /* words left in the command */
+    struct buffer input;
+    size_t consumed; /* bytes of `input` already parsed */
+    enum state state;
+    uint64_t words_left;     /* in the current command */
+    uint64_t bytes_left;     /* in the current word */
     bool keeping;            /* false if the current word is being discarded */
     struct command *command; /* the command being parsed */
     struct command *spare;   /* a command to reuse, or NULL */
@@ -41,11 +42,11 @@ struct command_reader {
 
 /* The result of one parsing step. */
 enum progress {
-    GOES_ON,
-    NEEDS_MORE, /* more input is required */
-    IS_WHOLE,   /* a command is complete */
-    IS_WRONG,
-    HAS_NO_MEMORY,
+    PARSE_CONTINUE,
+    PARSE_NEED_INPUT, /* more input is required */
+    PARSE_DONE,       /* a command is complete */
+    PARSE_ERROR,
+    PARSE_NO_MEMORY,
 };
 
 void command_free(struct command *command)
@@ -67,17 +68,17 @@ void command_reader_close(struct command_reader *reader)
         return;
     command_free(reader->command);
     command_free(reader->spare);
-    buffer_free(&reader->arrived);
+    buffer_free(&reader->input);
     free(reader);
 }
 
 int command_reader_feed(struct command_reader *reader, struct slice bytes)
 {
-    if (reader->taken > 0)
-        buffer_take(&reader->arrived, reader->taken);
-    reader->taken = 0;
-    return buffer_add(&reader->arrived, bytes.data, bytes.size) ? DYN_OK
-                                                                : DYN_ENOMEM;
+    if (reader->consumed > 0)
+        buffer_consume(&reader->input, reader->consumed);
+    reader->consumed = 0;
+    return buffer_add(&reader->input, bytes.data, bytes.size) ? DYN_OK
+                                                              : DYN_ENOMEM;
 }
 
 void command_reader_reuse(struct command_reader *reader,
@@ -93,8 +94,8 @@ void command_reader_reuse(struct command_reader *reader,
 
 static struct slice rest(const struct command_reader *reader)
 {
-    return (struct slice){reader->arrived.data + reader->taken,
-                          reader->arrived.size - reader->taken};
+    return (struct slice){reader->input.data + reader->consumed,
+                          reader->input.size - reader->consumed};
 }
 
 static enum progress begin(struct command_reader *reader)
@@ -106,9 +107,9 @@ static enum progress begin(struct command_reader *reader)
     /* Allocate the buffer now so that even empty words have a non-NULL
      * pointer. */
     if (reader->command == NULL ||
-        buffer_room(&reader->command->bytes, 1) == NULL)
-        return HAS_NO_MEMORY;
-    return GOES_ON;
+        buffer_reserve(&reader->command->bytes, 1) == NULL)
+        return PARSE_NO_MEMORY;
+    return PARSE_CONTINUE;
 }
 
 static void begin_word(struct command_reader *reader, size_t size)
@@ -131,18 +132,19 @@ static enum progress finish(struct command_reader *reader)
 {
     struct command *command = reader->command;
 
-    reader->place = AT_COMMAND;
+    reader->state = AT_COMMAND;
     for (size_t i = 0; i < command->count; i++)
         if (command->words[i].data != NULL)
             command->words[i].data = command->bytes.data + reader->starts[i];
-    return IS_WHOLE;
+    return PARSE_DONE;
 }
 
 /* ---- Arrays of bulk strings ---- */
 
 /* Parses a line such as "*3\r\n". The caller has already checked the first
  * character. */
-static enum progress take_number(struct command_reader *reader, int64_t *number)
+static enum progress parse_number(struct command_reader *reader,
+                                  int64_t *number)
 {
     const struct slice line = rest(reader);
     const bool minus = line.size > 1 && line.data[1] == '-';
@@ -156,81 +158,82 @@ static enum progress take_number(struct command_reader *reader, int64_t *number)
         *number = 10 * *number + (line.data[at] - '0');
     }
     if (at + 2 > line.size && (at == line.size || line.data[at] == '\r'))
-        return NEEDS_MORE;
+        return PARSE_NEED_INPUT;
     if (at == start || line.data[at] != '\r' || line.data[at + 1] != '\n')
-        return IS_WRONG;
+        return PARSE_ERROR;
     if (minus)
         *number = -*number;
-    reader->taken += at + 2;
-    return GOES_ON;
+    reader->consumed += at + 2;
+    return PARSE_CONTINUE;
 }
 
-static enum progress take_count(struct command_reader *reader, const char **why)
+static enum progress parse_count(struct command_reader *reader,
+                                 const char **why)
 {
     int64_t count;
-    enum progress progress = take_number(reader, &count);
+    enum progress progress = parse_number(reader, &count);
 
-    *why = "Protocol error: '*' and a number begin a command, at most "
-           "1048576";
-    if (progress != GOES_ON)
+    *why = "Protocol error: expected '*' followed by an argument count of at "
+           "most 1048576";
+    if (progress != PARSE_CONTINUE)
         return progress;
-    if (count > WORDS_ASKED_MAX)
-        return IS_WRONG;
+    if (count > ARRAY_LENGTH_MAX)
+        return PARSE_ERROR;
     if (count <= 0)
-        return GOES_ON; /* ignore an empty array, as Redis does */
+        return PARSE_CONTINUE; /* ignore an empty array, as Redis does */
     reader->words_left = (uint64_t)count;
-    reader->place = AT_WORD;
+    reader->state = AT_WORD;
     return begin(reader);
 }
 
-static enum progress take_length(struct command_reader *reader,
-                                 const char **why)
+static enum progress parse_length(struct command_reader *reader,
+                                  const char **why)
 {
     int64_t length;
-    enum progress progress = IS_WRONG;
+    enum progress progress = PARSE_ERROR;
 
-    *why = "Protocol error: '$' and its length begin each word of a command";
+    *why = "Protocol error: expected '$' followed by the length of an argument";
     if (*rest(reader).data == '$')
-        progress = take_number(reader, &length);
-    if (progress != GOES_ON)
+        progress = parse_number(reader, &length);
+    if (progress != PARSE_CONTINUE)
         return progress;
     if (length < 0)
-        return IS_WRONG;
-    reader->word_left = (uint64_t)length;
-    reader->place = IN_WORD;
+        return PARSE_ERROR;
+    reader->bytes_left = (uint64_t)length;
+    reader->state = IN_WORD;
     begin_word(reader, (size_t)length);
-    return GOES_ON;
+    return PARSE_CONTINUE;
 }
 
-static enum progress take_bytes(struct command_reader *reader)
+static enum progress parse_bytes(struct command_reader *reader)
 {
-    const struct slice there = rest(reader);
+    const struct slice unread = rest(reader);
     const size_t size =
-        there.size < reader->word_left ? there.size : reader->word_left;
+        unread.size < reader->bytes_left ? unread.size : reader->bytes_left;
 
     if (reader->keeping &&
-        !buffer_add(&reader->command->bytes, there.data, size))
-        return HAS_NO_MEMORY;
-    reader->taken += size;
-    reader->word_left -= size;
-    if (reader->word_left == 0)
-        reader->place = AT_WORD_END;
-    return GOES_ON;
+        !buffer_add(&reader->command->bytes, unread.data, size))
+        return PARSE_NO_MEMORY;
+    reader->consumed += size;
+    reader->bytes_left -= size;
+    if (reader->bytes_left == 0)
+        reader->state = AT_WORD_END;
+    return PARSE_CONTINUE;
 }
 
-static enum progress take_word_end(struct command_reader *reader,
-                                   const char **why)
+static enum progress parse_word_end(struct command_reader *reader,
+                                    const char **why)
 {
-    const struct slice there = rest(reader);
+    const struct slice unread = rest(reader);
 
-    *why = "Protocol error: a word of a command is longer than it says";
-    if (there.data[0] != '\r' || (there.size > 1 && there.data[1] != '\n'))
-        return IS_WRONG;
-    if (there.size < 2)
-        return NEEDS_MORE;
-    reader->taken += 2;
-    reader->place = AT_WORD;
-    return --reader->words_left == 0 ? finish(reader) : GOES_ON;
+    *why = "Protocol error: an argument is longer than its declared length";
+    if (unread.data[0] != '\r' || (unread.size > 1 && unread.data[1] != '\n'))
+        return PARSE_ERROR;
+    if (unread.size < 2)
+        return PARSE_NEED_INPUT;
+    reader->consumed += 2;
+    reader->state = AT_WORD;
+    return --reader->words_left == 0 ? finish(reader) : PARSE_CONTINUE;
 }
 
 /* ---- Inline commands ---- */
@@ -239,25 +242,25 @@ static enum progress split(struct command_reader *reader, struct slice line,
                            const char **why)
 {
     struct command *command = reader->command;
-    uint8_t *room = buffer_room(&command->bytes, line.size + 1);
+    uint8_t *buf = buffer_reserve(&command->bytes, line.size + 1);
     size_t size;
     int rv;
 
-    if (room == NULL)
-        return HAS_NO_MEMORY;
-    while ((rv = command_line_word(&line, room, &size)) == DYN_OK) {
+    if (buf == NULL)
+        return PARSE_NO_MEMORY;
+    while ((rv = command_line_word(&line, buf, &size)) == DYN_OK) {
         begin_word(reader, size);
         command->bytes.size += size;
-        room += size;
+        buf += size;
     }
     *why = "Protocol error: unbalanced quotes in a command";
     if (rv == DYN_ECORRUPT)
-        return IS_WRONG;
+        return PARSE_ERROR;
     if (command->count > 0)
         return finish(reader);
     command_reader_reuse(reader, command); /* ignore an empty line */
     reader->command = NULL;
-    return GOES_ON;
+    return PARSE_CONTINUE;
 }
 
 /* Detects an HTTP request. A web page can make a browser send one to this port,
@@ -268,61 +271,64 @@ static bool is_http(const struct command *command)
            command_word_is(command, 0, "Host:");
 }
 
-static enum progress take_line(struct command_reader *reader, const char **why)
+static enum progress parse_line(struct command_reader *reader, const char **why)
 {
-    const struct slice there = rest(reader);
-    const uint8_t *end = memchr(there.data, '\n', there.size);
+    const struct slice unread = rest(reader);
+    const uint8_t *end = memchr(unread.data, '\n', unread.size);
     enum progress progress;
 
-    if (end == NULL && there.size <= COMMAND_SIZE_MAX)
-        return NEEDS_MORE;
+    if (end == NULL && unread.size <= COMMAND_SIZE_MAX)
+        return PARSE_NEED_INPUT;
     progress = begin(reader);
-    if (progress != GOES_ON)
+    if (progress != PARSE_CONTINUE)
         return progress;
     if (end == NULL) {
         begin_word(reader, SIZE_MAX); /* marks the command as too long */
-        reader->place = IN_LONG_LINE;
-        return GOES_ON;
+        reader->state = IN_LONG_LINE;
+        return PARSE_CONTINUE;
     }
-    reader->taken += (size_t)(end - there.data) + 1;
-    progress = split(reader, (struct slice){there.data, end - there.data}, why);
-    if (progress != IS_WHOLE || !is_http(reader->command))
+    reader->consumed += (size_t)(end - unread.data) + 1;
+    progress =
+        split(reader, (struct slice){unread.data, end - unread.data}, why);
+    if (progress != PARSE_DONE || !is_http(reader->command))
         return progress;
-    *why = "Protocol error: this port speaks the Redis protocol, and not HTTP";
-    return IS_WRONG;
+    *why = "Protocol error: this port speaks the Redis protocol, not HTTP";
+    return PARSE_ERROR;
 }
 
-static enum progress take_long_line(struct command_reader *reader)
+static enum progress skip_long_line(struct command_reader *reader)
 {
-    const struct slice there = rest(reader);
-    const uint8_t *end = memchr(there.data, '\n', there.size);
+    const struct slice unread = rest(reader);
+    const uint8_t *end = memchr(unread.data, '\n', unread.size);
 
-    reader->taken += end != NULL ? (size_t)(end - there.data) + 1 : there.size;
-    return end != NULL ? finish(reader) : NEEDS_MORE;
+    reader->consumed +=
+        end != NULL ? (size_t)(end - unread.data) + 1 : unread.size;
+    return end != NULL ? finish(reader) : PARSE_NEED_INPUT;
 }
 
 /* ---- The reader ---- */
 
-static enum progress take(struct command_reader *reader, const char **why)
+static enum progress parse_step(struct command_reader *reader, const char **why)
 {
-    const struct slice there = rest(reader);
+    const struct slice unread = rest(reader);
 
-    if (there.size == 0 && (reader->place != IN_WORD || reader->word_left > 0))
-        return NEEDS_MORE;
-    switch (reader->place) {
+    if (unread.size == 0 &&
+        (reader->state != IN_WORD || reader->bytes_left > 0))
+        return PARSE_NEED_INPUT;
+    switch (reader->state) {
     case AT_COMMAND:
-        return *there.data == '*' ? take_count(reader, why)
-                                  : take_line(reader, why);
+        return *unread.data == '*' ? parse_count(reader, why)
+                                   : parse_line(reader, why);
     case AT_WORD:
-        return take_length(reader, why);
+        return parse_length(reader, why);
     case IN_WORD:
-        return take_bytes(reader);
+        return parse_bytes(reader);
     case AT_WORD_END:
-        return take_word_end(reader, why);
+        return parse_word_end(reader, why);
     case IN_LONG_LINE:
-        return take_long_line(reader);
+        return skip_long_line(reader);
     }
-    return IS_WRONG;
+    return PARSE_ERROR;
 }
 
 int command_reader_next(struct command_reader *reader, struct command **command,
@@ -332,15 +338,15 @@ int command_reader_next(struct command_reader *reader, struct command **command,
 
     *command = NULL;
     do
-        progress = take(reader, why);
-    while (progress == GOES_ON);
-    if (progress == IS_WRONG)
+        progress = parse_step(reader, why);
+    while (progress == PARSE_CONTINUE);
+    if (progress == PARSE_ERROR)
         return DYN_ECORRUPT;
-    if (progress == HAS_NO_MEMORY) {
-        *why = "there is no memory for the command";
+    if (progress == PARSE_NO_MEMORY) {
+        *why = "out of memory while reading the command";
         return DYN_ENOMEM;
     }
-    if (progress == IS_WHOLE) {
+    if (progress == PARSE_DONE) {
         *command = reader->command;
         reader->command = NULL;
     }

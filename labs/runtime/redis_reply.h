@@ -8,22 +8,22 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-void resp_bulk(struct buffer *answer, struct slice bytes);
-void resp_text(struct buffer *answer, const char *text);
-void resp_number(struct buffer *answer, long long number);
-void resp_ok(struct buffer *answer);
+void resp_bulk(struct buffer *response, struct slice bytes);
+void resp_text(struct buffer *response, const char *text);
+void resp_number(struct buffer *response, long long number);
+void resp_ok(struct buffer *response);
 
 /* Writes an array header. The caller then writes `count` elements. */
-void resp_array(struct buffer *answer, size_t count);
+void resp_array(struct buffer *response, size_t count);
 
 /* The next three types are encoded differently in RESP2 and RESP3. */
-void resp_nil(struct buffer *answer, bool resp3);
+void resp_nil(struct buffer *response, bool resp3);
 /* Writes a map header. The caller then writes `count` key-value pairs. */
-void resp_map(struct buffer *answer, bool resp3, size_t count);
+void resp_map(struct buffer *response, bool resp3, size_t count);
 /* Writes human-readable text, as a verbatim string in RESP3. */
-void resp_page(struct buffer *answer, bool resp3, struct slice text);
+void resp_verbatim(struct buffer *response, bool resp3, struct slice text);
 
 /* Writes "-text\r\n". Clients treat the first word as the error type. */
-void resp_error(struct buffer *answer, const char *text);
+void resp_error(struct buffer *response, const char *text);
 
 #endif

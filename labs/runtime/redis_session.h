@@ -4,11 +4,11 @@
 
 #include "runtime/redis.h"
 
-void answer_hello(const struct command *command, struct redis_session *session,
-                  struct buffer *answer);
-void answer_auth(const struct command *command, struct buffer *answer);
-void answer_client(const struct command *command, struct redis_session *session,
-                   struct buffer *answer);
-void answer_reset(struct redis_session *session, struct buffer *answer);
+void handle_hello(const struct command *command, struct redis_session *session,
+                  struct buffer *response);
+void handle_auth(const struct command *command, struct buffer *response);
+void handle_client(const struct command *command, struct redis_session *session,
+                   struct buffer *response);
+void handle_reset(struct redis_session *session, struct buffer *response);
 
 #endif

@@ -5,40 +5,41 @@
 
 #include "runtime/redis_reply.h"
 
-bool transaction_refuses(bool *refusing, const struct command *command,
-                         struct buffer *answer)
+bool transaction_reject(bool *in_multi, const struct command *command,
+                        struct buffer *response)
 {
-    const bool began = *refusing;
+    const bool began = *in_multi;
 
     if (command_word_is(command, 0, "MULTI")) {
-        *refusing = true;
-        resp_error(answer,
-                   "ERR there are no transactions here, and nothing is done "
-                   "until EXEC or DISCARD; send the commands without MULTI: "
-                   "redis-py does by pipeline(transaction=False), node-redis "
-                   "by execAsPipeline()");
+        *in_multi = true;
+        resp_error(response,
+                   "ERR transactions are not supported, and commands are "
+                   "rejected until EXEC or DISCARD; to pipeline without "
+                   "MULTI, use pipeline(transaction=False) in redis-py or "
+                   "execAsPipeline() in node-redis");
     } else if (command_word_is(command, 0, "WATCH")) {
-        resp_error(answer,
-                   "ERR there are no transactions here, and nothing to watch "
-                   "for; DYN.GET gives a context, and DYN.PUT with it replaces "
-                   "only what was read");
+        resp_error(response,
+                   "ERR WATCH is not supported; use DYN.GET to get a "
+                   "context, and DYN.PUT to replace only the versions that "
+                   "you read");
     } else if (command_word_is(command, 0, "EXEC")) {
-        *refusing = false;
-        resp_error(answer, began ? "EXECABORT nothing was done, as there are "
-                                   "no transactions here; send the commands "
-                                   "without MULTI and EXEC"
-                                 : "ERR EXEC without MULTI");
+        *in_multi = false;
+        resp_error(
+            response,
+            began ? "EXECABORT transactions are not supported, so nothing was "
+                    "executed; send the commands without MULTI and EXEC"
+                  : "ERR EXEC without MULTI");
     } else if (command_word_is(command, 0, "DISCARD")) {
-        *refusing = false;
+        *in_multi = false;
         if (began)
-            resp_ok(answer);
+            resp_ok(response);
         else
-            resp_error(answer, "ERR DISCARD without MULTI");
+            resp_error(response, "ERR DISCARD without MULTI");
     } else if (began && !command_word_is(command, 0, "RESET") &&
                !command_word_is(command, 0, "QUIT")) {
-        resp_error(answer,
-                   "ERR this was not done, as it follows MULTI and there are "
-                   "no transactions here; DISCARD ends that");
+        resp_error(response,
+                   "ERR command not executed, because transactions are not "
+                   "supported; send DISCARD to leave MULTI");
     } else {
         return false;
     }

@@ -10,7 +10,7 @@
 /* Writes a response and returns true if the command starts, ends or is part of
  * a transaction. *in_multi is per-connection state: initially false, and true
  * from MULTI until EXEC or DISCARD. */
-bool transaction_refuses(bool *refusing, const struct command *command,
-                         struct buffer *answer);
+bool transaction_reject(bool *in_multi, const struct command *command,
+                        struct buffer *response);
 
 #endif

@@ -47,20 +47,20 @@ static void on_stop(void *owner)
     uv_stop(runtime->loop);
 }
 
-static void on_gone(void *owner)
+static void on_parent_gone(void *owner)
 {
     (void)owner;
     _Exit(EX_OK);
 }
 
-static void report(struct runtime *runtime)
+static void report_ports(struct runtime *runtime)
 {
     char line[128];
 
     snprintf(line, sizeof line, "node %" PRIu32 " peer %u client %u\n",
-             runtime->about.node, runtime->about.peer_port,
-             runtime->about.client_port);
-    control_say(runtime->control, line);
+             runtime->info.node, runtime->info.peer_port,
+             runtime->info.client_port);
+    control_write(runtime->control, line);
 }
 
 /* ---- Opening ---- */
@@ -79,7 +79,7 @@ static int open_store(struct runtime *runtime)
                         options->store_bytes, &why);
     }
     if (rv != DYN_OK)
-        runtime_complain(runtime, "the store cannot be opened", why);
+        runtime_log_error(runtime, "cannot open the store", why);
     return rv;
 }
 
@@ -90,16 +90,17 @@ static int open_program(struct runtime *runtime)
     int rv;
 
     if (runtime->program == NULL) {
-        runtime_complain(
+        runtime_log_error(
             runtime, options->program,
-            "there is no such --program here; build dynamo-node with it");
+            "unknown --program; see --help for the available programs");
         return DYN_ENOENT;
     }
     if (seed == 0 && uv_random(NULL, NULL, &seed, sizeof seed, 0, NULL) != 0)
         seed = uv_hrtime();
     runtime->env = env_open(runtime->store, seed);
     if (runtime->env == NULL) {
-        runtime_complain(runtime, "the env", dyn_error_text(DYN_ENOMEM));
+        runtime_log_error(runtime, "cannot create the program's env",
+                          dyn_error_text(DYN_ENOMEM));
         return DYN_ENOMEM;
     }
     turn_begin(runtime);
@@ -107,7 +108,8 @@ static int open_program(struct runtime *runtime)
     trace_opened(runtime->trace, rv);
     if (rv != DYN_OK) {
         runtime->node = NULL;
-        runtime_complain(runtime, "the program's open", dyn_error_text(rv));
+        runtime_log_error(runtime, "the program failed to open",
+                          dyn_error_text(rv));
         return rv;
     }
     turn_finish(runtime);
@@ -128,10 +130,10 @@ static int open_inbox(struct runtime *runtime)
     };
     int rv;
 
-    runtime->about.peer_port = runtime->options->port;
-    rv = inbox_open(&runtime->inbox, &setup, &runtime->about.peer_port);
+    runtime->info.peer_port = runtime->options->port;
+    rv = inbox_open(&runtime->inbox, &setup, &runtime->info.peer_port);
     if (rv != 0)
-        runtime_complain(runtime, "the port for peers", uv_strerror(rv));
+        runtime_log_error(runtime, "cannot listen for peers", uv_strerror(rv));
     return rv == 0 ? DYN_OK : DYN_EIO;
 }
 
@@ -139,20 +141,21 @@ static int open_clients(struct runtime *runtime)
 {
     const struct clients_setup setup = {
         .loop = runtime->loop,
-        .about = &runtime->about,
+        .info = &runtime->info,
         .counts = &runtime->counts,
         .gets = &runtime->gets,
         .puts = &runtime->puts,
-        .asked = turn_request,
-        .asked_as_peer = turn_client_message,
+        .on_request = turn_request,
+        .on_message = turn_client_message,
         .owner = runtime,
     };
     int rv;
 
-    runtime->about.client_port = runtime->options->client_port;
-    rv = clients_open(&runtime->clients, &setup, &runtime->about.client_port);
+    runtime->info.client_port = runtime->options->client_port;
+    rv = clients_open(&runtime->clients, &setup, &runtime->info.client_port);
     if (rv != 0)
-        runtime_complain(runtime, "the port for clients", uv_strerror(rv));
+        runtime_log_error(runtime, "cannot listen for clients",
+                          uv_strerror(rv));
     return rv == 0 ? DYN_OK : DYN_EIO;
 }
 
@@ -164,15 +167,15 @@ static int open_control(struct runtime *runtime)
         .peer = on_peer,
         .clock = on_clock,
         .stop = on_stop,
-        .gone = on_gone,
+        .parent_gone = on_parent_gone,
         .owner = runtime,
     };
     int rv = control_open(&runtime->control, &setup);
 
     if (rv != 0)
-        runtime_complain(
+        runtime_log_error(
             runtime,
-            "the parent's channel must be a pipe, a socket or a terminal",
+            "the control channel must be a pipe, a socket or a terminal",
             uv_strerror(rv));
     return rv == 0 ? DYN_OK : DYN_EIO;
 }
@@ -183,57 +186,58 @@ static int open_trace(struct runtime *runtime)
     int rv = trace_open(&runtime->trace, runtime->options, &why);
 
     if (rv != DYN_OK)
-        runtime_complain(runtime, "the trace cannot be written", why);
+        runtime_log_error(runtime, "cannot open the trace file", why);
     return rv;
 }
 
 int runtime_open(struct runtime **runtime, const struct node_options *options,
                  const struct program *program, uv_loop_t *loop)
 {
-    struct runtime *made = calloc(1, sizeof *made);
+    struct runtime *created = calloc(1, sizeof *created);
     int rv = DYN_ENOMEM;
 
-    if (made == NULL)
+    if (created == NULL)
         return rv;
-    made->loop = loop;
-    made->options = options;
-    made->program = program;
+    created->loop = loop;
+    created->options = options;
+    created->program = program;
     /* Start from the clock so that message numbers are not reused after a
      * restart. This works because a node sends less than one message per
      * nanosecond. */
-    made->number = uv_hrtime();
-    made->about =
-        (struct redis_about){.node = options->config.self,
-                             .program = options->program,
-                             .contexts = program_has_contexts(options->program),
-                             .membership = options->config.gossip_ms > 0 &&
-                                           program_is_dynamo(options->program),
-                             .status = program_is_dynamo(options->program),
-                             .counts = &made->counts,
-                             .gets = &made->gets,
-                             .puts = &made->puts};
-    turn_start(made);
-    made->timers = timers_open(loop, options->clock_ms, turn_timer, made);
-    made->peers = peers_open(loop, options->config.self, options->members,
-                             options->config.member_count, &made->counts);
-    if (made->timers == NULL || made->peers == NULL) {
-        runtime_complain(made, "the node", dyn_error_text(rv));
+    created->number = uv_hrtime();
+    created->info =
+        (struct node_info){.node = options->config.self,
+                           .program = options->program,
+                           .contexts = program_has_contexts(options->program),
+                           .membership = options->config.gossip_ms > 0 &&
+                                         program_is_dynamo(options->program),
+                           .status = program_is_dynamo(options->program),
+                           .counts = &created->counts,
+                           .gets = &created->gets,
+                           .puts = &created->puts};
+    turn_start(created);
+    created->timers = timers_open(loop, options->clock_ms, turn_timer, created);
+    created->peers = peers_open(loop, options->config.self, options->members,
+                                options->config.member_count, &created->counts);
+    if (created->timers == NULL || created->peers == NULL) {
+        runtime_log_error(created, "cannot start the node", dyn_error_text(rv));
         goto end;
     }
-    if ((rv = open_trace(made)) != DYN_OK || (rv = open_store(made)) != DYN_OK)
+    if ((rv = open_trace(created)) != DYN_OK ||
+        (rv = open_store(created)) != DYN_OK)
         goto end;
     /* The program may print, reply and send as soon as it opens, so the control
      * channel and the client port must be opened first. */
-    if ((rv = open_control(made)) != DYN_OK ||
-        (rv = open_clients(made)) != DYN_OK ||
-        (rv = open_program(made)) != DYN_OK ||
-        (rv = open_inbox(made)) != DYN_OK)
+    if ((rv = open_control(created)) != DYN_OK ||
+        (rv = open_clients(created)) != DYN_OK ||
+        (rv = open_program(created)) != DYN_OK ||
+        (rv = open_inbox(created)) != DYN_OK)
         goto end;
-    report(made);
-    *runtime = made;
+    report_ports(created);
+    *runtime = created;
 end:
     if (rv != DYN_OK)
-        runtime_close(made);
+        runtime_close(created);
     return rv;
 }
 
@@ -245,8 +249,8 @@ static void free_runtime(uv_handle_t *handle)
 
     if (--runtime->handles > 0)
         return;
-    buffer_free(&runtime->own);
-    buffer_free(&runtime->own_taken);
+    buffer_free(&runtime->loopback);
+    buffer_free(&runtime->loopback_spare);
     free(runtime);
 }
 
@@ -270,5 +274,5 @@ void runtime_close(struct runtime *runtime)
     trace_close(runtime->trace);
     /* Closed last, because the handles above still point to the runtime. */
     uv_close((uv_handle_t *)&runtime->turn, free_runtime);
-    uv_close((uv_handle_t *)&runtime->again, free_runtime);
+    uv_close((uv_handle_t *)&runtime->keep_awake, free_runtime);
 }

@@ -20,7 +20,7 @@
 #include <utlist.h>
 #include <uv.h>
 
-#define LOST_AFTER_NS UINT64_C(10000000000)
+#define REPLY_TIMEOUT_NS UINT64_C(10000000000)
 
 enum { SPARES_MAX = 64 };
 
@@ -69,8 +69,8 @@ void sets_open(struct sets *sets)
     *sets = (struct sets){0};
     /* The sentinel cannot collide with a real SET, because keys are never empty
      * and request IDs are never 0. */
-    HASH_ADD_KEYPTR(hh, sets->by_key, "", 0, &sets->none);
-    HASH_ADD(hh_id, sets->by_id, id, sizeof sets->none.id, &sets->none);
+    HASH_ADD_KEYPTR(hh, sets->by_key, "", 0, &sets->sentinel);
+    HASH_ADD(hh_id, sets->by_id, id, sizeof sets->sentinel.id, &sets->sentinel);
 }
 
 void sets_close(struct sets *sets)
@@ -78,18 +78,18 @@ void sets_close(struct sets *sets)
     struct set *set, *next, *all = sets->spare;
 
     /* Expired SETs are no longer in `by_key`, so collect them separately. */
-    DL_FOREACH_SAFE(sets->due, set, next)
-    if (set->overtaken)
+    DL_FOREACH_SAFE(sets->ready, set, next)
+    if (set->expired)
         LL_PREPEND(all, set);
     HASH_ITER(hh_id, sets->by_id, set, next)
-    if (set->overtaken)
+    if (set->expired)
         LL_PREPEND(all, set);
     HASH_CLEAR(hh_id, sets->by_id);
     HASH_ITER(hh, sets->by_key, set, next)
     {
-        if (set->later != NULL)
-            LL_PREPEND(all, set->later);
-        if (set != &sets->none)
+        if (set->successor != NULL)
+            LL_PREPEND(all, set->successor);
+        if (set != &sets->sentinel)
             LL_PREPEND(all, set);
     }
     HASH_CLEAR(hh, sets->by_key);
@@ -102,16 +102,16 @@ void sets_close(struct sets *sets)
 static void begin(struct sets *sets, struct set *set)
 {
     HASH_ADD_KEYPTR(hh, sets->by_key, set->key.data, set->key.size, set);
-    DL_APPEND(sets->due, set);
+    DL_APPEND(sets->ready, set);
 }
 
 /* Removes a SET from `by_key` and starts its successor, if any. */
-static void make_way(struct sets *sets, struct set *set)
+static void release_key(struct sets *sets, struct set *set)
 {
     HASH_DEL(sets->by_key, set);
-    if (set->later != NULL)
-        begin(sets, set->later);
-    set->later = NULL;
+    if (set->successor != NULL)
+        begin(sets, set->successor);
+    set->successor = NULL;
 }
 
 /* Returns the active SET for `key`, or NULL. If that SET has timed out, expires
@@ -121,41 +121,43 @@ static struct set *find(struct sets *sets, const struct buffer *key)
     struct set *set;
 
     HASH_FIND(hh, sets->by_key, key->data, key->size, set);
-    if (set == NULL || set->asked_ns == 0 ||
-        uv_hrtime() - set->asked_ns < LOST_AFTER_NS)
+    if (set == NULL || set->submitted_ns == 0 ||
+        uv_hrtime() - set->submitted_ns < REPLY_TIMEOUT_NS)
         return set;
-    set->overtaken = true;
-    make_way(sets, set);
+    set->expired = true;
+    release_key(sets, set);
     HASH_FIND(hh, sets->by_key, key->data, key->size, set);
     return set;
 }
 
 static struct set *new_set(struct sets *sets,
-                           const struct pending_answer *answer)
+                           const struct pending_response *response)
 {
     struct set *set = take_spare(sets);
 
     if (set == NULL)
         return NULL;
-    set->call = answer->call;
-    if (buffer_add(&set->key, answer->key.data, answer->key.size))
+    set->call = response->call;
+    if (buffer_add(&set->key, response->key.data, response->key.size))
         return set;
     free_set(set);
     return NULL;
 }
 
-bool sets_add(struct sets *sets, struct pending_answer *answer,
+bool sets_add(struct sets *sets, struct pending_response *response,
               struct slice value)
 {
-    struct set *now = find(sets, &answer->key);
-    struct set *set = now == NULL || now->asked_ns == 0 ? now : now->later;
+    struct set *active = find(sets, &response->key);
+    struct set *set = active == NULL || active->submitted_ns == 0
+                          ? active
+                          : active->successor;
     const bool is_new = set == NULL;
 
     if (is_new)
-        set = new_set(sets, answer);
+        set = new_set(sets, response);
     if (set == NULL)
         return false;
-    if (buffer_room(&set->value, value.size) == NULL) {
+    if (buffer_reserve(&set->value, value.size) == NULL) {
         if (is_new)
             retire(sets, set);
         return false;
@@ -163,43 +165,43 @@ bool sets_add(struct sets *sets, struct pending_answer *answer,
     /* The append below cannot fail, because the space was reserved above. */
     set->value.size = 0;
     buffer_add(&set->value, value.data, value.size);
-    if (is_new && now != NULL)
-        now->later = set;
+    if (is_new && active != NULL)
+        active->successor = set;
     else if (is_new)
         begin(sets, set);
-    answer->set = set;
-    DL_APPEND2(set->answers, answer, set_prev, set_next);
+    response->set = set;
+    DL_APPEND2(set->responses, response, set_prev, set_next);
     return true;
 }
 
-void sets_forget(struct pending_answer *answer)
+void sets_detach(struct pending_response *response)
 {
-    if (answer->set != NULL)
-        DL_DELETE2(answer->set->answers, answer, set_prev, set_next);
-    answer->set = NULL;
+    if (response->set != NULL)
+        DL_DELETE2(response->set->responses, response, set_prev, set_next);
+    response->set = NULL;
 }
 
 /* ---- Requests to the program ---- */
 
-struct set *sets_ask(struct sets *sets, request_id id)
+struct set *sets_next(struct sets *sets, request_id id)
 {
-    struct set *set = sets->due;
+    struct set *set = sets->ready;
 
     if (set == NULL)
         return NULL;
-    DL_DELETE(sets->due, set);
+    DL_DELETE(sets->ready, set);
     set->id = id;
-    set->asked_ns = uv_hrtime();
+    set->submitted_ns = uv_hrtime();
     HASH_ADD(hh_id, sets->by_id, id, sizeof set->id, set);
     return set;
 }
 
-struct set *sets_asked(struct sets *sets, request_id id)
+struct set *sets_take(struct sets *sets, request_id id)
 {
     struct set *set;
 
     HASH_FIND(hh_id, sets->by_id, &id, sizeof id, set);
-    if (set == NULL || set == &sets->none)
+    if (set == NULL || set == &sets->sentinel)
         return NULL;
     HASH_DELETE(hh_id, sets->by_id, set);
     return set;
@@ -210,16 +212,16 @@ bool sets_put(struct sets *sets, struct set *set, struct slice context)
     if (!buffer_add(&set->context, context.data, context.size))
         return false;
     set->has_context = true;
-    set->asked_ns = uv_hrtime();
-    DL_APPEND(sets->due, set);
+    set->submitted_ns = uv_hrtime();
+    DL_APPEND(sets->ready, set);
     return true;
 }
 
-void sets_end(struct sets *sets, struct set *set)
+void sets_finish(struct sets *sets, struct set *set)
 {
-    while (set->answers != NULL)
-        sets_forget(set->answers);
-    if (!set->overtaken)
-        make_way(sets, set);
+    while (set->responses != NULL)
+        sets_detach(set->responses);
+    if (!set->expired)
+        release_key(sets, set);
     retire(sets, set);
 }

@@ -18,26 +18,24 @@
 struct set {
     struct buffer key, value, context;
     bool has_context; /* the get has completed, and the put is next */
-    bool overtaken;   /* timed out, so it no longer blocks its key */
-    struct pending_answer *answers; /* responses that wait for this SET */
-    struct call call;               /* origin of the first coalesced command */
-    request_id id;                  /* ID of the current request */
-    /* when the current request started, or 0 before the get */
-    uint64_t asked_ns;
-    struct set *later;       /* the next SET of this key, or NULL */
+    bool expired;     /* timed out, so it no longer blocks its key */
+    struct pending_response *responses; /* responses that wait for this SET */
+    struct call call; /* origin of the first coalesced command */
+    request_id id;    /* ID of the current request */
+    /* Start time of the current request, or 0 until the get is submitted. */
+    uint64_t submitted_ns;
+    struct set *successor;   /* the next SET of this key, or NULL */
     struct set *prev, *next; /* links in `ready` or `spare` */
     UT_hash_handle hh, hh_id;
 };
 
 struct sets {
     struct set *by_key, *by_id;
-    struct set *due;   /* SETs whose next request can be submitted */
+    struct set *ready; /* SETs whose next request can be submitted */
     struct set *spare; /* free list */
     size_t spares;
-    struct set
-        /* Stays in both tables, because uthash frees a table when it becomes
-         * empty. */
-        none;
+    /* Stays in both tables, because uthash frees an empty table. */
+    struct set sentinel;
 };
 
 /* Initializes *sets, which must not be moved afterwards. */
@@ -48,20 +46,20 @@ void sets_close(struct sets *sets);
  * to it. Student programs may never reply, so the SET does not wait for an
  * earlier SET whose request has been pending for 10 seconds. Returns false,
  * without queuing anything, if out of memory. */
-bool sets_add(struct sets *sets, struct pending_answer *answer,
+bool sets_add(struct sets *sets, struct pending_response *response,
               struct slice value);
 
 /* Detaches a response from its SET. Does nothing if it is not attached to
  * one. */
-void sets_forget(struct pending_answer *answer);
+void sets_detach(struct pending_response *response);
 
 /* Dequeues the next SET that is ready and assigns it the request ID `id`. The
  * caller must submit the request. Returns NULL if no SET is ready. */
-struct set *sets_ask(struct sets *sets, request_id id);
+struct set *sets_next(struct sets *sets, request_id id);
 
 /* Returns the SET that is waiting for request `id`, or NULL. The caller must
  * pass the SET to sets_put or sets_finish. */
-struct set *sets_asked(struct sets *sets, request_id id);
+struct set *sets_take(struct sets *sets, request_id id);
 
 /* Stores the context that the get returned, and makes the SET ready for its
  * put. Returns false if out of memory. */
@@ -69,6 +67,6 @@ bool sets_put(struct sets *sets, struct set *set, struct slice context);
 
 /* Releases a SET after its responses have been written, and starts its
  * successor. */
-void sets_end(struct sets *sets, struct set *set);
+void sets_finish(struct sets *sets, struct set *set);
 
 #endif

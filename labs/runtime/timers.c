@@ -57,7 +57,7 @@ static void free_handle(uv_handle_t *handle)
     free(handle); /* the handle is the timer's first member */
 }
 
-static void forget(struct timer *timer)
+static void release(struct timer *timer)
 {
     struct timers *timers = timer->timers;
 
@@ -69,7 +69,7 @@ static void forget(struct timer *timer)
 
 /* Returns a stopped timer from the free list or the heap, or NULL if out of
  * memory. */
-static struct timer *make(struct timers *timers)
+static struct timer *acquire(struct timers *timers)
 {
     struct timer *timer = timers->spare;
 
@@ -100,14 +100,14 @@ static void fire(uv_timer_t *handle)
         uv_timer_start(handle, fire, (timer->due_ns - now) / NS_IN_MS + 1, 0);
         return;
     }
-    forget(timer);
+    release(timer);
     timers->fired(timers->owner, id, kind, arg);
 }
 
 int timers_set(struct timers *timers, timer_id id, uint64_t after_ms, int kind,
                uint64_t arg)
 {
-    struct timer *timer = make(timers);
+    struct timer *timer = acquire(timers);
     uint64_t now = now_ns(timers);
 
     if (timer == NULL)
@@ -149,7 +149,7 @@ void timers_cancel(struct timers *timers, timer_id id)
 
     HASH_FIND(hh, timers->all, &id, sizeof id, timer);
     if (timer != NULL)
-        forget(timer);
+        release(timer);
 }
 
 void timers_close(struct timers *timers)
@@ -159,7 +159,7 @@ void timers_close(struct timers *timers)
     if (timers == NULL)
         return;
     HASH_ITER(hh, timers->all, timer, next)
-    forget(timer);
+    release(timer);
     for (; timers->spare != NULL; timers->spare = next) {
         next = timers->spare->next_spare;
         uv_close((uv_handle_t *)&timers->spare->handle, free_handle);

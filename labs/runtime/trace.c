@@ -299,7 +299,8 @@ void trace_reply(struct trace *trace, const struct call *call, request_id id,
 
 /* ---- The file ---- */
 
-static void describe(struct trace *trace, const struct node_options *options)
+static void write_header(struct trace *trace,
+                         const struct node_options *options)
 {
     const struct config *config = &options->config;
     struct buffer *text = &trace->text;
@@ -309,9 +310,9 @@ static void describe(struct trace *trace, const struct node_options *options)
     for (size_t i = 0; i < config->member_count; i++)
         buffer_print(text, "%s%" PRIu32, i > 0 ? "," : "", config->members[i]);
     buffer_add_text(text, "]");
-#define CONFIG_VALUE(name, least, most, usual, text)                           \
+#define CONFIG_VALUE(name, min, max, default_value, text)                      \
     put_uint(trace, #name, config->name);
-#define CONFIG_VALUE_LAB4(name, least, most, usual, text)
+#define CONFIG_VALUE_LAB4(name, min, max, default_value, text)
 #include "dynamo/config.def"
     put_uint(trace, "node", config->self);
     end(trace);
@@ -320,27 +321,27 @@ static void describe(struct trace *trace, const struct node_options *options)
 int trace_open(struct trace **trace, const struct node_options *options,
                const char **why)
 {
-    struct trace *made;
+    struct trace *created;
 
     *trace = NULL;
     if (options->trace == NULL)
         return DYN_OK;
-    made = calloc(1, sizeof *made);
-    if (made == NULL) {
-        *why = "no memory";
+    created = calloc(1, sizeof *created);
+    if (created == NULL) {
+        *why = "out of memory";
         return DYN_ENOMEM;
     }
-    made->node = options->config.self;
-    made->limit = options->trace_bytes;
-    made->fd =
+    created->node = options->config.self;
+    created->limit = options->trace_bytes;
+    created->fd =
         open(options->trace, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-    if (made->fd < 0) {
+    if (created->fd < 0) {
         *why = strerror(errno);
-        free(made);
+        free(created);
         return DYN_EIO;
     }
-    describe(made, options);
-    *trace = made;
+    write_header(created, options);
+    *trace = created;
     return DYN_OK;
 }
 
@@ -352,18 +353,18 @@ bool trace_flush(struct trace *trace)
     if (trace == NULL || trace->fd < 0 || trace->text.size == 0)
         return true;
     while (error == 0 && done < trace->text.size) {
-        ssize_t put =
+        ssize_t written =
             write(trace->fd, trace->text.data + done, trace->text.size - done);
 
-        if (put >= 0)
-            done += (size_t)put;
+        if (written >= 0)
+            done += (size_t)written;
         else if (errno != EINTR)
             error = errno;
     }
     if (trace->text.failed)
         error = ENOMEM;
     trace->written += done;
-    buffer_take(&trace->text, trace->text.size);
+    buffer_consume(&trace->text, trace->text.size);
     if (error == 0)
         return true;
     close(trace->fd);

@@ -39,19 +39,19 @@
 
 enum {
     NS_IN_US = 1000,
-    OWN_ROUNDS = 4, /* per event loop iteration */
+    LOOPBACK_ROUNDS = 4, /* per event loop iteration */
     /* Longer messages may exceed a limit in message.h, so they are validated
      * before sending. Dropping an invalid message here keeps the receiver from
      * closing the connection. */
-    MESSAGE_SURELY_MAX = VALUE_SIZE_MAX,
+    UNCHECKED_SIZE_MAX = VALUE_SIZE_MAX,
 };
 
 /* The sender ID of messages that are injected for DYN.HELD and DYN.STATUS. No
  * node can have this ID. */
-static const node_id ASKING_CLIENT = UINT32_MAX;
+static const node_id CLIENT_SENDER = UINT32_MAX;
 
-void runtime_complain(const struct runtime *runtime, const char *what,
-                      const char *why)
+void runtime_log_error(const struct runtime *runtime, const char *what,
+                       const char *why)
 {
     fprintf(stderr, "dynamo-node %" PRIu32 ": %s: %s\n",
             runtime->options->config.self, what, why);
@@ -65,7 +65,7 @@ static _Noreturn void fail(const struct runtime *runtime, const char *what,
 
     if (code == DYN_EIO && runtime->options->store_folder != NULL)
         why = store_lmdb_why(runtime->store);
-    runtime_complain(runtime, what, why);
+    runtime_log_error(runtime, what, why);
     _Exit(EX_SOFTWARE);
 }
 
@@ -84,23 +84,23 @@ static int do_sync(void *world)
 
 /* Counts read repairs. A "merge" message is a read repair if its operation has
  * requested versions before; a put sends "merge" without such a request. */
-static void look_at(struct runtime *runtime, struct slice bytes)
+static void count_read_repair(struct runtime *runtime, struct slice bytes)
 {
     struct message message;
-    uint64_t *asked;
+    uint64_t *reads;
 
     if (message_decode(&message, bytes) != DYN_OK)
         return;
-    asked = &runtime->asked[message.operation % ASKED_KEPT];
+    reads = &runtime->reads[message.operation % READS_TRACKED];
     if (message.kind == MESSAGE_ASK_VERSIONS)
-        *asked = message.operation;
-    else if (message.kind == MESSAGE_MERGE && *asked == message.operation)
+        *reads = message.operation;
+    else if (message.kind == MESSAGE_MERGE && *reads == message.operation)
         runtime->counts.repairs++;
 }
 
 /* Converts a message addressed to CLIENT_SENDER into the reply to DYN.HELD or
  * DYN.STATUS. */
-static void reply_to_asking_client(struct runtime *runtime, struct slice bytes)
+static void reply_to_client(struct runtime *runtime, struct slice bytes)
 {
     struct message message;
     struct reply reply = {
@@ -122,19 +122,19 @@ static void do_send(void *world, node_id to, struct slice message)
     uint8_t header[FRAME_HEADER_SIZE];
     struct message decoded;
 
-    if (to == ASKING_CLIENT) {
-        reply_to_asking_client(runtime, message);
+    if (to == CLIENT_SENDER) {
+        reply_to_client(runtime, message);
         return;
     }
     trace_send(runtime->trace, to, number, message);
-    if (message.size > MESSAGE_SURELY_MAX &&
+    if (message.size > UNCHECKED_SIZE_MAX &&
         message_decode(&decoded, message) == DYN_ECORRUPT) {
         trace_lose(runtime->trace, runtime->options->config.self, number,
                    "malformed");
         return;
     }
-    if (runtime->about.contexts)
-        look_at(runtime, message);
+    if (runtime->info.contexts)
+        count_read_repair(runtime, message);
     if (to != runtime->options->config.self) {
         if (!peers_send(runtime->peers, to, number, message))
             trace_lose(runtime->trace, runtime->options->config.self, number,
@@ -142,9 +142,9 @@ static void do_send(void *world, node_id to, struct slice message)
         return;
     }
     frame_write_header(header, number, message.size);
-    if (!buffer_add(&runtime->own, header, sizeof header) ||
-        !buffer_add(&runtime->own, message.data, message.size))
-        fail(runtime, "a message to itself", DYN_ENOMEM);
+    if (!buffer_add(&runtime->loopback, header, sizeof header) ||
+        !buffer_add(&runtime->loopback, message.data, message.size))
+        fail(runtime, "cannot queue a message to this node", DYN_ENOMEM);
 }
 
 static void do_reply(void *world, request_id request, struct slice bytes)
@@ -154,7 +154,7 @@ static void do_reply(void *world, request_id request, struct slice bytes)
     struct call call;
 
     if (reply_decode(&reply, runtime->values, bytes) != DYN_OK)
-        fail(runtime, "the program's reply", DYN_ECORRUPT);
+        fail(runtime, "the program sent an invalid reply", DYN_ECORRUPT);
     if (clients_reply(runtime->clients, request, &reply, &call))
         trace_reply(runtime->trace, &call, request, &reply);
 }
@@ -166,7 +166,7 @@ static void do_timer(void *world, timer_id timer, uint64_t after_ms, int kind,
 
     trace_timer(runtime->trace, timer, after_ms, kind, arg);
     if (timers_set(runtime->timers, timer, after_ms, kind, arg) != DYN_OK)
-        fail(runtime, "a timer", DYN_ENOMEM);
+        fail(runtime, "cannot set a timer", DYN_ENOMEM);
 }
 
 static void do_cancel(void *world, timer_id timer)
@@ -214,7 +214,9 @@ void turn_finish(struct runtime *runtime)
                            runtime);
     }
     if (rv != DYN_OK)
-        fail(runtime, "the store or memory failed in a handler", rv);
+        fail(runtime,
+             "a handler failed to write to the store or to record an effect",
+             rv);
 }
 
 int turn_frame(void *owner, node_id from, const struct frame *frame)
@@ -257,7 +259,7 @@ void turn_client_message(void *owner, const struct message *message)
     struct call call;
 
     turn_begin(runtime);
-    runtime->program->on_message(runtime->node, runtime->env, ASKING_CLIENT,
+    runtime->program->on_message(runtime->node, runtime->env, CLIENT_SENDER,
                                  message);
     turn_finish(runtime);
     /* A replica of the key replies immediately, in which case this call is
@@ -280,25 +282,27 @@ void turn_timer(void *owner, timer_id timer, int kind, uint64_t arg)
 
 /* Delivers the messages that the node has sent to itself. Messages sent during
  * delivery are left for the next call. */
-static void take_own(struct runtime *runtime)
+static void deliver_loopback(struct runtime *runtime)
 {
-    struct buffer frames = runtime->own;
+    struct buffer frames = runtime->loopback;
     struct frame frame;
     size_t at = 0, used;
 
-    runtime->own = runtime->own_taken;
+    runtime->loopback = runtime->loopback_spare;
     while (at < frames.size) {
         struct slice rest = {frames.data + at, frames.size - at};
 
         if (frame_read(rest, &frame, &used) != DYN_OK || used == 0)
-            fail(runtime, "a message to itself is too large", DYN_ERANGE);
+            fail(runtime, "the node sent itself an oversized message",
+                 DYN_ERANGE);
         at += used;
         if (turn_frame(runtime, runtime->options->config.self, &frame) !=
             DYN_OK)
-            fail(runtime, "a message to itself", DYN_ECORRUPT);
+            fail(runtime, "the node sent itself an invalid message",
+                 DYN_ECORRUPT);
     }
-    buffer_take(&frames, frames.size);
-    runtime->own_taken = frames;
+    buffer_consume(&frames, frames.size);
+    runtime->loopback_spare = frames;
 }
 
 /* The trace is written after the sync, so it never shows a write that a crash
@@ -315,18 +319,20 @@ void turn_commit(struct runtime *runtime)
 
         rv = runtime->store->engine->sync(runtime->store);
         if (rv != DYN_OK)
-            fail(runtime, "the store cannot be made durable", rv);
+            fail(runtime, "cannot sync the store", rv);
         runtime->counts.syncs++;
         runtime->counts.sync_us += (uv_hrtime() - began_ns) / NS_IN_US;
         runtime->sync_due = false;
     }
     if (!trace_flush(runtime->trace))
-        runtime_complain(runtime, "the trace ends here", strerror(errno));
+        runtime_log_error(runtime,
+                          "cannot write the trace, so tracing has stopped",
+                          strerror(errno));
     peers_flush(runtime->peers);
     clients_flush(runtime->clients);
 }
 
-static void on_again(uv_idle_t *idle)
+static void on_keep_awake(uv_idle_t *idle)
 {
     (void)idle; /* an active idle handle keeps the loop from blocking */
 }
@@ -334,12 +340,12 @@ static void on_again(uv_idle_t *idle)
 /* Runs held-back commands and delivers the node's messages to itself. A request
  * to itself and the reply fit into one iteration. Longer exchanges continue in
  * the next iteration, so that they cannot starve peers and clients. */
-static void take_what_waits(struct runtime *runtime)
+static void process_backlog(struct runtime *runtime)
 {
-    clients_take(runtime->clients);
-    for (int i = 0; i < OWN_ROUNDS && runtime->own.size > 0; i++) {
-        take_own(runtime);
-        clients_take(runtime->clients);
+    clients_process(runtime->clients);
+    for (int i = 0; i < LOOPBACK_ROUNDS && runtime->loopback.size > 0; i++) {
+        deliver_loopback(runtime);
+        clients_process(runtime->clients);
     }
 }
 
@@ -347,20 +353,20 @@ static void on_turn(uv_prepare_t *turn)
 {
     struct runtime *runtime = turn->data;
 
-    take_what_waits(runtime);
+    process_backlog(runtime);
     turn_commit(runtime);
-    if (runtime->own.size > 0 || clients_wait(runtime->clients))
-        uv_idle_start(&runtime->again, on_again);
+    if (runtime->loopback.size > 0 || clients_have_work(runtime->clients))
+        uv_idle_start(&runtime->keep_awake, on_keep_awake);
     else
-        uv_idle_stop(&runtime->again);
+        uv_idle_stop(&runtime->keep_awake);
 }
 
 void turn_start(struct runtime *runtime)
 {
     uv_prepare_init(runtime->loop, &runtime->turn);
-    uv_idle_init(runtime->loop, &runtime->again);
+    uv_idle_init(runtime->loop, &runtime->keep_awake);
     runtime->turn.data = runtime;
-    runtime->again.data = runtime;
+    runtime->keep_awake.data = runtime;
     runtime->handles = 2;
     uv_prepare_start(&runtime->turn, on_turn);
 }

@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <uv.h>
 
-enum { ASKED_KEPT = 4096 };
+enum { READS_TRACKED = 4096 };
 
 struct runtime {
     uv_loop_t *loop;
@@ -33,11 +33,11 @@ struct runtime {
     struct control *control;
     struct trace *trace;
     uv_prepare_t turn;
-    uv_idle_t again;   /* active while work is left for the next iteration */
-    size_t handles;    /* how many of the two handles above are open */
-    struct buffer own; /* frames that this node sent to itself */
-    /* empty; swapped with `loopback` to reuse memory */
-    struct buffer own_taken;
+    uv_idle_t keep_awake; /* active while work is left for the next iteration */
+    size_t handles;       /* how many of the two handles above are open */
+    struct buffer loopback; /* frames that this node sent to itself */
+    /* An empty buffer that is swapped with `loopback` to reuse its memory. */
+    struct buffer loopback_spare;
     uint64_t number; /* number of the last message sent */
     bool unsynced;   /* state for effects_apply */
     bool sync_due;   /* a sync must precede any output */
@@ -45,14 +45,14 @@ struct runtime {
     struct latency gets, puts;
     /* IDs of recent operations that requested versions, indexed by ID modulo
      * READS_TRACKED. Used to count read repairs. */
-    uint64_t asked[ASKED_KEPT];
-    struct redis_about about;
+    uint64_t reads[READS_TRACKED];
+    struct node_info info;
     struct slice values[REPLY_VALUES_MAX]; /* scratch space for reply_decode */
 };
 
 /* Prints "dynamo-node ID: what: why" to stderr. */
-void runtime_complain(const struct runtime *runtime, const char *what,
-                      const char *why);
+void runtime_log_error(const struct runtime *runtime, const char *what,
+                       const char *why);
 
 /* Call these before and after each handler. turn_finish executes the handler's
  * effects, and exits the process on failure. */

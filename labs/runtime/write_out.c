@@ -14,7 +14,7 @@ int write_out(struct buffer *queue, struct buffer *writing, uv_stream_t *stream,
     if (taken < 0 && taken != UV_EAGAIN)
         return taken;
     if (taken > 0)
-        buffer_take(queue, (size_t)taken);
+        buffer_consume(queue, (size_t)taken);
     if (queue->size == 0)
         return 0;
     *writing = *queue;

@@ -46,52 +46,51 @@ struct lmdb {
 
 /* ---- Errors ---- */
 
-static const char *sentence(int error)
+static const char *error_message(int error)
 {
     switch (error) {
     case ENOENT:
-        return "the store's folder does not exist; make it first";
+        return "the store's folder does not exist; create it first";
     case ENOTDIR:
-        return "what is named as the store's folder is not a folder; name one";
+        return "the store's path is not a folder; specify a folder";
     case EWOULDBLOCK:
-        return "another process uses the store's folder; end it, or give this "
-               "node a folder of its own";
+        return "another process is using the store's folder; stop it, or give "
+               "this node its own folder";
     case EACCES:
     case EPERM:
     case EROFS:
-        return "the store's folder may not be written to; change its owner or "
+        return "the store's folder is not writable; change its owner or "
                "permissions";
     case ENOSPC:
     case EDQUOT:
-        return "the disk that holds the store's folder is full; make room on "
-               "it";
+        return "the disk that holds the store's folder is full; free up some "
+               "space";
     case EINVAL:
-        return "the store's size must be at least one page; give it more";
+        return "the store's size must be at least one page; increase it";
     case ENODEV:
-        return "the store's folder is on a file system that cannot lock files "
-               "or map them into memory, such as a Windows drive in WSL or a "
-               "folder shared with a virtual machine; name a folder elsewhere "
-               "(make cluster DATA=folder)";
+        return "the store's folder is on a file system that cannot lock or "
+               "memory-map files, such as a Windows drive in WSL or a folder "
+               "shared with a virtual machine; choose a different folder (make "
+               "cluster DATA=folder)";
     case ENOMEM:
-        return "no memory for the store could be had; give the process more, "
-               "or the store a smaller size";
+        return "no memory is available for the store; raise the process's "
+               "memory limit or reduce the store's size";
     case MDB_MAP_FULL:
-        return "the store is full: it holds as many bytes as it was opened "
-               "for; open it with a larger size";
+        return "the store is full; reopen it with a larger size limit";
     case MDB_INVALID:
     case MDB_VERSION_MISMATCH:
     case MDB_CORRUPTED:
     case MDB_PAGE_NOTFOUND:
-        return "the files in the store's folder are damaged, or not LMDB's; "
-               "a node of lab 4 can rejoin with an empty folder and a higher "
-               "--disk, which make cluster supplies";
+        return "the store's files are damaged or are not an LMDB database; a "
+               "lab 4 node can rejoin with an empty folder and a higher "
+               "--disk, which make cluster sets automatically";
     default:
-        return "the store's files could not be read or written; look at the "
-               "disk that holds its folder";
+        return "the store's files could not be read or written; check the disk "
+               "that holds them";
     }
 }
 
-static int code(int error)
+static int error_code(int error)
 {
     switch (error) {
     case ENOENT:
@@ -116,13 +115,13 @@ static int code(int error)
  * DYN_ code. */
 static int fail(struct lmdb *lmdb, int error)
 {
-    lmdb->why = sentence(error);
+    lmdb->why = error_message(error);
     return error == ENOMEM ? DYN_ENOMEM : DYN_EIO;
 }
 
 /* Handles a failed write or commit. The transaction is unusable, so all writes
  * since the last sync are lost. */
-static int break_off(struct lmdb *lmdb, int error)
+static int mark_broken(struct lmdb *lmdb, int error)
 {
     mdb_txn_abort(lmdb->writer);
     lmdb->writer = NULL;
@@ -187,7 +186,7 @@ static int begin_write(struct lmdb *lmdb)
         error = mdb_txn_begin(lmdb->env, NULL, 0, &lmdb->writer);
     if (error != 0) {
         lmdb->writer = NULL;
-        return break_off(lmdb, error);
+        return mark_broken(lmdb, error);
     }
     return DYN_OK;
 }
@@ -221,7 +220,7 @@ static int lmdb_put(struct store *store, struct slice key, struct slice value)
     if (rv != DYN_OK)
         return rv;
     rv = mdb_put(lmdb->writer, lmdb->dbi, &name, &content, 0);
-    return rv == 0 ? DYN_OK : break_off(lmdb, rv);
+    return rv == 0 ? DYN_OK : mark_broken(lmdb, rv);
 }
 
 static int lmdb_remove(struct store *store, struct slice key)
@@ -233,7 +232,7 @@ static int lmdb_remove(struct store *store, struct slice key)
     if (rv != DYN_OK)
         return rv;
     rv = mdb_del(lmdb->writer, lmdb->dbi, &name, NULL);
-    return rv == 0 || rv == MDB_NOTFOUND ? DYN_OK : break_off(lmdb, rv);
+    return rv == 0 || rv == MDB_NOTFOUND ? DYN_OK : mark_broken(lmdb, rv);
 }
 
 /* Positions a new cursor at the first key greater than `after`. Returns 0 or an
@@ -292,7 +291,7 @@ static int lmdb_sync(struct store *store)
         return DYN_OK;
     lmdb->writer = NULL; /* the commit frees it, even on failure */
     error = mdb_txn_commit(writer);
-    return error == 0 ? DYN_OK : break_off(lmdb, error);
+    return error == 0 ? DYN_OK : mark_broken(lmdb, error);
 }
 
 static void lmdb_close(struct store *store)
@@ -314,7 +313,7 @@ static void lmdb_close(struct store *store)
 
 /* Takes an exclusive lock on the folder. Returns 0 or an errno value; ENODEV
  * means that the file system does not support locking. */
-static int claim_folder(struct lmdb *lmdb, const char *folder)
+static int lock_folder(struct lmdb *lmdb, const char *folder)
 {
     lmdb->folder = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (lmdb->folder < 0)
@@ -436,7 +435,7 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
     lmdb->why = "nothing has failed";
     error = size_bytes < (size_t)sysconf(_SC_PAGESIZE)
                 ? EINVAL
-                : claim_folder(lmdb, folder);
+                : lock_folder(lmdb, folder);
     if (error == 0)
         error = reserve_lock_file(lmdb);
     if (error == 0)
@@ -449,6 +448,6 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
 failed:
     if (lmdb != NULL)
         lmdb_close(&lmdb->store);
-    *why = sentence(error);
-    return code(error);
+    *why = error_message(error);
+    return error_code(error);
 }

@@ -16,7 +16,7 @@
 /* If uthash runs out of memory, leave the entry out of the table instead of
  * exiting. */
 #define HASH_NONFATAL_OOM 1
-#define uthash_nonfatal_oom(entry) ((entry)->tabled = false)
+#define uthash_nonfatal_oom(entry) ((entry)->in_table = false)
 #include <uthash.h>
 
 /* Keep the bucket chains short, because each entry in a chain costs a cache
@@ -30,7 +30,7 @@ struct entry {
     struct slice key;   /* stored inline, after `next` */
     struct slice value; /* allocated separately */
     unsigned height;    /* 1 .. HEIGHT_MAX */
-    bool tabled;        /* false if the hash table ran out of memory */
+    bool in_table;      /* false if the hash table ran out of memory */
     UT_hash_handle hh;
     struct entry *next[]; /* one link per level */
 };
@@ -50,12 +50,12 @@ struct memory {
     struct undo *log;
     size_t logged, log_capacity;
     struct entry *table;             /* hash table, by key */
-    bool table_lacks;                /* some entry is not in `table` */
+    bool table_incomplete;           /* some entry is not in `table` */
     struct entry *first[HEIGHT_MAX]; /* head of each level */
 };
 
 /* For each level, the link that points to the first entry at or after a key. */
-struct place {
+struct position {
     struct entry **link[HEIGHT_MAX];
 };
 
@@ -71,25 +71,25 @@ static int compare(struct slice a, struct slice b)
     return (a.size > b.size) - (a.size < b.size);
 }
 
-static bool precedes(const struct entry *entry, struct slice key, bool or_is)
+static bool precedes(const struct entry *entry, struct slice key, bool or_equal)
 {
     int order = compare(entry->key, key);
 
-    return order < 0 || (or_is && order == 0);
+    return order < 0 || (or_equal && order == 0);
 }
 
 /* Returns the first entry whose key is at least `key` (greater than `key` if
  * `after` is set), or NULL. Fills in `position` unless it is NULL. */
 static struct entry *seek(struct memory *memory, struct slice key, bool after,
-                          struct place *place)
+                          struct position *position)
 {
     struct entry **next = memory->first;
 
-    for (int list = HEIGHT_MAX - 1; list >= 0; list--) {
-        while (next[list] != NULL && precedes(next[list], key, after))
-            next = next[list]->next;
-        if (place != NULL)
-            place->link[list] = &next[list];
+    for (int level = HEIGHT_MAX - 1; level >= 0; level--) {
+        while (next[level] != NULL && precedes(next[level], key, after))
+            next = next[level]->next;
+        if (position != NULL)
+            position->link[level] = &next[level];
     }
     return next[0];
 }
@@ -100,7 +100,7 @@ static struct entry *find(struct memory *memory, struct slice key)
     struct entry *entry;
 
     HASH_FIND(hh, memory->table, key.data, key.size, entry);
-    if (entry != NULL || !memory->table_lacks)
+    if (entry != NULL || !memory->table_incomplete)
         return entry;
     entry = seek(memory, key, false, NULL);
     return entry != NULL && compare(entry->key, key) == 0 ? entry : NULL;
@@ -108,26 +108,26 @@ static struct entry *find(struct memory *memory, struct slice key)
 
 static void link_entry(struct memory *memory, struct entry *entry)
 {
-    struct place place;
+    struct position position;
 
-    seek(memory, entry->key, false, &place);
-    for (unsigned list = 0; list < entry->height; list++) {
-        entry->next[list] = *place.link[list];
-        *place.link[list] = entry;
+    seek(memory, entry->key, false, &position);
+    for (unsigned level = 0; level < entry->height; level++) {
+        entry->next[level] = *position.link[level];
+        *position.link[level] = entry;
     }
-    entry->tabled = true;
+    entry->in_table = true;
     HASH_ADD_KEYPTR(hh, memory->table, entry->key.data, entry->key.size, entry);
-    memory->table_lacks |= !entry->tabled;
+    memory->table_incomplete |= !entry->in_table;
 }
 
 static void unlink_entry(struct memory *memory, struct entry *entry)
 {
-    struct place place;
+    struct position position;
 
-    seek(memory, entry->key, false, &place);
-    for (unsigned list = 0; list < entry->height; list++)
-        *place.link[list] = entry->next[list];
-    if (entry->tabled)
+    seek(memory, entry->key, false, &position);
+    for (unsigned level = 0; level < entry->height; level++)
+        *position.link[level] = entry->next[level];
+    if (entry->in_table)
         HASH_DEL(memory->table, entry);
 }
 
@@ -172,7 +172,7 @@ static void free_bytes(struct slice bytes)
 
 /* Creates an unlinked entry that takes ownership of `value`. Returns NULL if
  * out of memory. */
-static struct entry *make_entry(struct slice key, struct slice value)
+static struct entry *create_entry(struct slice key, struct slice value)
 {
     unsigned height = height_of(key);
     size_t links = height * sizeof(struct entry *);
@@ -285,7 +285,7 @@ static int memory_put(struct store *store, struct slice key, struct slice value)
         entry->value = copied;
         return DYN_OK;
     }
-    entry = make_entry(key, copied);
+    entry = create_entry(key, copied);
     if (entry == NULL) {
         free_bytes(copied);
         return DYN_ENOMEM;

@@ -106,7 +106,7 @@ bool cursor_map(struct cursor *cursor, uint32_t *pairs)
 }
 
 /* Skips a value that is not an array or a map. */
-static bool skip_plain(struct cursor *cursor)
+static bool skip_scalar(struct cursor *cursor)
 {
     const uint8_t never_used = 0xc1; /* msgpuck treats it as an extension */
     const char *after = cursor->at;
@@ -124,17 +124,17 @@ bool cursor_skip(struct cursor *cursor)
 
     /* Every pending value occupies at least one byte. Failing as soon as the
      * count exceeds the remaining bytes keeps it from overflowing. */
-    for (uint64_t due = 1; due > 0; due--) {
+    for (uint64_t pending = 1; pending > 0; pending--) {
         uint32_t count;
 
         if (cursor_array(&ahead, &count))
-            due += count;
+            pending += count;
         else if (cursor_map(&ahead, &count))
-            due += 2 * (uint64_t)count;
+            pending += 2 * (uint64_t)count;
         else if (is_next(&ahead, MP_ARRAY) || is_next(&ahead, MP_MAP) ||
-                 !skip_plain(&ahead))
+                 !skip_scalar(&ahead))
             return false;
-        if (due - 1 > bytes_left(&ahead))
+        if (pending - 1 > bytes_left(&ahead))
             return false;
     }
     *cursor = ahead;

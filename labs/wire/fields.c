@@ -8,44 +8,45 @@ bool fields_begin(struct fields *fields, struct slice bytes)
     uint32_t pairs;
 
     *fields = (struct fields){.in = cursor_begin(bytes)};
-    fields->damaged = !cursor_map(&fields->in, &pairs) || pairs == 0 ||
-                      !cursor_uint(&fields->in, &fields->number) ||
-                      fields->number != 0;
-    if (!fields->damaged)
+    fields->malformed = !cursor_map(&fields->in, &pairs) || pairs == 0 ||
+                        !cursor_uint(&fields->in, &fields->number) ||
+                        fields->number != 0;
+    if (!fields->malformed)
         fields->left = pairs - 1;
-    return !fields->damaged;
+    return !fields->malformed;
 }
 
 bool fields_next(struct fields *fields)
 {
     uint64_t last = fields->number;
 
-    if (fields->damaged || fields->left == 0)
+    if (fields->malformed || fields->left == 0)
         return false;
     fields->left--;
-    fields->damaged =
+    fields->malformed =
         !cursor_uint(&fields->in, &fields->number) || fields->number <= last;
-    return !fields->damaged;
+    return !fields->malformed;
 }
 
-bool fields_whole(const struct fields *fields)
+bool fields_complete(const struct fields *fields)
 {
-    return !fields->damaged && fields->left == 0 && cursor_at_end(&fields->in);
+    return !fields->malformed && fields->left == 0 &&
+           cursor_at_end(&fields->in);
 }
 
-static uint32_t bounded_size(struct slice bytes, size_t most)
+static uint32_t bounded_size(struct slice bytes, size_t max)
 {
-    return (uint32_t)(bytes.size <= most ? bytes.size : most + 1);
+    return (uint32_t)(bytes.size <= max ? bytes.size : max + 1);
 }
 
-size_t packed_size(struct slice bytes, size_t most)
+size_t packed_size(struct slice bytes, size_t max)
 {
-    return mp_sizeof_bin(bounded_size(bytes, most));
+    return mp_sizeof_bin(bounded_size(bytes, max));
 }
 
-char *pack_bytes(char *at, struct slice bytes, size_t most)
+char *pack_bytes(char *at, struct slice bytes, size_t max)
 {
-    uint32_t size = bounded_size(bytes, most);
+    uint32_t size = bounded_size(bytes, max);
 
     /* Passing NULL to memcpy is undefined, even with a length of 0. */
     return mp_encode_bin(at, size > 0 ? (const char *)bytes.data : "", size);

@@ -14,7 +14,7 @@ struct fields {
     struct cursor in; /* points to the value of field `number` */
     uint64_t number;
     uint32_t left; /* number of fields after the current one */
-    bool damaged;
+    bool malformed;
 };
 
 /* Positions the reader at field 0. Returns false and sets `malformed` if the
@@ -28,13 +28,13 @@ bool fields_next(struct fields *fields);
 
 /* Returns true if the map was well-formed and no bytes follow it. Call this
  * after fields_next has returned false. */
-bool fields_whole(const struct fields *fields);
+bool fields_complete(const struct fields *fields);
 
 /* Measure and encode a byte string. A string longer than `max`, the decoder's
  * limit, is truncated to max + 1 bytes. This bounds the encoded size, and the
  * decoder still rejects the string. */
-size_t packed_size(struct slice bytes, size_t most);
-char *pack_bytes(char *at, struct slice bytes, size_t most);
+size_t packed_size(struct slice bytes, size_t max);
+char *pack_bytes(char *at, struct slice bytes, size_t max);
 
 /* Measure, encode and decode an int, typically an error code from err.h. */
 size_t int_size(int value);

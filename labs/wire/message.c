@@ -106,14 +106,14 @@ static char *node_write(char *at, node_id value)
 }
 
 /* Returns the bit set of the message's optional fields that are nonzero. */
-static uint64_t given(const struct message *message)
+static uint64_t optional_fields_present(const struct message *message)
 {
     const uint64_t may = optional[message->kind];
-    uint64_t some = 0;
+    uint64_t present = 0;
 
     if ((may & BIT(FIELD_disk)) && message->disk != 0)
-        some |= BIT(FIELD_disk);
-    return some;
+        present |= BIT(FIELD_disk);
+    return present;
 }
 
 static size_t encoded_size(const struct message *message, uint64_t has)
@@ -128,13 +128,14 @@ static size_t encoded_size(const struct message *message, uint64_t has)
     return size;
 }
 
-size_t message_encode(const struct message *message, uint8_t *room,
+size_t message_encode(const struct message *message, uint8_t *buf,
                       size_t capacity)
 {
     const struct kind *kind = find_kind((unsigned)message->kind);
-    uint64_t has = kind != NULL ? kind->has | given(message) : 0;
+    uint64_t has =
+        kind != NULL ? kind->has | optional_fields_present(message) : 0;
     size_t size = encoded_size(message, has);
-    char *at = (char *)room;
+    char *at = (char *)buf;
 
     if (size > capacity)
         return size;
@@ -226,13 +227,13 @@ int message_decode(struct message *message, struct slice bytes)
     while (fields_next(&fields)) {
         /* Skip unknown fields, which a newer version may have added. */
         if (fields.number >= FIELDS_MAX || !((has | may) & BIT(fields.number)))
-            fields.damaged = !cursor_skip(&fields.in);
+            fields.malformed = !cursor_skip(&fields.in);
         else if (read_field(&fields.in, fields.number, &found))
             seen |= BIT(fields.number);
         else
-            fields.damaged = true;
+            fields.malformed = true;
     }
-    if (!fields_whole(&fields) || (seen & has) != has)
+    if (!fields_complete(&fields) || (seen & has) != has)
         return DYN_ECORRUPT;
     if (kind == NULL)
         return DYN_EUNKNOWN;

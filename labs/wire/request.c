@@ -43,7 +43,7 @@ static uint64_t number_of(const struct request *request, int field)
     return field == NODE ? request->node : request->weight;
 }
 
-size_t request_encode(const struct request *request, uint8_t *room,
+size_t request_encode(const struct request *request, uint8_t *buf,
                       size_t capacity)
 {
     const unsigned kind = (unsigned)request->kind;
@@ -52,7 +52,7 @@ size_t request_encode(const struct request *request, uint8_t *room,
     const uint32_t pairs = 1 + (uint32_t)__builtin_popcount(has);
     size_t size =
         mp_sizeof_map(pairs) + mp_sizeof_uint(0) + mp_sizeof_uint(kind);
-    char *at = (char *)room;
+    char *at = (char *)buf;
 
     for (int field = KEY; field <= WEIGHT; field++)
         if (has & BIT(field))
@@ -126,13 +126,13 @@ int request_decode(struct request *request, struct slice bytes)
     has = fields_of(kind);
     while (fields_next(&fields)) {
         if (fields.number > WEIGHT || !(has & BIT(fields.number)))
-            fields.damaged = !cursor_skip(&fields.in);
+            fields.malformed = !cursor_skip(&fields.in);
         else if (read_field(&fields.in, fields.number, &found))
             seen |= BIT(fields.number);
         else
-            fields.damaged = true;
+            fields.malformed = true;
     }
-    if (!fields_whole(&fields) || seen != has)
+    if (!fields_complete(&fields) || seen != has)
         return DYN_ECORRUPT;
     if (has == 0)
         return DYN_EUNKNOWN;
@@ -151,14 +151,14 @@ static uint32_t bounded_count(const struct reply *reply)
                                             : REPLY_VALUES_MAX + 1;
 }
 
-size_t reply_encode(const struct reply *reply, uint8_t *room, size_t capacity)
+size_t reply_encode(const struct reply *reply, uint8_t *buf, size_t capacity)
 {
     uint32_t count = bounded_count(reply);
     size_t size = mp_sizeof_map(REPLY_PAIRS) + mp_sizeof_uint(0) +
                   int_size(reply->code) + mp_sizeof_uint(VALUES) +
                   mp_sizeof_array(count) + mp_sizeof_uint(REPLY_CONTEXT) +
                   packed_size(reply->context, VALUE_SIZE_MAX);
-    char *at = (char *)room;
+    char *at = (char *)buf;
 
     for (uint32_t i = 0; i < count; i++)
         size += packed_size(reply->values[i], VALUE_SIZE_MAX);
@@ -214,9 +214,9 @@ int reply_decode(struct reply *reply, struct slice *values, struct slice bytes)
         } else {
             read = cursor_skip(&fields.in);
         }
-        fields.damaged = !read;
+        fields.malformed = !read;
     }
-    if (!fields_whole(&fields) || seen != REPLY_PAIRS - 1)
+    if (!fields_complete(&fields) || seen != REPLY_PAIRS - 1)
         return DYN_ECORRUPT;
     /* Write to the caller's array only now that decoding can no longer fail. */
     read_values(&elements, count, values);

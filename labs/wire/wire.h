@@ -23,11 +23,11 @@
  * Invalid input is encoded too, so that the receiver can report it. A message
  * of an unknown kind is encoded without its fields. A byte string or value list
  * that is too long is truncated to one more than its limit. */
-size_t message_encode(const struct message *message, uint8_t *room,
+size_t message_encode(const struct message *message, uint8_t *buf,
                       size_t capacity);
-size_t request_encode(const struct request *request, uint8_t *room,
+size_t request_encode(const struct request *request, uint8_t *buf,
                       size_t capacity);
-size_t reply_encode(const struct reply *reply, uint8_t *room, size_t capacity);
+size_t reply_encode(const struct reply *reply, uint8_t *buf, size_t capacity);
 
 /* Each decoder returns DYN_OK, DYN_EUNKNOWN for a well-formed message or
  * request of an unknown kind, or DYN_ECORRUPT. Input is corrupt if it is not

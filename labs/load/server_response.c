@@ -1,4 +1,4 @@
-#include "load/server_answer.h"
+#include "load/server_response.h"
 
 #include "dynamo/err.h"
 #include "runtime/buffer.h"
@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ANSWER_SIZE_MAX = 64 << 20 };
+enum { RESPONSE_SIZE_MAX = 64 << 20 };
 
-struct answer_reader {
+struct response_reader {
     redisReader *redis;
-    struct server_answer answer;
+    struct server_response response;
     struct buffer bytes; /* backing storage for response.bytes */
 };
 
@@ -22,19 +22,19 @@ struct answer_reader {
 
 static void *make_text(const redisReadTask *task, char *bytes, size_t size)
 {
-    struct answer_reader *reader = task->privdata;
-    struct server_answer *answer = &reader->answer;
+    struct response_reader *reader = task->privdata;
+    struct server_response *response = &reader->response;
 
     /* Copy the bytes, because hiredis may compact its buffer before it returns
      * the response. */
     reader->bytes.size = 0;
     if (!buffer_add(&reader->bytes, bytes, size))
         return NULL;
-    answer->bytes = (struct slice){reader->bytes.data, size};
-    answer->kind = task->type == REDIS_REPLY_STATUS  ? ANSWER_STATUS
-                   : task->type == REDIS_REPLY_ERROR ? ANSWER_ERROR
-                                                     : ANSWER_VALUE;
-    return answer;
+    response->bytes = (struct slice){reader->bytes.data, size};
+    response->kind = task->type == REDIS_REPLY_STATUS  ? RESPONSE_STATUS
+                     : task->type == REDIS_REPLY_ERROR ? RESPONSE_ERROR
+                                                       : RESPONSE_VALUE;
+    return response;
 }
 
 #if HIREDIS_MAJOR >= 1
@@ -43,7 +43,7 @@ typedef size_t element_count;
 typedef int element_count;
 #endif
 
-static void *refuse_array(const redisReadTask *task, element_count count)
+static void *reject_array(const redisReadTask *task, element_count count)
 {
     (void)task;
     (void)count;
@@ -52,41 +52,41 @@ static void *refuse_array(const redisReadTask *task, element_count count)
 
 static void *make_number(const redisReadTask *task, long long number)
 {
-    struct answer_reader *reader = task->privdata;
+    struct response_reader *reader = task->privdata;
 
     (void)number;
-    reader->answer.kind = ANSWER_NUMBER;
-    return &reader->answer;
+    reader->response.kind = RESPONSE_NUMBER;
+    return &reader->response;
 }
 
 static void *make_nil(const redisReadTask *task)
 {
-    struct answer_reader *reader = task->privdata;
+    struct response_reader *reader = task->privdata;
 
-    reader->answer.kind = ANSWER_NIL;
-    return &reader->answer;
+    reader->response.kind = RESPONSE_NIL;
+    return &reader->response;
 }
 
-static void keep(void *answer)
+static void free_nothing(void *response)
 {
-    (void)answer;
+    (void)response;
 }
 
 /* hiredis does not modify this table, but its API takes a non-const pointer.
  * Version 1.0 adds members for RESP3 types, which we leave NULL. */
 static redisReplyObjectFunctions functions = {
     .createString = make_text,
-    .createArray = refuse_array,
+    .createArray = reject_array,
     .createInteger = make_number,
     .createNil = make_nil,
-    .freeObject = keep,
+    .freeObject = free_nothing,
 };
 
 /* ---- The reader ---- */
 
-struct answer_reader *answer_reader_open(void)
+struct response_reader *response_reader_open(void)
 {
-    struct answer_reader *reader = calloc(1, sizeof *reader);
+    struct response_reader *reader = calloc(1, sizeof *reader);
 
     if (reader == NULL)
         return NULL;
@@ -99,7 +99,7 @@ struct answer_reader *answer_reader_open(void)
     return reader;
 }
 
-void answer_reader_close(struct answer_reader *reader)
+void response_reader_close(struct response_reader *reader)
 {
     if (reader == NULL)
         return;
@@ -108,7 +108,7 @@ void answer_reader_close(struct answer_reader *reader)
     free(reader);
 }
 
-int answer_reader_feed(struct answer_reader *reader, struct slice bytes)
+int response_reader_feed(struct response_reader *reader, struct slice bytes)
 {
     return redisReaderFeed(reader->redis, (const char *)bytes.data,
                            bytes.size) == REDIS_OK
@@ -116,23 +116,24 @@ int answer_reader_feed(struct answer_reader *reader, struct slice bytes)
                : DYN_ENOMEM;
 }
 
-int answer_reader_next(struct answer_reader *reader,
-                       const struct server_answer **answer, const char **why)
+int response_reader_next(struct response_reader *reader,
+                         const struct server_response **response,
+                         const char **why)
 {
     redisReader *redis = reader->redis;
     void *found = NULL;
 
-    *answer = NULL;
+    *response = NULL;
     if (redisReaderGetReply(redis, &found) != REDIS_OK) {
         *why = redis->err == REDIS_ERR_OOM
-                   ? "an array, or no memory for the answer"
+                   ? "unexpected array response, or out of memory"
                    : redis->errstr;
         return DYN_ECORRUPT;
     }
-    if (found == NULL && redis->len - redis->pos > ANSWER_SIZE_MAX) {
-        *why = "the answer is too long";
+    if (found == NULL && redis->len - redis->pos > RESPONSE_SIZE_MAX) {
+        *why = "the response is too long";
         return DYN_ECORRUPT;
     }
-    *answer = found;
+    *response = found;
     return DYN_OK;
 }
