@@ -1,6 +1,7 @@
 /* arena.c: the arena is a linked list of chunks, which are filled in order. */
 #include "env/arena.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { CHUNK_SIZE = 16 << 10 };
@@ -23,6 +24,7 @@ static struct arena_chunk *add_chunk(struct arena *arena, size_t size)
     chunk->used = 0;
     chunk->capacity = capacity;
     if (arena->current == NULL) {
+        assert(arena->first == NULL);
         chunk->next = NULL;
         arena->first = chunk;
     } else {
@@ -50,6 +52,8 @@ uint8_t *arena_alloc(struct arena *arena, size_t size)
             return NULL;
         arena->current = chunk;
     }
+    assert(chunk == arena->current);
+    assert(size <= chunk->capacity - chunk->used);
     block = chunk->bytes + chunk->used;
     chunk->used += size;
     arena->allocated += size;

@@ -3,6 +3,7 @@
 #include "dynamo/err.h"
 #include "wire/cursor.h"
 
+#include <assert.h>
 #include <limits.h>
 #include <msgpuck.h>
 #include <stdlib.h>
@@ -111,6 +112,7 @@ size_t effects_encode(const struct effect *effects, size_t count, uint8_t *buf,
     at = mp_encode_array(at, (uint32_t)count);
     for (size_t i = 0; i < count; i++)
         at = effect_write(at, &effects[i]);
+    assert(at == (char *)buf + size);
     return size;
 }
 

@@ -6,6 +6,7 @@
 #include "env/effects.h"
 #include "wire/wire.h"
 
+#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -70,6 +71,7 @@ int env_error(const struct env *env)
 
 static int fail(struct env *env, int error)
 {
+    assert(error != DYN_OK);
     if (env->error == DYN_OK)
         env->error = error;
     return error;
@@ -108,6 +110,8 @@ static struct effect *prepare(struct env *env, enum effect_kind kind)
 
 static void record(struct env *env)
 {
+    assert(env->error == DYN_OK); /* nothing is recorded after an error */
+    assert(env->count < env->capacity && env->count < EFFECTS_MAX);
     env->count++;
 }
 
@@ -117,6 +121,7 @@ static uint8_t *allocate(struct env *env, size_t size)
 {
     uint8_t *block;
 
+    assert(env->arena.allocated <= EFFECTS_BYTES_MAX);
     if (size > EFFECTS_BYTES_MAX - env->arena.allocated) {
         fail(env, DYN_ERANGE);
         return NULL;
@@ -163,6 +168,7 @@ static bool copy_encoded(struct env *env, struct slice *copied,
     block = allocate(env, size);
     if (block == NULL)
         return false;
+    assert(size > free_size || block == buf);
     if (size > free_size)
         encode(object, block, size);
     *copied = (struct slice){block, size};

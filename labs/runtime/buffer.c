@@ -1,5 +1,6 @@
 #include "runtime/buffer.h"
 
+#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,6 +17,7 @@ uint8_t *buffer_reserve(struct buffer *buffer, size_t more)
     size_t capacity = buffer->capacity > 0 ? buffer->capacity : BUFFER_FIRST;
     uint8_t *data;
 
+    assert(buffer->size <= buffer->capacity);
     if (more > SIZE_MAX / 4 - buffer->size) {
         buffer->failed = true;
         return NULL;
@@ -87,6 +89,7 @@ bool buffer_print(struct buffer *buffer, const char *format, ...)
 
 void buffer_consume(struct buffer *buffer, size_t size)
 {
+    assert(size <= buffer->size);
     buffer->size -= size;
     if (buffer->size > 0)
         memmove(buffer->data, buffer->data + size, buffer->size);

@@ -31,6 +31,7 @@
 #include "runtime/sets.h"
 #include "runtime/write_out.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -88,6 +89,7 @@ static void free_client(uv_handle_t *handle)
 {
     struct client *client = (struct client *)handle;
 
+    assert(client->pipeline.responses == NULL);
     command_reader_close(client->reader);
     command_free(client->blocked);
     buffer_free(&client->queue);
@@ -125,6 +127,8 @@ static void drop(struct client *client)
         sets_detach(response);
     }
     pipeline_close(&client->pipeline);
+    assert(clients->count > 0);
+    assert(clients->count == clients->setup.counts->clients_connected);
     DL_DELETE(clients->list, client);
     clients->count--;
     clients->setup.counts->clients_connected--;
@@ -149,6 +153,7 @@ static struct pending_response *new_response(struct client *client)
 
     if (response == NULL)
         return NULL;
+    assert(client->pipeline.in_flight <= IN_FLIGHT_MAX);
     response->call.port = client->port;
     response->call.number = ++client->commands;
     return response;
@@ -161,6 +166,7 @@ static void submit(struct clients *clients, struct pending_response *response,
 {
     struct call call = response->call;
 
+    assert(response->id == 0 && !response->done);
     response->kind = request->kind;
     response->submitted_us = uv_hrtime() / NS_IN_US;
     response->id = ++clients->next_id;
@@ -196,6 +202,7 @@ static void submit_sets(struct clients *clients)
                 .value = {set->value.data, set->value.size},
                 .context = {set->context.data, set->context.size}};
         clients->next_id++;
+        assert(set->id == clients->next_id);
         clients->setup.counts->requests++;
         clients->setup.on_request(clients->setup.owner, set->id, &request,
                                   &call);
@@ -382,6 +389,7 @@ static void count(struct clients *clients, enum request_kind kind,
 static void complete_response(struct pending_response *response,
                               const struct reply *reply)
 {
+    assert(response->form != RESPONSE_DEFERRED);
     redis_reply(&response->bytes, response->form, response->resp3, reply);
     if (response->pipeline->done_bytes + response->bytes.size >
         DONE_BYTES_MAX) {
@@ -532,6 +540,8 @@ static void free_clients(void *owner)
 {
     struct clients *clients = owner;
 
+    assert(clients->list == NULL && clients->count == 0);
+    assert(clients->pending == NULL);
     sets_close(&clients->sets);
     free(clients);
 }

@@ -3,6 +3,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -100,6 +101,7 @@ static void on_event(uv_poll_t *poll, int status, int events)
     ssize_t got = 0;
 
     (void)events;
+    assert(control->size < LINE_SIZE_MAX); /* a read of 0 bytes means EOF */
     if (status == 0)
         got = read(control->in, control->line + control->size,
                    LINE_SIZE_MAX - control->size);

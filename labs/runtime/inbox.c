@@ -5,6 +5,7 @@
 #include "runtime/buffer.h"
 #include "runtime/listener.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -45,6 +46,8 @@ static void drop(struct sender *sender)
 {
     struct inbox *inbox = sender->inbox;
 
+    assert(inbox->count > 0);
+    assert(!uv_is_closing((uv_handle_t *)&sender->tcp));
     DL_DELETE(inbox->senders, sender);
     inbox->count--;
     uv_close((uv_handle_t *)&sender->tcp, free_sender);
@@ -152,6 +155,7 @@ static void on_connection(void *owner, int socket)
         return;
     }
     evict_if_full(inbox);
+    assert(inbox->count < SENDERS_MAX);
     sender->inbox = inbox;
     uv_tcp_init(inbox->setup.loop, &sender->tcp);
     DL_APPEND(inbox->senders, sender);

@@ -22,6 +22,7 @@
 #include "runtime/frame.h"
 #include "runtime/write_out.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -86,6 +87,8 @@ static void drop_connection(struct peer *peer)
 {
     struct connection *connection = peer->connection;
 
+    assert(peer->state != PEER_UP || peer->peers->counts->peers_up > 0);
+    assert(connection == NULL || connection->peer == peer);
     if (peer->state == PEER_UP)
         peer->peers->counts->peers_up--;
     peer->state = PEER_DOWN;
@@ -146,6 +149,7 @@ static void on_connect(uv_connect_t *request, int status)
 
     if (peer == NULL)
         return;
+    assert(peer->state == PEER_CONNECTING && peer->connection == connection);
     if (status != 0) {
         reconnect_later(peer);
         return;
@@ -165,6 +169,8 @@ static void connect_to(struct peer *peer)
     uint8_t greeting[GREETING_SIZE];
     int rv;
 
+    assert(peer->state == PEER_DOWN && peer->connection == NULL);
+    assert(peer->queue.size == 0); /* the greeting must be sent first */
     peer->state = PEER_CONNECTING;
     if (connection == NULL) {
         reconnect_later(peer);
@@ -275,6 +281,8 @@ static void flush(struct peer *peer)
 {
     struct connection *connection = peer->connection;
 
+    assert((peer->state == PEER_DOWN) == (connection == NULL));
+    assert(peer->queue.size <= QUEUE_MAX);
     if (peer->state != PEER_UP || peer->queue.size == 0 ||
         connection->writing.size > 0)
         return;

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "runtime/pipeline.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,6 +27,7 @@ struct pending_response *pipeline_add(struct pipeline *pipeline)
         response = calloc(1, sizeof *response);
     if (response == NULL)
         return NULL;
+    assert((pipeline->responses == NULL) == (pipeline->last == NULL));
     response->pipeline = pipeline;
     if (pipeline->last != NULL)
         pipeline->last->next = response;
@@ -38,6 +40,7 @@ struct pending_response *pipeline_add(struct pipeline *pipeline)
 
 void pipeline_finish(struct pending_response *response)
 {
+    assert(!response->done);
     response->done = true;
     response->pipeline->done_bytes += response->bytes.size;
 }
@@ -46,6 +49,9 @@ static void pop_first(struct pipeline *pipeline)
 {
     struct pending_response *first = pipeline->responses;
 
+    assert(pipeline->in_flight > 0);
+    assert(first->set == NULL); /* the SET would keep a dangling pointer */
+    assert(!first->done || first->bytes.size <= pipeline->done_bytes);
     if (first->done)
         pipeline->done_bytes -= first->bytes.size;
     pipeline->in_flight--;
@@ -90,6 +96,7 @@ void pipeline_close(struct pipeline *pipeline)
 
     while (pipeline->responses != NULL)
         pop_first(pipeline);
+    assert(pipeline->in_flight == 0 && pipeline->done_bytes == 0);
     for (; pipeline->spare != NULL; pipeline->spare = next) {
         next = pipeline->spare->next;
         free_response(pipeline->spare);

@@ -8,6 +8,7 @@
 #include "dynamo/err.h"
 #include "runtime/redis_inline.h"
 
+#include <assert.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -94,12 +95,14 @@ void command_reader_reuse(struct command_reader *reader,
 
 static struct slice rest(const struct command_reader *reader)
 {
+    assert(reader->consumed <= reader->input.size);
     return (struct slice){reader->input.data + reader->consumed,
                           reader->input.size - reader->consumed};
 }
 
 static enum progress begin(struct command_reader *reader)
 {
+    assert(reader->command == NULL);
     reader->command = reader->spare;
     reader->spare = NULL;
     if (reader->command == NULL)
@@ -132,6 +135,7 @@ static enum progress finish(struct command_reader *reader)
 {
     struct command *command = reader->command;
 
+    assert(command->count >= 1 && command->count <= COMMAND_WORDS_MAX);
     reader->state = AT_COMMAND;
     for (size_t i = 0; i < command->count; i++)
         if (command->words[i].data != NULL)
@@ -231,6 +235,7 @@ static enum progress parse_word_end(struct command_reader *reader,
         return PARSE_ERROR;
     if (unread.size < 2)
         return PARSE_NEED_INPUT;
+    assert(reader->words_left > 0 && reader->bytes_left == 0);
     reader->consumed += 2;
     reader->state = AT_WORD;
     return --reader->words_left == 0 ? finish(reader) : PARSE_CONTINUE;

@@ -16,6 +16,7 @@
 #define _GNU_SOURCE
 #include "runtime/sets.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <utlist.h>
 #include <uv.h>
@@ -38,6 +39,8 @@ static void free_set(struct set *set)
 
 static void retire(struct sets *sets, struct set *set)
 {
+    assert(set != &sets->sentinel);
+    assert(set->responses == NULL && set->successor == NULL);
     if (sets->spares == SPARES_MAX) {
         free_set(set);
         return;
@@ -57,6 +60,7 @@ static struct set *take_spare(struct sets *sets)
 
     if (set == NULL)
         return calloc(1, sizeof *set);
+    assert(sets->spares > 0 && sets->spares <= SPARES_MAX);
     LL_DELETE(sets->spare, set);
     sets->spares--;
     *set = (struct set){
@@ -101,6 +105,7 @@ void sets_close(struct sets *sets)
 
 static void begin(struct sets *sets, struct set *set)
 {
+    assert(set->submitted_ns == 0 && !set->has_context);
     HASH_ADD_KEYPTR(hh, sets->by_key, set->key.data, set->key.size, set);
     DL_APPEND(sets->ready, set);
 }
@@ -124,6 +129,7 @@ static struct set *find(struct sets *sets, const struct buffer *key)
     if (set == NULL || set->submitted_ns == 0 ||
         uv_hrtime() - set->submitted_ns < REPLY_TIMEOUT_NS)
         return set;
+    assert(!set->expired);
     set->expired = true;
     release_key(sets, set);
     HASH_FIND(hh, sets->by_key, key->data, key->size, set);
@@ -153,6 +159,9 @@ bool sets_add(struct sets *sets, struct pending_response *response,
                           : active->successor;
     const bool is_new = set == NULL;
 
+    assert(response->set == NULL);
+    /* A value may be replaced only until the SET's get has been submitted. */
+    assert(is_new || set->submitted_ns == 0);
     if (is_new)
         set = new_set(sets, response);
     if (set == NULL)
@@ -190,6 +199,7 @@ struct set *sets_next(struct sets *sets, request_id id)
     if (set == NULL)
         return NULL;
     DL_DELETE(sets->ready, set);
+    assert(id != sets->sentinel.id);
     set->id = id;
     set->submitted_ns = uv_hrtime();
     HASH_ADD(hh_id, sets->by_id, id, sizeof set->id, set);
@@ -209,6 +219,7 @@ struct set *sets_take(struct sets *sets, request_id id)
 
 bool sets_put(struct sets *sets, struct set *set, struct slice context)
 {
+    assert(set->submitted_ns != 0 && !set->has_context);
     if (!buffer_add(&set->context, context.data, context.size))
         return false;
     set->has_context = true;

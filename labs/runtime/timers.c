@@ -3,6 +3,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <uthash.h>
 
@@ -74,6 +75,7 @@ static struct timer *acquire(struct timers *timers)
     struct timer *timer = timers->spare;
 
     if (timer != NULL) {
+        assert(!uv_is_active((uv_handle_t *)&timer->handle));
         timers->spare = timer->next_spare;
         return timer;
     }

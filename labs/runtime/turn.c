@@ -28,8 +28,10 @@
 
 #include "dynamo/err.h"
 #include "runtime/frame.h"
+#include "store/memory.h"
 #include "wire/wire.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -122,6 +124,7 @@ static void do_send(void *world, node_id to, struct slice message)
     uint8_t header[FRAME_HEADER_SIZE];
     struct message decoded;
 
+    assert(!runtime->unsynced); /* effects_apply has requested a sync */
     if (to == CLIENT_SENDER) {
         reply_to_client(runtime, message);
         return;
@@ -153,6 +156,7 @@ static void do_reply(void *world, request_id request, struct slice bytes)
     struct reply reply;
     struct call call;
 
+    assert(!runtime->unsynced); /* effects_apply has requested a sync */
     if (reply_decode(&reply, runtime->values, bytes) != DYN_OK)
         fail(runtime, "the program sent an invalid reply", DYN_ECORRUPT);
     if (clients_reply(runtime->clients, request, &reply, &call))
@@ -199,6 +203,9 @@ static const struct world_actions actions = {
 
 void turn_begin(struct runtime *runtime)
 {
+    /* A nested handler would overwrite the effects that are being applied. */
+    assert(!runtime->in_handler);
+    runtime->in_handler = true;
     env_begin(runtime->env, timers_now_ms(runtime->timers));
 }
 
@@ -208,6 +215,7 @@ void turn_finish(struct runtime *runtime)
     const struct effect *effects;
     int rv = env_error(runtime->env);
 
+    assert(runtime->in_handler);
     if (rv == DYN_OK) {
         effects = env_effects(runtime->env, &count);
         rv = effects_apply(effects, count, &runtime->unsynced, &actions,
@@ -217,6 +225,7 @@ void turn_finish(struct runtime *runtime)
         fail(runtime,
              "a handler failed to write to the store or to record an effect",
              rv);
+    runtime->in_handler = false;
 }
 
 int turn_frame(void *owner, node_id from, const struct frame *frame)
@@ -288,6 +297,7 @@ static void deliver_loopback(struct runtime *runtime)
     struct frame frame;
     size_t at = 0, used;
 
+    assert(runtime->loopback_spare.size == 0);
     runtime->loopback = runtime->loopback_spare;
     while (at < frames.size) {
         struct slice rest = {frames.data + at, frames.size - at};
@@ -311,6 +321,7 @@ void turn_commit(struct runtime *runtime)
 {
     int rv;
 
+    assert(!runtime->in_handler);
     if (runtime->unsynced)
         do_sync(runtime);
     runtime->unsynced = false;
@@ -328,8 +339,14 @@ void turn_commit(struct runtime *runtime)
         runtime_log_error(runtime,
                           "cannot write the trace, so tracing has stopped",
                           strerror(errno));
+    /* No output may be sent while a write is unsynced. Only the in-memory store
+     * can be queried for this. */
+    assert(runtime->options->store_folder != NULL ||
+           store_memory_unsynced(runtime->store) == 0);
     peers_flush(runtime->peers);
     clients_flush(runtime->clients);
+    /* Flushing runs no handlers, so it cannot have caused another write. */
+    assert(!runtime->unsynced && !runtime->sync_due);
 }
 
 static void on_keep_awake(uv_idle_t *idle)

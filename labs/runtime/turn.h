@@ -39,6 +39,7 @@ struct runtime {
     /* An empty buffer that is swapped with `loopback` to reuse its memory. */
     struct buffer loopback_spare;
     uint64_t number; /* number of the last message sent */
+    bool in_handler; /* between turn_begin and the end of turn_finish */
     bool unsynced;   /* state for effects_apply */
     bool sync_due;   /* a sync must precede any output */
     struct counts counts;

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "runtime/write_out.h"
 
+#include <assert.h>
 #include <limits.h>
 
 int write_out(struct buffer *queue, struct buffer *writing, uv_stream_t *stream,
@@ -11,6 +12,7 @@ int write_out(struct buffer *queue, struct buffer *writing, uv_stream_t *stream,
     const int taken = uv_try_write(stream, &bytes, 1);
     const struct buffer spare = *writing;
 
+    assert(writing->size == 0);
     if (taken < 0 && taken != UV_EAGAIN)
         return taken;
     if (taken > 0)

@@ -18,6 +18,7 @@
 #define _GNU_SOURCE
 #include "store/store.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <lmdb.h>
@@ -123,6 +124,8 @@ static int fail(struct lmdb *lmdb, int error)
  * since the last sync are lost. */
 static int mark_broken(struct lmdb *lmdb, int error)
 {
+    assert(error != 0);
+    assert(!lmdb->broken);
     mdb_txn_abort(lmdb->writer);
     lmdb->writer = NULL;
     lmdb->broken = true;
@@ -154,6 +157,7 @@ static int begin_read(struct lmdb *lmdb, MDB_txn **txn)
 
     if (lmdb->broken)
         return DYN_EIO;
+    assert(lmdb->writer == NULL || !lmdb->reading);
     *txn = lmdb->writer;
     if (lmdb->writer != NULL)
         return DYN_OK;
@@ -188,6 +192,7 @@ static int begin_write(struct lmdb *lmdb)
         lmdb->writer = NULL;
         return mark_broken(lmdb, error);
     }
+    assert(lmdb->writer != NULL);
     return DYN_OK;
 }
 
@@ -285,11 +290,13 @@ static int lmdb_sync(struct store *store)
     MDB_txn *writer = lmdb->writer;
     int error;
 
+    assert(!lmdb->broken || writer == NULL);
     if (lmdb->broken)
         return DYN_EIO;
     if (writer == NULL)
         return DYN_OK;
-    lmdb->writer = NULL; /* the commit frees it, even on failure */
+    assert(!lmdb->reading); /* an open snapshot would miss this commit */
+    lmdb->writer = NULL;    /* the commit frees it, even on failure */
     error = mdb_txn_commit(writer);
     return error == 0 ? DYN_OK : mark_broken(lmdb, error);
 }

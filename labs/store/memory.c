@@ -9,6 +9,7 @@
 
 #include "dynamo/prng.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -111,6 +112,10 @@ static void link_entry(struct memory *memory, struct entry *entry)
     struct position position;
 
     seek(memory, entry->key, false, &position);
+    assert(entry->height >= 1 && entry->height <= HEIGHT_MAX);
+    /* Keys are unique. */
+    assert(*position.link[0] == NULL ||
+           compare((*position.link[0])->key, entry->key) > 0);
     for (unsigned level = 0; level < entry->height; level++) {
         entry->next[level] = *position.link[level];
         *position.link[level] = entry;
@@ -125,8 +130,10 @@ static void unlink_entry(struct memory *memory, struct entry *entry)
     struct position position;
 
     seek(memory, entry->key, false, &position);
-    for (unsigned level = 0; level < entry->height; level++)
+    for (unsigned level = 0; level < entry->height; level++) {
+        assert(*position.link[level] == entry);
         *position.link[level] = entry->next[level];
+    }
     if (entry->in_table)
         HASH_DEL(memory->table, entry);
 }
@@ -202,6 +209,7 @@ static bool reserve_log(struct memory *memory)
     size_t capacity;
     struct undo *log;
 
+    assert(memory->logged <= memory->log_capacity);
     if (memory->logged < memory->log_capacity)
         return true;
     capacity = memory->log_capacity > 0 ? 2 * memory->log_capacity : 16;
