@@ -308,8 +308,12 @@ static void on_tick(uv_timer_t *timer)
 
 static int open_connections(struct load *load)
 {
-    static const struct connection_watcher watcher = {on_ready, on_responded,
-                                                      on_lost, on_broke};
+    static const struct connection_watcher watcher = {
+        .ready = on_ready,
+        .responded = on_responded,
+        .lost = on_lost,
+        .broke = on_broke,
+    };
     const struct load_options *options = load->options;
 
     for (size_t i = 0; i < options->connections; i++) {

@@ -196,7 +196,13 @@ static void do_note(void *world, struct slice text)
 }
 
 static const struct world_actions actions = {
-    do_sync, do_send, do_reply, do_timer, do_cancel, do_put, do_note,
+    .sync = do_sync,
+    .send = do_send,
+    .reply = do_reply,
+    .timer = do_timer,
+    .cancel = do_cancel,
+    .put = do_put,
+    .note = do_note,
 };
 
 /* ---- Handlers ---- */
