@@ -1,5 +1,5 @@
-/* run.c: drives a run through its phases (see run_state.h), from connecting to
- * the targets to collecting the last response. */
+/* run.c: starts a run and handles its events. Requests are sent by send.c, and
+ * finish.c ends the run. */
 #define _GNU_SOURCE
 #include "load/run.h"
 
@@ -14,120 +14,14 @@
 #include <string.h>
 #include <uv.h>
 
-enum {
-    TICK_MS = 100,
-    START_MS = 5000, /* maximum wait for the initial connections */
-};
+enum { START_MS = 5000 }; /* maximum wait for the initial connections */
 
-static const double NS_IN_S = 1e9;
-
-/* ---- Finishing ---- */
-
-/* Counts the requests that were scheduled before `until_ns` but not sent,
- * excluding the warm-up. */
-static uint64_t count_never_sent(const struct load *load, uint64_t until_ns)
-{
-    struct schedule schedule = load->schedule;
-    uint64_t limit = load->options->requests, count = 0;
-
-    while (limit == 0 || load->counted + count < limit) {
-        uint64_t due_ns = load->begin_ns + schedule_next_ns(&schedule);
-
-        if (due_ns >= until_ns)
-            break;
-        count += due_ns >= load->counted_from_ns;
-        schedule_advance(&schedule);
-    }
-    return count;
-}
-
-static double seconds_counted(const struct load *load, uint64_t now_ns)
-{
-    uint64_t until_ns = now_ns;
-
-    if (load->result->end == RUN_REQUESTS && load->last_response_ns > 0)
-        until_ns = load->last_response_ns;
-    else if (load->result->end == RUN_TIME)
-        /* A closed loop needs no extension for responses that arrive after the
-         * end. They compensate for the uncounted responses to warm-up requests
-         * that arrived after the start. */
-        until_ns = is_open_loop(load) && load->last_response_ns > load->end_ns
-                       ? load->last_response_ns
-                       : load->end_ns;
-    return until_ns > load->counted_from_ns
-               ? (double)(until_ns - load->counted_from_ns) / NS_IN_S
-               : 0;
-}
-
-static void close_handles(struct load *load)
-{
-    for (size_t i = 0; i < load->options->connections; i++)
-        connection_close(load->slots[i].connection);
-    alarm_close(&load->alarm);
-    uv_close((uv_handle_t *)&load->tick, NULL);
-    uv_close((uv_handle_t *)&load->deadline, NULL);
-    uv_close((uv_handle_t *)&load->interrupt, NULL);
-    uv_close((uv_handle_t *)&load->terminate, NULL);
-}
-
-/* Completes the per-second rows up to `now_ns`. */
-static void update_rows(struct load *load, uint64_t now_ns)
-{
-    if (load->phase != STARTING && now_ns > load->counted_from_ns)
-        tally_seconds(
-            load->tally,
-            (uint64_t)((double)(now_ns - load->counted_from_ns) / NS_IN_S));
-}
-
-static void finish(struct load *load)
-{
-    uint64_t now_ns = uv_hrtime();
-
-    if (load->phase == FINISHED)
-        return;
-    if (load->phase != STARTING) {
-        update_rows(load, now_ns);
-        tally_end(load->tally);
-        load->result->elapsed_s = seconds_counted(load, now_ns);
-        if (is_open_loop(load))
-            load->tally->never_sent = count_never_sent(
-                load, load->end_ns > 0 && load->end_ns < now_ns ? load->end_ns
-                                                                : now_ns);
-    }
-    load->tally->unanswered = load->in_flight;
-    load->phase = FINISHED;
-    close_handles(load);
-}
-
-static void on_drained(uv_timer_t *timer)
-{
-    finish(timer->data);
-}
-
-static void finish_if_drained(struct load *load)
-{
-    if (load->phase == DRAINING && load->in_flight == 0)
-        finish(load);
-}
-
-void run_drain(struct load *load, enum run_end end)
-{
-    if (load->phase != SENDING)
-        return;
-    load->phase = DRAINING;
-    load->result->end = end;
-    /* This deadline is only a fallback, because unresponsive connections time
-     * out earlier. */
-    uv_timer_start(&load->deadline, on_drained,
-                   (uint64_t)(load->options->timeout_s * 1000) + 5 * TICK_MS,
-                   0);
-    finish_if_drained(load);
-}
+/* ---- Stopping early ---- */
 
 static void end_early(struct load *load, enum run_end end)
 {
     load->result->end = end;
-    finish(load);
+    run_finish(load);
 }
 
 static void on_signal(uv_signal_t *handle, int number)
@@ -242,11 +136,11 @@ static void on_responded(void *owner, const struct flight *flight,
     uint64_t now_ns = uv_hrtime();
 
     load->in_flight--;
-    update_rows(load, now_ns);
+    run_update_rows(load, now_ns);
     if (flight->counted)
         load->last_response_ns = now_ns;
     count_response(load->tally, &load->writer, flight, response, now_ns);
-    finish_if_drained(load);
+    run_finish_if_drained(load);
 }
 
 static void on_lost(void *owner, const struct flight *flight, const char *kind,
@@ -257,10 +151,10 @@ static void on_lost(void *owner, const struct flight *flight, const char *kind,
     if (load->phase == FINISHED)
         return;
     load->in_flight--;
-    update_rows(load, uv_hrtime());
+    run_update_rows(load, uv_hrtime());
     if (flight->counted)
         tally_error(load->tally, kind, why, strlen(why));
-    finish_if_drained(load);
+    run_finish_if_drained(load);
 }
 
 static void on_broke(void *owner, bool was_up, const char *why)
@@ -288,7 +182,7 @@ static void on_tick(uv_timer_t *timer)
 
     if (load->phase == STARTING)
         return;
-    update_rows(load, now_ns);
+    run_update_rows(load, now_ns);
     if (load->tally->row_count > load->rows_shown)
         progress_show(load->options, load->tally);
     load->rows_shown = load->tally->row_count;
@@ -337,7 +231,7 @@ static int open_connections(struct load *load)
 }
 
 /* Opens the run's timers and signal handlers. On success, they must be closed
- * with close_handles. */
+ * by calling run_finish. */
 static int open_handles(struct load *load)
 {
     int rv = alarm_open(&load->alarm, &load->loop, on_alarm, load);
@@ -367,7 +261,7 @@ static int run(struct load *load)
     if (rv == 0) {
         rv = open_connections(load);
         if (rv != 0)
-            finish(load);
+            run_finish(load);
         uv_run(&load->loop, UV_RUN_DEFAULT);
     }
     if (rv != 0)

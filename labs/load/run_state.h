@@ -1,5 +1,4 @@
-/* run_state.h: the state of a run, shared by run.c (phases) and send.c
- * (sending). */
+/* run_state.h: the state of a run, shared by run.c, send.c and finish.c. */
 #ifndef LOAD_RUN_STATE_H
 #define LOAD_RUN_STATE_H
 
@@ -15,7 +14,9 @@
 #include <sys/socket.h>
 #include <uv.h>
 
-enum { WHY_MAX = 100 };
+enum { WHY_MAX = 100, TICK_MS = 100 };
+
+static const double NS_IN_S = 1e9;
 
 enum phase {
     STARTING, /* waiting for every connection's first attempt */
@@ -64,10 +65,20 @@ static inline bool is_open_loop(const struct load *load)
     return load->options->rate > 0;
 }
 
-/* ---- run.c ---- */
+/* ---- finish.c ---- */
+
+/* Completes the per-second rows up to `now_ns`. */
+void run_update_rows(struct load *load, uint64_t now_ns);
 
 /* Stops sending, and finishes the run once all responses have arrived. */
 void run_drain(struct load *load, enum run_end end);
+
+/* Finishes the run if it is draining and no requests are in flight. */
+void run_finish_if_drained(struct load *load);
+
+/* Finishes the run immediately: computes the final statistics and closes all
+ * handles. Does nothing if the run has already finished. */
+void run_finish(struct load *load);
 
 /* ---- send.c ---- */
 
