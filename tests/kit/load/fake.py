@@ -1,6 +1,6 @@
-"""A server of the Redis protocol that can be told to go wrong.
+"""A fake Redis server with programmable misbehaviour.
 
-It serves all connections in one thread: when it sleeps, everybody waits.
+All connections are served by one thread, so a handler that sleeps stalls every client.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ def bulk(value: bytes) -> bytes:
 
 
 def take_command(data: bytearray) -> Words | None:
-    """Removes the first command, an array of strings, if it is whole."""
+    """Removes and returns the first command in `data`, or None if it is incomplete."""
     at = 0
 
     def line() -> bytes | None:
@@ -45,9 +45,11 @@ def take_command(data: bytearray) -> Words | None:
 
 
 class Fake:
-    """Keeps what is SET. `answer` is asked for the bytes that answer a command;
-    None closes the connection. It may call `serve`, which is what a good server
-    does."""
+    """An in-memory server for GET and SET.
+
+    `handler` returns the response to each command, or None to close the connection. It
+    can call `serve` to get the correct response.
+    """
 
     def __init__(
         self, answer: Callable[[Fake, Words], bytes | None] | None = None, port: int = 0
@@ -75,7 +77,7 @@ class Fake:
         return f"--target=127.0.0.1:{self.port}"
 
     def stop(self) -> None:
-        """Closes everything; whoever connects is refused."""
+        """Closes all sockets, so that new connections are refused."""
         self.stopping = True
         if self.thread is not threading.current_thread():
             self.thread.join()

@@ -1,8 +1,7 @@
-"""dynamo-load against redis-server, against dynamo-node, and against a server that
-does all that a server must not.
+"""Tests dynamo-load against redis-server, dynamo-node and a misbehaving fake server.
 
-No test depends on how fast this machine is: where times are compared, a server
-stands still for far longer than anything else takes.
+No test depends on the machine's speed. Tests that compare latencies stall the server
+for much longer than any other step takes.
 """
 
 from __future__ import annotations
@@ -47,7 +46,7 @@ def run(*flags: str) -> subprocess.CompletedProcess[str]:
 
 
 def load(*flags: str, status: int = 0) -> Result:
-    """The results of a load that ends so."""
+    """Runs dynamo-load, checks its exit status, and returns its JSON results."""
     done = run("--json=-", *flags)
     assert done.returncode == status, done.stderr
     result = json.loads(done.stdout)
@@ -70,7 +69,7 @@ def wait_for_port(port: int, process: subprocess.Popen[bytes]) -> None:
             time.sleep(0.02)
 
 
-# ---- A store that works ----
+# ---- A correct server ----
 
 
 @pytest.fixture(scope="module")
@@ -116,7 +115,7 @@ def test_all_requests_are_answered_and_all_values_right(
 def test_values_of_an_earlier_run_are_old_and_not_wrong(redis: str) -> None:
     flags = [redis, "--prefix=twice:", "--requests=1000", "--keys=20", "--seed=5"]
     load(*flags, "--reads=0")
-    result = load(*flags, "--reads=0.95")  # also of the same seed
+    result = load(*flags, "--reads=0.95")  # same seed, but a new run ID
     assert result["counts"]["old"] > 0
     assert result["counts"]["wrong"] == result["counts"]["misses"] == 0
 
@@ -164,17 +163,17 @@ def test_connections_are_spread_over_the_targets() -> None:
     assert len(result["config"]["targets"]) == 2
 
 
-# ---- Times ----
+# ---- Latency ----
 
 
 def slow_requests(result: Result, kind: str) -> int:
-    """How many took at least half a stall."""
+    """Returns the number of requests that took at least half of STALL_S."""
     rows = result[f"{kind}_histogram"]
     return sum(count for us, count in rows if us >= STALL_S / 2 * 1e6)
 
 
 def stall_once(after: int) -> Fake:
-    """A server that once does nothing for a while."""
+    """Returns a server that stalls once, on command number `after`."""
 
     def answer(fake: Fake, words: Words) -> bytes:
         if len(fake.commands) == after:
@@ -187,8 +186,9 @@ def stall_once(after: int) -> Fake:
 def test_an_open_loop_tells_of_those_that_a_stall_kept_waiting() -> None:
     with stall_once(after=100) as fake:
         result = load(fake.target, "--rate=400", "--seconds=2", "--connections=4")
-    # About 400 were due while it stood still, and half of these waited half as
-    # long or longer. Only those that it had got are slow by service time.
+    # About 400 requests were scheduled during the stall, and half of them waited for at
+    # least half of it. Only the requests that were already in flight have a long
+    # service time.
     assert slow_requests(result, "latency") >= 150
     assert result["latency_us"]["all"]["p90"] >= STALL_S / 2 * 1e6
     assert slow_requests(result, "service") <= 40
@@ -221,7 +221,7 @@ def test_what_is_due_and_never_sent_is_told() -> None:
 
 
 def at_share(rows: list[list[int]], share: float) -> int:
-    """The percentile by its definition, from how many took how long."""
+    """Computes a percentile from histogram rows, directly from its definition."""
     total = sum(count for _, count in rows)
     seen = 0
     for us, count in rows:
@@ -257,7 +257,7 @@ def test_percentiles_rows_and_both_histograms_agree(redis: str, tmp_path: Path) 
     assert sum(row["ops"] for row in result["seconds"]) == answered(result)
 
 
-# ---- Values that are wrong ----
+# ---- Wrong values ----
 
 
 def other_value(fake: Fake, key: bytes) -> bytes:
@@ -307,7 +307,7 @@ def test_a_wrong_value_is_seen(name: str) -> None:
 
 
 def mixed(number: int, more: int = 0) -> int:
-    """The first number of labs/base/prng.c with that seed."""
+    """Returns the first output of labs/base/prng.c for the seed `number ^ more`."""
     z = ((number ^ more) + 0x9E3779B97F4A7C15) % 2**64
     z = (z ^ z >> 30) * 0xBF58476D1CE4E5B9 % 2**64
     z = (z ^ z >> 27) * 0x94D049BB133111EB % 2**64
@@ -315,7 +315,7 @@ def mixed(number: int, more: int = 0) -> int:
 
 
 def well_made(run: bytes, number: int, key: bytes, size: int) -> bytes:
-    """A value as value.h describes it."""
+    """Builds a valid value in the format that value.h describes."""
     head = run + number.to_bytes(5, "big")
     seed = mixed(size, int.from_bytes(head, "big"))
     for byte in key:
@@ -331,7 +331,7 @@ def test_a_value_that_this_run_has_not_put_yet_is_wrong() -> None:
     rows = dry(40, *flags[1:])
 
     def first_gets(number: int, size: int) -> Result:
-        """What a run says that reads such a value before all others."""
+        """Runs against a server that returns a forged value for every get of `key`."""
 
         def answer(fake: Fake, words: Words) -> bytes:
             if words[0] == b"SET":
@@ -354,11 +354,12 @@ def test_a_value_that_this_run_has_not_put_yet_is_wrong() -> None:
     puts = [row for row in rows if row[2] == "put"]
     number, size = int(puts[-1][0]), int(puts[-1][4])
     key = puts[-1][3].encode()
-    # Before its time.
+    # The value is returned before its put has been sent.
     result = first_gets(number, size)
     assert 0 < result["counts"]["wrong"] < result["counts"]["gets"]
     assert f"operation {number} did not put it" in result["wrong_values"][0]
-    # In its time, and of another size than it had, or when it was a get.
+    # The put has been sent. Its value is accepted, unless the size is wrong or the
+    # operation number belongs to a get.
     number, size = int(puts[0][0]), int(puts[0][4])
     key = puts[0][3].encode()
     assert first_gets(number, size)["counts"]["wrong"] == 0
@@ -368,7 +369,7 @@ def test_a_value_that_this_run_has_not_put_yet_is_wrong() -> None:
         assert first_gets(int(get[0]), size)["counts"]["wrong"] > 0
 
 
-# ---- Servers that fail ----
+# ---- Failing servers ----
 
 
 def test_errors_are_counted_by_their_first_word() -> None:
@@ -431,7 +432,7 @@ def test_connections_that_are_closed_are_made_again() -> None:
     counts = result["counts"]
     assert result["errors"]["closed"]["count"] == counts["errors"] == 20
     assert answered(result) == 180
-    # The last one may break when all has been said.
+    # The run may finish before the last disconnect is counted.
     assert counts["connections_lost"] in (19, 20)
     assert counts["wrong"] == 0
 
@@ -496,7 +497,7 @@ def test_nobody_at_the_start_is_said_in_a_sentence() -> None:
     assert done.returncode == 1 and "no.such.host.invalid:1" in done.stderr
 
 
-# ---- What it draws ----
+# ---- Random distributions ----
 
 
 def dry(count: int, *flags: str) -> list[list[str]]:
@@ -513,13 +514,13 @@ def test_the_seed_determines_the_requests() -> None:
     two = dry(2000, "--seed=2", *flags)
     assert sum(a[2:] == b[2:] for a, b in zip(one, two)) < 200
     assert sum(a[2:] == b[2:] for a, b in zip(one[1:], two)) < 200
-    # When they are due is another matter.
+    # The rate changes the schedule, but not the requests.
     rated = dry(2000, "--seed=1", "--rate=100", *flags)
     assert [row[2:] for row in one] == [row[2:] for row in rated]
 
 
 def check_frequencies(rows: list[list[str]], shares: list[float]) -> None:
-    """Pearson's test; rare keys are taken together."""
+    """Runs Pearson's chi-squared test, with all rare keys pooled into one cell."""
     seen = Counter(int(row[3].removeprefix("load:")) for row in rows)
     assert max(seen) < len(shares)
     square, cells, rare_seen, rare = 0.0, 0, 0, 0.0
@@ -535,7 +536,7 @@ def check_frequencies(rows: list[list[str]], shares: list[float]) -> None:
         cells += 1
     else:
         assert rare_seen < 50
-    # With cells - 1 degrees of freedom, as good as never beyond.
+    # Allow about five standard deviations, for cells - 1 degrees of freedom.
     assert square < cells - 1 + 5 * math.sqrt(2 * cells), (square, cells)
 
 
@@ -547,7 +548,7 @@ def test_keys_are_drawn_as_often_as_they_should(theta: float, keys: int) -> None
         flags += ["--distribution=zipf", f"--theta={theta}"]
     weights = [(key + 1) ** -theta for key in range(keys)]
     total = sum(weights)
-    # Shares that are wrong by a few in a hundred show where keys are few.
+    # With few keys and many draws, errors of a few percent become detectable.
     draws = 100000 if keys == 10 else 20000
     check_frequencies(dry(draws, *flags), [weight / total for weight in weights])
 
@@ -555,7 +556,7 @@ def test_keys_are_drawn_as_often_as_they_should(theta: float, keys: int) -> None
 def test_zipf_over_a_thousand_million_keys_needs_no_table() -> None:
     keys, theta, draws = 10**9, 0.99, 50000
     rows = dry(draws, f"--keys={keys}", "--distribution=zipf", "--seed=4")
-    # Sum of k^-theta, by Euler and Maclaurin.
+    # Approximate the sum of k^-theta with the Euler-Maclaurin formula.
     total = sum(k**-theta for k in range(1, 1000))
     total += (keys ** (1 - theta) - 1000 ** (1 - theta)) / (1 - theta)
     total += (1000**-theta + keys**-theta) / 2
@@ -584,7 +585,7 @@ def test_arrivals_are_even_or_poisson() -> None:
     gaps = [int(b[1]) - int(a[1]) for a, b in zip(drawn, drawn[1:])]
     mean = sum(gaps) / len(gaps)
     deviation = math.sqrt(sum((gap - mean) ** 2 for gap in gaps) / len(gaps))
-    # Of an exponential distribution both are the same.
+    # An exponential distribution's mean equals its standard deviation.
     assert mean == pytest.approx(500, rel=0.03)
     assert deviation == pytest.approx(500, rel=0.03)
     assert sum(gap > 1000 for gap in gaps) / len(gaps) == pytest.approx(
@@ -592,7 +593,7 @@ def test_arrivals_are_even_or_poisson() -> None:
     )
 
 
-# ---- The command ----
+# ---- The command line ----
 
 
 @pytest.mark.parametrize(
@@ -689,7 +690,7 @@ def test_ctrl_c_ends_early_with_the_results_so_far(
     assert answered(result) + counts["unanswered"] == counts["sent"]
 
 
-# ---- Our own store ----
+# ---- dynamo-node ----
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="as dynamo-node is")
@@ -706,7 +707,7 @@ def test_a_store_of_three_nodes(tmp_path: Path) -> None:
     try:
         for node in range(3):
             wait_for_port(port + node, process)
-        time.sleep(0.5)  # until they know each other
+        time.sleep(0.5)  # let the nodes connect to each other
         targets = ",".join(f"127.0.0.1:{port + node}" for node in range(3))
         flags = [f"--target={targets}", "--requests=2000", "--keys=200"]
         closed = load(*flags, "--distribution=zipf", "--size=10-1000")
@@ -715,14 +716,14 @@ def test_a_store_of_three_nodes(tmp_path: Path) -> None:
         process.send_signal(signal.SIGINT)
         process.wait(PATIENCE_S)
     for result in (closed, opened):
-        # Puts at once of one key make siblings.
+        # Concurrent puts of the same key create siblings.
         assert set(result["errors"]) <= {"CONFLICT"}
         assert answered(result) + result["counts"]["errors"] == 2000
         assert result["counts"]["wrong"] == 0
     assert opened["counts"]["old"] > 0
 
 
-# ---- Pictures ----
+# ---- Plots ----
 
 
 def test_results_are_drawn(redis: str, tmp_path: Path) -> None:

@@ -1,4 +1,5 @@
-// client_port_test.cc: what clients of one dynamo-node are answered, whatever they send.
+// client_port_test.cc: tests dynamo-node's responses to valid and invalid
+// client commands.
 #include "harness/base/violation.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/real_cluster.h"
@@ -21,7 +22,7 @@ using testing::MatchesRegex;
 using testing::Not;
 using testing::StartsWith;
 
-// Standard output and error of a shell command.
+// Runs a shell command and returns its combined stdout and stderr.
 std::string OutputOf(const std::string &command)
 {
     FILE *pipe = popen((command + " 2>&1").c_str(), "r");
@@ -90,7 +91,8 @@ TEST(ClientPort, CarriesContexts)
     EXPECT_EQ("\"d\"", client.Ask({"GET", "k"}).Show());
 }
 
-// What a client merges that asks the replicas itself.
+// DYN.HELD serves clients that read from the replicas directly and merge the
+// results.
 TEST(ClientPort, TellsWhatOneReplicaHolds)
 {
     RealCluster cluster(OneNodeWithSiblings());
@@ -121,7 +123,8 @@ TEST(ClientPort, RefusesWhatIsNoContext)
     EXPECT_EQ("\"a\"", client.Ask({"GET", "k"}).Show());
 }
 
-// A client that knows no contexts overwrites, as it would elsewhere.
+// A client that does not use contexts expects SET to overwrite, as it does in
+// Redis.
 TEST(ClientPort, SetReplacesWhatIsThere)
 {
     RealCluster cluster(OneNodeWithSiblings());
@@ -139,7 +142,8 @@ TEST(ClientPort, SetReplacesWhatIsThere)
     EXPECT_EQ("\"d\"", client.Ask({"GET", "k"}).Show());
 }
 
-// In the order of the commands, though each SET takes two turns.
+// Responses must stay in command order, even though each SET needs two
+// requests.
 TEST(ClientPort, AnswersPipelinedSetsInTheirOrder)
 {
     RealCluster cluster(OneNodeWithSiblings());
@@ -156,7 +160,8 @@ TEST(ClientPort, AnswersPipelinedSetsInTheirOrder)
     for (int i = 0; i < 60; i++)
         EXPECT_EQ("\"" + std::to_string(i) + "\"",
                   client.Ask({"GET", "k" + std::to_string(i)}).Show());
-    // One that has left while its SET was half done is no harm.
+    // A client that disconnects in the middle of a SET must not affect the
+    // node.
     for (int i = 0; i < 20; i++) {
         RespClient leaving(cluster.ClientPort(1));
 
@@ -166,7 +171,8 @@ TEST(ClientPort, AnswersPipelinedSetsInTheirOrder)
     EXPECT_EQ("PONG", client.Ask({"PING"}).Show());
 }
 
-// A client that sends two commands at once expects them to be done in that order.
+// Pipelined commands on the same key must take effect in the order in which
+// they were sent.
 TEST(ClientPort, TakesPipelinedCommandsOfOneKeyOneAfterTheOther)
 {
     RealCluster cluster(OneNodeWithSiblings());
@@ -200,8 +206,8 @@ TEST(ClientPort, InfoCounts)
         return cluster.Info(1).at(name);
     };
 
-    // Nobody but node 2 holds what was put, and node 2 has forgotten that it
-    // meant to send it.
+    // Arrange for only node 2 to store the values. Crashing it discards its
+    // pending retries.
     for (const node_id other : {1u, 3u})
         cluster.Cut(2, other);
     {
@@ -216,7 +222,7 @@ TEST(ClientPort, InfoCounts)
     RespClient client(cluster.ClientPort(1));
     EXPECT_EQ("0", info("repairs"));
     EXPECT_EQ(2u, client.Ask({"DYN.GET", "k"}).elements.at(1).elements.size());
-    EXPECT_EQ("1", info("repairs")); // node 3
+    EXPECT_EQ("1", info("repairs")); // only node 3 needed a repair message
     EXPECT_EQ("1", info("gets"));
     EXPECT_EQ("0", info("puts"));
     EXPECT_EQ("1", info("gets_with_siblings"));
@@ -285,18 +291,20 @@ TEST(ClientPort, KeepsAnyBytesUpToTheLargestValue)
     EXPECT_TRUE(answer.text == value);
 }
 
-// Answers that come in the order in which the node had them.
+// Catches a runtime that sends responses in completion order instead of command
+// order.
 TEST(ClientPort, AnswersInOrderWhenTheNodeDoesNot)
 {
     RealSetup setup = ClusterSetup();
-    setup.n = setup.r = setup.w = 1; // each key is at one node
+    setup.n = setup.r = setup.w = 1; // no replication
     setup.give_up_ms = 60'000;
     setup.retry_ms = 20;
     RealCluster cluster(setup);
     RespClient client(cluster.ClientPort(1));
     std::string near, far;
 
-    // Node 1 needs no other for a key that is its own.
+    // Find one key that node 1 owns, which needs no messages, and one that it
+    // does not own.
     for (int i = 0; near.empty() || far.empty(); i++) {
         const std::string key = "k" + std::to_string(i);
         const auto sent = InfoNumber(cluster, 1, "messages_sent");
@@ -332,7 +340,7 @@ TEST(ClientPort, TakesALongPipelineInOnePiece)
     EXPECT_EQ("\"2999\"", client.Ask({"GET", "k9"}).Show());
 }
 
-// What everybody uses to try a server.
+// Runs redis-cli and redis-benchmark against a node.
 TEST(ClientPort, ServesTheToolsOfRedis)
 {
     RealCluster cluster(ClusterSetup());
@@ -348,7 +356,8 @@ TEST(ClientPort, ServesTheToolsOfRedis)
     EXPECT_EQ(4002u, InfoNumber(cluster, 1, "requests"));
 }
 
-// A client that asks for much and reads nothing.
+// A client that requests a lot of data and never reads it must not exhaust the
+// node's memory.
 TEST(ClientPort, IsBoundedByWhatAClientReads)
 {
     RealCluster cluster(OneNode());
@@ -364,7 +373,8 @@ TEST(ClientPort, IsBoundedByWhatAClientReads)
     for (size_t i = 0; i < asked; i++)
         gets += get;
     client.Send(gets);
-    // It goes on serving others, and takes no more of these.
+    // The node keeps serving other clients, but stops accepting this client's
+    // commands.
     uint64_t requests = 0;
     Await("the node takes no more", [&] {
         const uint64_t before = requests;

@@ -1,5 +1,5 @@
-// client_protocol_test.cc: how clients and a dynamo-node talk: versions of the protocol,
-// lines of words, commands that are too long, transactions.
+// client_protocol_test.cc: tests protocol negotiation, inline commands,
+// oversized commands and transactions.
 #include "harness/cluster/real_cluster.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
@@ -16,7 +16,8 @@ namespace
 using testing::HasSubstr;
 using testing::StartsWith;
 
-// All that a node answers to these bytes. QUIT's answer is left out.
+// Sends `bytes` followed by QUIT, and returns all responses except the one to
+// QUIT.
 std::string Answers(const RealCluster &cluster, const std::string &bytes)
 {
     const std::string end = "+OK\r\n";
@@ -96,7 +97,8 @@ TEST(ClientProtocol, HasLinesOfWordsAsRedisDoes)
                                "ECHO join\"ed\"\r\n"));
 }
 
-// They are read to their end, in little memory, and what follows is answered.
+// The node must discard an oversized command without buffering it, and then
+// process the next command.
 TEST(ClientProtocol, RefusesWhatIsTooLongAndGoesOn)
 {
     RealCluster cluster(OneNodeWithSiblings());
@@ -145,7 +147,7 @@ TEST(ClientProtocol, RefusesTransactionsWhole)
                                       "\\+OK\r\n-ERR EXEC without[^\n]*\n"));
 }
 
-// As redis-benchmark does: many connections, one key.
+// Many connections write the same key, as in redis-benchmark.
 TEST(ClientProtocol, LeavesOneVersionOfSetsAtTheSameTime)
 {
     RealCluster cluster(OneNodeWithSiblings());
@@ -156,7 +158,7 @@ TEST(ClientProtocol, LeavesOneVersionOfSetsAtTheSameTime)
             clients.emplace_back(cluster.ClientPort(1));
             clients.back().Send("SET k v" + std::to_string(i) + "\r\n");
         }
-        clients.pop_back(); // one leaves at once
+        clients.pop_back(); // one client disconnects immediately
         for (RawConnection &client : clients)
             EXPECT_EQ("+OK\r\n", client.Receive(5));
         clients.clear();
@@ -179,7 +181,7 @@ TEST(ClientProtocol, WaitsForDescriptorsToAcceptClients)
     ASSERT_EQ(0, prlimit(node, RLIMIT_NOFILE, &none, nullptr));
     RawConnection second(cluster.ClientPort(1));
     second.Send("PING\r\n");
-    for (int i = 0; i < 10; i++) { // turns of its loop
+    for (int i = 0; i < 10; i++) { // let the node's event loop run
         first.Send("PING\r\n");
         EXPECT_EQ("+PONG\r\n", first.Receive(7));
     }

@@ -12,7 +12,8 @@ namespace judge
 namespace
 {
 
-// Nobody gives up because a machine is slow, but where a test says so.
+// The default timeout is long enough that a slow machine never triggers it.
+// Tests of timeouts override it.
 constexpr uint32_t kNeverMs = 600'000;
 
 RealSetup Patient()

@@ -1,4 +1,4 @@
-// cluster_options.h: what the cluster tests' command line says, and what they ask nodes.
+// cluster_options.h: command-line options and helpers for the cluster tests.
 #pragma once
 
 #include "harness/cluster/real_cluster.h"
@@ -10,31 +10,34 @@
 namespace judge
 {
 
-// Takes --node=PROGRAM and --wrap=WORD (once a word) out of argv. Says what is
-// missing, and exits with status 3.
+// Removes --node=PROGRAM and each --wrap=WORD from argv. Prints an error and
+// exits with status 3 if PROGRAM is missing or not executable.
 void ReadClusterOptions(int *argc, char **argv);
 
-// A cluster of that program.
+// Returns the default cluster setup, which uses the program given by --node.
 RealSetup ClusterSetup();
 
-// What a node answers a client, as redis-cli shows it.
+// Sends a command to a node, and returns the response formatted as in
+// redis-cli.
 std::string Ask(const RealCluster &cluster, node_id node,
                 const std::vector<std::string> &words);
 
-// One of the numbers of INFO.
+// Returns a numeric field from a node's INFO output.
 uint64_t InfoNumber(RealCluster &cluster, node_id node,
                     const std::string &name);
 
-// The memory that a process holds, and more than any test's node may: less than what the
-// tests would pile up, while a sanitizer keeps much of what was freed.
+// ResidentMb returns a process's resident memory in MiB. kResidentMbMax allows
+// for the freed memory that a sanitizer retains, but is less than the tests
+// would accumulate with unbounded buffers.
 uint64_t ResidentMb(pid_t pid);
 constexpr uint64_t kResidentMbMax = 350;
 
-// The text behind "--name=" if the argument begins so.
+// Returns VALUE if `argument` has the form "--name=VALUE".
 std::optional<std::string> OptionText(const std::string &argument,
                                       const std::string &name);
 
-// One node that is its own majority, alone with its clients; of `register`, and of `dvv`.
+// Setups for a single node with N = R = W = 1, running `register` and `dvv`
+// respectively.
 RealSetup OneNode();
 RealSetup OneNodeWithSiblings();
 

@@ -1,5 +1,5 @@
-// cluster_test.cc: a cluster starts, stores, survives what it must survive, and
-// leaves nothing behind.
+// cluster_test.cc: tests that a real cluster starts, stores data, tolerates
+// faults and cleans up after itself.
 #include "check/acknowledged.h"
 #include "check/linearizable.h"
 #include "harness/base/violation.h"
@@ -30,7 +30,8 @@ namespace
 using testing::HasSubstr;
 using testing::StartsWith;
 
-// Asks again until the node, which gives up soon, is quick enough on a busy machine.
+// Retries a command while it fails with UNAVAILABLE. A short timeout can expire
+// spuriously on a busy machine.
 std::string AskUntilServed(RealCluster &cluster, node_id node,
                            const std::vector<std::string> &words)
 {
@@ -47,7 +48,8 @@ class ClusterOfSize : public testing::TestWithParam<uint32_t>
 {
 };
 
-// Fewer nodes than were asked for, or some that never find each other.
+// Catches a cluster that starts too few nodes, or whose nodes never connect to
+// each other.
 TEST_P(ClusterOfSize, StartsAndEveryNodeServes)
 {
     RealSetup setup = ClusterSetup();
@@ -74,7 +76,7 @@ TEST_P(ClusterOfSize, StartsAndEveryNodeServes)
 
 INSTANTIATE_TEST_SUITE_P(Cluster, ClusterOfSize, testing::Values(3, 5, 9));
 
-// A node that answers before its disk has what it promised.
+// Catches a node that acknowledges a write before it is durable.
 TEST(Cluster, KeepsWhatItAcknowledgedWhenAllNodesAreKilled)
 {
     RealCluster cluster(ClusterSetup());
@@ -93,7 +95,8 @@ TEST(Cluster, KeepsWhatItAcknowledgedWhenAllNodesAreKilled)
                   Ask(cluster, 3, {"GET", "k" + std::to_string(i)}));
 }
 
-// That it was the disk: in memory nothing is left.
+// Control for the previous test: with an in-memory store, the data does not
+// survive.
 TEST(Cluster, ForgetsWhenItsStoreIsInMemory)
 {
     RealSetup setup = ClusterSetup();
@@ -109,7 +112,7 @@ TEST(Cluster, ForgetsWhenItsStoreIsInMemory)
     EXPECT_EQ("(nil)", Ask(cluster, 1, {"GET", "k"}));
 }
 
-// A node that stops in good order and one that is killed leave the same.
+// Data must survive a clean shutdown, just as it survives a crash.
 TEST(Cluster, StopsInGoodOrderAndComesBack)
 {
     RealCluster cluster(ClusterSetup());
@@ -125,7 +128,7 @@ TEST(Cluster, StopsInGoodOrderAndComesBack)
     EXPECT_EQ("\"v\"", Ask(cluster, 2, {"GET", "k"}));
 }
 
-// A cut that cuts nothing, or heals never.
+// Catches a partition that has no effect or never heals.
 TEST(Cluster, MinorityIsUnavailableUntilItIsJoinedAgain)
 {
     RealSetup setup = ClusterSetup();
@@ -147,8 +150,8 @@ TEST(Cluster, MinorityIsUnavailableUntilItIsJoinedAgain)
     EXPECT_EQ("\"again\"", AskUntilServed(cluster, 2, {"GET", "k"}));
 }
 
-// A one-way cut that cuts both ways. Node 2 hears the questions and answers
-// into the void.
+// Catches a one-way cut that blocks both directions. Node 2 must receive the
+// requests, and only its replies are lost.
 TEST(Cluster, CutsOneWayOnly)
 {
     RealSetup setup = ClusterSetup();
@@ -165,7 +168,7 @@ TEST(Cluster, CutsOneWayOnly)
     EXPECT_GT(cluster.Counts(2, 1).lost, 0u);
 }
 
-// A node that stands still stops the others, or never goes on.
+// Catches a paused node that blocks the other nodes or never resumes.
 TEST(Cluster, GoesOnWhileANodeIsPausedAndTheNodeAfterwards)
 {
     RealCluster cluster(ClusterSetup());
@@ -184,7 +187,7 @@ TEST(Cluster, GoesOnWhileANodeIsPausedAndTheNodeAfterwards)
     EXPECT_EQ("\"late\"", Ask(cluster, 1, {"GET", "k"}));
 }
 
-// One dropped message is made up for by asking again.
+// Retries must compensate for dropped messages.
 TEST(Cluster, BearsDroppedDoubledAndSwappedMessages)
 {
     RealSetup setup = ClusterSetup();
@@ -205,7 +208,7 @@ TEST(Cluster, BearsDroppedDoubledAndSwappedMessages)
     EXPECT_GT(cluster.Counts(1, 2).lost, 0u);
 }
 
-// A node that dies is not noticed, and its silence is taken for a partition.
+// Catches a harness that mistakes a crashed node for a partitioned node.
 TEST(Cluster, TellsThatANodeEndedByItself)
 {
     RealCluster cluster(ClusterSetup());
@@ -226,12 +229,12 @@ TEST(Cluster, TellsThatANodeEndedByItself)
 
 // ---- Lab 4's node ----
 
-// Hints that stay where they are, or are lost with their holder.
+// Catches hints that are lost or never handed off.
 TEST(Cluster, BringsAnOwnerWhatItMissedThoughNobodyReads)
 {
     RealSetup setup = ClusterSetup();
     setup.program = "dynamo";
-    setup.r = 1; // so that a node alone tells what it holds
+    setup.r = 1; // so that an isolated node serves reads from its own store
     setup.retry_ms = 50;
     RealCluster cluster(setup);
     const auto key = [](int i) { return "key" + std::to_string(i); };
@@ -257,7 +260,7 @@ TEST(Cluster, BringsAnOwnerWhatItMissedThoughNobodyReads)
     });
 }
 
-// ---- Nothing left behind ----
+// ---- Cleanup ----
 
 struct Traces {
     std::vector<pid_t> processes;
@@ -272,7 +275,7 @@ void ExpectGone(const Traces &traces)
             const char state = ProcessState(pid);
             return state == 0 || state == 'Z';
         });
-    // A wrapper may be gone a moment before its node is.
+    // A wrapper process may exit slightly before its node does.
     for (const uint16_t port : traces.ports)
         Await("port " + std::to_string(port) + " is closed",
               [port] { return !PortIsOpen(port); });
@@ -299,7 +302,7 @@ TEST(Cluster, LeavesNothingBehind)
     ExpectGone(traces);
 }
 
-// A test that is killed must not leave nodes that eat the machine.
+// Killing a test must not leave orphaned nodes running.
 TEST(Cluster, LeavesNothingBehindWhenItsOwnerIsKilled)
 {
     const RealSetup setup = ClusterSetup();
@@ -345,13 +348,15 @@ TEST(Cluster, LeavesNothingBehindWhenItsOwnerIsKilled)
 
     kill(owner, SIGKILL);
     waitpid(owner, nullptr, 0);
-    const Workspace next; // sweeps, unless another program is just about to
+    // Creating a workspace removes stale ones, unless another process is
+    // already doing so.
+    const Workspace next;
     Await("the folder " + traces.folder.string() + " is swept",
           [&] { return !std::filesystem::exists(traces.folder); });
     ExpectGone(traces);
 }
 
-// A sweep that takes the folder of a run that is still going on.
+// Catches a cleanup that deletes the folder of a run that is still in progress.
 TEST(Cluster, SweepsNoFolderThatIsInUse)
 {
     const Workspace one;
@@ -363,7 +368,7 @@ TEST(Cluster, SweepsNoFolderThatIsInUse)
 
 // ---- Under load ----
 
-// A rejected command must not pass for an operation that merely failed.
+// A rejected command must not be mistaken for an ordinary failed operation.
 TEST(Cluster, LoadReportsRejectedCommands)
 {
     RealCluster cluster(ClusterSetup());
@@ -373,7 +378,7 @@ TEST(Cluster, LoadReportsRejectedCommands)
     EXPECT_THROW(load.Run(1, kPatience), Violation);
 }
 
-// Clients at all nodes at once, and nothing is mixed up.
+// Runs concurrent clients against all nodes.
 TEST(Cluster, IsLinearizableUnderLoad)
 {
     RealCluster cluster(ClusterSetup());
@@ -390,8 +395,8 @@ TEST(Cluster, IsLinearizableUnderLoad)
               AcknowledgedSurvive(load.Operations()).verdict);
 }
 
-// With R + W = N, and nodes that cannot hear each other, a get misses a put that
-// was acknowledged: the checkers see it in a history of the real world.
+// With R + W <= N and a full partition, a get misses an acknowledged put. The
+// checker must detect this in a history from real nodes.
 TEST(Cluster, IsNotLinearizableWithoutOverlap)
 {
     RealSetup setup = ClusterSetup();
@@ -410,8 +415,8 @@ TEST(Cluster, IsNotLinearizableWithoutOverlap)
               Linearizable(load.Operations()).verdict);
 }
 
-// Hints that are lost or never dropped, replicas that do not come to agree, a disk that
-// is lost and not filled again; what is not given back.
+// Catches hints that are lost or never deleted, replicas that do not converge,
+// wiped disks that are not restored, and resource leaks.
 TEST(Cluster, LosesNothingWhileOthersStandIn)
 {
     ChaosSetup setup;

@@ -1,7 +1,10 @@
-/* faults.c: makes system calls fail in a program that is started with it in LD_PRELOAD.
- * FAULT says which: "map" like a file system that cannot map files, "lock" like one that
- * cannot lock them, "full" like a full disk, "accept" like a machine without memory when the
- * first connections come. */
+/* faults.c: an LD_PRELOAD library that makes system calls fail. The environment
+ * variable FAULT selects the failure:
+ *
+ *   map      the file system does not support shared mappings
+ *   lock     the file system does not support locks
+ *   full     the disk is full
+ *   accept   the first three calls to accept4 fail with ENOMEM */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <stdlib.h>

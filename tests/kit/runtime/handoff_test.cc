@@ -1,5 +1,5 @@
-// handoff_test.cc: a replica that was down holds again, soon after it is back, all that
-// it missed, though no client reads anything. `make handoff-lab4` shows how soon.
+// handoff_test.cc: tests that a restarted replica catches up on the writes that
+// it missed, without any client reads. `make bench-handoff` prints the timings.
 #include "harness/api/placement_model.h"
 #include "harness/api/stored_hints.h"
 #include "harness/cluster/await.h"
@@ -28,7 +28,7 @@ using Clock = std::chrono::steady_clock;
 
 constexpr size_t kKeys = 1000;
 constexpr node_id kAway = 2;
-constexpr std::chrono::seconds kHang{300}; // nothing takes so long
+constexpr std::chrono::seconds kHang{300}; // only a hang takes this long
 
 RealSetup FiveNodes()
 {
@@ -48,7 +48,7 @@ long Since(Clock::time_point began)
         .count();
 }
 
-// So many of which that node is an owner.
+// Returns kKeys keys that `owner` replicates.
 std::vector<std::string> KeysOf(const RealCluster &cluster, node_id owner)
 {
     const Placement placement(cluster.Setup().ring, cluster.Nodes());
@@ -64,11 +64,12 @@ std::vector<std::string> KeysOf(const RealCluster &cluster, node_id owner)
     return keys;
 }
 
-// Puts each key through one of the nodes that are up, several at a time, which a node
-// may commit together; but fewer than a coordinator remembers (FORWARDS_KEPT).
+// Writes each key through one of the live nodes. The puts are pipelined so that
+// nodes can batch their commits, but each batch is smaller than the
+// coordinator's deduplication window (FORWARDS_KEPT).
 void PutAll(const RealCluster &cluster, const std::vector<std::string> &keys)
 {
-    constexpr size_t kAtOnce = FORWARDS_KEPT / 4; // through each
+    constexpr size_t kAtOnce = FORWARDS_KEPT / 4; // per node
     std::vector<std::unique_ptr<RespClient>> clients;
 
     for (const node_id node : cluster.Nodes())
@@ -102,7 +103,7 @@ size_t HeldOf(const RealCluster &cluster, node_id node,
     return count;
 }
 
-// Of how many keys some node keeps a hint for that owner.
+// Returns the number of keys for which some node stores a hint for `owner`.
 size_t HintedFor(const RealCluster &cluster, node_id owner,
                  const std::vector<std::string> &keys)
 {
@@ -118,8 +119,8 @@ size_t HintedFor(const RealCluster &cluster, node_id owner,
     return hinted.size();
 }
 
-// Looks at the store of the node that was away until it holds all keys, and tells when
-// it held how many.
+// Polls the restarted node's store until it contains all keys, and prints the
+// progress.
 void WatchItFill(RealCluster &cluster, const std::vector<std::string> &keys,
                  Clock::time_point began)
 {
@@ -188,7 +189,7 @@ void ExpectAllComesHome(const RealSetup &setup, const char *by)
     std::fflush(stdout);
 }
 
-// Hints that are lost, that stay where they are, or of which only some are handed off.
+// Catches hints that are lost, never handed off, or only partly handed off.
 TEST(Handoff, HintsBringAnOwnerAllThatItMissed)
 {
     RealSetup setup = FiveNodes();
@@ -197,7 +198,7 @@ TEST(Handoff, HintsBringAnOwnerAllThatItMissed)
     ExpectAllComesHome(setup, "hints alone");
 }
 
-// Trees in which a range is missing, or that stop comparing after some keys.
+// Catches Merkle trees that omit a range, and comparisons that stop early.
 TEST(Handoff, AntiEntropyBringsAnOwnerAllThatItMissed)
 {
     RealSetup setup = FiveNodes();

@@ -1,4 +1,5 @@
-// latency_test.cc: percentiles of what was counted, against a sorted list.
+// latency_test.cc: checks the latency histogram's percentiles against a sorted
+// list.
 #include <algorithm>
 #include <gtest/gtest.h>
 #include <memory>

@@ -1,4 +1,4 @@
-// membership_test.cc: real nodes join and leave when an administrator says so.
+// membership_test.cc: tests DYN.JOIN and DYN.LEAVE on real nodes.
 #include "harness/cluster/await.h"
 #include "harness/cluster/quiescence.h"
 #include "harness/cluster/resp_client.h"
@@ -30,7 +30,8 @@ RealSetup ThreeOfFive()
     return setup;
 }
 
-// Catches views that do not spread, and keys that stay with their former owners or get lost.
+// Catches membership views that do not propagate, and keys that are lost or
+// remain on their former owners.
 TEST(Membership, BringsNodesThatJoinWhatTheyOwn)
 {
     RealCluster cluster(ThreeOfFive());
@@ -46,7 +47,7 @@ TEST(Membership, BringsNodesThatJoinWhatTheyOwn)
                !agreement.stores.at(4).empty() &&
                !agreement.stores.at(5).empty();
     });
-    // A node that has left holds nothing, but still serves clients.
+    // A node that has left stores no keys, but still serves clients.
     EXPECT_EQ("OK", Ask(cluster, 4, {"DYN.LEAVE", "1"}));
     Await("node 1 has handed over all that it held",
           [&] { return LookAtAgreement(cluster).stores.at(1).empty(); });
@@ -63,11 +64,13 @@ TEST(Membership, RefusesWhatCannotBe)
     EXPECT_THAT(Ask(cluster, 1, {"DYN.JOIN", "9"}),
                 StartsWith("(error) INVAL"));
     EXPECT_THAT(Ask(cluster, 1, {"DYN.LEAVE", "2"}),
-                StartsWith("(error) RANGE")); // fewer than N would be left
+                // fewer than N nodes would remain
+                StartsWith("(error) RANGE"));
     EXPECT_THAT(Ask(cluster, 1, {"DYN.JOIN", "four"}), HasSubstr("numbers"));
 }
 
-// A program that takes a join for a get.
+// Catches a runtime that passes a join to a program that would treat it as a
+// get.
 TEST(Membership, IsNotOfAnyProgram)
 {
     RealSetup setup = ClusterSetup();

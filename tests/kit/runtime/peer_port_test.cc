@@ -1,4 +1,5 @@
-// peer_port_test.cc: what one dynamo-node makes of its peers, whatever they send.
+// peer_port_test.cc: tests how dynamo-node handles malformed, idle and slow
+// peers.
 #include "harness/cluster/await.h"
 #include "harness/cluster/real_cluster.h"
 #include "harness/cluster/resp_client.h"
@@ -13,7 +14,7 @@ namespace judge
 namespace
 {
 
-// Two nodes, so that there is a peer to pretend to be.
+// Uses two nodes, so that a test can impersonate node 2.
 RealSetup TwoNodes()
 {
     RealSetup setup = ClusterSetup();
@@ -69,7 +70,7 @@ INSTANTIATE_TEST_SUITE_P(
                   GreetingBytes(2) + FrameBytes(1, "\xc6\xff\xff\xff\xff")}),
     [](const auto &info) { return std::string(info.param.name); });
 
-// From a newer node, perhaps: no reason to stop talking with it.
+// An unknown kind may come from a newer node, so the connection must stay open.
 TEST(PeerPort, IgnoresMessagesOfUnknownKind)
 {
     RealCluster cluster(TwoNodes());
@@ -88,7 +89,7 @@ TEST(PeerPort, BearsMangledFrames)
 {
     RealCluster cluster(TwoNodes());
     std::mt19937_64 random(1);
-    // A version? and a store, of key "k".
+    // A "version?" message and a "store" message for the key "k".
     const std::string good =
         GreetingBytes(2) +
         FrameBytes(1, std::string("\x83\x00\x01\x01\x05\x02\xc4\x01k", 9)) +
@@ -116,15 +117,15 @@ TEST(PeerPort, BearsManyWhoConnectAndSayNothing)
     for (int i = 0; i < 200; i++)
         idle.emplace_back(cluster.PeerPort(1));
     EXPECT_EQ("OK", Ask(cluster, 1, {"SET", "k", "v"}));
-    EXPECT_EQ("", idle.front().ReceiveAll()); // it had to go
-    // Node 2 still gets through, also when it has to connect again.
+    EXPECT_EQ("", idle.front().ReceiveAll()); // the oldest was evicted
+    // Node 2 must still be able to reconnect.
     cluster.Crash(2);
     cluster.Restart(2);
     cluster.AwaitConnected();
     EXPECT_EQ("\"v\"", Ask(cluster, 2, {"GET", "k"}));
 }
 
-// A peer that stands still: what is sent to it must not pile up.
+// Messages to a paused peer must not accumulate without bound.
 TEST(PeerPort, DropsWhatASlowPeerDoesNotTake)
 {
     RealCluster cluster(ClusterSetup());

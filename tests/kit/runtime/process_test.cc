@@ -1,4 +1,4 @@
-// process_test.cc: how a dynamo-node begins and ends, and its command line.
+// process_test.cc: tests dynamo-node's command line, startup and shutdown.
 #include "harness/base/violation.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/real_cluster.h"
@@ -26,7 +26,7 @@ class CommandLine : public testing::TestWithParam<Wrong>
 {
 };
 
-// One sentence that names the thing, and a status of its own.
+// The node must exit with an error message that identifies the problem.
 TEST_P(CommandLine, IsRefusedWithASentence)
 {
     const Workspace workspace;
@@ -84,7 +84,7 @@ std::vector<std::string> OneNodeArgv()
     return argv;
 }
 
-// A node that goes on when nobody is there to end it.
+// Catches a node that outlives its parent.
 TEST(Process, EndsWithItsParentsChannel)
 {
     const Workspace workspace;
@@ -114,8 +114,8 @@ TEST(Process, StopsOnRequestWithClientsConnected)
 TEST(Process, ListensWhereItIsTold)
 {
     const Workspace workspace;
-    // Below those that the system gives to whoever asks for any, as other tests do
-    // at the same time.
+    // Stay below the ephemeral port range, which concurrent tests allocate
+    // from.
     uint16_t port = static_cast<uint16_t>(10000 + getpid() % 20000);
     while (PortIsOpen(port))
         port++;
@@ -150,7 +150,7 @@ TEST(Process, RefusesAStoreThatIsInUse)
                                              "be opened: another process"));
 }
 
-// A store that is full is a crash, and not an acknowledged write that is gone.
+// A full store must crash the node instead of losing an acknowledged write.
 TEST(Process, EndsWithAReasonWhenItsStoreIsFull)
 {
     const Workspace workspace;

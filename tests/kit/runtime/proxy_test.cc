@@ -1,4 +1,5 @@
-// proxy_test.cc: what the proxy does to frames, with both ends in hand.
+// proxy_test.cc: tests the fault-injecting proxy by controlling both ends of a
+// link.
 #include "harness/cluster/await.h"
 #include "harness/cluster/proxy.h"
 #include "kit/runtime/raw_connection.h"
@@ -13,7 +14,8 @@ namespace
 
 constexpr node_id kFrom = 1, kTo = 2;
 
-// A source and a target with the proxy between them. Messages are one letter.
+// Connects a source to a target through the proxy. Each message is a single
+// letter.
 class ProxyTest : public testing::Test
 {
   protected:
@@ -43,7 +45,7 @@ class ProxyTest : public testing::Test
         source_.Send(bytes);
     }
 
-    // The letters of so many frames.
+    // Receives `frames` frames and returns their letters.
     std::string Receive(size_t frames)
     {
         const size_t size = FrameBytes(0, "a").size();
@@ -79,7 +81,7 @@ TEST_F(ProxyTest, PassesFramesOnUnchangedAndInOrder)
     EXPECT_EQ(0u, proxy_.Counts(kFrom, kTo).lost);
 }
 
-// Bytes come as TCP likes, not as frames.
+// TCP does not preserve frame boundaries.
 TEST_F(ProxyTest, PutsFramesTogetherFromSingleBytes)
 {
     for (const char byte : FrameBytes(1, "a") + FrameBytes(2, "b"))
@@ -103,7 +105,8 @@ TEST_F(ProxyTest, DropsDoublesAndSwapsTheFramesThatItIsTold)
     EXPECT_EQ(3u, events[1].number);
 }
 
-// A swap with nothing to change places with must not keep the message.
+// A frame that is held for a swap must be delivered even if no other frame
+// follows.
 TEST_F(ProxyTest, DeliversASwappedFrameThatNoneFollows)
 {
     proxy_.Fault(kFrom, kTo, FrameFault::Swap);
@@ -113,7 +116,8 @@ TEST_F(ProxyTest, DeliversASwappedFrameThatNoneFollows)
 
 TEST_F(ProxyTest, LosesWhatIsSentAndOnItsWayWhileItIsCut)
 {
-    // On a busy machine "a" may be there before the cut; then it takes a longer way.
+    // On a busy machine, "a" may be delivered before the cut. In that case,
+    // retry with a longer delay.
     uint64_t there = 0;
     for (uint32_t delay_ms = 50;; delay_ms *= 2) {
         proxy_.Delay(kFrom, kTo, delay_ms);
@@ -135,7 +139,8 @@ TEST_F(ProxyTest, LosesWhatIsSentAndOnItsWayWhileItIsCut)
     EXPECT_TRUE((proxy_.Connections().count({kFrom, kTo}) > 0));
 }
 
-// The other way round nothing was said of.
+// Cutting the reverse direction or another node's link must not affect this
+// link.
 TEST_F(ProxyTest, CutsNoOtherLink)
 {
     proxy_.Cut(kTo, kFrom);
@@ -185,7 +190,7 @@ TEST_F(ProxyTest, RefusesWhatIsNoFrame)
     EXPECT_EQ("", stranger.ReceiveAll());
 }
 
-// A target that reads nothing must not fill the memory.
+// The proxy must apply backpressure when the target stops reading.
 TEST_F(ProxyTest, StopsReadingWhenTheTargetDoes)
 {
     const std::string large(1 << 20, 'x');

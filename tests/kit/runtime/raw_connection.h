@@ -1,5 +1,5 @@
-// raw_connection.h: a TCP connection for bytes that no well-behaved program
-// sends, and the other side of one.
+// raw_connection.h: raw TCP connections and listeners, for tests that send
+// malformed input.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -14,19 +14,20 @@ namespace judge
 class RawConnection
 {
   public:
-    explicit RawConnection(uint16_t port); // to 127.0.0.1
+    explicit RawConnection(uint16_t port); // connects to 127.0.0.1
     RawConnection(RawConnection &&other);
     ~RawConnection();
 
-    // All of it, unless the other side has closed.
+    // Sends all of `bytes`, unless the other side closes the connection.
     void Send(const std::string &bytes);
-    // False if the other side took nothing for a second: the rest is not sent.
+    // Like Send, but returns false if the send fails or makes no progress for
+    // one second.
     bool TrySend(const std::string &bytes);
-    // That many bytes, or fewer if the connection ends before.
+    // Receives `size` bytes, or fewer if the connection is closed first.
     std::string Receive(size_t size);
-    // Waits until the other side has closed; what it sent before.
+    // Receives until the other side closes the connection.
     std::string ReceiveAll();
-    // Whether there is something to receive at the moment.
+    // Returns true if a read would not block.
     bool HasMore();
 
   private:
@@ -38,27 +39,27 @@ class RawConnection
 class RawListener
 {
   public:
-    RawListener(); // on a free port of 127.0.0.1
+    RawListener(); // listens on a free port of 127.0.0.1
     ~RawListener();
     uint16_t Port() const
     {
         return port_;
     }
-    RawConnection Accept(); // waits
+    RawConnection Accept(); // blocks until a client connects
 
   private:
     int fd_ = -1;
     uint16_t port_ = 0;
 };
 
-// Whether anybody listens there.
+// Returns true if a process is listening on `port`.
 bool PortIsOpen(uint16_t port);
 
-// As labs/runtime/frame.h has them.
+// Encode a greeting and a frame as specified in labs/runtime/frame.h.
 std::string GreetingBytes(node_id sender);
 std::string FrameBytes(uint64_t number, const std::string &message);
 
-// Bytes that begin well and then go astray in all sorts of ways.
+// Returns `bytes` with three random mutations applied.
 std::string Mangled(std::mt19937_64 *random, std::string bytes);
 
 } // namespace judge

@@ -1,5 +1,5 @@
-/* read_commands.c: prints the commands of standard input, which arrives in pieces of the
- * size that the first argument says. */
+/* read_commands.c: parses Redis commands from standard input and prints them.
+ * The first argument is the size of the chunks that are fed to the parser. */
 #include "dynamo/err.h"
 #include "runtime/redis_parser.h"
 

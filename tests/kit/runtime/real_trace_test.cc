@@ -1,4 +1,4 @@
-// real_trace_test.cc: the traces of real nodes.
+// real_trace_test.cc: tests the traces that real nodes write.
 #include "harness/cluster/real_cluster.h"
 #include "harness/trace/reader.h"
 #include "kit/runtime/cluster_options.h"
@@ -54,7 +54,8 @@ TEST(RealTrace, TellsWhatHappenedInTheCommonForm)
     EXPECT_GE(CountKind(trace, "put"), 2u);
     EXPECT_GE(CountKind(trace, "sync"), 2u);
 
-    // Every message that arrives was sent, or is a double; to whom it was.
+    // Every received message must have been sent to that node, or be a
+    // duplicate of such a message.
     std::map<uint64_t, uint64_t> sent;
     std::set<uint64_t> arrived;
     bool keyed = false;

@@ -1,4 +1,4 @@
-// sets_test.cc: SETs of one key wait for each other, but not forever.
+// sets_test.cc: tests that SETs of the same key are serialized, with a timeout.
 #include <gtest/gtest.h>
 #include <string>
 
@@ -26,7 +26,7 @@ class Sets : public testing::Test
         sets_close(&sets_);
     }
 
-    // The SET of that number, counted from 0.
+    // Queues a SET and attaches responses_[number] to it.
     void Add(int number, const std::string &value, const std::string &key = "k")
     {
         pending_answer &answer = answers_[number];
@@ -78,14 +78,14 @@ TEST_F(Sets, OfOneKeyAreDoneOneAfterTheOtherAndTheLatestValueCounts)
     EXPECT_TRUE(Waits(3));
 }
 
-// A program that never replies must not keep a key from all other clients.
+// A request that the program never replies to must not block its key forever.
 TEST_F(Sets, DoNotWaitForOneThatIsLost)
 {
     Add(0, "a");
     set *lost = sets_ask(&sets_, 1);
     Add(1, "b");
     EXPECT_EQ(nullptr, sets_ask(&sets_, 2));
-    lost->asked_ns -= 60000000000; // a minute ago
+    lost->asked_ns -= 60000000000; // backdate by one minute
     Add(2, "c");
     EXPECT_EQ("c", Value(sets_ask(&sets_, 2)));
     EXPECT_TRUE(Waits(0) && Waits(1));
@@ -93,7 +93,7 @@ TEST_F(Sets, DoNotWaitForOneThatIsLost)
     EXPECT_TRUE(Waits(0));
     EXPECT_FALSE(Waits(1) || Waits(2));
 
-    // Its reply comes after all.
+    // The reply finally arrives.
     EXPECT_EQ(lost, sets_asked(&sets_, 1));
     sets_end(&sets_, lost);
     EXPECT_FALSE(Waits(0));

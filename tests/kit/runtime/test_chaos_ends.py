@@ -1,4 +1,4 @@
-"""However a run of chaos ends, it leaves no process, port or file behind."""
+"""Tests that break-nodes cleans up its processes, ports and files however it exits."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.kit.leftovers import check_nothing_is_left, nodes_with, sockets_of, w
 ROOT = Path(__file__).resolve().parents[3]
 CHAOS = ROOT / "build/judge/dynamo-cluster"
 NODE = ROOT / "build/dynamo-node"
-PATIENCE_S = 120.0  # far more than what a slow machine needs
+PATIENCE_S = 120.0  # generous, even for a slow machine
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -25,8 +25,8 @@ def built() -> None:
 
 
 class Run:
-    """A run of chaos whose files go to a folder of its own, by which all its
-    processes can be told."""
+    """A break-nodes run with its own temporary folder, which also identifies its
+    processes."""
 
     def __init__(self, folder: Path, *flags: str, node: Path = NODE) -> None:
         self.folder = folder
@@ -41,7 +41,7 @@ class Run:
         )
 
     def reach_its_midst(self) -> set[str]:
-        """Returns when nodes run and faults happen, with the open sockets."""
+        """Waits until faults are being injected, and returns the run's open sockets."""
         assert self.chaos.stdout is not None
         for line in self.chaos.stdout:
             if line.startswith("  10 cycles"):
@@ -58,7 +58,7 @@ class Run:
         return sockets
 
     def end(self) -> int:
-        """Its status, once it has ended."""
+        """Waits for the run to exit, and returns its exit status."""
         self.chaos.communicate(timeout=PATIENCE_S)
         return self.chaos.returncode
 
@@ -79,7 +79,8 @@ def test_because_a_node_dies(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000")
     sockets = run.reach_its_midst()
 
-    # One that chaos has just killed itself tells it nothing.
+    # Retry, because the signal goes unnoticed if the run has just killed that node
+    # itself.
     def kill_one() -> bool:
         for pid in nodes_with(tmp_path)[:1]:
             try:
@@ -98,13 +99,14 @@ def test_by_a_signal_that_asks_for_it(name: str, tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000")
     sockets = run.reach_its_midst()
     number = signal.Signals[name]
-    # A terminal sends it to the nodes as well.
+    # Signal the whole process group, as a terminal does.
     os.killpg(run.chaos.pid, number)
     assert run.end() == 128 + number
     check_nothing_is_left(tmp_path, sockets)
 
 
-# It waits for seven nodes to agree where the others look how far they are.
+# With lab 4's program, the run also waits for seven nodes to converge, and must be
+# interruptible there too.
 def test_while_nodes_stand_in_for_others(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000", "--program=dynamo")
     sockets = run.reach_its_midst()
@@ -113,7 +115,7 @@ def test_while_nodes_stand_in_for_others(tmp_path: Path) -> None:
     check_nothing_is_left(tmp_path, sockets)
 
 
-# The kernel kills its nodes, and a helper process removes its files.
+# After SIGKILL, the kernel kills the nodes and a helper process removes the files.
 def test_by_a_signal_that_does_not_ask(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000")
     sockets = run.reach_its_midst()

@@ -1,4 +1,4 @@
-"""Debian's clients of Redis with `make cluster`'s nodes, as people use them."""
+"""Runs Debian's Redis clients against the nodes of `make cluster`."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def test_redis_benchmark(port: str) -> None:
     output = run(*asked, "-t", "ping,set,get")
     for name in ("PING_INLINE", "PING_MBULK", "SET", "GET"):
         assert f'"{name}","' in output
-    # Without -t, it says so after them, and ends.
+    # Without -t, the benchmark runs these tests and then fails with a hint about -t.
     done = subprocess.run(asked, capture_output=True, text=True)
     assert '"GET","' in done.stdout
     assert "which redis-benchmark measures with -t ping,set,get" in done.stderr

@@ -1,4 +1,4 @@
-"""Commands are read alike in whatever pieces they arrive, and no bytes do harm."""
+"""Tests that the command parser is independent of chunking and survives bad input."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One line in config.def adds a value to the configuration of nodes."""
+"""Tests that adding a configuration value takes only one line in config.def."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ int main(int argc, char **argv)
 
 @pytest.fixture(scope="module")
 def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Prints rest_ms as dynamo-node's command line says it."""
+    """Builds a program that parses dynamo-node's command line and prints rest_ms."""
     folder = tmp_path_factory.mktemp("config")
     values = (ROOT / "labs/include/dynamo/config.def").read_text("utf-8")
     first = values.index("\nCONFIG_VALUE(") + 1

@@ -1,5 +1,8 @@
-"""A node on a file system that cannot hold its store, and one that has no memory for a
-while. tests/kit/runtime/faults.c makes the system calls fail."""
+"""Tests a node on an unsuitable file system, and a node that runs out of memory
+briefly.
+
+The failures are injected by tests/kit/runtime/faults.c.
+"""
 
 from __future__ import annotations
 

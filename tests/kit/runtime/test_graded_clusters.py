@@ -1,4 +1,5 @@
-"""Graded tests on real clusters do not depend on the machine, and leave no traces."""
+"""Tests that graded real-cluster tests tolerate stalls and clean up after themselves.
+"""
 
 import json
 import os
@@ -43,7 +44,7 @@ def verdicts(folder):
 
 @pytest.mark.parametrize("lab", ["lab1", "lab2", "lab3", "lab4"])
 def test_stalls_longer_than_the_timeouts_change_no_verdict(tmp_path, lab):
-    """Freezes the judge, and with it the network, for longer than a retry interval."""
+    """Pauses the judge, and therefore the network, for more than a retry interval."""
     judge = start(tmp_path, lab)
     stalls = 0
     while judge.poll() is None and stalls < 8:

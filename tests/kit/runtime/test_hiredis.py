@@ -1,4 +1,4 @@
-"""The kit compiles with hiredis 1.x too, whose readers make more kinds of answers."""
+"""Tests that the kit also compiles with hiredis 1.x, which has more reply types."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ USERS = ["labs/load/server_answer.c"]
 
 
 def newer(text: str) -> str:
-    """A header of hiredis 0.14, with what 1.0 has changed of what we use."""
+    """Patches a hiredis 0.14 header with the 1.0 API changes that affect us."""
     text = re.sub(r"(#define HIREDIS_MAJOR) 0", r"\1 1", text)
     text = re.sub(
         r"(\*createArray\)\(const redisReadTask ?\*), int", r"\1, size_t", text

@@ -1,4 +1,4 @@
-"""`make cluster` with stores that are missing, damaged, or hard to create."""
+"""Tests `make cluster` with stores that are missing, damaged or cannot be created."""
 
 import os
 import shutil
@@ -53,7 +53,7 @@ def empty_file(folder):
 
 
 def test_lab_4_rejoins_with_a_new_disk_each_time(tmp_path):
-    """With its old disk number, node 1 would reuse a dot, and the put would be lost."""
+    """If node 1 kept its disk number, it would reuse a dot and lose the put."""
     values = []
     for lose in (None, remove_folder, None, empty_file):
         if lose:
@@ -85,7 +85,7 @@ def test_other_programs_stay_down_until_the_store_is_back(program, tmp_path):
 
 
 def test_stores_fit_into_a_small_address_space(tmp_path):
-    """QEMU also refuses to map more than the machine's memory."""
+    """Large mappings can fail: QEMU refuses to map more than the machine's memory."""
     store = Store(tmp_path, nodes=3, wrapper=("prlimit", f"--as={4 << 30}"))
     try:
         put(store, 1, "key", "kept")

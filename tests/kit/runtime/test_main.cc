@@ -1,9 +1,9 @@
-// test_main.cc: the cluster tests.
+// test_main.cc: the entry point of the cluster tests.
 //
 //     runtime-test --node=PROGRAM [--wrap=WORD ...] [--gtest_...]
 //
-// With --hold-cluster it is the helper of a test that kills it: it starts a
-// cluster, says what belongs to it, and waits.
+// With --hold-cluster, the program starts a cluster, prints its process IDs,
+// ports and folder, and waits to be killed. A cleanup test uses this mode.
 #include "kit/runtime/cluster_options.h"
 
 #include <cstdio>

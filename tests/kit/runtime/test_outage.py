@@ -1,4 +1,4 @@
-"""`make bench-outage` for a few seconds: nothing is lost while a node is killed."""
+"""Runs a short `make bench-outage`, and checks that killing a node loses no data."""
 
 from __future__ import annotations
 

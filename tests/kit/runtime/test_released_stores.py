@@ -1,7 +1,7 @@
-"""Stores that nodes of the first release have written are opened as they are.
+"""Tests that stores written by the first release can still be opened.
 
-released/PROGRAM.mdb.gz is the store of a single node: 20 keys, and where the program
-has versions, a cart of two clients who had not read each other's.
+released/PROGRAM.mdb.gz is a single node's store with 20 keys. For programs that support
+siblings, it also holds a cart with two concurrent versions.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The commands of scenario files, in the simulator and on real nodes."""
+"""Tests the commands of scenario files, both in the simulator and on real nodes."""
 
 import json
 import subprocess
@@ -13,7 +13,7 @@ REGISTER = "cluster program register nodes 3 give_up_ms 200\n"
 
 
 def run(folder, text, real=False, *flags):
-    """Returns the exit status and all output."""
+    """Runs a scenario, and returns the exit status and the combined output."""
     path = folder / "s.scenario"
     path.write_bytes(text if isinstance(text, bytes) else text.encode())
     done = subprocess.run(

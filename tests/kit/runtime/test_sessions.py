@@ -1,7 +1,7 @@
-"""What labs/runtime/README.md shows of the store in use, done as it stands there.
+"""Runs the examples from labs/runtime/README.md exactly as they are written.
 
-The sessions run against `make cluster`'s five nodes, while they are killed. What
-was acknowledged must be there in the end.
+The examples run against the five nodes of `make cluster`. The shopping cart runs while
+nodes are being killed, and every acknowledged write must survive.
 """
 
 from __future__ import annotations
@@ -21,14 +21,14 @@ from tests.kit.real_store import NODE, PATIENCE_S, Store, free_ports
 
 ROOT = Path(__file__).resolve().parents[3]
 NODES = 5
-README_PORT = 7001  # node 1's, in the README
+README_PORT = 7001  # node 1's port in the README
 KILLS = 8
-ADDS = 25  # of a client, at least
+ADDS = 25  # minimum per client
 CLIENTS = 4
 
 
 def block(language: str) -> str:
-    """The README's block of that language on the store in use."""
+    """Returns the first code block in `language` under "Using the store"."""
     text = (ROOT / "labs/runtime/README.md").read_text("utf-8")
     section = text[text.index("## The store in use") :]
     found = re.search(rf"^```{language}\n(.*?)^```$", section, re.M | re.S)
@@ -43,13 +43,13 @@ def kill_one(store: Store) -> None:
 
 
 def moved(store: Store, text: str) -> str:
-    """The README's ports are the store's."""
-    last = README_PORT + NODES  # where a range of them ends
+    """Replaces the README's port numbers with those of the test cluster."""
+    last = README_PORT + NODES  # exclusive end of the README's range()
 
     def port(found: re.Match[str]) -> str:
         return str(int(found[0]) - README_PORT + store.port)
 
-    # In one go: the new ports may hold the old ones' digits.
+    # Substitute in a single pass, because a new port may contain an old port's digits.
     return re.sub("|".join(map(str, range(README_PORT, last + 1))), port, text)
 
 
@@ -64,7 +64,7 @@ def store(tmp_path: Path) -> Iterator[Store]:
 
 
 def commands(session: str) -> list[tuple[str, str]]:
-    """Each command of a session, and what it prints."""
+    """Splits a console session into (command, expected output) pairs."""
     found = []
     for part in re.split(r"^\$ ", session, flags=re.M)[1:]:
         command, _, output = part.partition("\n")
@@ -107,7 +107,7 @@ def test_the_cart_in_python_loses_nothing_while_nodes_are_killed(
             try:
                 session["add"]("cart", item)
             except redis.RedisError:
-                continue  # not acknowledged: perhaps it is there, perhaps not
+                continue  # unacknowledged, so it may or may not be stored
             added.append(item)
 
     clients = [threading.Thread(target=fill, args=(n,)) for n in range(CLIENTS)]

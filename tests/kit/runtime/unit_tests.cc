@@ -1,4 +1,4 @@
-// unit_tests.cc: the tests of real nodes, compiled as one.
+// unit_tests.cc: a unity build of the tests for real nodes.
 #include "client_port_test.cc"
 #include "client_protocol_test.cc"
 #include "cluster_test.cc"
