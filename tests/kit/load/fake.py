@@ -52,9 +52,11 @@ class Fake:
     """
 
     def __init__(
-        self, answer: Callable[[Fake, Words], bytes | None] | None = None, port: int = 0
+        self,
+        handler: Callable[[Fake, Words], bytes | None] | None = None,
+        port: int = 0,
     ) -> None:
-        self.answer = answer or Fake.serve
+        self.handler = handler or Fake.serve
         self.values: dict[bytes, bytes] = {}
         self.commands: list[Words] = []
         self.selector = selectors.DefaultSelector()
@@ -123,12 +125,12 @@ class Fake:
         self.received[connection] += data
         while words := take_command(self.received[connection]):
             self.commands.append(words)
-            answer = self.answer(self, words)
+            response = self.handler(self, words)
             try:
-                if answer is not None:
-                    connection.sendall(answer)
+                if response is not None:
+                    connection.sendall(response)
             except ConnectionError:
-                answer = None
-            if answer is None or self.stopping:
+                response = None
+            if response is None or self.stopping:
                 self.close(connection)
                 return

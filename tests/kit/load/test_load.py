@@ -27,7 +27,7 @@ from tests.kit.real_store import NODE, free_ports
 
 ROOT = Path(__file__).resolve().parents[3]
 LOAD = Path(os.environ.get("DYNAMO_LOAD", ROOT / "build/dynamo-load"))
-PATIENCE_S = 60.0
+TIMEOUT_S = 60.0
 STALL_S = 1.0
 
 Result = dict[str, Any]
@@ -41,7 +41,7 @@ def built() -> None:
 
 def run(*flags: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        [str(LOAD), *flags], capture_output=True, text=True, timeout=PATIENCE_S
+        [str(LOAD), *flags], capture_output=True, text=True, timeout=TIMEOUT_S
     )
 
 
@@ -54,12 +54,12 @@ def load(*flags: str, status: int = 0) -> Result:
     return result
 
 
-def answered(result: Result) -> int:
+def succeeded(result: Result) -> int:
     return int(result["counts"]["gets"] + result["counts"]["puts"])
 
 
 def wait_for_port(port: int, process: subprocess.Popen[bytes]) -> None:
-    end = time.monotonic() + PATIENCE_S
+    end = time.monotonic() + TIMEOUT_S
     while True:
         try:
             socket.create_connection(("127.0.0.1", port)).close()
@@ -98,13 +98,11 @@ def redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         ["--rate=5000", "--arrivals=poisson", "--pipeline=3", "--connections=2"],
     ],
 )
-def test_all_requests_are_answered_and_all_values_right(
-    redis: str, flags: list[str]
-) -> None:
+def test_all_requests_succeed_with_correct_values(redis: str, flags: list[str]) -> None:
     prefix = f"--prefix={zlib.crc32(repr(flags).encode())}:"
     result = load(redis, "--requests=2000", prefix, *flags)
     counts = result["counts"]
-    assert answered(result) == counts["sent"] == 2000
+    assert succeeded(result) == counts["sent"] == 2000
     assert counts["misses"] <= counts["gets"]
     for name in ("wrong", "old", "errors", "never_sent", "unanswered"):
         assert counts[name] == 0, name
@@ -120,14 +118,14 @@ def test_values_of_an_earlier_run_are_old_and_not_wrong(redis: str) -> None:
     assert result["counts"]["wrong"] == result["counts"]["misses"] == 0
 
 
-def test_the_share_of_gets_is_as_asked(redis: str) -> None:
+def test_reads_sets_the_fraction_of_gets(redis: str) -> None:
     assert load(redis, "--requests=500", "--reads=1")["counts"]["puts"] == 0
     assert load(redis, "--requests=500", "--reads=0")["counts"]["gets"] == 0
     counts = load(redis, "--requests=5000", "--reads=0.8")["counts"]
     assert abs(counts["gets"] - 4000) < 5 * math.sqrt(5000 * 0.8 * 0.2)
 
 
-def test_the_same_requests_are_sent_that_a_dry_run_prints() -> None:
+def test_a_dry_run_matches_the_requests_sent() -> None:
     flags = ["--requests=300", "--distribution=zipf", "--size=10-99", "--seed=9"]
     printed = run("--dry-run", *flags).stdout.splitlines()
     with Fake() as fake:
@@ -149,7 +147,7 @@ def test_the_same_requests_are_sent_that_a_dry_run_prints() -> None:
 def test_the_warm_up_is_not_counted() -> None:
     with Fake() as fake:
         result = load(fake.target, "--warmup=0.3", "--requests=50", "--connections=2")
-    assert answered(result) == result["counts"]["sent"] == 50
+    assert succeeded(result) == result["counts"]["sent"] == 50
     assert len(fake.commands) > 50
 
 
@@ -175,15 +173,15 @@ def slow_requests(result: Result, kind: str) -> int:
 def stall_once(after: int) -> Fake:
     """Returns a server that stalls once, on command number `after`."""
 
-    def answer(fake: Fake, words: Words) -> bytes:
+    def handler(fake: Fake, words: Words) -> bytes:
         if len(fake.commands) == after:
             time.sleep(STALL_S)
         return fake.serve(words)
 
-    return Fake(answer)
+    return Fake(handler)
 
 
-def test_an_open_loop_tells_of_those_that_a_stall_kept_waiting() -> None:
+def test_an_open_loop_counts_requests_delayed_by_a_stall() -> None:
     with stall_once(after=100) as fake:
         result = load(fake.target, "--rate=400", "--seconds=2", "--connections=4")
     # About 400 requests were scheduled during the stall, and half of them waited for at
@@ -194,10 +192,10 @@ def test_an_open_loop_tells_of_those_that_a_stall_kept_waiting() -> None:
     assert slow_requests(result, "service") <= 40
     assert result["service_us"]["all"]["p90"] < STALL_S / 2 * 1e6
     assert result["counts"]["late"] >= 150
-    assert answered(result) + result["counts"]["never_sent"] == 800
+    assert succeeded(result) + result["counts"]["never_sent"] == 800
 
 
-def test_a_closed_loop_hides_them() -> None:
+def test_a_closed_loop_hides_a_stall() -> None:
     with stall_once(after=100) as fake:
         result = load(fake.target, "--requests=800", "--connections=4")
     assert result["latency_us"] == result["service_us"]
@@ -206,13 +204,13 @@ def test_a_closed_loop_hides_them() -> None:
     assert result["latency_us"]["all"]["max"] >= STALL_S * 1e6
 
 
-def test_what_is_due_and_never_sent_is_told() -> None:
-    def answer(fake: Fake, words: Words) -> bytes:
+def test_unsent_requests_are_reported() -> None:
+    def handler(fake: Fake, words: Words) -> bytes:
         time.sleep(0.02)
         return fake.serve(words)
 
     flags = ["--rate=1000", "--seconds=1", "--connections=1"]
-    with Fake(answer) as fake:
+    with Fake(handler) as fake:
         done = run(fake.target, "--json=-", *flags)
     counts = json.loads(done.stdout)["counts"]
     assert counts["sent"] <= 60
@@ -220,7 +218,7 @@ def test_what_is_due_and_never_sent_is_told() -> None:
     assert "never sent" in done.stderr
 
 
-def at_share(rows: list[list[int]], share: float) -> int:
+def percentile(rows: list[list[int]], share: float) -> int:
     """Computes a percentile from histogram rows, directly from its definition."""
     total = sum(count for _, count in rows)
     seen = 0
@@ -236,11 +234,11 @@ def test_percentiles_rows_and_both_histograms_agree(redis: str, tmp_path: Path) 
     result = load(redis, "--seconds=1.2", "--rate=2000", f"--histogram={path}")
     for kind in ("latency", "service"):
         times, rows = result[f"{kind}_us"]["all"], result[f"{kind}_histogram"]
-        assert sum(count for _, count in rows) == times["count"] == answered(result)
+        assert sum(count for _, count in rows) == times["count"] == succeeded(result)
         mean = sum(us * count for us, count in rows) / times["count"]
         assert times["mean"] == pytest.approx(mean, rel=0.005)
         for name in ("p50", "p90", "p99", "p99.9", "p99.99"):
-            expected = at_share(rows, float(name[1:]) / 100)
+            expected = percentile(rows, float(name[1:]) / 100)
             assert times[name] == min(expected, times["max"])
     lines = [
         line.split()
@@ -254,7 +252,7 @@ def test_percentiles_rows_and_both_histograms_agree(redis: str, tmp_path: Path) 
         assert [row for row in found if row[1] > 0] == result[f"{kind}_histogram"]
     assert float(lines[-1][5]) == 1
     assert len(result["seconds"]) >= 1
-    assert sum(row["ops"] for row in result["seconds"]) == answered(result)
+    assert sum(row["ops"] for row in result["seconds"]) == succeeded(result)
 
 
 # ---- Wrong values ----
@@ -265,17 +263,20 @@ def other_value(fake: Fake, key: bytes) -> bytes:
 
 
 WRONG = {
-    "garbage": (lambda fake, key: b"what is this, and who put it here?", "nobody"),
-    "short": (lambda fake, key: b"short", "nobody"),
-    "empty": (lambda fake, key: b"", "nobody"),
-    "another key's": (other_value, "it was put at load:"),
-    "truncated": (lambda fake, key: fake.values[key][:-1], "put 64 bytes there"),
-    "longer": (lambda fake, key: fake.values[key] + b"x", "put 64 bytes there"),
+    "garbage": (
+        lambda fake, key: b"what is this, and who put it here?",
+        "unrecognized",
+    ),
+    "short": (lambda fake, key: b"short", "unrecognized"),
+    "empty": (lambda fake, key: b"", "unrecognized"),
+    "another key's": (other_value, "was written to load:"),
+    "truncated": (lambda fake, key: fake.values[key][:-1], "wrote 64 bytes"),
+    "longer": (lambda fake, key: fake.values[key] + b"x", "wrote 64 bytes"),
     "changed": (
         lambda fake, key: fake.values[key][:-1] + bytes([fake.values[key][-1] ^ 1]),
-        "bytes have changed",
+        "has been corrupted",
     ),
-    "of another number": (
+    "wrong operation number": (
         lambda fake, key: fake.values[key][:7] + b"\0" + fake.values[key][8:],
         "",
     ),
@@ -283,11 +284,11 @@ WRONG = {
 
 
 @pytest.mark.parametrize("name", WRONG)
-def test_a_wrong_value_is_seen(name: str) -> None:
+def test_a_wrong_value_is_detected(name: str) -> None:
     change, words = WRONG[name]
     wrong = []
 
-    def answer(fake: Fake, command: Words) -> bytes:
+    def handler(fake: Fake, command: Words) -> bytes:
         key = command[1]
         if command[0] == b"GET" and len(fake.values) == 5 and not wrong:
             wrong.append(key)
@@ -295,15 +296,15 @@ def test_a_wrong_value_is_seen(name: str) -> None:
         return fake.serve(command)
 
     flags = ["--requests=500", "--keys=5", "--size=64", "--connections=3"]
-    with Fake(answer) as fake:
+    with Fake(handler) as fake:
         done = run(fake.target, "--json=-", *flags)
     assert done.returncode == 2
     result = json.loads(done.stdout)
-    assert result["counts"]["wrong"] == 1 and answered(result) == 500
+    assert result["counts"]["wrong"] == 1 and succeeded(result) == 500
     assert "1 WRONG VALUES" in done.stderr
-    (told,) = result["wrong_values"]
-    assert told.startswith(f"{wrong[0].decode()}: ") and words in told
-    assert told in done.stderr
+    (message,) = result["wrong_values"]
+    assert message.startswith(f"{wrong[0].decode()}: ") and words in message
+    assert message in done.stderr
 
 
 def mixed(number: int, more: int = 0) -> int:
@@ -314,7 +315,7 @@ def mixed(number: int, more: int = 0) -> int:
     return z ^ z >> 31
 
 
-def well_made(run: bytes, number: int, key: bytes, size: int) -> bytes:
+def valid_value(run: bytes, number: int, key: bytes, size: int) -> bytes:
     """Builds a valid value in the format that value.h describes."""
     head = run + number.to_bytes(5, "big")
     seed = mixed(size, int.from_bytes(head, "big"))
@@ -330,21 +331,21 @@ def test_a_value_that_this_run_has_not_put_yet_is_wrong() -> None:
     flags = ["--requests=40", "--keys=2", "--size=30-31", "--seed=3"]
     rows = dry(40, *flags[1:])
 
-    def first_gets(number: int, size: int) -> Result:
+    def run_with_forged_value(number: int, size: int) -> Result:
         """Runs against a server that returns a forged value for every get of `key`."""
 
-        def answer(fake: Fake, words: Words) -> bytes:
+        def handler(fake: Fake, words: Words) -> bytes:
             if words[0] == b"SET":
-                assert words[2] == well_made(
+                assert words[2] == valid_value(
                     words[2][:3], len(fake.commands) - 1, words[1], len(words[2])
                 )
                 fake.values.setdefault(b"run", words[2][:3])
                 return b"+OK\r\n"
             if b"run" not in fake.values or words[1] != key:
                 return b"$-1\r\n"
-            return bulk(well_made(fake.values[b"run"], number, words[1], size))
+            return bulk(valid_value(fake.values[b"run"], number, words[1], size))
 
-        with Fake(answer) as fake:
+        with Fake(handler) as fake:
             done = run(fake.target, "--json=-", "--connections=1", *flags)
         found = json.loads(done.stdout)
         assert done.returncode == (2 if found["counts"]["wrong"] > 0 else 0)
@@ -355,30 +356,30 @@ def test_a_value_that_this_run_has_not_put_yet_is_wrong() -> None:
     number, size = int(puts[-1][0]), int(puts[-1][4])
     key = puts[-1][3].encode()
     # The value is returned before its put has been sent.
-    result = first_gets(number, size)
+    result = run_with_forged_value(number, size)
     assert 0 < result["counts"]["wrong"] < result["counts"]["gets"]
-    assert f"operation {number} did not put it" in result["wrong_values"][0]
+    assert f"operation {number} did not write this value" in result["wrong_values"][0]
     # The put has been sent. Its value is accepted, unless the size is wrong or the
     # operation number belongs to a get.
     number, size = int(puts[0][0]), int(puts[0][4])
     key = puts[0][3].encode()
-    assert first_gets(number, size)["counts"]["wrong"] == 0
-    assert first_gets(number, 61 - size)["counts"]["wrong"] > 0
+    assert run_with_forged_value(number, size)["counts"]["wrong"] == 0
+    assert run_with_forged_value(number, 61 - size)["counts"]["wrong"] > 0
     get = next(row for row in rows if row[2] == "get" and row[3] == key.decode())
     for size in (30, 31):
-        assert first_gets(int(get[0]), size)["counts"]["wrong"] > 0
+        assert run_with_forged_value(int(get[0]), size)["counts"]["wrong"] > 0
 
 
 # ---- Failing servers ----
 
 
 def test_errors_are_counted_by_their_first_word() -> None:
-    def answer(fake: Fake, words: Words) -> bytes:
+    def handler(fake: Fake, words: Words) -> bytes:
         if words[0] == b"GET":
             return b"-CONFLICT 2 versions of it\r\n"
         return b"-UNAVAILABLE \x1b[31mtoo few\r\n" if words[2][0] % 2 else b"-ERR\r\n"
 
-    with Fake(answer) as fake:
+    with Fake(handler) as fake:
         seen = load(fake.target, "--requests=200")
     gets = sum(words[0] == b"GET" for words in fake.commands)
     errors = seen["errors"]
@@ -387,14 +388,14 @@ def test_errors_are_counted_by_their_first_word() -> None:
     assert set(errors) <= {"CONFLICT", "UNAVAILABLE", "ERR"}
     assert gets + rest == seen["counts"]["errors"] == 200
     assert sum(row["errors"] for row in seen["seconds"]) == 200
-    assert answered(seen) == 0 and "\x1b" not in json.dumps(seen)
+    assert succeeded(seen) == 0 and "\x1b" not in json.dumps(seen)
 
 
-def test_many_kinds_of_errors_take_no_more_room() -> None:
-    def answer(fake: Fake, words: Words) -> bytes:
+def test_the_error_table_is_bounded() -> None:
+    def handler(fake: Fake, words: Words) -> bytes:
         return b"-E%d %s\r\n" % (len(fake.commands), b"x" * 5000)
 
-    with Fake(answer) as fake:
+    with Fake(handler) as fake:
         errors = load(fake.target, "--requests=300")["errors"]
     assert len(errors) == 16 and errors["others"]["count"] == 300 - 15
     assert all(len(error["example"]) < 400 for error in errors.values())
@@ -411,33 +412,33 @@ def test_many_kinds_of_errors_take_no_more_room() -> None:
         (b"$2\r\nOK\r\n", "unexpected"),
     ],
 )
-def test_what_is_no_answer_is_an_error(bytes_: bytes, kind: str) -> None:
+def test_an_invalid_response_is_an_error(bytes_: bytes, kind: str) -> None:
     with Fake(lambda fake, words: bytes_) as fake:
         result = load(fake.target, "--requests=20", "--connections=4", "--reads=0")
     assert result["errors"][kind]["count"] == result["counts"]["errors"] == 20
 
 
-def test_an_answer_that_nobody_asked_for_breaks_the_connection() -> None:
+def test_an_unsolicited_response_closes_the_connection() -> None:
     with Fake(lambda fake, words: b"+OK\r\n+OK\r\n") as fake:
         result = load(fake.target, "--requests=20", "--reads=0", "--connections=2")
     assert result["counts"]["connections_lost"] > 0
 
 
-def test_connections_that_are_closed_are_made_again() -> None:
-    def answer(fake: Fake, words: Words) -> bytes | None:
+def test_closed_connections_are_reopened() -> None:
+    def handler(fake: Fake, words: Words) -> bytes | None:
         return None if len(fake.commands) % 10 == 0 else fake.serve(words)
 
-    with Fake(answer) as fake:
+    with Fake(handler) as fake:
         result = load(fake.target, "--requests=200", "--connections=5")
     counts = result["counts"]
     assert result["errors"]["closed"]["count"] == counts["errors"] == 20
-    assert answered(result) == 180
+    assert succeeded(result) == 180
     # The run may finish before the last disconnect is counted.
     assert counts["connections_lost"] in (19, 20)
     assert counts["wrong"] == 0
 
 
-def test_a_run_goes_on_when_its_target_begins_again() -> None:
+def test_a_run_survives_a_target_restart() -> None:
     def die(fake: Fake, words: Words) -> bytes | None:
         if len(fake.commands) == 50:
             fake.stop()
@@ -454,24 +455,24 @@ def test_a_run_goes_on_when_its_target_begins_again() -> None:
         first.thread.join()
         time.sleep(0.3)
         with Fake(port=first.port):
-            out, _ = process.communicate(timeout=PATIENCE_S)
+            out, _ = process.communicate(timeout=TIMEOUT_S)
     assert process.returncode == 0
     result = json.loads(out)
-    assert answered(result) >= 140 and 1 <= result["counts"]["errors"] <= 3
+    assert succeeded(result) >= 140 and 1 <= result["counts"]["errors"] <= 3
     assert result["counts"]["connects_failed"] > 0
 
 
-def test_a_run_without_a_time_ends_when_its_target_stays_away() -> None:
+def test_a_run_without_a_time_limit_aborts_if_unreachable() -> None:
     def die(fake: Fake, words: Words) -> bytes | None:
         fake.stop()
         return None
 
     with Fake(die) as fake:
         result = load(fake.target, "--requests=1000", "--timeout=0.3", status=1)
-    assert result["ended_by"] == "unreachable" and answered(result) == 0
+    assert result["ended_by"] == "unreachable" and succeeded(result) == 0
 
 
-def test_who_does_not_answer_is_left() -> None:
+def test_an_unresponsive_target_times_out() -> None:
     with Fake(lambda fake, words: b"") as fake:
         result = load(fake.target, "--requests=4", "--connections=2", "--timeout=0.2")
     assert result["errors"]["timeout"]["count"] == 4
@@ -482,16 +483,16 @@ def test_one_target_of_two_is_enough() -> None:
     with Fake() as fake:
         flags = [fake.target, f"--target=127.0.0.1:{port}", "--requests=100"]
         done = run("--json=-", *flags)
-    assert done.returncode == 0 and answered(json.loads(done.stdout)) == 100
-    assert f"127.0.0.1:{port} cannot be reached" in done.stderr
+    assert done.returncode == 0 and succeeded(json.loads(done.stdout)) == 100
+    assert f"cannot connect to 127.0.0.1:{port}" in done.stderr
 
 
-def test_nobody_at_the_start_is_said_in_a_sentence() -> None:
+def test_an_unreachable_target_is_reported_at_startup() -> None:
     port = free_ports(1)
     done = run(f"--target=127.0.0.1:{port}")
     assert done.returncode == 1 and done.stdout == ""
     assert done.stderr == (
-        f"dynamo-load: 127.0.0.1:{port} cannot be reached: connection refused\n"
+        f"dynamo-load: cannot connect to 127.0.0.1:{port}: connection refused\n"
     )
     done = run("--target=no.such.host.invalid:1")
     assert done.returncode == 1 and "no.such.host.invalid:1" in done.stderr
@@ -542,7 +543,7 @@ def check_frequencies(rows: list[list[str]], shares: list[float]) -> None:
 
 @pytest.mark.parametrize("keys", [1, 10, 5000])
 @pytest.mark.parametrize("theta", [0.0, 0.5, 0.99, 1.0, 1.3, 3.0])
-def test_keys_are_drawn_as_often_as_they_should(theta: float, keys: int) -> None:
+def test_keys_follow_the_distribution(theta: float, keys: int) -> None:
     flags = [f"--keys={keys}", "--seed=11"]
     if theta > 0:
         flags += ["--distribution=zipf", f"--theta={theta}"]
@@ -553,7 +554,7 @@ def test_keys_are_drawn_as_often_as_they_should(theta: float, keys: int) -> None
     check_frequencies(dry(draws, *flags), [weight / total for weight in weights])
 
 
-def test_zipf_over_a_thousand_million_keys_needs_no_table() -> None:
+def test_zipf_supports_a_billion_keys() -> None:
     keys, theta, draws = 10**9, 0.99, 50000
     rows = dry(draws, f"--keys={keys}", "--distribution=zipf", "--seed=4")
     # Approximate the sum of k^-theta with the Euler-Maclaurin formula.
@@ -630,13 +631,13 @@ def test_arrivals_are_even_or_poisson() -> None:
         (["127.0.0.1:6379"], ["127.0.0.1:6379", "--"]),
     ],
 )
-def test_a_bad_option_is_named(flags: list[str], words: list[str]) -> None:
+def test_a_bad_option_is_reported(flags: list[str], words: list[str]) -> None:
     done = run(*flags)
     assert done.returncode == 1 and done.stdout == ""
-    sentence, hint = done.stderr.splitlines()
+    message, hint = done.stderr.splitlines()
     assert "--help" in hint
     for word in words:
-        assert word in sentence
+        assert word in message
 
 
 def test_help_names_every_option() -> None:
@@ -649,12 +650,12 @@ def test_help_names_every_option() -> None:
 
 
 @pytest.mark.parametrize("option", ["--json", "--histogram"])
-def test_a_file_that_cannot_be_written_is_named(option: str, redis: str) -> None:
+def test_an_unwritable_file_is_reported(option: str, redis: str) -> None:
     done = run(f"{option}=/no/such/folder/file", redis, "--seconds=1000")
     assert done.returncode == 1
     assert "/no/such/folder/file: No such file" in done.stderr
     done = run(f"{option}=/dev/full", redis, "--requests=100")
-    assert done.returncode == 1 and "100 answered" in done.stdout
+    assert done.returncode == 1 and "100 succeeded" in done.stdout
     assert "/dev/full: No space left" in done.stderr
 
 
@@ -682,18 +683,18 @@ def test_ctrl_c_ends_early_with_the_results_so_far(
     assert process.stderr is not None
     assert "ops" in process.stderr.readline()
     process.send_signal(signal.Signals[name])
-    out, _ = process.communicate(timeout=PATIENCE_S)
-    assert process.returncode == 0 and "ended early" in out
+    out, _ = process.communicate(timeout=TIMEOUT_S)
+    assert process.returncode == 0 and "was interrupted" in out
     result = json.loads(path.read_text("ascii"))
-    assert result["ended_by"] == "interrupted" and answered(result) >= 400
+    assert result["ended_by"] == "interrupted" and succeeded(result) >= 400
     counts = result["counts"]
-    assert answered(result) + counts["unanswered"] == counts["sent"]
+    assert succeeded(result) + counts["unanswered"] == counts["sent"]
 
 
 # ---- dynamo-node ----
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="as dynamo-node is")
+@pytest.mark.skipif(sys.platform != "linux", reason="dynamo-node requires Linux")
 def test_a_store_of_three_nodes(tmp_path: Path) -> None:
     if not NODE.exists():
         pytest.fail(f"{NODE} is missing: run 'make build/dynamo-node' first")
@@ -714,11 +715,11 @@ def test_a_store_of_three_nodes(tmp_path: Path) -> None:
         opened = load(*flags, "--rate=1000", "--seed=2")
     finally:
         process.send_signal(signal.SIGINT)
-        process.wait(PATIENCE_S)
+        process.wait(TIMEOUT_S)
     for result in (closed, opened):
         # Concurrent puts of the same key create siblings.
         assert set(result["errors"]) <= {"CONFLICT"}
-        assert answered(result) + result["counts"]["errors"] == 2000
+        assert succeeded(result) + result["counts"]["errors"] == 2000
         assert result["counts"]["wrong"] == 0
     assert opened["counts"]["old"] > 0
 
@@ -726,7 +727,7 @@ def test_a_store_of_three_nodes(tmp_path: Path) -> None:
 # ---- Plots ----
 
 
-def test_results_are_drawn(redis: str, tmp_path: Path) -> None:
+def test_results_can_be_plotted(redis: str, tmp_path: Path) -> None:
     json_file, histogram = tmp_path / "evening.json", tmp_path / "night.txt"
     flags = ["--seconds=0.5", "--rate=500"]
     load(redis, *flags, f"--histogram={histogram}")
@@ -738,7 +739,7 @@ def test_results_are_drawn(redis: str, tmp_path: Path) -> None:
     done = subprocess.run([*plot, *files], capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     picture = out.read_text("utf-8")
-    for text in ("evening", "night, service time", "99.99 %", "Latency of each second"):
+    for text in ("evening", "night, service time", "99.99 %", "Latency over time"):
         assert text in picture
     done = subprocess.run(
         [*plot, str(ROOT / "README.md"), "--out=x.svg"], capture_output=True, text=True

@@ -27,17 +27,17 @@ std::string OutputOf(const std::string &command)
 {
     FILE *pipe = popen((command + " 2>&1").c_str(), "r");
     std::string output;
-    char room[4096];
+    char buffer[4096];
 
     if (pipe == nullptr)
-        throw InfraError("no shell for " + command);
-    while (fgets(room, sizeof room, pipe) != nullptr)
-        output += room;
+        throw InfraError("cannot run " + command);
+    while (fgets(buffer, sizeof buffer, pipe) != nullptr)
+        output += buffer;
     pclose(pipe);
     return output;
 }
 
-TEST(ClientPort, AnswersWhatClientsOfRedisAsk)
+TEST(ClientPort, HandlesCommonRedisCommands)
 {
     RealCluster cluster(OneNode());
     RespClient client(cluster.ClientPort(1));
@@ -93,7 +93,7 @@ TEST(ClientPort, CarriesContexts)
 
 // DYN.HELD serves clients that read from the replicas directly and merge the
 // results.
-TEST(ClientPort, TellsWhatOneReplicaHolds)
+TEST(ClientPort, ReturnsLocalVersions)
 {
     RealCluster cluster(OneNodeWithSiblings());
     RespClient client(cluster.ClientPort(1));
@@ -104,7 +104,7 @@ TEST(ClientPort, TellsWhatOneReplicaHolds)
     EXPECT_EQ("\"found\"", client.Ask({"GET", "k"}).Show());
 }
 
-TEST(ClientPort, RefusesWhatIsNoContext)
+TEST(ClientPort, RejectsInvalidContexts)
 {
     RealCluster cluster(OneNodeWithSiblings());
     RespClient client(cluster.ClientPort(1));
@@ -125,7 +125,7 @@ TEST(ClientPort, RefusesWhatIsNoContext)
 
 // A client that does not use contexts expects SET to overwrite, as it does in
 // Redis.
-TEST(ClientPort, SetReplacesWhatIsThere)
+TEST(ClientPort, SetOverwritesAllVersions)
 {
     RealCluster cluster(OneNodeWithSiblings());
     RespClient client(cluster.ClientPort(1)), second(cluster.ClientPort(1));
@@ -144,7 +144,7 @@ TEST(ClientPort, SetReplacesWhatIsThere)
 
 // Responses must stay in command order, even though each SET needs two
 // requests.
-TEST(ClientPort, AnswersPipelinedSetsInTheirOrder)
+TEST(ClientPort, RespondsToPipelinedSetsInOrder)
 {
     RealCluster cluster(OneNodeWithSiblings());
     RespClient client(cluster.ClientPort(1));
@@ -173,7 +173,7 @@ TEST(ClientPort, AnswersPipelinedSetsInTheirOrder)
 
 // Pipelined commands on the same key must take effect in the order in which
 // they were sent.
-TEST(ClientPort, TakesPipelinedCommandsOfOneKeyOneAfterTheOther)
+TEST(ClientPort, SerializesPipelinedCommandsOnOneKey)
 {
     RealCluster cluster(OneNodeWithSiblings());
     RespClient client(cluster.ClientPort(1));
@@ -252,33 +252,34 @@ TEST(ClientPort, InfoCountsTimeouts)
     EXPECT_EQ("2", cluster.Info(1).at("timeouts"));
 }
 
-TEST(ClientPort, SaysWhatIsWrongWithACommand)
+TEST(ClientPort, ExplainsInvalidCommands)
 {
     RealCluster cluster(OneNode());
     RespClient client(cluster.ClientPort(1));
 
     EXPECT_THAT(
         client.Ask({"FLUSHALL"}).Show(),
-        StartsWith("(error) ERR unknown command 'FLUSHALL'; there are"));
+        StartsWith("(error) ERR unknown command 'FLUSHALL'; supported"));
     EXPECT_THAT(client.Ask({"bad\r\n:1\r\n"}).Show(), HasSubstr("'bad?"
                                                                 "?:1?"
                                                                 "?'"));
     EXPECT_THAT(client.Ask({"DEL", "k"}).Show(),
-                HasSubstr("get and put alone"));
-    EXPECT_THAT(client.Ask({"GET"}).Show(), HasSubstr("it is: GET key"));
+                HasSubstr("supports only get and put"));
+    EXPECT_THAT(client.Ask({"GET"}).Show(), HasSubstr("usage: GET key"));
     EXPECT_THAT(client.Ask({"SET", "k", "v", "EX", "1"}).Show(),
-                HasSubstr("without options"));
+                HasSubstr("options are not supported"));
     EXPECT_THAT(client.Ask({"GET", ""}).Show(), HasSubstr("1 to 256 bytes"));
     EXPECT_THAT(client.Ask({"GET", std::string(257, 'k')}).Show(),
-                HasSubstr("this one has 257"));
+                HasSubstr("got 257"));
     EXPECT_THAT(
         client.Ask({"SET", "k", std::string((1 << 20) + 1, 'v')}).Show(),
         HasSubstr("at most 1048576 bytes"));
-    EXPECT_THAT(client.Ask({"SELECT", "1"}).Show(), HasSubstr("one database"));
+    EXPECT_THAT(client.Ask({"SELECT", "1"}).Show(),
+                HasSubstr("only database 0"));
     EXPECT_EQ("PONG", client.Ask({"PING"}).Show());
 }
 
-TEST(ClientPort, KeepsAnyBytesUpToTheLargestValue)
+TEST(ClientPort, StoresBinaryValuesOfMaximumSize)
 {
     RealCluster cluster(ClusterSetup());
     std::string value;
@@ -293,7 +294,7 @@ TEST(ClientPort, KeepsAnyBytesUpToTheLargestValue)
 
 // Catches a runtime that sends responses in completion order instead of command
 // order.
-TEST(ClientPort, AnswersInOrderWhenTheNodeDoesNot)
+TEST(ClientPort, ReordersOutOfOrderReplies)
 {
     RealSetup setup = ClusterSetup();
     setup.n = setup.r = setup.w = 1; // no replication
@@ -301,34 +302,35 @@ TEST(ClientPort, AnswersInOrderWhenTheNodeDoesNot)
     setup.retry_ms = 20;
     RealCluster cluster(setup);
     RespClient client(cluster.ClientPort(1));
-    std::string near, far;
+    std::string local_key, remote_key;
 
     // Find one key that node 1 owns, which needs no messages, and one that it
     // does not own.
-    for (int i = 0; near.empty() || far.empty(); i++) {
+    for (int i = 0; local_key.empty() || remote_key.empty(); i++) {
         const std::string key = "k" + std::to_string(i);
         const auto sent = InfoNumber(cluster, 1, "messages_sent");
 
         EXPECT_EQ("OK", client.Ask({"SET", key, key}).Show());
-        (InfoNumber(cluster, 1, "messages_sent") == sent ? near : far) = key;
+        (InfoNumber(cluster, 1, "messages_sent") == sent ? local_key
+                                                         : remote_key) = key;
     }
     cluster.Cut(1, 2);
     cluster.Cut(1, 3);
     const uint64_t replies = InfoNumber(cluster, 1, "replies");
-    client.Send({"GET", far});
-    client.Send({"GET", near});
+    client.Send({"GET", remote_key});
+    client.Send({"GET", local_key});
     client.Send({"PING"});
-    Await("the second is answered",
+    Await("the second GET has completed",
           [&] { return InfoNumber(cluster, 1, "replies") == replies + 1; });
     EXPECT_FALSE(client.Poll().has_value());
     cluster.Join(1, 2);
     cluster.Join(1, 3);
-    EXPECT_EQ("\"" + far + "\"", client.Wait()->Show());
-    EXPECT_EQ("\"" + near + "\"", client.Wait()->Show());
+    EXPECT_EQ("\"" + remote_key + "\"", client.Wait()->Show());
+    EXPECT_EQ("\"" + local_key + "\"", client.Wait()->Show());
     EXPECT_EQ("PONG", client.Wait()->Show());
 }
 
-TEST(ClientPort, TakesALongPipelineInOnePiece)
+TEST(ClientPort, HandlesALongPipeline)
 {
     RealCluster cluster(OneNode());
     RespClient client(cluster.ClientPort(1));
@@ -341,7 +343,7 @@ TEST(ClientPort, TakesALongPipelineInOnePiece)
 }
 
 // Runs redis-cli and redis-benchmark against a node.
-TEST(ClientPort, ServesTheToolsOfRedis)
+TEST(ClientPort, WorksWithRedisTools)
 {
     RealCluster cluster(ClusterSetup());
     const std::string port = std::to_string(cluster.ClientPort(1));
@@ -358,7 +360,7 @@ TEST(ClientPort, ServesTheToolsOfRedis)
 
 // A client that requests a lot of data and never reads it must not exhaust the
 // node's memory.
-TEST(ClientPort, IsBoundedByWhatAClientReads)
+TEST(ClientPort, AppliesBackpressureToSlowReaders)
 {
     RealCluster cluster(OneNode());
     const std::string value(200'000, 'v');
@@ -367,16 +369,16 @@ TEST(ClientPort, IsBoundedByWhatAClientReads)
     const std::string get = "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n";
     const std::string answer =
         "$" + std::to_string(value.size()) + "\r\n" + value + "\r\n";
-    const size_t asked = 2000;
+    const size_t get_count = 2000;
     std::string gets;
 
-    for (size_t i = 0; i < asked; i++)
+    for (size_t i = 0; i < get_count; i++)
         gets += get;
     client.Send(gets);
     // The node keeps serving other clients, but stops accepting this client's
     // commands.
     uint64_t requests = 0;
-    Await("the node takes no more", [&] {
+    Await("the node stops accepting commands", [&] {
         const uint64_t before = requests;
 
         for (int i = 0; i < 20; i++)
@@ -384,9 +386,9 @@ TEST(ClientPort, IsBoundedByWhatAClientReads)
         requests = InfoNumber(cluster, 1, "requests");
         return requests == before;
     });
-    EXPECT_LT(requests, asked);
+    EXPECT_LT(requests, get_count);
     EXPECT_LT(ResidentMb(cluster.Pid(1)), kResidentMbMax);
-    for (size_t i = 0; i < asked; i++)
+    for (size_t i = 0; i < get_count; i++)
         ASSERT_TRUE(client.Receive(answer.size()) == answer) << i;
     EXPECT_FALSE(client.HasMore());
 }
@@ -395,7 +397,7 @@ class MalformedCommand : public testing::TestWithParam<std::string>
 {
 };
 
-TEST_P(MalformedCommand, EndsThatConnectionAlone)
+TEST_P(MalformedCommand, ClosesOnlyThatConnection)
 {
     RealCluster cluster(OneNode());
     RespClient other(cluster.ClientPort(1));
@@ -419,7 +421,7 @@ INSTANTIATE_TEST_SUITE_P(
                     "*1\r\n+PING\r\n", "*x\r\n", "*1\r\n$4\r\nPINGPING\r\n",
                     "GET \"k\r\n", "GET 'k'k\r\n"));
 
-TEST(ClientPort, BearsMangledCommands)
+TEST(ClientPort, SurvivesMangledCommands)
 {
     RealCluster cluster(OneNode());
     std::mt19937_64 random(1);

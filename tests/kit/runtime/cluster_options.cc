@@ -14,17 +14,17 @@ namespace
 
 // The default timeout is long enough that a slow machine never triggers it.
 // Tests of timeouts override it.
-constexpr uint32_t kNeverMs = 600'000;
+constexpr uint32_t kLongTimeoutMs = 600'000;
 
-RealSetup Patient()
+RealSetup SetupWithLongTimeout()
 {
     RealSetup setup;
 
-    setup.give_up_ms = kNeverMs;
+    setup.give_up_ms = kLongTimeoutMs;
     return setup;
 }
 
-RealSetup the_setup = Patient();
+RealSetup the_setup = SetupWithLongTimeout();
 
 } // namespace
 
@@ -74,8 +74,8 @@ void ReadClusterOptions(int *argc, char **argv)
     *argc = kept;
     if (the_setup.node.empty() || access(the_setup.node.c_str(), X_OK) != 0) {
         std::fprintf(stderr,
-                     "judge: --node=PROGRAM names a dynamo-node that "
-                     "can be run; '%s' cannot\n",
+                     "judge: --node must name an executable dynamo-node, not "
+                     "'%s'\n",
                      the_setup.node.c_str());
         std::exit(3);
     }

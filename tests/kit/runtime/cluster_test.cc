@@ -77,7 +77,7 @@ TEST_P(ClusterOfSize, StartsAndEveryNodeServes)
 INSTANTIATE_TEST_SUITE_P(Cluster, ClusterOfSize, testing::Values(3, 5, 9));
 
 // Catches a node that acknowledges a write before it is durable.
-TEST(Cluster, KeepsWhatItAcknowledgedWhenAllNodesAreKilled)
+TEST(Cluster, AcknowledgedWritesSurviveKillingAllNodes)
 {
     RealCluster cluster(ClusterSetup());
 
@@ -97,7 +97,7 @@ TEST(Cluster, KeepsWhatItAcknowledgedWhenAllNodesAreKilled)
 
 // Control for the previous test: with an in-memory store, the data does not
 // survive.
-TEST(Cluster, ForgetsWhenItsStoreIsInMemory)
+TEST(Cluster, LosesDataWithAnInMemoryStore)
 {
     RealSetup setup = ClusterSetup();
     setup.on_disk = false;
@@ -113,7 +113,7 @@ TEST(Cluster, ForgetsWhenItsStoreIsInMemory)
 }
 
 // Data must survive a clean shutdown, just as it survives a crash.
-TEST(Cluster, StopsInGoodOrderAndComesBack)
+TEST(Cluster, RestartsAfterACleanShutdown)
 {
     RealCluster cluster(ClusterSetup());
 
@@ -129,7 +129,7 @@ TEST(Cluster, StopsInGoodOrderAndComesBack)
 }
 
 // Catches a partition that has no effect or never heals.
-TEST(Cluster, MinorityIsUnavailableUntilItIsJoinedAgain)
+TEST(Cluster, MinorityIsUnavailableUntilThePartitionHeals)
 {
     RealSetup setup = ClusterSetup();
     setup.give_up_ms = 300;
@@ -169,7 +169,7 @@ TEST(Cluster, CutsOneWayOnly)
 }
 
 // Catches a paused node that blocks the other nodes or never resumes.
-TEST(Cluster, GoesOnWhileANodeIsPausedAndTheNodeAfterwards)
+TEST(Cluster, ToleratesAPausedNode)
 {
     RealCluster cluster(ClusterSetup());
     RespClient client(cluster.ClientPort(3));
@@ -188,7 +188,7 @@ TEST(Cluster, GoesOnWhileANodeIsPausedAndTheNodeAfterwards)
 }
 
 // Retries must compensate for dropped messages.
-TEST(Cluster, BearsDroppedDoubledAndSwappedMessages)
+TEST(Cluster, ToleratesDroppedDuplicatedAndReorderedMessages)
 {
     RealSetup setup = ClusterSetup();
     setup.retry_ms = 20;
@@ -209,14 +209,14 @@ TEST(Cluster, BearsDroppedDoubledAndSwappedMessages)
 }
 
 // Catches a harness that mistakes a crashed node for a partitioned node.
-TEST(Cluster, TellsThatANodeEndedByItself)
+TEST(Cluster, ReportsAnUnexpectedNodeExit)
 {
     RealCluster cluster(ClusterSetup());
 
     EXPECT_NO_THROW(cluster.ExpectAlive());
     kill(cluster.Pid(2), SIGABRT);
     try {
-        Await("the node has ended", [&] {
+        Await("the node has exited", [&] {
             cluster.ExpectAlive();
             return false;
         });
@@ -230,7 +230,7 @@ TEST(Cluster, TellsThatANodeEndedByItself)
 // ---- Lab 4's node ----
 
 // Catches hints that are lost or never handed off.
-TEST(Cluster, BringsAnOwnerWhatItMissedThoughNobodyReads)
+TEST(Cluster, RestoresMissedWritesToAnOwner)
 {
     RealSetup setup = ClusterSetup();
     setup.program = "dynamo";
@@ -239,21 +239,21 @@ TEST(Cluster, BringsAnOwnerWhatItMissedThoughNobodyReads)
     RealCluster cluster(setup);
     const auto key = [](int i) { return "key" + std::to_string(i); };
     constexpr int kKeys = 30;
-    constexpr node_id kAway = 2;
+    constexpr node_id kDownNode = 2;
 
-    cluster.Crash(kAway);
+    cluster.Crash(kDownNode);
     for (int i = 0; i < kKeys; i++)
         ASSERT_EQ("OK", Ask(cluster, 1, {"SET", key(i), key(i)}));
-    cluster.Restart(kAway);
+    cluster.Restart(kDownNode);
     cluster.AwaitConnected();
-    Await("node 2 holds all that was put while it was down", [&] {
+    Await("node 2 has received the writes that it missed", [&] {
         int held = 0;
 
         for (const node_id other : {1u, 3u})
-            cluster.Cut(kAway, other);
+            cluster.Cut(kDownNode, other);
         for (int i = 0; i < kKeys; i++)
-            held +=
-                Ask(cluster, kAway, {"GET", key(i)}) == "\"" + key(i) + "\"";
+            held += Ask(cluster, kDownNode, {"GET", key(i)}) ==
+                    "\"" + key(i) + "\"";
         cluster.Heal();
         poll(nullptr, 0, 100);
         return held == kKeys;
@@ -262,44 +262,44 @@ TEST(Cluster, BringsAnOwnerWhatItMissedThoughNobodyReads)
 
 // ---- Cleanup ----
 
-struct Traces {
+struct Resources {
     std::vector<pid_t> processes;
     std::vector<uint16_t> ports;
     std::filesystem::path folder;
 };
 
-void ExpectGone(const Traces &traces)
+void ExpectGone(const Resources &resources)
 {
-    for (const pid_t pid : traces.processes)
-        Await("process " + std::to_string(pid) + " is gone", [pid] {
+    for (const pid_t pid : resources.processes)
+        Await("process " + std::to_string(pid) + " has exited", [pid] {
             const char state = ProcessState(pid);
             return state == 0 || state == 'Z';
         });
     // A wrapper process may exit slightly before its node does.
-    for (const uint16_t port : traces.ports)
+    for (const uint16_t port : resources.ports)
         Await("port " + std::to_string(port) + " is closed",
               [port] { return !PortIsOpen(port); });
 }
 
 TEST(Cluster, LeavesNothingBehind)
 {
-    Traces traces;
+    Resources resources;
     {
         RealCluster cluster(ClusterSetup());
 
-        traces.folder = cluster.Folder();
+        resources.folder = cluster.Folder();
         for (const node_id node : cluster.Nodes()) {
-            traces.processes.push_back(cluster.Pid(node));
-            traces.ports.push_back(cluster.PeerPort(node));
-            traces.ports.push_back(cluster.ClientPort(node));
+            resources.processes.push_back(cluster.Pid(node));
+            resources.ports.push_back(cluster.PeerPort(node));
+            resources.ports.push_back(cluster.ClientPort(node));
             ASSERT_TRUE(PortIsOpen(cluster.ClientPort(node)));
         }
         cluster.Pause(1);
         cluster.Crash(2);
-        ASSERT_TRUE(std::filesystem::exists(traces.folder));
+        ASSERT_TRUE(std::filesystem::exists(resources.folder));
     }
-    EXPECT_FALSE(std::filesystem::exists(traces.folder)) << traces.folder;
-    ExpectGone(traces);
+    EXPECT_FALSE(std::filesystem::exists(resources.folder)) << resources.folder;
+    ExpectGone(resources);
 }
 
 // Killing a test must not leave orphaned nodes running.
@@ -315,7 +315,7 @@ TEST(Cluster, LeavesNothingBehindWhenItsOwnerIsKilled)
         argv.push_back(word.data());
     argv.push_back(nullptr);
     int ends[2];
-    Traces traces;
+    Resources resources;
 
     ASSERT_EQ(0, pipe2(ends, O_CLOEXEC));
     const pid_t owner = fork();
@@ -326,38 +326,39 @@ TEST(Cluster, LeavesNothingBehindWhenItsOwnerIsKilled)
         _exit(127);
     }
     close(ends[1]);
-    FILE *told = fdopen(ends[0], "r");
+    FILE *output = fdopen(ends[0], "r");
     char line[4096];
-    while (traces.folder.empty() && fgets(line, sizeof line, told) != nullptr) {
+    while (resources.folder.empty() &&
+           fgets(line, sizeof line, output) != nullptr) {
         int pid;
         unsigned peer, client;
 
         if (std::sscanf(line, "%d %u %u", &pid, &peer, &client) == 3) {
-            traces.processes.push_back(pid);
-            traces.ports.push_back(static_cast<uint16_t>(peer));
-            traces.ports.push_back(static_cast<uint16_t>(client));
+            resources.processes.push_back(pid);
+            resources.ports.push_back(static_cast<uint16_t>(peer));
+            resources.ports.push_back(static_cast<uint16_t>(client));
         } else {
-            traces.folder = std::string(line, strcspn(line, "\n"));
+            resources.folder = std::string(line, strcspn(line, "\n"));
         }
     }
-    std::fclose(told);
-    ASSERT_EQ(3u, traces.processes.size());
-    for (const pid_t pid : traces.processes)
+    std::fclose(output);
+    ASSERT_EQ(3u, resources.processes.size());
+    for (const pid_t pid : resources.processes)
         ASSERT_NE(0, ProcessState(pid));
-    ASSERT_TRUE(std::filesystem::exists(traces.folder));
+    ASSERT_TRUE(std::filesystem::exists(resources.folder));
 
     kill(owner, SIGKILL);
     waitpid(owner, nullptr, 0);
     // Creating a workspace removes stale ones, unless another process is
     // already doing so.
     const Workspace next;
-    Await("the folder " + traces.folder.string() + " is swept",
-          [&] { return !std::filesystem::exists(traces.folder); });
-    ExpectGone(traces);
+    Await("the folder " + resources.folder.string() + " has been removed",
+          [&] { return !std::filesystem::exists(resources.folder); });
+    ExpectGone(resources);
 }
 
 // Catches a cleanup that deletes the folder of a run that is still in progress.
-TEST(Cluster, SweepsNoFolderThatIsInUse)
+TEST(Cluster, CleanupSkipsFoldersInUse)
 {
     const Workspace one;
     const Workspace two;
@@ -417,7 +418,7 @@ TEST(Cluster, IsNotLinearizableWithoutOverlap)
 
 // Catches hints that are lost or never deleted, replicas that do not converge,
 // wiped disks that are not restored, and resource leaks.
-TEST(Cluster, LosesNothingWhileOthersStandIn)
+TEST(Cluster, LosesNothingWithSloppyQuorums)
 {
     ChaosSetup setup;
     setup.cluster = OfFailures(ClusterSetup());
@@ -435,7 +436,7 @@ TEST(Cluster, LosesNothingWhileOthersStandIn)
     EXPECT_GT(result.succeeded, 50u);
 }
 
-TEST(Cluster, LosesNothingInALittleChaos)
+TEST(Cluster, LosesNothingUnderRandomFaults)
 {
     ChaosSetup setup;
     setup.cluster = ClusterSetup();

@@ -15,7 +15,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static int is(const char *fault)
+static int is_enabled(const char *fault)
 {
     const char *wanted = getenv("FAULT");
 
@@ -30,7 +30,7 @@ static int fail(int error)
 
 void *mmap(void *at, size_t size, int access, int flags, int file, off_t start)
 {
-    if (file >= 0 && (flags & MAP_SHARED) != 0 && is("map")) {
+    if (file >= 0 && (flags & MAP_SHARED) != 0 && is_enabled("map")) {
         errno = EINVAL;
         return MAP_FAILED;
     }
@@ -39,20 +39,22 @@ void *mmap(void *at, size_t size, int access, int flags, int file, off_t start)
 
 int flock(int file, int operation)
 {
-    return is("lock") ? fail(ENOLCK) : (int)syscall(SYS_flock, file, operation);
+    return is_enabled("lock") ? fail(ENOLCK)
+                              : (int)syscall(SYS_flock, file, operation);
 }
 
 int posix_fallocate(int file, off_t start, off_t size)
 {
-    return is("full") ? ENOSPC
-                      : (int)syscall(SYS_fallocate, file, 0, start, size);
+    return is_enabled("full")
+               ? ENOSPC
+               : (int)syscall(SYS_fallocate, file, 0, start, size);
 }
 
 int accept4(int socket, struct sockaddr *from, socklen_t *size, int flags)
 {
     static int failed;
 
-    if (is("accept") && failed++ < 3)
+    if (is_enabled("accept") && failed++ < 3)
         return fail(ENOMEM);
     return (int)syscall(SYS_accept4, socket, from, size, flags);
 }

@@ -27,8 +27,8 @@ namespace
 using Clock = std::chrono::steady_clock;
 
 constexpr size_t kKeys = 1000;
-constexpr node_id kAway = 2;
-constexpr std::chrono::seconds kHang{300}; // only a hang takes this long
+constexpr node_id kDownNode = 2;
+constexpr std::chrono::seconds kTimeout{300}; // only a hang takes this long
 
 RealSetup FiveNodes()
 {
@@ -41,10 +41,10 @@ RealSetup FiveNodes()
     return setup;
 }
 
-long Since(Clock::time_point began)
+long Since(Clock::time_point start)
 {
     return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() -
-                                                                 began)
+                                                                 start)
         .count();
 }
 
@@ -69,14 +69,14 @@ std::vector<std::string> KeysOf(const RealCluster &cluster, node_id owner)
 // coordinator's deduplication window (FORWARDS_KEPT).
 void PutAll(const RealCluster &cluster, const std::vector<std::string> &keys)
 {
-    constexpr size_t kAtOnce = FORWARDS_KEPT / 4; // per node
+    constexpr size_t kBatchSize = FORWARDS_KEPT / 4; // per node
     std::vector<std::unique_ptr<RespClient>> clients;
 
     for (const node_id node : cluster.Nodes())
         if (cluster.IsUp(node))
             clients.push_back(
                 std::make_unique<RespClient>(cluster.ClientPort(node)));
-    const size_t round = clients.size() * kAtOnce;
+    const size_t round = clients.size() * kBatchSize;
     for (size_t first = 0; first < keys.size(); first += round) {
         const size_t end = std::min(keys.size(), first + round);
 
@@ -92,8 +92,8 @@ void PutAll(const RealCluster &cluster, const std::vector<std::string> &keys)
     }
 }
 
-size_t HeldOf(const RealCluster &cluster, node_id node,
-              const std::vector<std::string> &keys)
+size_t CountStored(const RealCluster &cluster, node_id node,
+                   const std::vector<std::string> &keys)
 {
     const Content held = HeldIn(ReadStore(cluster.StoreFolder(node)));
     size_t count = 0;
@@ -121,90 +121,91 @@ size_t HintedFor(const RealCluster &cluster, node_id owner,
 
 // Polls the restarted node's store until it contains all keys, and prints the
 // progress.
-void WatchItFill(RealCluster &cluster, const std::vector<std::string> &keys,
-                 Clock::time_point began)
+void AwaitRecovery(RealCluster &cluster, const std::vector<std::string> &keys,
+                   Clock::time_point start)
 {
-    size_t told = 0;
+    size_t reported = 0;
 
     Await(
-        "node 2 holds all that was put while it was down",
+        "node 2 has received the writes that it missed",
         [&] {
-            const size_t held = HeldOf(cluster, kAway, keys);
+            const size_t held = CountStored(cluster, kDownNode, keys);
 
             cluster.ExpectAlive();
-            if (held > told && (held == kKeys || held >= told + kKeys / 4)) {
-                std::printf("  %6.2f s: it holds %zu of %zu\n",
-                            static_cast<double>(Since(began)) / 1000, held,
+            if (held > reported &&
+                (held == kKeys || held >= reported + kKeys / 4)) {
+                std::printf("  %6.2f s: restored %zu of %zu keys\n",
+                            static_cast<double>(Since(start)) / 1000, held,
                             kKeys);
-                told = held;
+                reported = held;
             }
             poll(nullptr, 0, 20);
             return held == kKeys;
         },
-        kHang);
+        kTimeout);
 }
 
-void ExpectAllComesHome(const RealSetup &setup, const char *by)
+void ExpectRecovery(const RealSetup &setup, const char *label)
 {
     RealCluster cluster(setup);
-    const std::vector<std::string> keys = KeysOf(cluster, kAway);
+    const std::vector<std::string> keys = KeysOf(cluster, kDownNode);
 
-    cluster.Crash(kAway);
+    cluster.Crash(kDownNode);
     const auto put = Clock::now();
     PutAll(cluster, keys);
     if (testing::Test::HasFatalFailure())
         return;
-    std::printf("by %s: %zu keys put in %.2f s while node %u was down\n", by,
-                kKeys, static_cast<double>(Since(put)) / 1000, kAway);
-    ASSERT_EQ(0u, HeldOf(cluster, kAway, keys));
+    std::printf("%s: wrote %zu keys in %.2f s while node %u was down\n", label,
+                kKeys, static_cast<double>(Since(put)) / 1000, kDownNode);
+    ASSERT_EQ(0u, CountStored(cluster, kDownNode, keys));
     if (setup.sloppy != 0)
         Await(
-            "a hint of each key is kept",
+            "every key has a hint",
             [&] {
                 poll(nullptr, 0, 20);
-                return HintedFor(cluster, kAway, keys) == kKeys;
+                return HintedFor(cluster, kDownNode, keys) == kKeys;
             },
-            kHang);
+            kTimeout);
     else
         ASSERT_EQ(0u, LookAtAgreement(cluster).hints)
-            << "strict quorums keep no hints";
+            << "strict quorums must not store hints";
 
-    const auto began = Clock::now();
-    cluster.Restart(kAway);
-    std::printf("  %6.2f s: it is up again\n",
-                static_cast<double>(Since(began)) / 1000);
-    WatchItFill(cluster, keys, began);
+    const auto start = Clock::now();
+    cluster.Restart(kDownNode);
+    std::printf("  %6.2f s: the node has restarted\n",
+                static_cast<double>(Since(start)) / 1000);
+    AwaitRecovery(cluster, keys, start);
     Agreement agreement;
     Await(
-        "every hint is dropped, and all replicas agree",
+        "all hints are deleted and all replicas agree",
         [&] {
             poll(nullptr, 0, 20);
             agreement = LookAtAgreement(cluster);
             return agreement.Reached();
         },
-        kHang);
-    std::printf("  %6.2f s: %s\n", static_cast<double>(Since(began)) / 1000,
+        kTimeout);
+    std::printf("  %6.2f s: %s\n", static_cast<double>(Since(start)) / 1000,
                 agreement.Show().c_str());
     EXPECT_EQ(kKeys, agreement.keys);
     std::fflush(stdout);
 }
 
 // Catches hints that are lost, never handed off, or only partly handed off.
-TEST(Handoff, HintsBringAnOwnerAllThatItMissed)
+TEST(Handoff, HintsRestoreAllMissedWrites)
 {
     RealSetup setup = FiveNodes();
 
     setup.sync_ms = 0;
-    ExpectAllComesHome(setup, "hints alone");
+    ExpectRecovery(setup, "hinted handoff only");
 }
 
 // Catches Merkle trees that omit a range, and comparisons that stop early.
-TEST(Handoff, AntiEntropyBringsAnOwnerAllThatItMissed)
+TEST(Handoff, AntiEntropyRestoresAllMissedWrites)
 {
     RealSetup setup = FiveNodes();
 
     setup.sloppy = 0;
-    ExpectAllComesHome(setup, "anti-entropy alone");
+    ExpectRecovery(setup, "anti-entropy only");
 }
 
 } // namespace

@@ -15,63 +15,64 @@ namespace judge
 namespace
 {
 
-TEST(Latency, OfNothingIsZero)
+TEST(Latency, EmptyHistogramReturnsZero)
 {
-    const auto none = std::make_unique<latency>();
+    const auto empty = std::make_unique<latency>();
 
-    EXPECT_EQ(0u, latency_percentile(none.get(), 500000));
-    EXPECT_EQ(0u, latency_percentile(none.get(), 1000000));
+    EXPECT_EQ(0u, latency_percentile(empty.get(), 500000));
+    EXPECT_EQ(0u, latency_percentile(empty.get(), 1000000));
 }
 
-TEST(Latency, IsExactWhereItIsShort)
+TEST(Latency, IsExactForSmallValues)
 {
-    const auto some = std::make_unique<latency>();
+    const auto histogram = std::make_unique<latency>();
 
     for (uint64_t us = 1; us <= 50; us++)
-        latency_add(some.get(), us);
-    EXPECT_EQ(1u, latency_percentile(some.get(), 0));
-    EXPECT_EQ(1u, latency_percentile(some.get(), 20000));
-    EXPECT_EQ(2u, latency_percentile(some.get(), 20001));
-    EXPECT_EQ(25u, latency_percentile(some.get(), 500000));
-    EXPECT_EQ(50u, latency_percentile(some.get(), 1000000));
+        latency_add(histogram.get(), us);
+    EXPECT_EQ(1u, latency_percentile(histogram.get(), 0));
+    EXPECT_EQ(1u, latency_percentile(histogram.get(), 20000));
+    EXPECT_EQ(2u, latency_percentile(histogram.get(), 20001));
+    EXPECT_EQ(25u, latency_percentile(histogram.get(), 500000));
+    EXPECT_EQ(50u, latency_percentile(histogram.get(), 1000000));
 }
 
-TEST(Latency, TakesEveryNumber)
+TEST(Latency, AcceptsTheFullRange)
 {
-    const auto some = std::make_unique<latency>();
+    const auto histogram = std::make_unique<latency>();
 
-    latency_add(some.get(), 0);
-    latency_add(some.get(), UINT64_MAX);
-    EXPECT_EQ(0u, latency_percentile(some.get(), 500000));
-    EXPECT_EQ(UINT64_MAX, latency_percentile(some.get(), 1000000));
+    latency_add(histogram.get(), 0);
+    latency_add(histogram.get(), UINT64_MAX);
+    EXPECT_EQ(0u, latency_percentile(histogram.get(), 500000));
+    EXPECT_EQ(UINT64_MAX, latency_percentile(histogram.get(), 1000000));
 }
 
-TEST(Latency, IsAtMostOneIn256TooLong)
+TEST(Latency, RelativeErrorIsAtMostOneIn256)
 {
     std::mt19937_64 random(1);
 
     for (int round = 0; round < 20; round++) {
-        const auto some = std::make_unique<latency>();
+        const auto histogram = std::make_unique<latency>();
         std::vector<uint64_t> all;
 
         for (int i = 0; i < 1000; i++) {
             all.push_back(random() >> random() % 64);
-            latency_add(some.get(), all.back());
+            latency_add(histogram.get(), all.back());
         }
         std::sort(all.begin(), all.end());
-        for (const uint32_t share :
+        for (const uint32_t per_million :
              {1000u, 250000u, 500000u, 990000u, 999000u, 1000000u}) {
-            const uint64_t right = all[share / 1000 - 1],
-                           seen = latency_percentile(some.get(), share);
+            const uint64_t exact = all[per_million / 1000 - 1],
+                           seen =
+                               latency_percentile(histogram.get(), per_million);
 
-            EXPECT_GE(seen, right);
-            EXPECT_LE(seen - right, right / 256) << right;
+            EXPECT_GE(seen, exact);
+            EXPECT_LE(seen - exact, exact / 256) << exact;
         }
-        EXPECT_EQ(all.back(), latency_percentile(some.get(), 1000000));
+        EXPECT_EQ(all.back(), latency_percentile(histogram.get(), 1000000));
     }
 }
 
-TEST(Latency, OfTwoTogetherIsThatOfAll)
+TEST(Latency, MergeEqualsAddingAllSamples)
 {
     const auto all = std::make_unique<latency>(),
                first = std::make_unique<latency>(),
@@ -83,11 +84,11 @@ TEST(Latency, OfTwoTogetherIsThatOfAll)
     }
     latency_merge(first.get(), second.get());
     EXPECT_EQ(all->count, first->count);
-    EXPECT_EQ(all->most_us, first->most_us);
+    EXPECT_EQ(all->max_us, first->max_us);
     EXPECT_DOUBLE_EQ(latency_mean(all.get()), latency_mean(first.get()));
-    for (uint32_t share = 0; share <= 1000000; share += 1000)
-        EXPECT_EQ(latency_percentile(all.get(), share),
-                  latency_percentile(first.get(), share));
+    for (uint32_t per_million = 0; per_million <= 1000000; per_million += 1000)
+        EXPECT_EQ(latency_percentile(all.get(), per_million),
+                  latency_percentile(first.get(), per_million));
 }
 
 } // namespace

@@ -32,7 +32,7 @@ RealSetup ThreeOfFive()
 
 // Catches membership views that do not propagate, and keys that are lost or
 // remain on their former owners.
-TEST(Membership, BringsNodesThatJoinWhatTheyOwn)
+TEST(Membership, RebalancesKeysAfterJoinsAndLeaves)
 {
     RealCluster cluster(ThreeOfFive());
 
@@ -40,7 +40,7 @@ TEST(Membership, BringsNodesThatJoinWhatTheyOwn)
         ASSERT_EQ("OK", Ask(cluster, 1, {"SET", "k" + std::to_string(i), "v"}));
     EXPECT_EQ("OK", Ask(cluster, 1, {"DYN.JOIN", "4"}));
     EXPECT_EQ("OK", Ask(cluster, 3, {"DYN.JOIN", "5", "1"}));
-    Await("all five nodes hold what they own", [&] {
+    Await("all five nodes store the keys that they own", [&] {
         const Agreement agreement = LookAtAgreement(cluster);
 
         return agreement.Reached() && agreement.keys == kStored &&
@@ -49,13 +49,13 @@ TEST(Membership, BringsNodesThatJoinWhatTheyOwn)
     });
     // A node that has left stores no keys, but still serves clients.
     EXPECT_EQ("OK", Ask(cluster, 4, {"DYN.LEAVE", "1"}));
-    Await("node 1 has handed over all that it held",
+    Await("node 1 has transferred all of its keys",
           [&] { return LookAtAgreement(cluster).stores.at(1).empty(); });
     for (size_t i = 0; i < kStored; i++)
         EXPECT_EQ("\"v\"", Ask(cluster, 2, {"GET", "k" + std::to_string(i)}));
 }
 
-TEST(Membership, RefusesWhatCannotBe)
+TEST(Membership, RejectsInvalidChanges)
 {
     RealCluster cluster(ThreeOfFive());
 
@@ -66,20 +66,20 @@ TEST(Membership, RefusesWhatCannotBe)
     EXPECT_THAT(Ask(cluster, 1, {"DYN.LEAVE", "2"}),
                 // fewer than N nodes would remain
                 StartsWith("(error) RANGE"));
-    EXPECT_THAT(Ask(cluster, 1, {"DYN.JOIN", "four"}), HasSubstr("numbers"));
+    EXPECT_THAT(Ask(cluster, 1, {"DYN.JOIN", "four"}), HasSubstr("integers"));
 }
 
 // Catches a runtime that passes a join to a program that would treat it as a
 // get.
-TEST(Membership, IsNotOfAnyProgram)
+TEST(Membership, IsRejectedByOtherPrograms)
 {
     RealSetup setup = ClusterSetup();
     RealCluster cluster(setup);
 
     EXPECT_THAT(Ask(cluster, 1, {"DYN.JOIN", "2"}),
-                HasSubstr("membership never changes"));
+                HasSubstr("membership changes are disabled"));
     EXPECT_THAT(Ask(cluster, 1, {"DYN.LEAVE", "2"}),
-                HasSubstr("membership never changes"));
+                HasSubstr("membership changes are disabled"));
 }
 
 } // namespace

@@ -32,7 +32,7 @@ class MalformedFrame : public testing::TestWithParam<Malformed>
 {
 };
 
-TEST_P(MalformedFrame, EndsThatConnectionAlone)
+TEST_P(MalformedFrame, ClosesOnlyThatConnection)
 {
     RealCluster cluster(TwoNodes());
     RawConnection peer(cluster.PeerPort(1));
@@ -56,14 +56,15 @@ INSTANTIATE_TEST_SUITE_P(
         Malformed{"NoGreeting", std::string(16, 'x')},
         Malformed{"AnotherVersion",
                   Length(12) + "dynamo 2" + std::string("\2\0\0\0", 4)},
-        Malformed{"ItsOwnName", GreetingBytes(1)},
-        Malformed{"AStranger", GreetingBytes(77)},
+        Malformed{"OwnId", GreetingBytes(1)},
+        Malformed{"UnknownId", GreetingBytes(77)},
         Malformed{"LengthZero", GreetingBytes(2) + Length(0)},
         Malformed{"LengthTooShort", GreetingBytes(2) + Length(7)},
         Malformed{"LengthTooLong", GreetingBytes(2) + Length(0xffffffff)},
         Malformed{"EmptyMessage", GreetingBytes(2) + FrameBytes(1, "")},
         Malformed{"Garbage", GreetingBytes(2) + FrameBytes(1, "garbage")},
-        Malformed{"CutOff", GreetingBytes(2) + FrameBytes(1, "\x83\x00\x01")},
+        Malformed{"Truncated",
+                  GreetingBytes(2) + FrameBytes(1, "\x83\x00\x01")},
         Malformed{"Nested", GreetingBytes(2) +
                                 FrameBytes(1, std::string(100'000, '\x91'))},
         Malformed{"HugeKey",
@@ -79,13 +80,13 @@ TEST(PeerPort, IgnoresMessagesOfUnknownKind)
     peer.Send(GreetingBytes(2));
     for (int i = 0; i < 3; i++)
         peer.Send(FrameBytes(1, std::string("\x81\x00\x63", 3)));
-    Await("they are counted",
+    Await("all three messages are counted",
           [&] { return InfoNumber(cluster, 1, "messages_unknown") == 3; });
     EXPECT_FALSE(peer.HasMore());
     EXPECT_EQ(0u, InfoNumber(cluster, 1, "frames_malformed"));
 }
 
-TEST(PeerPort, BearsMangledFrames)
+TEST(PeerPort, SurvivesMangledFrames)
 {
     RealCluster cluster(TwoNodes());
     std::mt19937_64 random(1);
@@ -99,17 +100,17 @@ TEST(PeerPort, BearsMangledFrames)
                                17));
 
     RawConnection(cluster.PeerPort(1)).Send(good);
-    Await("what is whole is handled",
+    Await("both valid messages are handled",
           [&] { return InfoNumber(cluster, 1, "messages_received") == 2; });
     for (int i = 0; i < 400; i++)
         RawConnection(cluster.PeerPort(1)).Send(Mangled(&random, good));
-    Await("some are found out",
+    Await("malformed frames are detected",
           [&] { return InfoNumber(cluster, 1, "frames_malformed") > 50; });
     cluster.ExpectAlive();
     EXPECT_EQ("OK", Ask(cluster, 1, {"SET", "other", "v"}));
 }
 
-TEST(PeerPort, BearsManyWhoConnectAndSayNothing)
+TEST(PeerPort, SurvivesManyIdleConnections)
 {
     RealCluster cluster(TwoNodes());
     std::vector<RawConnection> idle;
@@ -126,7 +127,7 @@ TEST(PeerPort, BearsManyWhoConnectAndSayNothing)
 }
 
 // Messages to a paused peer must not accumulate without bound.
-TEST(PeerPort, DropsWhatASlowPeerDoesNotTake)
+TEST(PeerPort, DropsMessagesForASlowPeer)
 {
     RealCluster cluster(ClusterSetup());
     RespClient client(cluster.ClientPort(1));

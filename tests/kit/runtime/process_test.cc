@@ -17,17 +17,17 @@ namespace
 
 using testing::HasSubstr;
 
-struct Wrong {
+struct InvalidOptions {
     std::vector<std::string> options;
     std::string text;
 };
 
-class CommandLine : public testing::TestWithParam<Wrong>
+class CommandLine : public testing::TestWithParam<InvalidOptions>
 {
 };
 
 // The node must exit with an error message that identifies the problem.
-TEST_P(CommandLine, IsRefusedWithASentence)
+TEST_P(CommandLine, IsRejectedWithAMessage)
 {
     const Workspace workspace;
     std::vector<std::string> argv = ClusterSetup().wrap;
@@ -38,7 +38,7 @@ TEST_P(CommandLine, IsRefusedWithASentence)
     NodeProcess node(argv, workspace.Path() / "log");
     try {
         node.AwaitPorts();
-        FAIL() << "it began";
+        FAIL() << "the node started unexpectedly";
     } catch (const InfraError &error) {
         EXPECT_THAT(error.what(), HasSubstr(GetParam().text));
     }
@@ -47,33 +47,37 @@ TEST_P(CommandLine, IsRefusedWithASentence)
 INSTANTIATE_TEST_SUITE_P(
     Process, CommandLine,
     testing::Values(
-        Wrong{{}, "--program says what the node runs"},
-        Wrong{{"--program=register"}, "--members names all nodes"},
-        Wrong{{"--program=register", "--members=1,2"}, "--id says which"},
-        Wrong{{"--program=register", "--members=1,2", "--id=3"},
-              "--id=3 is not among the --members"},
-        Wrong{{"--program=register", "--members=1,1", "--id=1"},
-              "names node 1 twice"},
-        Wrong{{"--program=register", "--members=1,x", "--id=1"},
-              "--members takes a whole number from 0 to 4294967294, not 'x'"},
-        Wrong{{"--program=register", "--members=1", "--id=1", "--n=2"},
-              "--n must be 1 to 1"},
-        Wrong{{"--program=register", "--members=1", "--id=1", "--w=2"},
-              "--w must be 1 to 1"},
-        Wrong{{"--program=register", "--members=1", "--id=1", "--store=disk"},
-              "--store is memory or lmdb:FOLDER, not 'disk'"},
-        Wrong{{"--program=register", "--members=1", "--id=1", "--port=70000"},
-              "status 64"},
-        Wrong{{"--program=register", "--members=1", "--id=1", "rest"},
-              "'rest' is not an option"},
-        Wrong{{"--program=unheard-of", "--members=1", "--id=1"},
-              "unheard-of: there is no such --program"},
-        Wrong{{"--program=register", "--members=1", "--id=1",
-               "--store=lmdb:/nowhere/at/all"},
-              "the store cannot be opened"},
-        Wrong{{"--program=register", "--members=1", "--id=1",
-               "--trace=/nowhere/at/all"},
-              "the trace cannot be written: No such file"}));
+        InvalidOptions{{}, "--program is required"},
+        InvalidOptions{{"--program=register"}, "--members is required"},
+        InvalidOptions{{"--program=register", "--members=1,2"},
+                       "--id is required"},
+        InvalidOptions{{"--program=register", "--members=1,2", "--id=3"},
+                       "--id=3 is not listed in --members"},
+        InvalidOptions{{"--program=register", "--members=1,1", "--id=1"},
+                       "lists node 1 twice"},
+        InvalidOptions{
+            {"--program=register", "--members=1,x", "--id=1"},
+            "--members takes a whole number from 0 to 4294967294, not 'x'"},
+        InvalidOptions{{"--program=register", "--members=1", "--id=1", "--n=2"},
+                       "--n must be 1 to 1"},
+        InvalidOptions{{"--program=register", "--members=1", "--id=1", "--w=2"},
+                       "--w must be 1 to 1"},
+        InvalidOptions{
+            {"--program=register", "--members=1", "--id=1", "--store=disk"},
+            "--store must be memory or lmdb:FOLDER, not 'disk'"},
+        InvalidOptions{
+            {"--program=register", "--members=1", "--id=1", "--port=70000"},
+            "status 64"},
+        InvalidOptions{{"--program=register", "--members=1", "--id=1", "rest"},
+                       "'rest' is not an option"},
+        InvalidOptions{{"--program=unheard-of", "--members=1", "--id=1"},
+                       "unheard-of: unknown --program"},
+        InvalidOptions{{"--program=register", "--members=1", "--id=1",
+                        "--store=lmdb:/nowhere/at/all"},
+                       "cannot open the store"},
+        InvalidOptions{{"--program=register", "--members=1", "--id=1",
+                        "--trace=/nowhere/at/all"},
+                       "cannot open the trace file: No such file"}));
 
 std::vector<std::string> OneNodeArgv()
 {
@@ -85,7 +89,7 @@ std::vector<std::string> OneNodeArgv()
 }
 
 // Catches a node that outlives its parent.
-TEST(Process, EndsWithItsParentsChannel)
+TEST(Process, ExitsWhenTheControlChannelCloses)
 {
     const Workspace workspace;
     NodeProcess node(OneNodeArgv(), workspace.Path() / "log");
@@ -94,7 +98,7 @@ TEST(Process, EndsWithItsParentsChannel)
     const uint16_t port = node.ClientPort();
     EXPECT_TRUE(PortIsOpen(port));
     node.HangUp();
-    Await("the node ends", [&] { return node.Ended().has_value(); });
+    Await("the node exits", [&] { return node.Ended().has_value(); });
     EXPECT_EQ(0, *node.Ended());
     EXPECT_FALSE(PortIsOpen(port));
 }
@@ -111,7 +115,7 @@ TEST(Process, StopsOnRequestWithClientsConnected)
     EXPECT_FALSE(client.Wait().has_value());
 }
 
-TEST(Process, ListensWhereItIsTold)
+TEST(Process, ListensOnTheRequestedPort)
 {
     const Workspace workspace;
     // Stay below the ephemeral port range, which concurrent tests allocate
@@ -128,10 +132,11 @@ TEST(Process, ListensWhereItIsTold)
     NodeProcess second(argv, workspace.Path() / "two");
     try {
         second.AwaitPorts();
-        FAIL() << "it began";
+        FAIL() << "the node started unexpectedly";
     } catch (const InfraError &error) {
-        EXPECT_THAT(error.what(), HasSubstr("the port for clients: address "
-                                            "already in use"));
+        EXPECT_THAT(
+            error.what(),
+            HasSubstr("cannot listen for clients: address already in use"));
     }
 }
 
@@ -145,13 +150,13 @@ TEST(Process, RefusesAStoreThatIsInUse)
     first.AwaitPorts();
     NodeProcess second(argv, workspace.Path() / "two");
     EXPECT_THROW(second.AwaitPorts(), InfraError);
-    EXPECT_THAT(second.Obituary(), HasSubstr("status 70; it printed: "
-                                             "dynamo-node 1: the store cannot "
-                                             "be opened: another process"));
+    EXPECT_THAT(second.Obituary(),
+                HasSubstr("status 70; it printed: dynamo-node 1: cannot open "
+                          "the store: another process"));
 }
 
 // A full store must crash the node instead of losing an acknowledged write.
-TEST(Process, EndsWithAReasonWhenItsStoreIsFull)
+TEST(Process, ExitsWithAnErrorWhenTheStoreIsFull)
 {
     const Workspace workspace;
     std::vector<std::string> argv = OneNodeArgv();
@@ -169,7 +174,7 @@ TEST(Process, EndsWithAReasonWhenItsStoreIsFull)
             break;
     }
     EXPECT_LT(acknowledged, 20);
-    Await("the node ends", [&] { return node.Ended().has_value(); });
+    Await("the node exits", [&] { return node.Ended().has_value(); });
     EXPECT_EQ(70, WEXITSTATUS(*node.Ended()));
     EXPECT_THAT(node.Obituary(), HasSubstr("the store is full"));
 }

@@ -25,7 +25,7 @@ class ProxyTest : public testing::Test
     {
         EXPECT_EQ(GreetingBytes(kFrom),
                   target_.Receive(GreetingBytes(0).size()));
-        Await("the link stands", [&] {
+        Await("the link is established", [&] {
             return proxy_.Connections().count({kFrom, kTo}) > 0;
         });
     }
@@ -59,7 +59,7 @@ class ProxyTest : public testing::Test
 
     void AwaitArrived(uint64_t count)
     {
-        Await("the proxy has all",
+        Await("the proxy has received all frames",
               [&] { return proxy_.Counts(kFrom, kTo).arrived == count; });
     }
 
@@ -82,14 +82,14 @@ TEST_F(ProxyTest, PassesFramesOnUnchangedAndInOrder)
 }
 
 // TCP does not preserve frame boundaries.
-TEST_F(ProxyTest, PutsFramesTogetherFromSingleBytes)
+TEST_F(ProxyTest, ReassemblesFramesFromSingleBytes)
 {
     for (const char byte : FrameBytes(1, "a") + FrameBytes(2, "b"))
         source_.Send(std::string(1, byte));
     EXPECT_EQ("ab", Receive(2));
 }
 
-TEST_F(ProxyTest, DropsDoublesAndSwapsTheFramesThatItIsTold)
+TEST_F(ProxyTest, DropsDuplicatesAndSwapsSelectedFrames)
 {
     proxy_.Record();
     proxy_.Fault(kFrom, kTo, FrameFault::Drop, 2);
@@ -107,31 +107,32 @@ TEST_F(ProxyTest, DropsDoublesAndSwapsTheFramesThatItIsTold)
 
 // A frame that is held for a swap must be delivered even if no other frame
 // follows.
-TEST_F(ProxyTest, DeliversASwappedFrameThatNoneFollows)
+TEST_F(ProxyTest, DeliversASwappedFrameWithoutASuccessor)
 {
     proxy_.Fault(kFrom, kTo, FrameFault::Swap);
     Send("a");
     EXPECT_EQ("a", Receive(1));
 }
 
-TEST_F(ProxyTest, LosesWhatIsSentAndOnItsWayWhileItIsCut)
+TEST_F(ProxyTest, CutDropsNewAndInFlightFrames)
 {
     // On a busy machine, "a" may be delivered before the cut. In that case,
     // retry with a longer delay.
-    uint64_t there = 0;
+    uint64_t delivered = 0;
     for (uint32_t delay_ms = 50;; delay_ms *= 2) {
         proxy_.Delay(kFrom, kTo, delay_ms);
         Send("a");
-        AwaitArrived(there + 1);
+        AwaitArrived(delivered + 1);
         proxy_.Cut(kFrom, kTo);
-        if (proxy_.Counts(kFrom, kTo).delivered == there)
+        if (proxy_.Counts(kFrom, kTo).delivered == delivered)
             break;
-        there++;
+        delivered++;
         proxy_.Join(kFrom, kTo);
         EXPECT_EQ("a", Receive(1));
     }
     Send("b");
-    Await("both are lost", [&] { return proxy_.Counts(kFrom, kTo).lost == 2; });
+    Await("both frames are lost",
+          [&] { return proxy_.Counts(kFrom, kTo).lost == 2; });
     proxy_.Join(kFrom, kTo);
     proxy_.Delay(kFrom, kTo, 0);
     Send("c");
@@ -163,7 +164,7 @@ TEST_F(ProxyTest, DelaysInOrder)
               std::chrono::milliseconds(39));
 }
 
-TEST_F(ProxyTest, EndsTheOtherSideToo)
+TEST_F(ProxyTest, ClosesTheTargetWhenTheSourceCloses)
 {
     Send("a");
     {
@@ -173,7 +174,7 @@ TEST_F(ProxyTest, EndsTheOtherSideToo)
     EXPECT_FALSE((proxy_.Connections().count({kFrom, kTo}) > 0));
 }
 
-TEST_F(ProxyTest, EndsTheSourceWhenTheTargetIsGone)
+TEST_F(ProxyTest, ClosesTheSourceWhenTheTargetCloses)
 {
     {
         const RawConnection gone = std::move(target_);
@@ -181,7 +182,7 @@ TEST_F(ProxyTest, EndsTheSourceWhenTheTargetIsGone)
     EXPECT_EQ("", source_.ReceiveAll());
 }
 
-TEST_F(ProxyTest, RefusesWhatIsNoFrame)
+TEST_F(ProxyTest, RejectsMalformedInput)
 {
     source_.Send(std::string(64, '\xff'));
     EXPECT_EQ("", source_.ReceiveAll());

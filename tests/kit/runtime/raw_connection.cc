@@ -40,7 +40,7 @@ int Connect(uint16_t port)
     const sockaddr_in address = Local(port);
 
     if (fd < 0)
-        Fail("no socket");
+        Fail("cannot create a socket");
     if (connect(fd, reinterpret_cast<const sockaddr *>(&address),
                 sizeof address) == 0)
         return fd;
@@ -50,7 +50,7 @@ int Connect(uint16_t port)
 
 void AwaitInput(int fd)
 {
-    Await("the other side of a connection says something", [fd] {
+    Await("the socket is readable", [fd] {
         pollfd descriptor = {fd, POLLIN, 0};
 
         return poll(&descriptor, 1, 100) > 0;
@@ -62,7 +62,7 @@ void AwaitInput(int fd)
 RawConnection::RawConnection(uint16_t port) : fd_(Connect(port))
 {
     if (fd_ < 0)
-        Fail("no connection to port " + std::to_string(port));
+        Fail("cannot connect to port " + std::to_string(port));
 }
 
 RawConnection::RawConnection(RawConnection &&other) : fd_(other.fd_)
@@ -81,12 +81,12 @@ void RawConnection::Send(const std::string &bytes)
     size_t done = 0;
 
     while (done < bytes.size()) {
-        const ssize_t put =
+        const ssize_t sent =
             send(fd_, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL);
 
-        if (put < 0 && errno != EINTR)
+        if (sent < 0 && errno != EINTR)
             return;
-        done += put > 0 ? static_cast<size_t>(put) : 0;
+        done += sent > 0 ? static_cast<size_t>(sent) : 0;
     }
 }
 
@@ -99,11 +99,11 @@ bool RawConnection::TrySend(const std::string &bytes)
 
         if (poll(&descriptor, 1, 1000) == 0)
             return false;
-        const ssize_t put = send(fd_, bytes.data() + done, bytes.size() - done,
-                                 MSG_NOSIGNAL | MSG_DONTWAIT);
-        if (put < 0 && errno != EINTR && errno != EAGAIN)
+        const ssize_t sent = send(fd_, bytes.data() + done, bytes.size() - done,
+                                  MSG_NOSIGNAL | MSG_DONTWAIT);
+        if (sent < 0 && errno != EINTR && errno != EAGAIN)
             return false;
-        done += put > 0 ? static_cast<size_t>(put) : 0;
+        done += sent > 0 ? static_cast<size_t>(sent) : 0;
     }
     return true;
 }
@@ -111,16 +111,16 @@ bool RawConnection::TrySend(const std::string &bytes)
 std::string RawConnection::Receive(size_t size)
 {
     std::string bytes;
-    char room[4096];
+    char buffer[4096];
 
     while (bytes.size() < size) {
         AwaitInput(fd_);
         const ssize_t got =
-            recv(fd_, room, std::min(sizeof room, size - bytes.size()), 0);
+            recv(fd_, buffer, std::min(sizeof buffer, size - bytes.size()), 0);
 
         if (got <= 0)
             break;
-        bytes.append(room, static_cast<size_t>(got));
+        bytes.append(buffer, static_cast<size_t>(got));
     }
     return bytes;
 }
@@ -147,7 +147,7 @@ RawListener::RawListener()
         bind(fd_, reinterpret_cast<sockaddr *>(&address), size) != 0 ||
         listen(fd_, 16) != 0 ||
         getsockname(fd_, reinterpret_cast<sockaddr *>(&address), &size) != 0)
-        Fail("no port to listen on");
+        Fail("cannot listen on a port");
     port_ = ntohs(address.sin_port);
 }
 
@@ -163,7 +163,7 @@ RawConnection RawListener::Accept()
     AwaitInput(fd_);
     connection.fd_ = accept4(fd_, nullptr, nullptr, SOCK_CLOEXEC);
     if (connection.fd_ < 0)
-        Fail("no connection to accept");
+        Fail("cannot accept a connection");
     return connection;
 }
 
@@ -178,18 +178,19 @@ bool PortIsOpen(uint16_t port)
 
 std::string GreetingBytes(node_id sender)
 {
-    uint8_t room[GREETING_SIZE];
+    uint8_t buffer[GREETING_SIZE];
 
-    greeting_write(room, sender);
-    return {reinterpret_cast<char *>(room), sizeof room};
+    greeting_write(buffer, sender);
+    return {reinterpret_cast<char *>(buffer), sizeof buffer};
 }
 
 std::string FrameBytes(uint64_t number, const std::string &message)
 {
-    uint8_t room[FRAME_HEADER_SIZE];
+    uint8_t buffer[FRAME_HEADER_SIZE];
 
-    frame_write_header(room, number, message.size());
-    return std::string(reinterpret_cast<char *>(room), sizeof room) + message;
+    frame_write_header(buffer, number, message.size());
+    return std::string(reinterpret_cast<char *>(buffer), sizeof buffer) +
+           message;
 }
 
 std::string Mangled(std::mt19937_64 *random, std::string bytes)

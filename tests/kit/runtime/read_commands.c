@@ -26,16 +26,16 @@ static void print(const struct command *command)
 
 int main(int argc, char **argv)
 {
-    const size_t piece = argc == 2 ? strtoul(argv[1], NULL, 10) : 1;
+    const size_t chunk_size = argc == 2 ? strtoul(argv[1], NULL, 10) : 1;
     struct command_reader *reader = command_reader_open();
-    uint8_t *room = malloc(piece);
+    uint8_t *buf = malloc(chunk_size);
     struct command *command;
     const char *why = "";
     size_t size;
     int rv = DYN_OK;
 
-    while (rv == DYN_OK && (size = fread(room, 1, piece, stdin)) > 0) {
-        rv = command_reader_feed(reader, (struct slice){room, size});
+    while (rv == DYN_OK && (size = fread(buf, 1, chunk_size, stdin)) > 0) {
+        rv = command_reader_feed(reader, (struct slice){buf, size});
         while (rv == DYN_OK &&
                (rv = command_reader_next(reader, &command, &why)) == DYN_OK &&
                command != NULL) {
@@ -46,6 +46,6 @@ int main(int argc, char **argv)
     if (rv != DYN_OK)
         puts(why);
     command_reader_close(reader);
-    free(room);
+    free(buf);
     return 0;
 }

@@ -21,7 +21,7 @@ size_t CountKind(const Trace &trace, const std::string &kind)
     return count;
 }
 
-TEST(RealTrace, TellsWhatHappenedInTheCommonForm)
+TEST(RealTrace, RecordsEventsInTheSharedFormat)
 {
     RealSetup setup = ClusterSetup();
     setup.traced = true;

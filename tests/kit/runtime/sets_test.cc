@@ -21,25 +21,25 @@ class Sets : public testing::Test
 
     ~Sets() override
     {
-        for (pending_answer &answer : answers_)
-            buffer_free(&answer.key);
+        for (pending_response &response : responses_)
+            buffer_free(&response.key);
         sets_close(&sets_);
     }
 
     // Queues a SET and attaches responses_[number] to it.
     void Add(int number, const std::string &value, const std::string &key = "k")
     {
-        pending_answer &answer = answers_[number];
+        pending_response &response = responses_[number];
 
-        buffer_add(&answer.key, key.data(), key.size());
+        buffer_add(&response.key, key.data(), key.size());
         ASSERT_TRUE(sets_add(
-            &sets_, &answer,
+            &sets_, &response,
             {reinterpret_cast<const uint8_t *>(value.data()), value.size()}));
     }
 
     bool Waits(int number) const
     {
-        return answers_[number].set != nullptr;
+        return responses_[number].set != nullptr;
     }
 
     static std::string Value(const set *set)
@@ -51,51 +51,51 @@ class Sets : public testing::Test
     }
 
     sets sets_;
-    pending_answer answers_[4] = {};
+    pending_response responses_[4] = {};
 };
 
-TEST_F(Sets, OfOneKeyAreDoneOneAfterTheOtherAndTheLatestValueCounts)
+TEST_F(Sets, AreSerializedPerKeyAndTheLastValueWins)
 {
     Add(0, "a");
-    set *first = sets_ask(&sets_, 1);
+    set *first = sets_next(&sets_, 1);
     ASSERT_NE(nullptr, first);
     Add(1, "b");
     Add(2, "c");
-    EXPECT_EQ(nullptr, sets_ask(&sets_, 2));
+    EXPECT_EQ(nullptr, sets_next(&sets_, 2));
     Add(3, "x", "other");
-    EXPECT_EQ("x", Value(sets_ask(&sets_, 2)));
+    EXPECT_EQ("x", Value(sets_next(&sets_, 2)));
 
-    ASSERT_EQ(first, sets_asked(&sets_, 1));
+    ASSERT_EQ(first, sets_take(&sets_, 1));
     EXPECT_TRUE(sets_put(&sets_, first, {nullptr, 0}));
-    EXPECT_EQ(first, sets_ask(&sets_, 3));
+    EXPECT_EQ(first, sets_next(&sets_, 3));
     EXPECT_EQ("a", Value(first));
-    sets_end(&sets_, sets_asked(&sets_, 3));
+    sets_finish(&sets_, sets_take(&sets_, 3));
     EXPECT_FALSE(Waits(0));
     EXPECT_TRUE(Waits(1) && Waits(2));
-    EXPECT_EQ("c", Value(sets_ask(&sets_, 4)));
-    sets_end(&sets_, sets_asked(&sets_, 4));
+    EXPECT_EQ("c", Value(sets_next(&sets_, 4)));
+    sets_finish(&sets_, sets_take(&sets_, 4));
     EXPECT_FALSE(Waits(1) || Waits(2));
     EXPECT_TRUE(Waits(3));
 }
 
 // A request that the program never replies to must not block its key forever.
-TEST_F(Sets, DoNotWaitForOneThatIsLost)
+TEST_F(Sets, DoNotWaitForAnExpiredSet)
 {
     Add(0, "a");
-    set *lost = sets_ask(&sets_, 1);
+    set *lost = sets_next(&sets_, 1);
     Add(1, "b");
-    EXPECT_EQ(nullptr, sets_ask(&sets_, 2));
-    lost->asked_ns -= 60000000000; // backdate by one minute
+    EXPECT_EQ(nullptr, sets_next(&sets_, 2));
+    lost->submitted_ns -= 60000000000; // backdate by one minute
     Add(2, "c");
-    EXPECT_EQ("c", Value(sets_ask(&sets_, 2)));
+    EXPECT_EQ("c", Value(sets_next(&sets_, 2)));
     EXPECT_TRUE(Waits(0) && Waits(1));
-    sets_end(&sets_, sets_asked(&sets_, 2));
+    sets_finish(&sets_, sets_take(&sets_, 2));
     EXPECT_TRUE(Waits(0));
     EXPECT_FALSE(Waits(1) || Waits(2));
 
     // The reply finally arrives.
-    EXPECT_EQ(lost, sets_asked(&sets_, 1));
-    sets_end(&sets_, lost);
+    EXPECT_EQ(lost, sets_take(&sets_, 1));
+    sets_finish(&sets_, lost);
     EXPECT_FALSE(Waits(0));
 }
 

@@ -14,7 +14,7 @@ from tests.kit.leftovers import check_nothing_is_left, nodes_with, sockets_of, w
 ROOT = Path(__file__).resolve().parents[3]
 CHAOS = ROOT / "build/judge/dynamo-cluster"
 NODE = ROOT / "build/dynamo-node"
-PATIENCE_S = 120.0  # generous, even for a slow machine
+TIMEOUT_S = 120.0  # generous, even for a slow machine
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -40,44 +40,44 @@ class Run:
             start_new_session=True,
         )
 
-    def reach_its_midst(self) -> set[str]:
+    def wait_until_running(self) -> set[str]:
         """Waits until faults are being injected, and returns the run's open sockets."""
         assert self.chaos.stdout is not None
         for line in self.chaos.stdout:
             if line.startswith("  10 cycles"):
                 break
-        assert self.chaos.poll() is None, "it ended before its time"
-        assert list(self.folder.iterdir()), "it makes no files"
+        assert self.chaos.poll() is None, "the run exited prematurely"
+        assert list(self.folder.iterdir()), "the run created no files"
         sockets: set[str] = set()
 
         def open_ports() -> bool:
             sockets.update(sockets_of(self.folder))
             return len(nodes_with(self.folder)) >= 2 and len(sockets) >= 4
 
-        wait_for("several nodes listen", open_ports)
+        wait_for("several nodes are listening", open_ports)
         return sockets
 
     def end(self) -> int:
         """Waits for the run to exit, and returns its exit status."""
-        self.chaos.communicate(timeout=PATIENCE_S)
+        self.chaos.communicate(timeout=TIMEOUT_S)
         return self.chaos.returncode
 
 
-def test_by_itself(tmp_path: Path) -> None:
+def test_normal_exit(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=3")
     assert run.end() == 0
     check_nothing_is_left(tmp_path, set())
 
 
-def test_because_no_node_starts(tmp_path: Path) -> None:
+def test_no_node_starts(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=3", node=Path("/bin/false"))
     assert run.end() == 3
     check_nothing_is_left(tmp_path, set())
 
 
-def test_because_a_node_dies(tmp_path: Path) -> None:
+def test_a_node_crashes(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000")
-    sockets = run.reach_its_midst()
+    sockets = run.wait_until_running()
 
     # Retry, because the signal goes unnoticed if the run has just killed that node
     # itself.
@@ -89,15 +89,15 @@ def test_because_a_node_dies(tmp_path: Path) -> None:
                 continue
         return run.chaos.poll() is not None
 
-    wait_for("it notices", kill_one)
+    wait_for("the run detects the crash", kill_one)
     assert run.end() == 1
     check_nothing_is_left(tmp_path, sockets)
 
 
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGHUP"])
-def test_by_a_signal_that_asks_for_it(name: str, tmp_path: Path) -> None:
+def test_catchable_signal(name: str, tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000")
-    sockets = run.reach_its_midst()
+    sockets = run.wait_until_running()
     number = signal.Signals[name]
     # Signal the whole process group, as a terminal does.
     os.killpg(run.chaos.pid, number)
@@ -107,18 +107,18 @@ def test_by_a_signal_that_asks_for_it(name: str, tmp_path: Path) -> None:
 
 # With lab 4's program, the run also waits for seven nodes to converge, and must be
 # interruptible there too.
-def test_while_nodes_stand_in_for_others(tmp_path: Path) -> None:
+def test_interrupt_with_sloppy_quorums(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000", "--program=dynamo")
-    sockets = run.reach_its_midst()
+    sockets = run.wait_until_running()
     os.killpg(run.chaos.pid, signal.SIGINT)
     assert run.end() == 128 + signal.SIGINT
     check_nothing_is_left(tmp_path, sockets)
 
 
 # After SIGKILL, the kernel kills the nodes and a helper process removes the files.
-def test_by_a_signal_that_does_not_ask(tmp_path: Path) -> None:
+def test_sigkill(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000")
-    sockets = run.reach_its_midst()
+    sockets = run.wait_until_running()
     run.chaos.kill()
     assert run.end() == -signal.SIGKILL
     check_nothing_is_left(tmp_path, sockets)

@@ -66,7 +66,7 @@ def test_a_new_value_has_an_option_with_its_range(program: Path) -> None:
     assert "time that a node rests (250)" in run(program, "--help").stdout
 
 
-def test_traces_tell_a_new_value(program: Path, tmp_path: Path) -> None:
+def test_a_new_value_appears_in_the_trace(program: Path, tmp_path: Path) -> None:
     trace = tmp_path / "trace.jsonl"
     run(program, "--rest-ms=7", f"--trace={trace}")
     assert json.loads(trace.read_text("utf-8").splitlines()[0])["rest_ms"] == 7

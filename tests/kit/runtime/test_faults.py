@@ -32,9 +32,9 @@ def environment(faults: Path, fault: str) -> dict[str, str]:
 @pytest.mark.parametrize(
     ("fault", "fix"),
     [
-        ("map", "name a folder elsewhere (make cluster DATA=folder)"),
-        ("lock", "name a folder elsewhere (make cluster DATA=folder)"),
-        ("full", "make room on it"),
+        ("map", "choose a different folder (make cluster DATA=folder)"),
+        ("lock", "choose a different folder (make cluster DATA=folder)"),
+        ("full", "free up some space"),
     ],
 )
 def test_a_folder_that_cannot_hold_a_store(
@@ -52,7 +52,7 @@ def test_a_folder_that_cannot_hold_a_store(
     assert done.stderr.endswith(fix + "\n")
 
 
-def test_a_port_listens_on_after_it_had_no_memory(faults: Path) -> None:
+def test_the_listener_recovers_from_enomem(faults: Path) -> None:
     with subprocess.Popen(
         NODE,
         env=environment(faults, "accept"),
@@ -62,6 +62,6 @@ def test_a_port_listens_on_after_it_had_no_memory(faults: Path) -> None:
     ) as node:
         assert node.stdin and node.stdout
         port = re.findall(r"client (\d+)", node.stdout.readline())[0]
-        asked = ["redis-cli", "-p", port, "PING"]
-        assert subprocess.check_output(asked, text=True) == "PONG\n"
+        command = ["redis-cli", "-p", port, "PING"]
+        assert subprocess.check_output(command, text=True) == "PONG\n"
         node.stdin.close()

@@ -78,6 +78,6 @@ def test_an_interrupted_judge_leaves_nothing(tmp_path, name):
 
 
 def test_the_hosts_of_killed_nodes_do_not_pile_up(tmp_path):
-    most = peak_children(start(tmp_path, "lab3"))
+    peak = peak_children(start(tmp_path, "lab3"))
     # These tests start 21 nodes, and each leaves two orphans when it is killed.
-    assert 3 <= most <= 25
+    assert 3 <= peak <= 25

@@ -8,10 +8,10 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 INSTALLED = Path("/usr/include/hiredis")
-USERS = ["labs/load/server_answer.c"]
+USERS = ["labs/load/server_response.c"]
 
 
-def newer(text: str) -> str:
+def upgrade_header(text: str) -> str:
     """Patches a hiredis 0.14 header with the 1.0 API changes that affect us."""
     text = re.sub(r"(#define HIREDIS_MAJOR) 0", r"\1 1", text)
     text = re.sub(
@@ -34,7 +34,9 @@ def test_both_versions_compile(tmp_path: Path) -> None:
     for header in INSTALLED.glob("*.h"):
         text = header.read_text("utf-8")
         old = "createDouble" not in (INSTALLED / "read.h").read_text("utf-8")
-        (folder / header.name).write_text(newer(text) if old else text, "utf-8")
+        (folder / header.name).write_text(
+            upgrade_header(text) if old else text, "utf-8"
+        )
     assert "createBool" in (folder / "read.h").read_text("utf-8")
     both = ["-Wall", "-Wextra", "-Werror", "-fsyntax-only", "-Ilabs", "-Ilabs/include"]
     for include in ([f"-I{tmp_path}"], []):

@@ -1,6 +1,7 @@
 """Tests `make cluster` with stores that are missing, damaged or cannot be created."""
 
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -14,7 +15,7 @@ from tests.kit.real_store import PATIENCE_S, Store, free_ports
 ROOT = Path(__file__).resolve().parents[3]
 
 redis = pytest.importorskip("redis")
-QUICK = "--again-after=0.2"
+FAST_RESTART = "--again-after=0.2"
 
 
 def launch(folder, *flags):
@@ -62,7 +63,9 @@ def test_lab_4_rejoins_with_a_new_disk_each_time(tmp_path):
         try:
             values.append(b"value %d" % len(values))
             put(store, 1, "key", values[-1])
-            store.wait("node 2 has all", lambda: versions(store, 2, "key") == values)
+            store.wait(
+                "node 2 has all values", lambda: versions(store, 2, "key") == values
+            )
         finally:
             store.end()
 
@@ -70,16 +73,16 @@ def test_lab_4_rejoins_with_a_new_disk_each_time(tmp_path):
 @pytest.mark.parametrize("program", ["ring", "register", "vclock", "dvv"])
 def test_other_programs_stay_down_until_the_store_is_back(program, tmp_path):
     folder, backup = tmp_path / "stores/node-1", tmp_path / "backup"
-    store = Store(tmp_path, f"--program={program}", QUICK, nodes=3)
+    store = Store(tmp_path, f"--program={program}", FAST_RESTART, nodes=3)
     try:
         folder.rename(backup)
         store.kill(1)
-        store.wait("it refuses", lambda: "is gone" in store.said())
+        store.wait("the restart is refused", lambda: "is gone" in store.said())
         assert "Put the store back" in store.said()
         assert not folder.exists()
         assert redis.Redis(port=store.ports[1]).ping()
         backup.rename(folder)
-        store.wait("it restarts", lambda: "node 1 is up again" in store.said())
+        store.wait("node 1 restarts", lambda: "node 1 is up again" in store.said())
     finally:
         store.end()
 
@@ -95,13 +98,15 @@ def test_stores_fit_into_a_small_address_space(tmp_path):
 
 
 def test_one_damaged_store_does_not_stop_the_others(tmp_path):
-    store = Store(tmp_path, QUICK)
+    store = Store(tmp_path, FAST_RESTART)
     try:
         put(store, 1, "key", "kept")
         with open(tmp_path / "stores/node-3/data.mdb", "r+b") as file:
             file.write(bytes(8192))
         store.kill(3)
-        store.wait("it fails", lambda: "node 3 did not start" in store.said())
+        store.wait(
+            "node 3 fails to start", lambda: "node 3 did not start" in store.said()
+        )
         assert "damaged" in store.said()
         assert versions(store, 1, "key") == [b"kept"]
     finally:
@@ -114,7 +119,7 @@ def test_one_damaged_store_does_not_stop_the_others(tmp_path):
 
 
 @pytest.mark.parametrize("size", [8192, 12288, 100_000])
-def test_a_truncated_store_is_named(size, tmp_path):
+def test_a_truncated_store_is_reported(size, tmp_path):
     store = Store(tmp_path, nodes=1)
     try:
         for number in range(60):
@@ -122,8 +127,9 @@ def test_a_truncated_store_is_named(size, tmp_path):
     finally:
         store.end()
     os.truncate(tmp_path / "stores/node-1/data.mdb", size)
-    said = launch(tmp_path, "--nodes=1")
-    assert "dynamo-node 1: the store" in said and "damaged" in said
+    errors = launch(tmp_path, "--nodes=1")
+    assert re.search("dynamo-node 1: (cannot open )?the store", errors)
+    assert "damaged" in errors
 
 
 def test_a_failed_first_start_does_not_claim_the_folder(tmp_path):

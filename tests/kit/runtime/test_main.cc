@@ -37,7 +37,7 @@ int main(int argc, char **argv)
     if (argc == 2 && std::strcmp(argv[1], "--hold-cluster") == 0)
         return HoldCluster();
     if (argc > 1) {
-        std::fprintf(stderr, "runtime-test: '%s' is not understood\n", argv[1]);
+        std::fprintf(stderr, "runtime-test: unknown argument '%s'\n", argv[1]);
         return 3;
     }
     return RUN_ALL_TESTS();

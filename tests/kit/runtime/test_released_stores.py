@@ -26,8 +26,8 @@ def test_a_released_store_is_opened(program: str, tmp_path: Path) -> None:
     node.mkdir(parents=True)
     packed = (RELEASED / f"{program}.mdb.gz").read_bytes()
     (node / "data.mdb").write_bytes(gzip.decompress(packed))
-    told = {"nodes": 1, "n": 1, "program": program}
-    (node.parent / "cluster.json").write_text(json.dumps(told))
+    settings = {"nodes": 1, "n": 1, "program": program}
+    (node.parent / "cluster.json").write_text(json.dumps(settings))
     store = Store(tmp_path, f"--program={program}", "-n1", nodes=1)
     try:
         client = redis.Redis(port=store.port)

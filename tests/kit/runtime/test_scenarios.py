@@ -34,7 +34,7 @@ def events(folder, kind):
 
 @BOTH
 def test_clients_remember_their_own_contexts(tmp_path, real):
-    status, said = run(
+    status, output = run(
         tmp_path,
         """cluster nodes 3
         alice put cart milk at 1
@@ -47,9 +47,9 @@ def test_clients_remember_their_own_contexts(tmp_path, real):
         """,
         real,
     )
-    assert status == 0, said
-    assert '\n2 siblings: tea | "two eggs"\n' in said
-    assert "node 3   (1, 2) tea | (2, 1) two eggs of <1:2 2:1>\n" in said
+    assert status == 0, output
+    assert '\n2 siblings: tea | "two eggs"\n' in output
+    assert "node 3   (1, 2) tea | (2, 1) two eggs of <1:2 2:1>\n" in output
     names = [event["name"] for event in events(tmp_path, "invoke")]
     assert names == ["alice", "alice", "bob", "alice", "carol"]
     assert "carol" in (tmp_path / "s.html").read_text()
@@ -57,15 +57,15 @@ def test_clients_remember_their_own_contexts(tmp_path, real):
 
 @BOTH
 def test_a_failed_expectation_fails_the_run(tmp_path, real):
-    status, said = run(tmp_path, REGISTER + "put x a\nget x\nexpect b\nget y\n", real)
+    status, output = run(tmp_path, REGISTER + "put x a\nget x\nexpect b\nget y\n", real)
     assert status == 1
-    assert "FAILED: expected b, but got a\n> get y\nnothing\n" in said
-    assert "1 expectation failed." in said
+    assert "FAILED: expected b, but got a\n> get y\nnothing\n" in output
+    assert "1 expectation failed." in output
 
 
 @BOTH
 def test_faults_start_and_end(tmp_path, real):
-    status, said = run(
+    status, output = run(
         tmp_path,
         REGISTER
         + """put x a at 1
@@ -93,12 +93,12 @@ def test_faults_start_and_end(tmp_path, real):
         """,
         real,
     )
-    assert status == 0, said
+    assert status == 0, output
 
 
 @BOTH
-def test_scheduled_lines_run_side_by_side(tmp_path, real):
-    status, said = run(
+def test_scheduled_lines_run_concurrently(tmp_path, real):
+    status, output = run(
         tmp_path,
         REGISTER
         + """at 0 crash 2 3 for 100
@@ -108,15 +108,15 @@ def test_scheduled_lines_run_side_by_side(tmp_path, real):
         """,
         real,
     )
-    assert status == 0, said
-    assert "at 20 alice put x a at 1 -> OK" in said
+    assert status == 0, output
+    assert "at 20 alice put x a at 1 -> OK" in output
     assert events(tmp_path, "return")[0]["t"] >= 100_000
     assert [event["n"] for event in events(tmp_path, "pause")] == [1, 2, 3]
 
 
 @BOTH
 def test_hints_suspicions_and_members(tmp_path, real):
-    status, said = run(
+    status, output = run(
         tmp_path,
         """cluster program dynamo first 4 gossip_ms 100 handoff_ms 100
         crash 1 4
@@ -133,17 +133,17 @@ def test_hints_suspicions_and_members(tmp_path, real):
         """,
         real,
     )
-    assert status == 0, said
-    assert "node 2 holds a hint for node " in said
-    assert "members: 1 2 3 4\nsuspects: 1 4\n" in said
-    assert "members: 1 2 3 5\nsuspects: nobody\n" in said
+    assert status == 0, output
+    assert "node 2 holds a hint for node " in output
+    assert "members: 1 2 3 4\nsuspects: 1 4\n" in output
+    assert "members: 1 2 3 5\nsuspects: nobody\n" in output
 
 
 @BOTH
-def test_the_load_meets_faults(tmp_path, real):
+def test_faults_affect_the_background_load(tmp_path, real):
     text = "load 100\nwait 300\nload\ncrash 2 3\nwait 500\nload off\n"
-    status, said = run(tmp_path, REGISTER + text, real)
-    healthy, broken = [line for line in said.splitlines() if line.startswith("load:")]
+    status, output = run(tmp_path, REGISTER + text, real)
+    healthy, broken = [line for line in output.splitlines() if line.startswith("load:")]
     assert status == 0
     assert " 0 failed" in healthy and "load: 0 " not in healthy
     assert " 0 failed" not in broken
@@ -152,8 +152,8 @@ def test_the_load_meets_faults(tmp_path, real):
 @pytest.mark.parametrize("path", sorted(ROOT.glob("tests/nemesis/*.nemesis")), ids=str)
 def test_a_fault_script_is_a_scenario(tmp_path, path):
     flags = ["--program=dynamo", "--nodes=7", "--first=4"]
-    status, said = run(tmp_path, path.read_text(), False, *flags)
-    assert status == 0, said
+    status, output = run(tmp_path, path.read_text(), False, *flags)
+    assert status == 0, output
     assert (
         events(tmp_path, "crash") + events(tmp_path, "cut") + events(tmp_path, "note")
     )
@@ -165,9 +165,11 @@ def test_the_simulator_has_more_faults(tmp_path):
     )
     assert run(tmp_path, text)[0] == 0
     assert events(tmp_path, "skew")
-    status, said = run(tmp_path, text, True)
+    status, output = run(tmp_path, text, True)
     assert status == 1
-    assert said.startswith(f"scenario: {tmp_path}/s.scenario:2: this fault exists only")
+    assert output.startswith(
+        f"scenario: {tmp_path}/s.scenario:2: this fault exists only"
+    )
 
 
 def test_the_command_line_overrides_the_cluster_line(tmp_path):
@@ -191,15 +193,15 @@ def test_the_command_line_overrides_the_cluster_line(tmp_path):
     ],
 )
 def test_a_bad_file_is_refused_before_anything_runs(tmp_path, text, words):
-    status, said = run(tmp_path, text)
+    status, output = run(tmp_path, text)
     assert status == 1
-    assert said.count("\n") == 1 and words in said, said
+    assert output.count("\n") == 1 and words in output, output
 
 
 @pytest.mark.parametrize("end", ["\r\n", "\r"])
 def test_other_line_ends_and_a_byte_order_mark_are_read(tmp_path, end):
-    status, said = run(tmp_path, end.join(["\ufeff# note", "put x a", "get x", ""]))
-    assert status == 0 and "> get x\na\n" in said
+    status, output = run(tmp_path, end.join(["\ufeff# note", "put x a", "get x", ""]))
+    assert status == 0 and "> get x\na\n" in output
 
 
 def test_a_graded_test_points_to_make_scenario(tmp_path):

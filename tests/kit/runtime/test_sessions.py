@@ -30,19 +30,21 @@ CLIENTS = 4
 def block(language: str) -> str:
     """Returns the first code block in `language` under "Using the store"."""
     text = (ROOT / "labs/runtime/README.md").read_text("utf-8")
-    section = text[text.index("## The store in use") :]
+    section = text[text.index("## Using the store") :]
     found = re.search(rf"^```{language}\n(.*?)^```$", section, re.M | re.S)
-    assert found, f"the README's section has no {language}"
+    assert found, f"the README section has no {language} block"
     return found[1]
 
 
 def kill_one(store: Store) -> None:
-    began = store.said().count("is up again")
+    restarts = store.said().count("is up again")
     store.kill(random.randint(1, NODES))
-    store.wait("it is up again", lambda: store.said().count("is up again") > began)
+    store.wait(
+        "the node has restarted", lambda: store.said().count("is up again") > restarts
+    )
 
 
-def moved(store: Store, text: str) -> str:
+def rewrite_ports(store: Store, text: str) -> str:
     """Replaces the README's port numbers with those of the test cluster."""
     last = README_PORT + NODES  # exclusive end of the README's range()
 
@@ -57,10 +59,10 @@ def moved(store: Store, text: str) -> str:
 def store(tmp_path: Path) -> Iterator[Store]:
     if not NODE.exists():
         pytest.fail(f"{NODE} is missing: run 'make ready' first")
-    made = Store(tmp_path)
-    yield made
-    made.end()
-    assert made.process.returncode == 0, made.said()
+    cluster = Store(tmp_path)
+    yield cluster
+    cluster.end()
+    assert cluster.process.returncode == 0, cluster.said()
 
 
 def commands(session: str) -> list[tuple[str, str]]:
@@ -74,7 +76,7 @@ def commands(session: str) -> list[tuple[str, str]]:
 
 def test_the_session_of_redis_cli(store: Store) -> None:
     script, expected = "", ""
-    for command, output in commands(moved(store, block("console"))):
+    for command, output in commands(rewrite_ports(store, block("console"))):
         if command.startswith("make cluster"):
             continue
         script += command + "\n"
@@ -94,7 +96,7 @@ def test_the_cart_in_python_loses_nothing_while_nodes_are_killed(
     store: Store,
 ) -> None:
     session: dict[str, Any] = {}
-    exec(compile(moved(store, block("python")), "README.md", "exec"), session)
+    exec(compile(rewrite_ports(store, block("python")), "README.md", "exec"), session)
     redis = session["redis"]
     added: list[bytes] = []
     killed = threading.Event()
@@ -137,7 +139,7 @@ def ask(port: int, *words: str) -> str:
     return done.stdout.strip()
 
 
-def test_data_survive_the_end_of_the_cluster(store: Store, tmp_path: Path) -> None:
+def test_data_survives_a_cluster_restart(store: Store, tmp_path: Path) -> None:
     assert ask(store.port, "SET", "tea", "green") == "OK"
     store.end()
     again = Store(tmp_path)
@@ -146,7 +148,7 @@ def test_data_survive_the_end_of_the_cluster(store: Store, tmp_path: Path) -> No
     assert again.process.returncode == 0
 
 
-def test_nodes_join_a_store_of_the_first(tmp_path: Path) -> None:
+def test_nodes_can_join_the_initial_members(tmp_path: Path) -> None:
     store = Store(tmp_path, "--program=failure", "--first=3")
     assert ask(store.port, "SET", "tea", "green") == "OK"
     assert ask(store.port, "DYN.JOIN", "4") == "OK"
@@ -157,7 +159,7 @@ def test_nodes_join_a_store_of_the_first(tmp_path: Path) -> None:
     assert "DYN.JOIN 5" in store.said()
 
 
-def refused(*flags: str) -> str:
+def launch_error(*flags: str) -> str:
     command = [sys.executable, str(ROOT / "labs/runtime/cluster.py"), f"--node={NODE}"]
     done = subprocess.run(
         command + list(flags),
@@ -171,18 +173,20 @@ def refused(*flags: str) -> str:
     return done.stderr
 
 
-def test_what_is_in_the_way_is_named(store: Store, tmp_path: Path) -> None:
+def test_launch_errors_name_their_cause(store: Store, tmp_path: Path) -> None:
     free = free_ports(NODES)
     data = f"--data={tmp_path / 'stores'}"
-    assert "runs on" in refused(data, f"--port={free}")
-    assert f"port {store.port}, node 1's" in refused(
+    assert "runs on" in launch_error(data, f"--port={free}")
+    assert f"port {store.port}, node 1's" in launch_error(
         f"--data={tmp_path / 'other'}", f"--port={store.port}"
     )
     store.end()
-    assert "holds the stores of a cluster of NODES=5 N=3" in refused(
+    assert "holds the stores of a cluster of NODES=5 N=3" in launch_error(
         data, "--nodes=4", f"--port={free}"
     )
-    assert "N is 1 to 5" in refused("-n=6", f"--data={tmp_path / 'new'}")
-    assert "NODES is 1 to 99" in refused("--nodes=0")
-    assert "FIRST is for PROGRAM=dynamo" in refused("--first=3")
-    assert "FIRST is N to NODES, 3 to 5" in refused("--program=dynamo", "--first=2")
+    assert "N is 1 to 5" in launch_error("-n=6", f"--data={tmp_path / 'new'}")
+    assert "NODES is 1 to 99" in launch_error("--nodes=0")
+    assert "FIRST is for PROGRAM=dynamo" in launch_error("--first=3")
+    assert "FIRST is N to NODES, 3 to 5" in launch_error(
+        "--program=dynamo", "--first=2"
+    )
