@@ -69,7 +69,7 @@ static const struct argp_option other_options[] = {
     {"strategy", KEY_STRATEGY, "1|2|3", 0, "partitioning strategy (1)",
      CLUSTER},
     {"tokens", KEY_TOKENS, "T", 0,
-     "virtual nodes per node, for strategies 1 and 2 (8)", CLUSTER},
+     "number of virtual nodes per member, for strategies 1 and 2 (8)", CLUSTER},
     {"partitions", KEY_PARTITIONS, "Q", 0,
      "number of partitions, for strategies 2 and 3 (64)", CLUSTER},
     {"ring-seed", KEY_RING_SEED, "N", 0, "seed for the placement of tokens (0)",
