@@ -1,324 +1,608 @@
-/* dynamo_node.c: the program "dynamo", the node of lab 4: a coordinator, and around it what
- * keeps the store writable while nodes fail, and repairs it afterwards: detector, sloppy
- * quorums, hints, anti-entropy, gossip. This file is given. It hands events to those parts,
- * and does nothing of their work. replica_hooks.c answers the coordinator's questions;
- * rebalance.c follows changes of the membership, and previous_rings.c and transition_reads.c
- * see to it that keys are found meanwhile. */
-#include "node_common.h"
-
+/* dynamo_node.c: the "dynamo" program, which runs a lab 4 node. You do not need
+ * to change this file.
+ *
+ * It dispatches each request, message and timer to your code: the coordinator
+ * from lab 3, the failure detector, hinted handoff, anti-entropy and gossip.
+ * The modules in this folder connect those components. Each module depends only
+ * on modules that are listed below it:
+ *
+ *     replica_hooks.c         the coordinator's callbacks (surroundings.h)
+ *     view_barrier.c      (M) decides when to switch rings and discard old ones
+ *     transition_reads.c  (M) fetches keys that have not reached this node yet
+ *     previous_rings.c    (M) the other rings that may still hold keys
+ *     rebalance.c         (M) turns keys that have new owners into hints
+ *     placement.c             the current ring, and the owners of a key
+ *     node_status.c           the reply to "status?"
+ *
+ * Start with the handlers at the end of this file, then read replica_hooks.c.
+ * The modules marked (M) are active only if the membership can change.
+ *
+ * The modules are linked with your files, so their global symbols start with
+ * lab4_ to avoid name collisions. */
+#include "dynamo/antientropy.h"
+#include "dynamo/detector.h"
 #include "dynamo/err.h"
+#include "dynamo/gossip.h"
+#include "dynamo/handoff.h"
 #include "dynamo/program.h"
+#include "dynamo/surroundings.h"
 #include "dynamo/timers.h"
+#include "node_common.h"
+#include "node_status.h"
+#include "placement.h"
+#include "previous_rings.h"
+#include "rebalance.h"
+#include "replica_hooks.h"
+#include "transition_reads.h"
+#include "view_barrier.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* In multiples of retry_ms. */
-enum { PATIENCE = 2, PROBE = 1, PROBE_MOST = 20 };
+/* Failure detector settings, in multiples of retry_ms. */
+enum { SUSPECT_TIMEOUT = 2, PROBE_INTERVAL = 1, PROBE_INTERVAL_MAX = 20 };
 
-enum { MOVE_MS = 1 }; /* the pause between two steps of failure_move_some */
+enum { REBALANCE_PAUSE_MS = 1 }; /* between two batches of keys */
 
-int failure_note_error(struct env *env, const char *function, int rv)
+/* program.h uses `struct node *` for the state of any program. In this folder
+ * that type means the coordinator's state, except in the five entry points of
+ * failure_program, which convert it to and from this struct. */
+struct dynamo_node {
+    /* A deep copy, in which `first` is always the number of seed nodes. */
+    struct config config;
+
+    /* Your components. */
+    struct node *coordinator;
+    struct detector *detector;
+    struct handoff *handoff;         /* NULL if hinted handoff is disabled */
+    struct antientropy *antientropy; /* NULL if anti-entropy is disabled */
+    struct gossip *gossip;           /* NULL if the membership is static */
+
+    /* The modules in this folder. */
+    struct placement placement;
+    struct rebalance rebalance;
+    struct previous_rings previous_rings;
+    struct transition_reads reads;
+    struct view_barrier barrier;
+    struct replica_hooks hooks;
+
+    /* True if applying the latest view failed, usually for lack of memory. The
+     * gossip timer retries. */
+    bool view_stale;
+    node_id *nodes; /* scratch space for a list of nodes */
+
+    /* Each timer is 0 while it is not armed. */
+    timer_id probe_timer, handoff_timer, sync_timer;
+    timer_id gossip_timer, rebalance_timer, read_timer;
+};
+
+static struct dynamo_node *as_dynamo_node(struct node *state)
 {
-    if (rv != DYN_OK)
-        env_note(env, "%s fails", function);
-    return rv;
+    return (struct dynamo_node *)state;
 }
 
-/* An administrator has a node join or leave. */
-static int change_membership(struct node *node, struct env *env,
-                             const struct request *said)
+/* ---- Switching rings ---- */
+
+/* Returns DYN_ETODO if antientropy_take is not implemented. Without this check,
+ * the node would start and then silently never repair a replica. The test
+ * request names an invalid range, so no reply is sent. */
+static int check_antientropy_stub(struct dynamo_node *node, struct env *env)
 {
-    const struct view *const view = gossip_view(node->gossip);
-    bool known = false;
+    const size_t size = node->config.n * sizeof(node_id);
+    const struct message request = {
+        .kind = MESSAGE_ASK_TREE,
+        .range = {(const uint8_t *)node->nodes, size},
+        .path = {(const uint8_t *)"", 0},
+        .hash = {(const uint8_t *)"", 0}};
+
+    memset(node->nodes, 0xff, size);
+    if (!antientropy_take(node->antientropy, env, node->config.self, &request))
+        return log_error(env, "antientropy_take", DYN_ETODO);
+    return DYN_OK;
+}
+
+static int open_antientropy(struct dynamo_node *node, struct env *env)
+{
+    const struct antientropy_config config = {.self = node->config.self,
+                                              .n = node->config.n,
+                                              .ring = node->placement.ring,
+                                              .store = node->coordinator,
+                                              .detector = node->detector};
     int rv;
 
-    for (size_t i = 0; i < node->member_count; i++)
-        known = known || node->members[i] == said->node;
-    if (!known)
+    assert(node->antientropy == NULL);
+    if (node->config.sync_ms == 0)
+        return DYN_OK;
+    rv = log_error(env, "antientropy_open",
+                   antientropy_open(&node->antientropy, &config, env));
+    return rv == DYN_OK ? check_antientropy_stub(node, env) : rv;
+}
+
+/* Builds the ring of the latest view, or of all configured nodes if the
+ * membership is static. */
+static int build_latest_ring(struct dynamo_node *node, struct env *env,
+                             struct ring **ring)
+{
+    if (node->gossip == NULL)
+        return lab4_placement_build_seed_ring(&node->placement, ring);
+    if (gossip_view(node->gossip) == NULL)
+        return log_error(env, "gossip_view", DYN_ETODO);
+    return log_error(
+        env, "view_ring",
+        view_ring(gossip_view(node->gossip), &node->config.ring, ring));
+}
+
+static int record_view(struct dynamo_node *node, enum view_state state)
+{
+    assert(node->gossip != NULL);
+    return lab4_previous_rings_set_view(&node->previous_rings,
+                                        gossip_view(node->gossip), state);
+}
+
+/* Starts placing keys according to the latest view. If the view has fewer than
+ * N members, keeps the current ring, or uses the seed nodes at startup. */
+static int switch_ring(struct dynamo_node *node, struct env *env)
+{
+    struct ring *ring = NULL;
+    int rv = build_latest_ring(node, env, &ring);
+
+    if (rv == DYN_OK && ring_members(ring, NULL, 0) < node->config.n) {
+        ring_close(ring);
+        if (node->placement.ring != NULL)
+            return record_view(node, VIEW_STATE_ACTIVE);
+        rv = lab4_placement_build_seed_ring(&node->placement, &ring);
+    }
+    if (rv != DYN_OK)
+        return rv;
+    rv = lab4_hooks_reserve(&node->hooks, ring);
+    if (rv == DYN_OK && node->gossip != NULL)
+        rv = record_view(node, VIEW_STATE_ACTIVE);
+    if (rv != DYN_OK) {
+        ring_close(ring);
+        return rv;
+    }
+    /* Anti-entropy borrows the ring, and its key ranges depend on the ring. */
+    antientropy_close(node->antientropy);
+    node->antientropy = NULL;
+    lab4_placement_set_ring(&node->placement, ring);
+    if (node->gossip != NULL)
+        lab4_rebalance_start(&node->rebalance);
+    return open_antientropy(node, env);
+}
+
+/* ---- Membership changes ----
+ *
+ * A new view is pending until the other nodes confirm that they have received
+ * it. This node then switches rings and rebalances its keys. view_barrier.h
+ * explains the protocol. */
+
+static uint64_t latest_view_id(const struct dynamo_node *node)
+{
+    return lab4_barrier_view_id(gossip_view(node->gossip));
+}
+
+static void poll_barrier(struct dynamo_node *node, struct env *env)
+{
+    const uint64_t view_id = latest_view_id(node);
+
+    if (!node->view_stale && lab4_barrier_poll(&node->barrier, env, view_id))
+        node->view_stale = switch_ring(node, env) != DYN_OK;
+}
+
+static void on_view_changed(struct dynamo_node *node, struct env *env)
+{
+    node->view_stale = record_view(node, VIEW_STATE_PENDING) != DYN_OK;
+    lab4_reads_restart(&node->reads, env);
+    poll_barrier(node, env);
+}
+
+static bool is_configured(const struct config *config, node_id node)
+{
+    for (size_t i = 0; i < config->member_count; i++)
+        if (config->members[i] == node)
+            return true;
+    return false;
+}
+
+/* Handles an administrator's request to add or remove a node. */
+static int change_membership(struct dynamo_node *node, struct env *env,
+                             const struct request *request)
+{
+    const struct view *view;
+    int rv;
+
+    if (node->gossip == NULL)
+        return DYN_EUNKNOWN;
+    view = gossip_view(node->gossip);
+    if (!is_configured(&node->config, request->node))
         return DYN_EINVAL;
-    if (said->kind == REQUEST_JOIN)
-        rv = gossip_join(node->gossip, env, said->node, said->weight);
-    else if (view_members(view, NULL, 0) <= node->n)
+    if (request->kind == REQUEST_JOIN)
+        rv = gossip_join(node->gossip, env, request->node, request->weight);
+    else if (view_members(view, NULL, 0) <= node->config.n)
         rv = DYN_ERANGE;
     else
-        rv = gossip_leave(node->gossip, env, said->node);
+        rv = gossip_leave(node->gossip, env, request->node);
     if (rv == DYN_OK)
-        failure_hear(node, env);
+        on_view_changed(node, env);
     return rv;
 }
 
-/* ---- Timers: only while there is something to do ---- */
+/* ---- Timers ---- */
 
-static void arm(struct node *node, struct env *env)
+/* Arms every idle timer that has work to do. Called after each event. */
+static void arm_timers(struct dynamo_node *node, struct env *env)
 {
+    const struct config *const config = &node->config;
     const uint64_t now_ms = env_now_ms(env);
-    uint64_t at_ms;
+    uint64_t due_ms;
 
-    if (node->probe == 0 && detector_next(node->detector, &at_ms) == DYN_OK)
-        node->probe =
-            env_timer(env, at_ms > now_ms ? at_ms - now_ms : 0, TIMER_PROBE, 0);
-    if (node->look == 0 && node->handoff != NULL && handoff_any(env))
-        node->look = env_timer(env, node->handoff_ms, TIMER_HANDOFF, 0);
-    if (node->sync == 0 && node->antientropy != NULL)
-        node->sync = env_timer(env, node->sync_ms, TIMER_SYNC, 0);
-    if (node->ask == 0 && node->gossip != NULL)
-        node->ask = env_timer(env, node->gossip_ms, TIMER_GOSSIP, 0);
-    if (node->move == MOVE_NOTHING && node->strays && !failure_waits(node))
-        failure_begin_move(node);
-    if (node->step == 0 && node->gossip != NULL && node->move != MOVE_NOTHING)
-        node->step = env_timer(env, MOVE_MS, TIMER_MOVE, 0);
-    if (node->read == 0 && node->readings != NULL)
-        node->read = env_timer(env, node->retry_ms, TIMER_READ, 0);
+    if (node->probe_timer == 0 &&
+        detector_next(node->detector, &due_ms) == DYN_OK)
+        node->probe_timer = env_timer(
+            env, due_ms > now_ms ? due_ms - now_ms : 0, TIMER_PROBE, 0);
+    if (node->handoff_timer == 0 && node->handoff != NULL && handoff_any(env))
+        node->handoff_timer =
+            env_timer(env, config->handoff_ms, TIMER_HANDOFF, 0);
+    if (node->sync_timer == 0 && node->antientropy != NULL)
+        node->sync_timer = env_timer(env, config->sync_ms, TIMER_SYNC, 0);
+    if (node->gossip_timer == 0 && node->gossip != NULL)
+        node->gossip_timer = env_timer(env, config->gossip_ms, TIMER_GOSSIP, 0);
+    if (lab4_rebalance_is_due(&node->rebalance) &&
+        !node->previous_rings.view_pending)
+        lab4_rebalance_start(&node->rebalance);
+    if (node->rebalance_timer == 0 &&
+        lab4_rebalance_is_running(&node->rebalance))
+        node->rebalance_timer =
+            env_timer(env, REBALANCE_PAUSE_MS, TIMER_MOVE, 0);
+    if (node->read_timer == 0 && lab4_reads_in_progress(&node->reads))
+        node->read_timer = env_timer(env, config->retry_ms, TIMER_READ, 0);
 }
 
-static void probe(struct node *node, struct env *env)
+/* Pings the suspected nodes whose probes are due. */
+static void send_probes(struct dynamo_node *node, struct env *env)
 {
     size_t count = 0;
 
-    if (detector_due(node->detector, env_now_ms(env), node->list,
-                     node->member_count, &count) != DYN_OK)
+    if (detector_due(node->detector, env_now_ms(env), node->nodes,
+                     node->config.member_count, &count) != DYN_OK)
         return;
     for (size_t i = 0; i < count; i++)
-        env_send(env, node->list[i], &(struct message){.kind = MESSAGE_PING});
+        env_send(env, node->nodes[i], &(struct message){.kind = MESSAGE_PING});
 }
 
-/* ---- The program ---- */
+/* ---- Startup and shutdown ---- */
 
-static void node_close(struct node *node)
+/* Validates and copies the configuration. The coordinator validates the
+ * settings that earlier labs introduced. */
+static int copy_config(struct config *copy, const struct config *config)
 {
-    if (node == NULL)
-        return;
-    failure_close_readings(node);
-    failure_close_former(node);
-    antientropy_close(node->antientropy);
-    gossip_close(node->gossip);
-    if (node->store != NULL)
-        dvv_program.close(node->store);
-    handoff_close(node->handoff);
-    detector_close(node->detector);
-    ring_close(node->ring);
-    free(node->list);
-    free(node->suspected);
-    free(node->owners);
-    free(node->members);
-    free(node);
+    const size_t count = config->member_count;
+    const size_t seed_count =
+        config->gossip_ms > 0 && config->first > 0 ? config->first : count;
+    node_id *members;
+
+    if (config->sloppy > 1 || config->handoff_ms == 0 ||
+        config->retry_ms > DETECTOR_MS_MAX / PROBE_INTERVAL_MAX ||
+        seed_count > count || seed_count < config->n)
+        return DYN_EINVAL;
+    members = lab4_alloc_node_list(config);
+    if (members == NULL)
+        return DYN_ENOMEM;
+    memcpy(members, config->members, count * sizeof *members);
+    *copy = *config;
+    copy->members = members;
+    copy->first = (uint32_t)seed_count;
+    return DYN_OK;
 }
 
-/* DYN_ETODO while that is not written without which no "versions?" is answered, or all
- * nodes have one name: a test would see a store that loses what was put. */
-static int try_handoff(const struct node *node, struct env *env)
+/* Returns DYN_ETODO if handoff_held or handoff_name is not implemented. Without
+ * the first, no "versions?" gets a reply. Without the second, all nodes share
+ * one actor ID. Tests would report either problem as lost writes. */
+static int check_handoff_stubs(const struct dynamo_node *node, struct env *env)
 {
     const struct slice key = {(const uint8_t *)"x", 1};
     struct slice set = {NULL, 0};
-    const int rv = handoff_held(node->handoff, env, key, &node->self, 1, &set);
+    const int rv =
+        handoff_held(node->handoff, env, key, &node->config.self, 1, &set);
 
-    STUDENT_FREE((void *)(uintptr_t)set.data);
+    free_student_set(set);
     if (rv == DYN_ETODO)
-        return failure_note_error(env, "handoff_held", rv);
-    if (handoff_name(node->handoff) == 0 && node->self != 0)
-        return failure_note_error(env, "handoff_name", DYN_ETODO);
+        return log_error(env, "handoff_held", rv);
+    if (handoff_name(node->handoff) == 0 && node->config.self != 0)
+        return log_error(env, "handoff_name", DYN_ETODO);
     return DYN_OK;
 }
 
-/* A node that never looks at hints keeps none: when it stands in for another one, it holds
- * what it is given as its own. So a store can be sloppy, and can compare its replicas, before
- * hints are written. (A new disk needs a new name, which handoff.c gives.) */
-static int open_handoff(struct node *node, const struct config *config,
-                        struct env *env)
+/* Opens hinted handoff, unless handoff_ms is UINT32_MAX. A fallback node
+ * without handoff stores writes in its own replica, so sloppy quorums and
+ * anti-entropy can be tested before handoff.c is implemented.
+ *
+ * Handoff is always opened with gossip, because rebalancing uses hints, and on
+ * a replacement disk, because handoff.c provides the new actor ID. */
+static int open_handoff(struct dynamo_node *node, struct env *env)
 {
-    const struct handoff_config hints = {.self = config->self,
-                                         .disk = config->disk,
-                                         .rules =
-                                             coordinator_rules(node->store),
-                                         .detector = node->detector};
+    const struct handoff_config config = {
+        .self = node->config.self,
+        .disk = node->config.disk,
+        .rules = coordinator_rules(node->coordinator),
+        .detector = node->detector};
     int rv;
 
-    if (config->handoff_ms == UINT32_MAX && node->gossip == NULL &&
-        config->disk == 1)
+    if (node->config.handoff_ms == UINT32_MAX && node->gossip == NULL &&
+        node->config.disk == 1)
         return DYN_OK;
-    rv = failure_note_error(env, "handoff_open",
-                            handoff_open(&node->handoff, &hints, env));
-    return rv == DYN_OK ? try_handoff(node, env) : rv;
+    rv = log_error(env, "handoff_open",
+                   handoff_open(&node->handoff, &config, env));
+    return rv == DYN_OK ? check_handoff_stubs(node, env) : rv;
 }
 
-static int open_parts(struct node *node, const struct config *config,
-                      struct env *env)
+/* Opens gossip, the failure detector and hinted handoff. Anti-entropy needs a
+ * ring, so switch_ring opens it. */
+static int open_components(struct dynamo_node *node, struct env *env)
 {
-    const struct detector_config patience = {PATIENCE * config->retry_ms,
-                                             PROBE * config->retry_ms,
-                                             PROBE_MOST * config->retry_ms};
-    const struct gossip_config first = {.self = config->self,
-                                        .seeds = node->members,
-                                        .seed_count = node->first};
+    const struct config *const config = &node->config;
+    const struct gossip_config gossip = {.self = config->self,
+                                         .seeds = config->members,
+                                         .seed_count = config->first};
+    const struct detector_config detector = {
+        .patience_ms = SUSPECT_TIMEOUT * config->retry_ms,
+        .probe_ms = PROBE_INTERVAL * config->retry_ms,
+        .probe_most_ms = PROBE_INTERVAL_MAX * config->retry_ms};
     int rv = DYN_OK;
 
     if (config->gossip_ms > 0)
-        rv = failure_note_error(env, "gossip_open",
-                                gossip_open(&node->gossip, &first, env));
-    if (rv == DYN_OK && node->gossip != NULL)
-        rv = failure_open_former(node);
+        rv = log_error(env, "gossip_open",
+                       gossip_open(&node->gossip, &gossip, env));
     if (rv == DYN_OK)
-        rv = failure_note_error(env, "detector_open",
-                                detector_open(&node->detector, &patience));
-    if (rv == DYN_OK)
-        rv = open_handoff(node, config, env);
-    return rv == DYN_OK ? failure_place(node, env) : rv;
+        rv = log_error(env, "detector_open",
+                       detector_open(&node->detector, &detector));
+    return rv == DYN_OK ? open_handoff(node, env) : rv;
 }
 
-/* What is copied of the configuration. */
-static int copy_config(struct node *node, const struct config *config)
+/* Initializes the modules in this folder and connects them to each other. */
+static int init_modules(struct dynamo_node *node)
 {
-    const size_t count = config->member_count;
+    const struct config *const config = &node->config;
+    const struct hook_dependencies dependencies = {
+        .config = config,
+        .placement = &node->placement,
+        .coordinator = node->coordinator,
+        .detector = node->detector,
+        .handoff = node->handoff,
+        .antientropy = &node->antientropy,
+        .dynamic_membership = node->gossip != NULL,
+        .rebalance = &node->rebalance,
+        .reads = &node->reads};
+    int rv = lab4_placement_init(&node->placement, config);
 
-    node->self = config->self;
-    node->n = config->n;
-    node->r = config->r;
-    node->retry_ms = config->retry_ms;
-    node->give_up_ms = config->give_up_ms;
-    node->sloppy = config->sloppy;
-    node->handoff_ms = config->handoff_ms;
-    node->sync_ms = config->sync_ms;
-    node->gossip_ms = config->gossip_ms;
-    node->places = config->ring;
-    node->first =
-        config->gossip_ms > 0 && config->first > 0 ? config->first : count;
-    if (config->sloppy > 1 || config->handoff_ms == 0 ||
-        config->retry_ms > DETECTOR_MS_MAX / PROBE_MOST ||
-        node->first > count || node->first < config->n)
-        return DYN_EINVAL;
-    node->members = calloc(count, sizeof *node->members);
-    node->owners = calloc(config->n, sizeof *node->owners);
-    if (node->members == NULL || node->owners == NULL)
-        return DYN_ENOMEM;
-    memcpy(node->members, config->members, count * sizeof *node->members);
-    node->member_count = count;
-    return DYN_OK;
+    if (rv == DYN_OK)
+        rv = lab4_rebalance_init(&node->rebalance, config, &node->placement,
+                                 node->coordinator, node->handoff);
+    if (rv == DYN_OK)
+        rv = lab4_previous_rings_init(&node->previous_rings, config,
+                                      &node->placement);
+    if (rv == DYN_OK)
+        rv = lab4_barrier_init(&node->barrier, config, &node->placement,
+                               &node->previous_rings, &node->rebalance,
+                               node->detector);
+    if (rv != DYN_OK)
+        return rv;
+    lab4_reads_init(&node->reads, config, &node->placement,
+                    &node->previous_rings, node->coordinator, node->detector);
+    lab4_hooks_init(&node->hooks, &dependencies);
+    node->nodes = lab4_alloc_node_list(config);
+    return node->nodes == NULL ? DYN_ENOMEM : DYN_OK;
 }
 
-static int node_open(struct node **node, const struct config *config,
-                     struct env *env)
+/* Also cleans up after a failed open, so every close function must accept a
+ * module that is still zeroed. */
+static void on_close(struct node *state)
 {
-    struct node *made = calloc(1, sizeof *made);
+    struct dynamo_node *const node = as_dynamo_node(state);
+
+    if (node == NULL)
+        return;
+    lab4_reads_close(&node->reads);
+    lab4_barrier_close(&node->barrier);
+    lab4_previous_rings_close(&node->previous_rings);
+    lab4_rebalance_close(&node->rebalance);
+    antientropy_close(node->antientropy);
+    gossip_close(node->gossip);
+    if (node->coordinator != NULL)
+        dvv_program.close(node->coordinator);
+    handoff_close(node->handoff);
+    detector_close(node->detector);
+    lab4_hooks_close(&node->hooks);
+    lab4_placement_close(&node->placement);
+    free(node->nodes);
+    free((void *)(uintptr_t)node->config.members);
+    free(node);
+}
+
+static int on_open(struct node **state, const struct config *config,
+                   struct env *env)
+{
+    struct dynamo_node *const node = calloc(1, sizeof *node);
     int rv;
 
-    if (made == NULL)
+    if (node == NULL)
         return DYN_ENOMEM;
-    rv = copy_config(made, config);
+    rv = copy_config(&node->config, config);
     if (rv == DYN_OK)
-        rv = failure_note_error(env, "coordinator_open",
-                                dvv_program.open(&made->store, config, env));
+        rv = log_error(env, "coordinator_open",
+                       dvv_program.open(&node->coordinator, config, env));
     if (rv == DYN_OK)
-        rv = open_parts(made, config, env);
+        rv = open_components(node, env);
+    if (rv == DYN_OK)
+        rv = init_modules(node);
+    if (rv == DYN_OK)
+        rv = switch_ring(node, env);
     if (rv != DYN_OK) {
-        node_close(made);
+        on_close((struct node *)node);
         return rv;
     }
-    failure_surround(made);
-    arm(made, env);
-    *node = made;
+    lab4_hooks_install(&node->hooks);
+    arm_timers(node, env);
+    *state = (struct node *)node;
     return DYN_OK;
 }
 
-static void on_request(struct node *node, struct env *env, request_id request,
-                       const struct request *asked)
+/* ---- Handlers ---- */
+
+static void on_request(struct node *state, struct env *env, request_id id,
+                       const struct request *request)
 {
-    if (asked->kind == REQUEST_JOIN || asked->kind == REQUEST_LEAVE)
-        env_reply(
-            env, request,
-            &(struct reply){.code = node->gossip == NULL
-                                        ? DYN_EUNKNOWN
-                                        : change_membership(node, env, asked)});
-    else if (!failure_read_first(node, env, request, asked))
-        dvv_program.on_request(node->store, env, request, asked);
-    arm(node, env);
+    struct dynamo_node *const node = as_dynamo_node(state);
+
+    if (request->kind == REQUEST_JOIN || request->kind == REQUEST_LEAVE) {
+        const int rv = change_membership(node, env, request);
+
+        env_reply(env, id, &(struct reply){.code = rv});
+    } else if (node->gossip == NULL ||
+               !lab4_reads_on_request(&node->reads, env, id, request)) {
+        dvv_program.on_request(node->coordinator, env, id, request);
+    }
+    arm_timers(node, env);
 }
 
-/* Hands a message to the coordinator. A node that forwards a put to a former owner has not
- * heard of the change yet. The former owner coordinates the put all the same, in the place
- * of an owner. */
-static void give_to_store(struct node *node, struct env *env, node_id from,
-                          const struct message *message)
+static void send_status(struct dynamo_node *node, struct env *env, node_id to,
+                        uint64_t operation)
+{
+    const size_t capacity = node->config.member_count;
+    const size_t count =
+        ring_members(node->placement.ring, node->nodes, capacity);
+    const struct node_status status = {
+        .config = &node->config,
+        .detector = node->detector,
+        .members = node->nodes,
+        .member_count = count < capacity ? count : capacity,
+        .rebalancing = node->previous_rings.view_pending ||
+                       lab4_rebalance_is_running(&node->rebalance),
+        .lab3_coordinator = coordinator_rules(node->coordinator) == NULL};
+
+    lab4_status_send(&status, env, to, operation);
+}
+
+/* Replies to a "ping", which is either a failure detector probe (query 0) or a
+ * query from view_barrier.c. */
+static void send_pong(struct dynamo_node *node, struct env *env, node_id to,
+                      uint64_t query)
+{
+    struct message pong = {.kind = MESSAGE_PONG};
+
+    if (query != 0 && node->gossip != NULL && !node->view_stale)
+        pong.operation = lab4_barrier_reply(&node->barrier, env,
+                                            latest_view_id(node), to, query);
+    env_send(env, to, &pong);
+}
+
+/* Passes a message to the coordinator. A sender with an outdated ring may
+ * forward a put to a node that no longer owns the key. That node coordinates
+ * the put anyway, as a fallback node (stand-in) for the key's first owner. */
+static void deliver_to_coordinator(struct dynamo_node *node, struct env *env,
+                                   node_id from, const struct message *message)
 {
     struct message stand_in;
 
     if (node->gossip != NULL && message->kind == MESSAGE_FORWARD &&
-        !failure_owns(node, node->self, message->key)) {
+        !lab4_placement_is_owner(&node->placement, node->config.self,
+                                 message->key)) {
         stand_in = *message;
         stand_in.kind = MESSAGE_STAND_IN;
-        stand_in.owner = node->list[0];
+        stand_in.owner = node->placement.owners[0];
         message = &stand_in;
     }
-    dvv_program.on_message(node->store, env, from, message);
+    dvv_program.on_message(node->coordinator, env, from, message);
 }
 
-static void on_message(struct node *node, struct env *env, node_id from,
+/* Offers a message to each component until one accepts it. */
+static void dispatch_message(struct dynamo_node *node, struct env *env,
+                             node_id from, const struct message *message)
+{
+    bool handled = false, view_changed = false;
+
+    if (node->gossip != NULL)
+        handled = lab4_reads_on_message(&node->reads, env, from, message) ||
+                  gossip_take(node->gossip, env, from, message, &view_changed);
+    if (!handled && node->antientropy != NULL)
+        handled = antientropy_take(node->antientropy, env, from, message);
+    if (!handled && node->handoff != NULL)
+        handled = handoff_take(node->handoff, env, from, message);
+    if (!handled)
+        deliver_to_coordinator(node, env, from, message);
+    if (view_changed)
+        on_view_changed(node, env);
+}
+
+static void on_message(struct node *state, struct env *env, node_id from,
                        const struct message *message)
 {
-    bool changed = false;
+    struct dynamo_node *const node = as_dynamo_node(state);
 
     if (message->kind == MESSAGE_ASK_STATUS) {
-        failure_send_status(node, env, from, message->operation);
+        send_status(node, env, from, message->operation);
         return;
     }
-    if (from != node->self)
+    if (from != node->config.self)
         (void)detector_heard(node->detector, from, env_now_ms(env));
-    if (message->kind == MESSAGE_PING)
-        env_send(env, from,
-                 &(struct message){.kind = MESSAGE_PONG,
-                                   .operation = failure_answer_ping(
-                                       node, env, from, message->operation)});
-    else if (message->kind == MESSAGE_PONG)
-        failure_take_pong(node, env, from, message->operation);
-    else if (!failure_take_versions(node, env, from, message) &&
-             (node->gossip == NULL ||
-              !gossip_take(node->gossip, env, from, message, &changed)) &&
-             (node->antientropy == NULL ||
-              !antientropy_take(node->antientropy, env, from, message)) &&
-             (node->handoff == NULL ||
-              !handoff_take(node->handoff, env, from, message)))
-        give_to_store(node, env, from, message);
-    if (changed)
-        failure_hear(node, env);
-    arm(node, env);
+    if (message->kind == MESSAGE_PING) {
+        send_pong(node, env, from, message->operation);
+    } else if (message->kind == MESSAGE_PONG) {
+        if (lab4_barrier_on_pong(&node->barrier, from, message->operation))
+            poll_barrier(node, env);
+    } else {
+        dispatch_message(node, env, from, message);
+    }
+    arm_timers(node, env);
 }
 
-static void on_timer(struct node *node, struct env *env, timer_id timer,
+static void on_timer(struct node *state, struct env *env, timer_id timer,
                      int kind, uint64_t arg)
 {
-    if (kind == TIMER_PROBE) {
-        node->probe = 0;
-        probe(node, env);
-    } else if (kind == TIMER_HANDOFF) {
-        node->look = 0;
+    struct dynamo_node *const node = as_dynamo_node(state);
+
+    switch (kind) {
+    case TIMER_PROBE:
+        node->probe_timer = 0;
+        send_probes(node, env);
+        break;
+    case TIMER_HANDOFF:
+        node->handoff_timer = 0;
         handoff_look(node->handoff, env);
-    } else if (kind == TIMER_SYNC) {
-        node->sync = 0;
-        if (node->antientropy != NULL) /* there was no memory for it */
+        break;
+    case TIMER_SYNC:
+        node->sync_timer = 0;
+        /* Reopening anti-entropy after a ring change may have failed. */
+        if (node->antientropy != NULL)
             antientropy_look(node->antientropy, env);
-    } else if (kind == TIMER_GOSSIP) {
-        node->ask = 0;
-        if (node->stale)
-            failure_hear(node, env);
-        failure_settle(node, env);
+        break;
+    case TIMER_GOSSIP:
+        node->gossip_timer = 0;
+        if (node->view_stale)
+            on_view_changed(node, env);
+        poll_barrier(node, env);
         gossip_look(node->gossip, env);
-    } else if (kind == TIMER_MOVE) {
-        node->step = 0;
-        failure_move_some(node, env);
-    } else if (kind == TIMER_READ) {
-        node->read = 0;
-        failure_read_again(node, env);
-    } else {
-        dvv_program.on_timer(node->store, env, timer, kind, arg);
+        break;
+    case TIMER_MOVE:
+        node->rebalance_timer = 0;
+        lab4_rebalance_step(&node->rebalance, env);
+        break;
+    case TIMER_READ:
+        node->read_timer = 0;
+        lab4_reads_retry(&node->reads, env);
+        break;
+    default:
+        dvv_program.on_timer(node->coordinator, env, timer, kind, arg);
     }
-    arm(node, env);
+    arm_timers(node, env);
 }
 
 const struct program failure_program = {
     .name = "dynamo",
-    .open = node_open,
+    .open = on_open,
     .on_request = on_request,
     .on_message = on_message,
     .on_timer = on_timer,
-    .close = node_close,
+    .close = on_close,
 };

@@ -1,181 +1,220 @@
-/* replica_hooks.c: what the coordinator asks the rest of its node (surroundings.h): who
- * holds a key, who stands in for an owner, and what is kept for others. */
-#include "node_common.h"
+/* replica_hooks.c: the callbacks that your coordinator calls. Each static
+ * function hook_NAME implements the member NAME of struct surroundings. */
+#include "replica_hooks.h"
 
 #include "dynamo/err.h"
 #include "dynamo/sloppy.h"
 #include "dynamo/surroundings.h"
+#include "node_common.h"
 
-#include <string.h>
+#include <assert.h>
+#include <stdlib.h>
 
-static int list_owners(struct node *node, struct slice key)
+/* ---- Choosing replicas ---- */
+
+/* Fills in suspected[i] for begin <= i < end. Returns true if any of these
+ * nodes is suspected. */
+static bool check_suspects(struct replica_hooks *hooks, size_t begin,
+                           size_t end, uint64_t now_ms)
 {
-    return ring_preference_list(node->ring, ring_position(key), node->n,
-                                node->list);
+    bool any = false;
+
+    for (size_t i = begin; i < end; i++) {
+        hooks->suspected[i] =
+            detector_suspects(hooks->uses.detector, hooks->nodes[i], now_ms);
+        any = any || hooks->suspected[i];
+    }
+    return any;
 }
 
-bool failure_owns(struct node *node, node_id who, struct slice key)
-{
-    if (list_owners(node, key) == DYN_OK)
-        for (uint32_t i = 0; i < node->n; i++)
-            if (node->list[i] == who)
-                return true;
-    return false;
-}
-
-static int find_targets(void *of, struct env *env, struct slice key,
+static int hook_targets(void *context, struct env *env, struct slice key,
                         struct target *targets)
 {
-    struct node *const node = of;
-    const uint64_t now_ms = env_now_ms(env);
-    size_t count = node->n;
-    bool all_well = true;
-    int rv = list_owners(node, key);
+    struct replica_hooks *const hooks = context;
+    const struct placement *const placement = hooks->uses.placement;
+    const uint32_t n = hooks->uses.config->n;
+    size_t count = n;
+    int rv = lab4_placement_find_owners(placement, key, hooks->nodes);
 
-    if (node->sloppy == 0) {
-        for (size_t i = 0; i < count && rv == DYN_OK; i++)
-            targets[i] = (struct target){node->list[i], node->list[i]};
+    if (rv != DYN_OK)
         return rv;
+    if (hooks->uses.config->sloppy == 0) {
+        for (size_t i = 0; i < n; i++)
+            targets[i] = (struct target){hooks->nodes[i], hooks->nodes[i]};
+        return DYN_OK;
     }
-    for (size_t i = 0; i < count && rv == DYN_OK; i++) {
-        node->suspected[i] =
-            detector_suspects(node->detector, node->list[i], now_ms);
-        all_well = all_well && !node->suspected[i];
+    /* The rest of the preference list is needed only to find fallback nodes
+     * (stand-ins) for suspected owners. */
+    if (check_suspects(hooks, 0, n, env_now_ms(env))) {
+        count = ring_members(placement->ring, NULL, 0);
+        rv = ring_preference_list(placement->ring, ring_position(key), count,
+                                  hooks->nodes);
+        if (rv != DYN_OK)
+            return rv;
+        (void)check_suspects(hooks, n, count, env_now_ms(env));
     }
-    if (rv == DYN_OK && !all_well) {
-        count = ring_members(node->ring, NULL, 0);
-        rv = ring_preference_list(node->ring, ring_position(key), count,
-                                  node->list);
-        for (size_t i = node->n; i < count && rv == DYN_OK; i++)
-            node->suspected[i] =
-                detector_suspects(node->detector, node->list[i], now_ms);
-    }
-    if (rv == DYN_OK)
-        rv = sloppy_targets(node->list, node->suspected, count, node->n,
-                            targets);
-    return rv;
+    return sloppy_targets(hooks->nodes, hooks->suspected, count, n, targets);
 }
 
-static void note_asked(void *of, struct env *env, node_id asked)
+static void hook_asked(void *context, struct env *env, node_id node)
 {
-    struct node *const node = of;
+    const struct replica_hooks *const hooks = context;
 
-    /* Without memory, the detector does not suspect that node. */
-    if (asked != node->self)
-        (void)detector_asked(node->detector, asked, env_now_ms(env));
+    /* If memory runs out, the detector just does not time this request. */
+    if (node != hooks->uses.config->self)
+        (void)detector_asked(hooks->uses.detector, node, env_now_ms(env));
 }
 
-static node_id name(void *of)
-{
-    const struct node *const node = of;
+/* ---- Hints ---- */
 
-    return node->handoff == NULL ? node->self : handoff_name(node->handoff);
+static node_id hook_name(void *context)
+{
+    const struct replica_hooks *const hooks = context;
+
+    return hooks->uses.handoff == NULL ? hooks->uses.config->self
+                                       : handoff_name(hooks->uses.handoff);
 }
 
-/* Adds what was read of the key from other nodes (transition_reads.c). */
-static int add_lent(struct node *node, struct slice key, struct slice *set)
+/* Merges into *set any versions that transition_reads.c has fetched from the
+ * key's owners on other rings. */
+static int merge_fetched(const struct replica_hooks *hooks, struct slice key,
+                         struct slice *set)
 {
+    const struct slice fetched = lab4_reads_fetched(hooks->uses.reads, key);
     struct slice merged;
     int rv;
 
-    if (node->lent.size == 0 || key.size != node->lent_key.size ||
-        memcmp(key.data, node->lent_key.data, key.size) != 0)
+    if (fetched.size == 0)
         return DYN_OK;
-    rv = coordinator_rules(node->store)->merge(*set, node->lent, &merged);
-    STUDENT_FREE((void *)(uintptr_t)set->data);
+    rv = coordinator_rules(hooks->uses.coordinator)
+             ->merge(*set, fetched, &merged);
+    free_student_set(*set);
     *set = rv == DYN_OK ? merged : (struct slice){NULL, 0};
     return rv;
 }
 
-static int held(void *of, struct env *env, struct slice key, struct slice *set)
+static int hook_held(void *context, struct env *env, struct slice key,
+                     struct slice *set)
 {
-    struct node *const node = of;
+    struct replica_hooks *const hooks = context;
+    const struct config *const config = hooks->uses.config;
+    struct handoff *const handoff = hooks->uses.handoff;
     int rv;
 
-    if (node->handoff == NULL) {
+    if (handoff == NULL) {
         *set = (struct slice){NULL, 0};
         return DYN_OK;
     }
-    /* Where owners change, any node may have been one, so hints for all nodes count. */
-    if (node->gossip != NULL) {
-        rv = handoff_held(node->handoff, env, key, node->members,
-                          node->member_count, set);
-        return rv == DYN_OK ? add_lent(node, key, set) : rv;
+    /* If the membership can change, any node may once have owned the key, so
+     * the hints for all nodes are relevant. */
+    if (hooks->uses.dynamic_membership) {
+        rv = handoff_held(handoff, env, key, config->members,
+                          config->member_count, set);
+        return rv == DYN_OK ? merge_fetched(hooks, key, set) : rv;
     }
-    rv = list_owners(node, key);
-    return rv != DYN_OK ? rv
-                        : handoff_held(node->handoff, env, key, node->list,
-                                       node->n, set);
+    rv = lab4_placement_find_owners(hooks->uses.placement, key, hooks->nodes);
+    if (rv != DYN_OK)
+        return rv;
+    return handoff_held(handoff, env, key, hooks->nodes, config->n, set);
 }
 
-int failure_keep_for_owners(struct node *node, struct env *env,
-                            struct slice key, struct slice set)
+static int hook_hold(void *context, struct env *env, node_id owner,
+                     struct slice key, struct slice set)
 {
-    int rv = list_owners(node, key);
+    const struct replica_hooks *const hooks = context;
+    struct slice merged;
 
-    if (rv == DYN_OK)
-        memcpy(node->owners, node->list, node->n * sizeof *node->owners);
-    for (uint32_t i = 0; i < node->n && rv == DYN_OK; i++) {
-        struct slice now;
-
-        rv = node->owners[i] == node->self
-                 ? coordinator_merge(node->store, env, key, set, &now)
-                 : handoff_keep(node->handoff, env, node->owners[i], key, set);
-    }
-    return rv;
+    /* Store the set in the local replica if hints are disabled, or if this node
+     * has become the owner since the put started. */
+    if (owner == hooks->uses.config->self || hooks->uses.handoff == NULL)
+        return coordinator_merge(hooks->uses.coordinator, env, key, set,
+                                 &merged);
+    /* The sender of the hint may still be using an older ring. */
+    if (hooks->uses.dynamic_membership &&
+        !lab4_placement_is_owner(hooks->uses.placement, owner, key))
+        return lab4_rebalance_store_for_owners(hooks->uses.rebalance, env, key,
+                                               set);
+    return handoff_keep(hooks->uses.handoff, env, owner, key, set);
 }
 
-static int hold(void *of, struct env *env, node_id owner, struct slice key,
-                struct slice set)
+static int hook_missed(void *context, struct env *env, node_id owner,
+                       struct slice key, struct slice set)
 {
-    struct node *const node = of;
-    struct slice now;
+    const struct replica_hooks *const hooks = context;
 
-    /* This node has become an owner since it began to coordinate, or keeps no hints. */
-    if (owner == node->self || node->handoff == NULL)
-        return coordinator_merge(node->store, env, key, set, &now);
-    /* The node that sent the hint may not know the present owners yet. */
-    if (node->gossip != NULL && !failure_owns(node, owner, key))
-        return failure_keep_for_owners(node, env, key, set);
-    return handoff_keep(node->handoff, env, owner, key, set);
+    if (hooks->uses.config->sloppy == 0 || hooks->uses.handoff == NULL)
+        return DYN_OK;
+    return hook_hold(context, env, owner, key, set);
 }
 
-static int missed(void *of, struct env *env, node_id owner, struct slice key,
-                  struct slice set)
-{
-    struct node *const node = of;
+/* ---- Writes to the local replica ---- */
 
-    return node->sloppy != 0 && node->handoff != NULL
-               ? hold(node, env, owner, key, set)
-               : DYN_OK;
-}
-
-static int storing(void *of, struct env *env, struct slice key,
-                   struct slice set)
+static int hook_storing(void *context, struct env *env, struct slice key,
+                        struct slice set)
 {
-    struct node *const node = of;
+    const struct replica_hooks *const hooks = context;
+    struct antientropy *const antientropy = *hooks->uses.antientropy;
 
     (void)env;
-    if (node->gossip != NULL && !failure_owns(node, node->self, key))
-        node->strays = true;
-    return node->antientropy == NULL
-               ? DYN_OK
-               : antientropy_storing(node->antientropy, key, set);
+    if (hooks->uses.dynamic_membership)
+        lab4_rebalance_check_key(hooks->uses.rebalance, key);
+    return antientropy == NULL ? DYN_OK
+                               : antientropy_storing(antientropy, key, set);
 }
 
-void failure_surround(struct node *node)
+/* ---- Setup ---- */
+
+void lab4_hooks_init(struct replica_hooks *hooks,
+                     const struct hook_dependencies *dependencies)
 {
+    *hooks = (struct replica_hooks){.uses = *dependencies};
+}
+
+void lab4_hooks_close(struct replica_hooks *hooks)
+{
+    free(hooks->nodes);
+    free(hooks->suspected);
+}
+
+int lab4_hooks_reserve(struct replica_hooks *hooks, const struct ring *ring)
+{
+    const size_t in_ring = ring_members(ring, NULL, 0);
+    const size_t configured = hooks->uses.config->member_count;
+    const size_t capacity = (in_ring > configured ? in_ring : configured) + 1;
+    node_id *nodes;
+    bool *suspected;
+
+    if (capacity <= hooks->capacity)
+        return DYN_OK;
+    nodes = calloc(capacity, sizeof *nodes);
+    suspected = calloc(capacity, sizeof *suspected);
+    if (nodes == NULL || suspected == NULL) {
+        free(nodes);
+        free(suspected);
+        return DYN_ENOMEM;
+    }
+    free(hooks->nodes);
+    free(hooks->suspected);
+    hooks->nodes = nodes;
+    hooks->suspected = suspected;
+    hooks->capacity = capacity;
+    return DYN_OK;
+}
+
+void lab4_hooks_install(struct replica_hooks *hooks)
+{
+    const bool watch_writes =
+        *hooks->uses.antientropy != NULL || hooks->uses.dynamic_membership;
+
+    assert(hooks->capacity >= hooks->uses.config->n);
     coordinator_surround(
-        node->store,
-        &(struct surroundings){.of = node,
-                               .targets = find_targets,
-                               .asked = note_asked,
-                               .name = name,
-                               .held = held,
-                               .hold = hold,
-                               .storing = node->antientropy == NULL &&
-                                                  node->gossip == NULL
-                                              ? NULL
-                                              : storing,
-                               .missed = missed});
+        hooks->uses.coordinator,
+        &(struct surroundings){.of = hooks,
+                               .targets = hook_targets,
+                               .asked = hook_asked,
+                               .name = hook_name,
+                               .held = hook_held,
+                               .hold = hook_hold,
+                               .storing = watch_writes ? hook_storing : NULL,
+                               .missed = hook_missed});
 }

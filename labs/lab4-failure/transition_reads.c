@@ -1,306 +1,370 @@
-/* transition_reads.c: what a node answers of keys that are on their way.
- *
- * When nodes join and leave, a key has owners to whom nobody has handed it yet. If they
- * answered "versions?" by what they hold, R of them could say that there is no such key. So a
- * node answers at once only if it is an owner of the key by every ring that may be in use
- * (previous_rings.c). Else it first reads the key itself: from R owners by each of the rings
- * by which it is none, the oldest first, as keys move from the older to the newer. */
-#include "node_common.h"
+#include "transition_reads.h"
 
 #include "dynamo/err.h"
 #include "dynamo/surroundings.h"
+#include "node_common.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* The numbers of a node's own questions begin with this byte; those of clients' operations
- * are below 2^63, and of all others what is held is told at once. */
-enum { OWN_QUESTION = 0xff, NUMBER_BITS = 56, COUNT_BITS = 16 };
+/* This module's operation IDs consist of the byte OPERATION_TAG, 40 bits of the
+ * current time and a 16-bit counter. A coordinator's IDs are below 2^63. */
+enum { OPERATION_TAG = 0xff, TAG_SHIFT = 56, COUNTER_BITS = 16 };
 
-struct asked {
+/* The origin of a deferred request: a client's get or a node's "versions?". */
+struct origin {
+    bool is_client;
+    request_id request; /* for a client */
+    node_id node;       /* for a node */
+    uint64_t operation; /* for a node */
+};
+
+struct owner {
     node_id node;
-    bool answered;
+    bool replied;
 };
 
-/* A key that this node reads before it goes on with what it was asked. */
-struct reading {
-    struct reading *next;
-    bool of_client;
-    request_id request; /* a client's */
-    node_id from;       /* or a node's, and its operation */
-    uint64_t operation;
-    uint64_t end_ms;
-    struct slice key;
-    size_t ring;         /* failure_next_ring */
-    uint64_t number;     /* of the questions that are open */
-    struct asked *asked; /* n */
-    struct slice set;    /* the answers, merged; of the rules' memory */
+struct deferred_read {
+    struct deferred_read *next;
+    struct origin origin;
+    struct slice key; /* an owned copy */
+    uint64_t deadline_ms;
+    size_t ring_index;    /* the ring being read (lab4_previous_rings_next) */
+    struct owner *owners; /* the N owners on that ring */
+    uint64_t operation;   /* ID of the requests to them, or 0 if none sent */
+    struct slice set;     /* the merged replies, allocated by student code */
 };
 
-static void free_set(struct slice set)
+void lab4_reads_init(struct transition_reads *reads,
+                     const struct config *config, struct placement *placement,
+                     struct previous_rings *previous, struct node *coordinator,
+                     struct detector *detector)
 {
-    STUDENT_FREE((uint8_t *)(uintptr_t)set.data);
+    *reads = (struct transition_reads){.config = config,
+                                       .placement = placement,
+                                       .previous = previous,
+                                       .coordinator = coordinator,
+                                       .detector = detector};
 }
 
-static void end_reading(struct node *node, struct reading *reading)
+static void remove_read(struct transition_reads *reads,
+                        struct deferred_read *read)
 {
-    struct reading **at = &node->readings;
+    struct deferred_read **link = &reads->head;
 
-    while (*at != reading)
-        at = &(*at)->next;
-    *at = reading->next;
-    free((uint8_t *)(uintptr_t)reading->key.data);
-    free_set(reading->set);
-    free(reading->asked);
-    free(reading);
+    while (*link != read) {
+        assert(*link != NULL);
+        link = &(*link)->next;
+    }
+    *link = read->next;
+    free((void *)(uintptr_t)read->key.data);
+    free_student_set(read->set);
+    free(read->owners);
+    free(read);
 }
 
-void failure_close_readings(struct node *node)
+void lab4_reads_close(struct transition_reads *reads)
 {
-    while (node->readings != NULL)
-        end_reading(node, node->readings);
+    while (reads->head != NULL)
+        remove_read(reads, reads->head);
 }
 
-/* ---- Asking ---- */
+bool lab4_reads_in_progress(const struct transition_reads *reads)
+{
+    return reads->head != NULL;
+}
 
-static struct message question(uint64_t operation, struct slice key)
+static struct message versions_request(uint64_t operation, struct slice key)
 {
     return (struct message){
         .operation = operation, .key = key, .kind = MESSAGE_ASK_VERSIONS};
 }
 
-static void ask(struct node *node, struct env *env,
-                const struct reading *reading)
+/* ---- Completing a read ---- */
+
+/* Reports an error to a client. A node gets no reply, and will retry. */
+static void reply_error(struct env *env, const struct origin *origin, int rv)
 {
-    const struct message asked = question(reading->number, reading->key);
-    const uint64_t now_ms = env_now_ms(env);
-
-    for (uint32_t i = 0; i < node->n; i++) {
-        const node_id who = reading->asked[i].node;
-
-        if (reading->asked[i].answered ||
-            detector_suspects(node->detector, who, now_ms))
-            continue;
-        (void)detector_asked(node->detector, who, now_ms);
-        env_send(env, who, &asked);
-    }
+    if (origin->is_client)
+        env_reply(env, origin->request, &(struct reply){.code = rv});
 }
 
-/* Whether R owners have answered, or all that this node does not suspect. */
-static bool is_enough(const struct node *node, struct env *env,
-                      const struct reading *reading)
+/* Passes a deferred get to the coordinator. The coordinator may read the local
+ * replica in a later handler, so the fetched versions are stored there. */
+static void resume_get(struct transition_reads *reads, struct env *env,
+                       const struct deferred_read *read)
 {
-    const uint64_t now_ms = env_now_ms(env);
-    uint32_t answered = 0, open = 0;
-
-    for (uint32_t i = 0; i < node->n; i++)
-        if (reading->asked[i].answered)
-            answered++;
-        else if (!detector_suspects(node->detector, reading->asked[i].node,
-                                    now_ms))
-            open++;
-    return answered >= node->r || open == 0;
-}
-
-/* Never the same twice, also after a crash. */
-static uint64_t new_number(struct node *node, struct env *env)
-{
-    const uint64_t number = env_now_ms(env) << COUNT_BITS |
-                            (node->reading_count++ & ((1U << COUNT_BITS) - 1));
-
-    return (uint64_t)OWN_QUESTION << NUMBER_BITS |
-           (number & (((uint64_t)1 << NUMBER_BITS) - 1));
-}
-
-/* The key has been read: what was asked is answered as if all of it were held here. */
-static void go_on(struct node *node, struct env *env, struct reading *reading)
-{
-    const struct message asked = question(reading->operation, reading->key);
-    struct slice held;
-    int rv = DYN_OK;
-
-    if (!reading->of_client) {
-        node->lent_key = reading->key;
-        node->lent = reading->set;
-        dvv_program.on_message(node->store, env, reading->from, &asked);
-        node->lent_key = node->lent = (struct slice){NULL, 0};
-        return;
-    }
-    /* The coordinator may look into its own store now or later. */
-    if (reading->set.size > 0)
-        rv = coordinator_merge(node->store, env, reading->key, reading->set,
-                               &held);
-    if (rv == DYN_ENOMEM)
-        env_reply(env, reading->request, &(struct reply){.code = rv});
-    else
-        dvv_program.on_request(
-            node->store, env, reading->request,
-            &(struct request){.kind = REQUEST_GET, .key = reading->key});
-}
-
-/* Whether these are the owners that have been asked last. */
-static bool were_asked(const struct node *node, const struct reading *reading)
-{
-    for (uint32_t i = 0; i < node->n; i++)
-        if (reading->asked[i].node != node->list[i])
-            return false;
-    return reading->number != 0;
-}
-
-/* Asks the owners by the next ring; if there is none, the reading ends. */
-static void read_on(struct node *node, struct env *env, struct reading *reading)
-{
-    int rv;
-
-    while ((rv = failure_next_ring(node, reading->key, &reading->ring)) ==
-           DYN_OK) {
-        if (were_asked(node, reading)) {
-            reading->ring++;
-            continue;
-        }
-        for (uint32_t i = 0; i < node->n; i++)
-            reading->asked[i] = (struct asked){.node = node->list[i]};
-        reading->number = new_number(node, env);
-        ask(node, env, reading);
-        if (!is_enough(node, env, reading))
-            return;
-        reading->ring++;
-    }
-    if (rv == DYN_ENOENT)
-        go_on(node, env, reading);
-    else if (reading->of_client)
-        env_reply(env, reading->request, &(struct reply){.code = rv});
-    end_reading(node, reading);
-}
-
-/* ---- What is asked ---- */
-
-/* False: the node can answer at once. */
-static bool begin(struct node *node, struct env *env, struct reading *reading,
-                  struct slice key)
-{
-    struct reading *made;
-    uint8_t *bytes;
-    size_t ring = 0;
-
-    if (failure_next_ring(node, key, &ring) == DYN_ENOENT)
-        return false;
-    made = malloc(sizeof *made);
-    bytes = malloc(key.size + 1);
-    reading->asked = calloc(node->n, sizeof *reading->asked);
-    if (made == NULL || bytes == NULL || reading->asked == NULL) {
-        free(made);
-        free(bytes);
-        free(reading->asked);
-        if (reading->of_client)
-            env_reply(env, reading->request,
-                      &(struct reply){.code = DYN_ENOMEM});
-        return true; /* a node asks again */
-    }
-    memcpy(bytes, key.data, key.size);
-    *made = *reading;
-    made->key = (struct slice){bytes, key.size};
-    made->end_ms = env_now_ms(env) + node->give_up_ms;
-    made->next = node->readings;
-    node->readings = made;
-    read_on(node, env, made);
-    return true;
-}
-
-bool failure_read_first(struct node *node, struct env *env, request_id request,
-                        const struct request *asked)
-{
-    /* Who is no owner asks those that are, and holds nothing that counts. */
-    if (node->former == NULL || asked->kind != REQUEST_GET ||
-        asked->key.size == 0 || asked->key.size > KEY_SIZE_MAX ||
-        !failure_owns(node, node->self, asked->key))
-        return false;
-    return begin(node, env,
-                 &(struct reading){.of_client = true, .request = request},
-                 asked->key);
-}
-
-static bool take_question(struct node *node, struct env *env, node_id from,
-                          const struct message *message)
-{
-    if (from == node->self || message->operation >> 63 != 0)
-        return false;
-    for (const struct reading *reading = node->readings; reading != NULL;
-         reading = reading->next)
-        if (!reading->of_client && reading->from == from &&
-            reading->operation == message->operation)
-            return true;
-    return begin(
-        node, env,
-        &(struct reading){.from = from, .operation = message->operation},
-        message->key);
-}
-
-static bool take_answer(struct node *node, struct env *env, node_id from,
-                        const struct message *message)
-{
-    struct reading *reading = node->readings;
     struct slice merged;
 
-    while (reading != NULL && reading->number != message->operation)
-        reading = reading->next;
-    if (reading == NULL)
-        return false;
-    for (uint32_t i = 0; i < node->n; i++)
-        if (reading->asked[i].node == from && !reading->asked[i].answered &&
-            coordinator_rules(node->store)
-                    ->merge(reading->set, message->versions, &merged) ==
-                DYN_OK) {
-            free_set(reading->set);
-            reading->set = merged;
-            reading->asked[i].answered = true;
+    if (read->set.size > 0 &&
+        coordinator_merge(reads->coordinator, env, read->key, read->set,
+                          &merged) == DYN_ENOMEM) {
+        reply_error(env, &read->origin, DYN_ENOMEM);
+        return;
+    }
+    dvv_program.on_request(
+        reads->coordinator, env, read->origin.request,
+        &(struct request){.kind = REQUEST_GET, .key = read->key});
+}
+
+/* Passes a deferred "versions?" to the coordinator. The fetched versions are
+ * not stored. They reach the reply through lab4_reads_fetched. */
+static void resume_versions_request(struct transition_reads *reads,
+                                    struct env *env,
+                                    const struct deferred_read *read)
+{
+    const struct message request =
+        versions_request(read->origin.operation, read->key);
+
+    assert(reads->resuming == NULL);
+    reads->resuming = read;
+    dvv_program.on_message(reads->coordinator, env, read->origin.node,
+                           &request);
+    reads->resuming = NULL;
+}
+
+struct slice lab4_reads_fetched(const struct transition_reads *reads,
+                                struct slice key)
+{
+    const struct deferred_read *const read = reads->resuming;
+
+    if (read == NULL || read->set.size == 0 || key.size != read->key.size ||
+        memcmp(key.data, read->key.data, key.size) != 0)
+        return (struct slice){NULL, 0};
+    return read->set;
+}
+
+/* ---- Fetching a key ---- */
+
+/* Returns a new operation ID. The timestamp keeps IDs from being reused after a
+ * crash. */
+static uint64_t next_operation(struct transition_reads *reads, struct env *env)
+{
+    const uint64_t counter =
+        reads->operation_count++ & ((1U << COUNTER_BITS) - 1);
+    const uint64_t id = env_now_ms(env) << COUNTER_BITS | counter;
+
+    return (uint64_t)OPERATION_TAG << TAG_SHIFT |
+           (id & (((uint64_t)1 << TAG_SHIFT) - 1));
+}
+
+/* Sends "versions?" to every owner that has not replied and is not
+ * suspected. */
+static void send_requests(struct transition_reads *reads, struct env *env,
+                          const struct deferred_read *read)
+{
+    const struct message request = versions_request(read->operation, read->key);
+    const uint64_t now_ms = env_now_ms(env);
+
+    assert(read->operation != 0);
+    for (uint32_t i = 0; i < reads->config->n; i++) {
+        const struct owner *const owner = &read->owners[i];
+
+        if (owner->replied ||
+            detector_suspects(reads->detector, owner->node, now_ms))
+            continue;
+        (void)detector_asked(reads->detector, owner->node, now_ms);
+        env_send(env, owner->node, &request);
+    }
+}
+
+/* Returns true if R owners have replied, or if all remaining owners are
+ * suspected. */
+static bool is_ring_done(const struct transition_reads *reads, struct env *env,
+                         const struct deferred_read *read)
+{
+    const uint64_t now_ms = env_now_ms(env);
+    uint32_t replied = 0, outstanding = 0;
+
+    for (uint32_t i = 0; i < reads->config->n; i++) {
+        const struct owner *const owner = &read->owners[i];
+
+        if (owner->replied)
+            replied++;
+        else if (!detector_suspects(reads->detector, owner->node, now_ms))
+            outstanding++;
+    }
+    return replied >= reads->config->r || outstanding == 0;
+}
+
+/* Returns true if the read's last requests went to the same list of owners. */
+static bool has_same_owners(const struct transition_reads *reads,
+                            const struct deferred_read *read,
+                            const node_id *owners)
+{
+    for (uint32_t i = 0; i < reads->config->n; i++)
+        if (read->owners[i].node != owners[i])
+            return false;
+    return read->operation != 0;
+}
+
+/* Sends requests for the next ring that must be read, starting at ring_index.
+ * If there is none, resumes the deferred request and frees `read`. */
+static void advance(struct transition_reads *reads, struct env *env,
+                    struct deferred_read *read)
+{
+    const node_id *owners;
+    int rv;
+
+    while ((rv = lab4_previous_rings_next(reads->previous, read->key,
+                                          &read->ring_index, &owners)) ==
+           DYN_OK) {
+        if (!has_same_owners(reads, read, owners)) {
+            for (uint32_t i = 0; i < reads->config->n; i++)
+                read->owners[i] = (struct owner){.node = owners[i]};
+            read->operation = next_operation(reads, env);
+            send_requests(reads, env, read);
+            if (!is_ring_done(reads, env, read))
+                return;
         }
-    if (is_enough(node, env, reading)) {
-        reading->ring++;
-        read_on(node, env, reading);
+        read->ring_index++;
+    }
+    if (rv != DYN_ENOENT)
+        reply_error(env, &read->origin, rv);
+    else if (read->origin.is_client)
+        resume_get(reads, env, read);
+    else
+        resume_versions_request(reads, env, read);
+    remove_read(reads, read);
+}
+
+/* Defers a request and starts fetching its key. Returns false if the request
+ * can be handled immediately instead. */
+static bool defer(struct transition_reads *reads, struct env *env,
+                  struct origin origin, struct slice key)
+{
+    const node_id *ring_owners;
+    size_t ring_index = 0;
+    struct deferred_read *read;
+    struct owner *owners;
+    uint8_t *key_copy;
+
+    if (lab4_previous_rings_next(reads->previous, key, &ring_index,
+                                 &ring_owners) == DYN_ENOENT)
+        return false;
+    read = malloc(sizeof *read);
+    key_copy = malloc(key.size + 1);
+    owners = calloc(reads->config->n, sizeof *owners);
+    if (read == NULL || key_copy == NULL || owners == NULL) {
+        free(read);
+        free(key_copy);
+        free(owners);
+        reply_error(env, &origin, DYN_ENOMEM);
+        return true;
+    }
+    memcpy(key_copy, key.data, key.size);
+    *read = (struct deferred_read){.next = reads->head,
+                                   .origin = origin,
+                                   .key = {key_copy, key.size},
+                                   .deadline_ms = env_now_ms(env) +
+                                                  reads->config->give_up_ms,
+                                   .owners = owners};
+    reads->head = read;
+    advance(reads, env, read);
+    return true;
+}
+
+/* ---- Events ---- */
+
+bool lab4_reads_on_request(struct transition_reads *reads, struct env *env,
+                           request_id id, const struct request *request)
+{
+    if (request->kind != REQUEST_GET || request->key.size == 0 ||
+        request->key.size > KEY_SIZE_MAX)
+        return false;
+    /* If this node is not an owner, its coordinator reads from the owners, and
+     * they fetch the key if necessary. */
+    if (!lab4_placement_is_owner(reads->placement, reads->config->self,
+                                 request->key))
+        return false;
+    return defer(reads, env, (struct origin){.is_client = true, .request = id},
+                 request->key);
+}
+
+static bool on_versions_request(struct transition_reads *reads, struct env *env,
+                                node_id from, const struct message *message)
+{
+    const bool from_coordinator = message->operation >> 63 == 0;
+
+    /* Requests from anti-entropy and from this module are never deferred. */
+    if (from == reads->config->self || !from_coordinator)
+        return false;
+    for (const struct deferred_read *read = reads->head; read != NULL;
+         read = read->next)
+        if (!read->origin.is_client && read->origin.node == from &&
+            read->origin.operation == message->operation)
+            return true; /* a retransmission */
+    return defer(reads, env,
+                 (struct origin){.node = from, .operation = message->operation},
+                 message->key);
+}
+
+static bool on_versions_reply(struct transition_reads *reads, struct env *env,
+                              node_id from, const struct message *message)
+{
+    struct deferred_read *read = reads->head;
+
+    while (read != NULL && read->operation != message->operation)
+        read = read->next;
+    if (read == NULL)
+        return false;
+    for (uint32_t i = 0; i < reads->config->n; i++) {
+        struct owner *const owner = &read->owners[i];
+        struct slice merged;
+
+        if (owner->node != from || owner->replied)
+            continue;
+        if (coordinator_rules(reads->coordinator)
+                ->merge(read->set, message->versions, &merged) != DYN_OK)
+            continue;
+        free_student_set(read->set);
+        read->set = merged;
+        owner->replied = true;
+    }
+    if (is_ring_done(reads, env, read)) {
+        read->ring_index++;
+        advance(reads, env, read);
     }
     return true;
 }
 
-bool failure_take_versions(struct node *node, struct env *env, node_id from,
-                           const struct message *message)
+bool lab4_reads_on_message(struct transition_reads *reads, struct env *env,
+                           node_id from, const struct message *message)
 {
-    if (node->former == NULL)
-        return false;
     if (message->kind == MESSAGE_ASK_VERSIONS)
-        return take_question(node, env, from, message);
-    return message->kind == MESSAGE_VERSIONS &&
-           take_answer(node, env, from, message);
+        return on_versions_request(reads, env, from, message);
+    if (message->kind == MESSAGE_VERSIONS)
+        return on_versions_reply(reads, env, from, message);
+    return false;
 }
 
-void failure_read_again(struct node *node, struct env *env)
+void lab4_reads_retry(struct transition_reads *reads, struct env *env)
 {
-    struct reading *reading = node->readings, *next;
+    struct deferred_read *next;
 
-    for (; reading != NULL; reading = next) {
-        next = reading->next;
-        if (env_now_ms(env) >= reading->end_ms) {
-            if (reading->of_client)
-                env_reply(env, reading->request,
-                          &(struct reply){.code = DYN_EUNAVAILABLE});
-            end_reading(node, reading);
-        } else if (is_enough(node, env, reading)) {
-            reading->ring++;
-            read_on(node, env, reading);
+    for (struct deferred_read *read = reads->head; read != NULL; read = next) {
+        next = read->next;
+        if (env_now_ms(env) >= read->deadline_ms) {
+            reply_error(env, &read->origin, DYN_EUNAVAILABLE);
+            remove_read(reads, read);
+        } else if (is_ring_done(reads, env, read)) {
+            read->ring_index++;
+            advance(reads, env, read);
         } else {
-            ask(node, env, reading);
+            send_requests(reads, env, read);
         }
     }
 }
 
-void failure_read_anew(struct node *node, struct env *env)
+void lab4_reads_restart(struct transition_reads *reads, struct env *env)
 {
-    struct reading *reading = node->readings, *next;
+    struct deferred_read *next;
 
-    for (; reading != NULL; reading = next) {
-        next = reading->next;
-        reading->ring = 0;
-        reading->number = 0;
-        read_on(node, env, reading);
+    for (struct deferred_read *read = reads->head; read != NULL; read = next) {
+        next = read->next;
+        read->ring_index = 0;
+        read->operation = 0;
+        advance(reads, env, read);
     }
 }
