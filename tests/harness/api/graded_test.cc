@@ -74,7 +74,7 @@ void Trial::CheckHeap()
             held.at(0).get<uint64_t>(), blocks,
             {refused.at(0).get<uint64_t>(), refused.at(1).get<uint64_t>()});
     } catch (const json::exception &) {
-        throw Violation{"channel", "",
+        throw Violation{ViolationKind::Channel, "",
                         "the answer on the host's channel is not an answer. "
                         "Only the host writes to descriptor 3.\n"};
     }
@@ -87,7 +87,7 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
         const auto places = Symbolize({Hex(refused.site)});
 
         throw Violation{
-            "memory", "",
+            ViolationKind::Memory, "",
             "the code asked for " + std::to_string(refused.size) +
                 " bytes more than it may hold (" +
                 std::to_string(TheLab().limits.heap_mb) + " MB in all)" +
@@ -111,7 +111,7 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
     for (const auto &[line, times] : lines)
         seen += "  " + (times > 1 ? std::to_string(times) + " times " : "") +
                 line + "\n";
-    throw Violation{"leak", "", seen};
+    throw Violation{ViolationKind::Leak, "", seen};
 }
 
 std::string CodeName(int code)

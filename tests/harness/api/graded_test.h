@@ -68,7 +68,7 @@ class Trial
     // The rule was broken: what was expected, what was seen instead.
     [[noreturn]] void Fail(const std::string &expected, const std::string &seen)
     {
-        broken_ = {"expectation", expected, seen};
+        broken_ = {ViolationKind::Expectation, expected, seen};
         throw *broken_;
     }
     // What Fail was told. NULL: it was not called.

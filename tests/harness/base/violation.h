@@ -1,5 +1,5 @@
-// violation.h: what a test throws when the code under test broke a rule, and
-// what it throws when we ourselves are at fault.
+// violation.h: the exceptions that end a test: Violation if the code under test
+// broke a rule, and InfraError if the judge could not run the test.
 #pragma once
 
 #include <cerrno>
@@ -10,21 +10,64 @@
 namespace judge
 {
 
-// Kinds as the results name them: expectation, crash, sanitizer, leak, hang,
-// exit, flood, memory, channel, forbidden, nondeterminism.
+enum class ViolationKind {
+    Expectation, // a check of the test itself failed
+    Crash,
+    Sanitizer,
+    Leak,
+    Hang,
+    Exit,
+    Flood,     // too much output
+    Memory,    // too much memory
+    Channel,   // interference with the channel between host and judge
+    Forbidden, // a forbidden system call
+    Nondeterminism,
+};
+
+// Returns the name used in results and traces.
+inline const char *KindName(ViolationKind kind)
+{
+    constexpr const char *kNames[] = {
+        "expectation", "crash",     "sanitizer",     "leak",
+        "hang",        "exit",      "flood",         "memory",
+        "channel",     "forbidden", "nondeterminism"};
+
+    return kNames[static_cast<int>(kind)];
+}
+
 struct Violation {
-    std::string kind;
-    std::string expected; // may be empty: then `seen` says it all
+    ViolationKind kind = ViolationKind::Expectation;
+    std::string expected; // empty if `seen` is self-explanatory
     std::string seen;
 };
 
-// The judge could not do its work (no process, no memory, a broken file). Never
-// the student's fault, and never counted against them.
-struct InfraError : std::runtime_error {
-    using std::runtime_error::runtime_error;
+// The party responsible for a test that did not pass.
+enum class Fault {
+    Student,
+    External, // a host was killed externally, or lacked the resources to start
+    Kit,      // any other infrastructure error
 };
 
-// With what errno says.
+// Returns the name used in results.
+inline const char *FaultName(Fault fault)
+{
+    constexpr const char *kNames[] = {"student", "external", "kit"};
+
+    return kNames[static_cast<int>(fault)];
+}
+
+// The judge could not run the test, for example because it cannot fork or read
+// a file. This is not reported as a failure of the student's code.
+struct InfraError : std::runtime_error {
+    explicit InfraError(const std::string &message, Fault cause = Fault::Kit)
+        : std::runtime_error(message), fault(cause)
+    {
+    }
+
+    Fault fault;
+};
+
+// Throws an InfraError with the description of errno appended to `what`.
 [[noreturn]] inline void Infra(const std::string &what)
 {
     throw InfraError(what + ": " + std::strerror(errno));

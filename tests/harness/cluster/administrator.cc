@@ -37,7 +37,7 @@ bool Administrator::Change(RealCluster &cluster, node_id told, node_id who)
 
     cluster.ExpectAlive();
     if (answer != "OK")
-        throw Violation{"expectation",
+        throw Violation{ViolationKind::Expectation,
                         "a node that knows all changes so far takes " +
                             command + " " + std::to_string(who),
                         "node " + std::to_string(told) + " answers " + answer};

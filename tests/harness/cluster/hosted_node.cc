@@ -74,7 +74,7 @@ class HostedProgram
             host_->Open(setup_, env_now_ms(env), env_random(env, UINT64_MAX),
                         ReadEntries(env), &effects);
         if (code != DYN_OK)
-            throw Violation{"expectation", "open gives DYN_OK (0)",
+            throw Violation{ViolationKind::Expectation, "open gives DYN_OK (0)",
                             "open gives " + CodeName(code) +
                                 WhyNotOpen(setup_, code, effects)};
         Replay(effects, env);
@@ -114,7 +114,7 @@ class HostedProgram
         unchecked_time_ = {};
         if (FamilyCpuSeconds(getpid()) > kCpuLimitS)
             throw Violation{
-                "hang", "",
+                ViolationKind::Hang, "",
                 "the node's handlers used more than " +
                     std::to_string(kCpuLimitS) +
                     " seconds of processor time, and the node was stopped"};
@@ -126,7 +126,7 @@ class HostedProgram
         spent_bytes_ += WeightOf(effects);
         if (budget_bytes > 0 && spent_bytes_ > budget_bytes)
             throw Violation{
-                "expectation",
+                ViolationKind::Expectation,
                 "a few operations end after a few thousand events",
                 "the node keeps sending messages, setting timers or "
                 "writing to its store, and was stopped"};
@@ -152,16 +152,18 @@ class HostedProgram
 
         if (effect.kind == EFFECT_REPLY &&
             reply_decode(&reply, values_, effect.bytes) != DYN_OK)
-            throw Violation{"expectation", "a reply is one of the contract",
+            throw Violation{ViolationKind::Expectation,
+                            "a reply is one of the contract",
                             "the node sent a reply that cannot be read"};
         if (effect.kind != EFFECT_SEND)
             return true;
         if (!(effect.to == kRuntimeSender && sender == kRuntimeSender) &&
             std::count(members.begin(), members.end(), effect.to) == 0)
-            throw Violation{
-                "expectation", "messages go to members of the cluster",
-                "the node sends a message to node " +
-                    std::to_string(effect.to) + ", which does not exist"};
+            throw Violation{ViolationKind::Expectation,
+                            "messages go to members of the cluster",
+                            "the node sends a message to node " +
+                                std::to_string(effect.to) +
+                                ", which does not exist"};
         // message.h specifies that a malformed message is lost.
         return message_decode(&message, effect.bytes) == DYN_OK;
     }
@@ -187,9 +189,11 @@ void Guard(Handler handler)
         hosted->ChargeTime(Clock::now() - start);
     } catch (const Violation &violation) {
         node_flush_trace(); // so that the report shows the event that caused the failure
-        ReportFailureAndWait({violation, false});
+        ReportFailureAndWait({violation, Fault::Student});
+    } catch (const InfraError &error) {
+        ReportFailureAndWait({{{}, "", error.what()}, error.fault});
     } catch (const std::exception &error) {
-        ReportFailureAndWait({{"infra", "", error.what()}, true});
+        ReportFailureAndWait({{{}, "", error.what()}, Fault::Kit});
     }
 }
 

@@ -61,7 +61,7 @@ bool RandomLoad::Finish(Client *client)
     const Operation &operation = Operations()[size_t(client->operation)];
 
     if (const auto error = connections_.Rejection(operation.id))
-        throw Violation{"expectation", "",
+        throw Violation{ViolationKind::Expectation, "",
                         "a node answered a get or put with: " + *error};
     if (setup_.contexts && !operation.is_put && Succeeded(operation))
         client->last_get[operation.key] = operation.id;
@@ -124,10 +124,11 @@ void RandomLoad::Read(node_id node, const std::string &key)
         const Operation &result = Operations().back();
         if (result.returned == kNever ||
             (result.code != DYN_OK && result.code != DYN_EUNAVAILABLE))
-            throw Violation{
-                "expectation", get + " to succeed after all faults were healed",
-                result.returned == kNever ? "the node closed the connection"
-                                          : CodeName(result.code)};
+            throw Violation{ViolationKind::Expectation,
+                            get + " to succeed after all faults were healed",
+                            result.returned == kNever
+                                ? "the node closed the connection"
+                                : CodeName(result.code)};
         return result.code == DYN_OK;
     });
 }

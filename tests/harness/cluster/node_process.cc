@@ -56,8 +56,8 @@ constexpr int kControlFd = 3;      // in the node
 
 void NodeFailure::Throw() const
 {
-    if (is_infra)
-        throw InfraError(violation.seen);
+    if (fault != Fault::Student)
+        throw InfraError(violation.seen, fault);
     throw Violation(violation);
 }
 
@@ -65,8 +65,8 @@ void ReportFailureAndWait(const NodeFailure &failure)
 {
     const Violation &violation = failure.violation;
     const std::string line =
-        nlohmann::json({violation.kind, violation.expected, violation.seen,
-                        failure.is_infra})
+        nlohmann::json(
+            {violation.kind, violation.expected, violation.seen, failure.fault})
             .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
         "\n";
     char ignored[256];

@@ -16,8 +16,8 @@ namespace judge
 // Why a node stopped working by itself.
 struct NodeFailure {
     Violation violation;
-    // True if the machine is at fault. violation.seen then has the reason.
-    bool is_infra = false;
+    // For any other value than Student, only violation.seen is meaningful.
+    Fault fault = Fault::Student;
 
     [[noreturn]] void Throw() const;
 };

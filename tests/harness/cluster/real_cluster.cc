@@ -399,16 +399,16 @@ std::optional<NodeFailure> RealCluster::Reap(node_id node)
     const std::string name = "node " + std::to_string(node);
     std::optional<NodeFailure> failure = process.Failure();
 
-    if (failure && !failure->is_infra)
+    if (failure && failure->fault == Fault::Student)
         failure->violation.seen = "in " + name + ": " + failure->violation.seen;
     if (const auto status = process.Ended(); status && !failure) {
         // A hosted node reports its program's failures, so it exits only for other reasons.
-        failure = {{"crash", "",
+        failure = {{ViolationKind::Crash, "",
                     name + " " +
                         (Setup().data.empty()
                              ? "ended by itself: " + process.Obituary()
                              : DescribeExit(*status))},
-                   Setup().node.empty()};
+                   Setup().node.empty() ? Fault::Kit : Fault::Student};
     }
     if (failure)
         state_->Remove(node);

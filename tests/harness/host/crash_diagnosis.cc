@@ -168,7 +168,8 @@ const struct {
 // A report of the address sanitizer, told in a few lines.
 Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
 {
-    std::string seen, kind = "sanitizer";
+    std::string seen;
+    ViolationKind kind = ViolationKind::Sanitizer;
     const std::string &headline = lines[at];
     // Each kind of stack once: a forged report may hold hundreds.
     bool framed = false, freed = false, allocated = false, located = false;
@@ -178,7 +179,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
             seen = std::string("the code touched what it must not (") +
                    word.name + "): " + word.meaning + "\n";
             if (std::strstr(word.meaning, "more memory") != nullptr) {
-                kind = "memory";
+                kind = ViolationKind::Memory;
                 seen = "the code ran out of memory\n";
             }
             break;
@@ -233,7 +234,7 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
             seen += Frames(lines, i, "in");
             break;
         }
-    return {"sanitizer", "", seen};
+    return {ViolationKind::Sanitizer, "", seen};
 }
 
 const char *SyscallHint(int number)
@@ -282,7 +283,7 @@ std::string WhatWasPrinted(const std::string &out, const std::string &err)
 
 Violation DiagnoseAbort(const std::string &out, const std::string &err)
 {
-    return {"crash", "",
+    return {ViolationKind::Crash, "",
             std::string("the code died of signal ") + std::to_string(SIGABRT) +
                 " (" + strsignal(SIGABRT) + "): abort() or a failed assert\n" +
                 WhatWasPrinted(out, err)};
@@ -302,11 +303,11 @@ Violation DiagnoseForbidden(const std::string &out, const std::string &err)
     if (number == SYS_tgkill)
         return DiagnoseAbort(out, err.substr(0, at));
     if (number < 0)
-        return {"forbidden", "",
+        return {ViolationKind::Forbidden, "",
                 "the code asked the operating system for what a node may not "
                 "do, and was ended. Student code does no I/O; the headers have "
                 "all functions that it needs.\n"};
-    return {"forbidden", "",
+    return {ViolationKind::Forbidden, "",
             "the code asked the operating system for what a node may not do: "
             "system call " +
                 std::to_string(number) + " (" + SyscallHint(number) +
@@ -323,15 +324,15 @@ Violation DiagnoseSignal(int signal, const std::string &out,
         return DiagnoseAbort(out, err);
     // The sandbox's own words for its limits.
     if (err.find("confine: stopped at more than ") != std::string::npos)
-        return {"memory", "",
+        return {ViolationKind::Memory, "",
                 "the process held too much memory and was stopped. Does a loop "
                 "that allocates not end, or recursion that keeps arrays?\n"};
     if (signal == SIGKILL || signal == SIGXCPU)
-        return {"hang", "",
+        return {ViolationKind::Hang, "",
                 "the code was stopped by its limit of processor time (or "
                 "killed itself): the last call does not return.\n" +
                     WhatWasPrinted(out, err)};
-    return {"crash", "",
+    return {ViolationKind::Crash, "",
             std::string("the code died of signal ") + std::to_string(signal) +
                 " (" + strsignal(signal) + ")" +
                 (signal == SIGILL ? ": __builtin_trap(), or a call to an "
@@ -441,9 +442,11 @@ void EndedFromOutside(const std::string &how)
 {
     throw InfraError(
         "a host was ended from outside: " + how +
-        ". Another program ended it, or this machine ran out of memory or "
-        "processes: end other programs and try again. If it happens each time, "
-        "look for a loop that allocates without end.");
+            ". Another program ended it, or this machine ran out of memory or "
+            "processes: end other programs and try again. If it happens each "
+            "time, "
+            "look for a loop that allocates without end.",
+        Fault::External);
 }
 
 bool NeverStarted(int status, const std::string &err)
@@ -485,14 +488,14 @@ Violation DiagnoseEnd(int status, const std::string &out,
     if (code == 98 && err.find(kForbidden) != std::string::npos)
         return DiagnoseForbidden(out, err);
     if (code == 64)
-        return {"channel", "",
+        return {ViolationKind::Channel, "",
                 "the host could not use its channel to the judge any more. "
                 "Descriptors 0 to 3 belong to the host; leave them alone.\n" +
                     WhatWasPrinted(out, err)};
     // A shell's or sandbox's way to say that its child died of a signal.
     if (code > 128 && code < 160)
         return DiagnoseSignal(code - 128, out, err);
-    return {"exit", "",
+    return {ViolationKind::Exit, "",
             "the code ended the process (exit status " + std::to_string(code) +
                 ") instead of returning from the call\n" +
                 WhatWasPrinted(out, err)};

@@ -24,8 +24,8 @@ Violation DiagnoseEnd(int status, const std::string &out,
 // somebody sent it, or the kernel, when memory was short. Else nothing.
 std::string SentFromOutside(int status);
 
-// Throws the InfraError for a host that ended so. The grader knows it by its first
-// words (grader/grading/machine_faults.py), tries again, and blames the code only if it must.
+// Throws an InfraError with Fault::External. The grader retries such a test,
+// and blames the student's code only if the error keeps recurring.
 [[noreturn]] void EndedFromOutside(const std::string &how);
 
 // Whether a process that ended before it said a word ended for our reasons: the

@@ -329,7 +329,7 @@ std::optional<int> Nursery::Wait(size_t host, Clock::time_point until)
         return {};
     if (*status < 0)
         throw Violation{
-            "channel", "",
+            ViolationKind::Channel, "",
             "the process of a host is gone, and its exit status is unknown. "
             "Only the host may start and end processes.\n"};
     return status;

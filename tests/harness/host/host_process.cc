@@ -121,7 +121,7 @@ void HostProcess::ForgetPrinted()
     complained_.clear();
 }
 
-void HostProcess::Kill(const std::string &kind, const std::string &seen)
+void HostProcess::Kill(ViolationKind kind, const std::string &seen)
 {
     nursery_->End();
     throw Violation{kind, "", seen};
@@ -145,11 +145,11 @@ void HostProcess::ReadOutput(int *fd, std::string *text)
     Take(fd, text);
     if (printed_.size() + complained_.size() >
         static_cast<size_t>(limits_.output_kb) * 1024)
-        Kill("flood", "the code printed more than " +
-                          std::to_string(limits_.output_kb) +
-                          " KB in one test and was stopped. Is there a print "
-                          "in a loop that does not end?\n" +
-                          Tail(Printed(), 8));
+        Kill(ViolationKind::Flood,
+             "the code printed more than " + std::to_string(limits_.output_kb) +
+                 " KB in one test and was stopped. Is there a print "
+                 "in a loop that does not end?\n" +
+                 Tail(Printed(), 8));
 }
 
 void HostProcess::Watch(double *cpu_at_start)
@@ -161,7 +161,7 @@ void HostProcess::Watch(double *cpu_at_start)
     if (usage.is_over)
         Died();
     if (usage.resident_mb > limit)
-        Kill("memory",
+        Kill(ViolationKind::Memory,
              "the process held more than " + std::to_string(limit) +
                  " MB of memory and was stopped. Does a loop that "
                  "allocates not end, or recursion that keeps arrays?");
@@ -177,7 +177,7 @@ void HostProcess::Hang(const std::string &time)
     const std::string printed = Printed();
 
     hangs_seen++;
-    Kill("hang",
+    Kill(ViolationKind::Hang,
          "no answer after " + time +
              (slow_seen
                   ? ". Earlier calls were slow as well, so the code is far "
@@ -214,7 +214,7 @@ void HostProcess::Died()
     if (status)
         throw DiagnoseEnd(*status, printed_, complained_);
     if (nursery_->Lives())
-        Kill("channel",
+        Kill(ViolationKind::Channel,
              "the code closed the channel to the judge and went on. "
              "Descriptors 0 to 4 belong to the host; leave them alone.");
     nursery_->Died(printed_, complained_);
@@ -246,13 +246,15 @@ bool HostProcess::Receive(std::vector<uint8_t> *in)
         return false;
     std::memcpy(&size, in->data(), sizeof size);
     if (size == 0 || size > kFrameMax)
-        Kill("channel", "the answer on the host's channel is not an answer: "
-                        "its length field says " +
-                            std::to_string(size) +
-                            ". Only the host writes to descriptor 4.");
+        Kill(ViolationKind::Channel,
+             "the answer on the host's channel is not an answer: "
+             "its length field says " +
+                 std::to_string(size) +
+                 ". Only the host writes to descriptor 4.");
     if (in->size() > sizeof size + size)
-        Kill("channel", "more came on the host's channel than the answer. Only "
-                        "the host writes to descriptor 4.");
+        Kill(ViolationKind::Channel,
+             "more came on the host's channel than the answer. Only "
+             "the host writes to descriptor 4.");
     return in->size() == sizeof size + size;
 }
 
@@ -301,8 +303,9 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
         }
         const bool over = waited > std::chrono::seconds(limits_.hang_s);
         if (over && !in->empty())
-            Kill("channel", "an answer on the host's channel stops in its "
-                            "middle. Only the host writes to descriptor 4.");
+            Kill(ViolationKind::Channel,
+                 "an answer on the host's channel stops in its "
+                 "middle. Only the host writes to descriptor 4.");
         if (over)
             Hang(std::to_string(limits_.hang_s) + " seconds");
     }

@@ -1,6 +1,7 @@
 // host_process.h: the process that student code lives in, seen from outside.
 #pragma once
 
+#include "harness/base/violation.h"
 #include "harness/host/fork_server.h"
 
 #include <cstdint>
@@ -58,7 +59,7 @@ class HostProcess
     void ReadOutput(int *fd, std::string *text);
     void Watch(double *cpu_at_start); // memory and processor time
     [[noreturn]] void Hang(const std::string &time);
-    [[noreturn]] void Kill(const std::string &kind, const std::string &seen);
+    [[noreturn]] void Kill(ViolationKind kind, const std::string &seen);
     [[noreturn]] void Died();
 
     HostLimits limits_;

@@ -14,7 +14,7 @@ using nlohmann::json;
 
 [[noreturn]] void Refuse()
 {
-    throw Violation{"channel", "",
+    throw Violation{ViolationKind::Channel, "",
                     "the answer on the host's channel is not of the kind that "
                     "the call has. Only the host writes to descriptor 4.\n"};
 }

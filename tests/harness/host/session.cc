@@ -94,7 +94,7 @@ json Parse(const std::vector<uint8_t> &bytes, size_t answers)
         if (whole)
             return root;
     }
-    throw Violation{"channel", "",
+    throw Violation{ViolationKind::Channel, "",
                     "the answer on the host's channel is not an answer. Only "
                     "the host writes to descriptor 4.\n"};
 }

@@ -21,26 +21,27 @@ namespace
 {
 
 // The rule that was broken when it is not the one that the test is about.
-std::string GeneralRule(const std::string &kind)
+std::string GeneralRule(ViolationKind kind)
 {
-    if (kind == "nondeterminism")
+    if (kind == ViolationKind::Nondeterminism)
         return "A node depends only on its messages, clock and random numbers: "
                "the same input gives the same run.";
-    if (kind == "leak")
+    if (kind == ViolationKind::Leak)
         return "All allocated memory is freed, at the latest when everything "
                "is closed.";
-    if (kind == "sanitizer")
+    if (kind == ViolationKind::Sanitizer)
         return "Code uses only its own memory, and does nothing that C leaves "
                "undefined.";
-    if (kind == "hang")
+    if (kind == ViolationKind::Hang)
         return "Every call returns.";
-    if (kind == "exit" || kind == "crash")
+    if (kind == ViolationKind::Exit || kind == ViolationKind::Crash)
         return "Every call returns, with any arguments that the contract "
                "allows.";
-    if (kind == "flood" || kind == "channel" || kind == "forbidden")
+    if (kind == ViolationKind::Flood || kind == ViolationKind::Channel ||
+        kind == ViolationKind::Forbidden)
         return "Student code does no I/O, except a few lines of printf while "
                "you debug.";
-    if (kind == "memory")
+    if (kind == ViolationKind::Memory)
         return "The memory in use is in proportion to the data that is kept.";
     return "";
 }
@@ -173,7 +174,8 @@ std::string Printed(const Outcome &outcome)
 {
     const std::string &printed = outcome.session->Printed();
 
-    if (outcome.violation->kind != "expectation" || printed.empty())
+    if (outcome.violation->kind != ViolationKind::Expectation ||
+        printed.empty())
         return "";
     return "  Printed   " + Indented(Tail(printed, 12));
 }
@@ -251,7 +253,8 @@ std::string FailureReport::TextOfRun(uint64_t number, int simplified,
     const Violation &violation = *outcome.violation;
     const RunStory story = StoryOfRun(
         outcome.trace, violation.expected,
-        violation.kind == "leak" ? kLinesOfALeak : kLines, kColumns - 4);
+        violation.kind == ViolationKind::Leak ? kLinesOfALeak : kLines,
+        kColumns - 4);
     std::string text =
         Paragraph("  Rule      ", Rule(violation)) + Place(violation);
 
@@ -260,7 +263,7 @@ std::string FailureReport::TextOfRun(uint64_t number, int simplified,
     else if (!story.broken_rule && !violation.expected.empty())
         text += Paragraph("  Expected  ", violation.expected);
     // Messages that are not the judge's own have a layout of their own.
-    text += violation.kind == "expectation"
+    text += violation.kind == ViolationKind::Expectation
                 ? InSentences("  Seen      ", violation.seen)
                 : "  Seen      " + Indented(violation.seen);
     text += Printed(outcome);

@@ -74,8 +74,10 @@ Place NextOf(const Verdict &verdict)
 
 Place StubBehindFailure(const std::string &seen)
 {
-    return NextOf(
-        {"", "failed", "expectation", "\n  Seen      " + seen + "\n"});
+    Verdict verdict;
+
+    verdict.message = "\n  Seen      " + seen + "\n";
+    return NextOf(verdict);
 }
 
 bool SeesTodo(const std::string &story)
@@ -86,7 +88,7 @@ bool SeesTodo(const std::string &story)
 void Unwritten::Add(const Verdict &verdict, const GradedTest &test, bool shown)
 {
     if (!SeesTodo(verdict.message)) {
-        if (verdict.verdict == "failed" && !verdict.hunt &&
+        if (verdict.status == Status::Failed && !verdict.hunt &&
             (failure_.empty() || test.place < failure_place_)) {
             failure_ = verdict.test;
             failure_place_ = test.place;

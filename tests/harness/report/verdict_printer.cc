@@ -123,19 +123,10 @@ void PrintStory(const Verdict &v)
         PrintInShort(v.message);
 }
 
-bool WentWell(const Verdict &v)
-{
-    return v.verdict == "passed" || v.verdict == "found";
-}
-
 void PrintLine(const Verdict &v, const GradedTest &test)
 {
-    const char *mark = v.verdict == "passed"   ? "ok"
-                       : v.verdict == "found"  ? "found"
-                       : v.kind == "not found" ? "none"
-                       : v.verdict == "failed" ? "FAIL"
-                                               : "????";
-    const char *colour = WentWell(v) ? "\033[32m" : "\033[31m";
+    const char *mark = NamesOf(v.status).mark;
+    const char *colour = v.Succeeded() ? "\033[32m" : "\033[31m";
 
     std::printf("  %s%-4s%s  ", Colour() ? colour : "", mark,
                 Colour() ? "\033[0m" : "");
@@ -162,12 +153,15 @@ void WriteResult(const Verdict &v)
     char seed[24];
 
     std::snprintf(seed, sizeof seed, "0x%" PRIx64, v.seed);
-    nlohmann::json line = {{"test", v.test},    {"verdict", v.verdict},
-                           {"kind", v.kind},    {"message", v.message},
-                           {"seed", seed},      {"ms", v.ms},
-                           {"events", v.events}};
+    nlohmann::json line = {
+        {"test", v.test},       {"verdict", NamesOf(v.status).verdict},
+        {"kind", v.KindText()}, {"message", v.message},
+        {"seed", seed},         {"ms", v.ms},
+        {"events", v.events}};
+    if (!v.Succeeded())
+        line["fault"] = FaultName(v.fault);
     for (const Metric &m : v.measures)
-        if (v.verdict == "passed" && m.best != Metric::kNeither)
+        if (v.status == Status::Passed && m.best != Metric::kNeither)
             line["measures"].push_back(
                 {{"name", m.name},
                  {"unit", m.unit},
@@ -257,15 +251,17 @@ void Record(const Verdict &v, bool shown)
 {
     const GradedTest &test = GradedAs(v.test);
 
-    (WentWell(v) ? passed : v.verdict == "failed" ? failed : broken)++;
+    (v.Succeeded()                    ? passed
+     : v.status == Status::InfraError ? broken
+                                      : failed)++;
     hunts += v.hunt;
     const bool todo = SeesTodo(v.message);
     todos += todo;
-    if (!WentWell(v) && !TheOptions().quiet)
+    if (!v.Succeeded() && !TheOptions().quiet)
         unwritten.Add(v, test, shown);
     auto &part = points[test.part];
     part.second += test.points;
-    if (v.verdict == "passed")
+    if (v.status == Status::Passed)
         part.first += test.points;
     if (results != nullptr)
         WriteResult(v);

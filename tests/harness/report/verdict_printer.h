@@ -2,26 +2,12 @@
 #pragma once
 
 #include "harness/base/lab_file.h"
-#include "harness/base/metric.h"
+#include "harness/report/verdict.h"
 
 #include <string>
-#include <vector>
 
 namespace judge
 {
-
-struct Verdict {
-    std::string test;    // "Suite.Name"
-    std::string verdict; // passed, failed, infra-error; of a hunt also found
-    std::string kind;    // of a violation; "infra"; empty when passed
-    std::string message; // the whole story, for the student
-    uint64_t seed = 0;
-    long ms = 0;
-    uint64_t events = 0;     // that worlds went through
-    std::string remark = {}; // a sentence for whoever reads the terminal
-    bool hunt = false;       // for what breaks a rule; it has no points
-    std::vector<Metric> measures = {};
-};
 
 // Whether the story tells of a function, or a program's open, that is not written yet.
 bool SeesTodo(const std::string &story);

@@ -3,6 +3,7 @@
 #include "harness/base/options.h"
 
 #include <fstream>
+#include <iterator>
 #include <map>
 
 namespace judge
@@ -10,8 +11,21 @@ namespace judge
 namespace
 {
 
+enum class Result { Passed, Failed, Todo };
+
+// The names used in the file, indexed by Result.
+constexpr const char *kResultNames[] = {"passed", "failed", "todo"};
+
+Result ParseResult(const std::string &name)
+{
+    for (size_t i = 0; i < std::size(kResultNames); i++)
+        if (name == kResultNames[i])
+            return static_cast<Result>(i);
+    return Result::Passed;
+}
+
 struct Ending {
-    std::string how = "passed"; // "failed", "todo"
+    Result result = Result::Passed;
     long ms = 0;
 };
 
@@ -25,10 +39,10 @@ std::map<std::string, Ending> &Endings()
     static std::map<std::string, Ending> endings = [] {
         std::ifstream file(Path());
         std::map<std::string, Ending> read;
-        Ending ending;
+        long ms = 0;
 
-        for (std::string test; file >> test >> ending.how >> ending.ms;)
-            read[test] = ending;
+        for (std::string test, result; file >> test >> result >> ms;)
+            read[test] = {ParseResult(result), ms};
         return read;
     }();
 
@@ -41,7 +55,7 @@ bool LastRun::Failed(const std::string &test)
 {
     const auto found = Endings().find(test);
 
-    return found != Endings().end() && found->second.how == "failed";
+    return found != Endings().end() && found->second.result == Result::Failed;
 }
 
 long LastRun::Ms(const std::string &test)
@@ -54,17 +68,18 @@ long LastRun::Ms(const std::string &test)
 bool LastRun::Note(const Verdict &verdict)
 {
     Ending &ending = Endings()[verdict.test];
-    const std::string before = ending.how;
+    const Result before = ending.result;
 
-    ending.how = verdict.verdict == "passed" ? "passed"
-                 : SeesTodo(verdict.message) ? "todo"
-                                             : "failed";
+    ending.result = verdict.status == Status::Passed ? Result::Passed
+                    : SeesTodo(verdict.message)      ? Result::Todo
+                                                     : Result::Failed;
     ending.ms = verdict.ms;
     // Whoever cannot write it only waits longer the next time.
     std::ofstream file(Path());
     for (const auto &[test, last] : Endings())
-        file << test << " " << last.how << " " << last.ms << "\n";
-    return ending.how != before;
+        file << test << " " << kResultNames[static_cast<int>(last.result)]
+             << " " << last.ms << "\n";
+    return ending.result != before;
 }
 
 } // namespace judge

@@ -59,8 +59,10 @@ class Runner
     Verdict Run()
     {
         const auto start = Clock::now();
-        Verdict verdict{name_, "passed", "", "", seed_, 0, 0};
+        Verdict verdict;
 
+        verdict.test = name_;
+        verdict.seed = seed_;
         try {
             // The choices that a script has of this test are one case.
             const auto only = DrawnInScript(name_) != nullptr
@@ -78,37 +80,31 @@ class Runner
                 RunCase(*only, OfCase(*only), &verdict);
             for (Cases cases = CasesHere(); !only && !explored &&
                                             cases.Next() &&
-                                            verdict.verdict == "passed";)
+                                            verdict.status == Status::Passed;)
                 RunCase(cases.Number(), cases.TheChoices(), &verdict);
-            if (info_.explored > 0 && verdict.verdict == "passed")
+            if (info_.explored > 0 && verdict.status == Status::Passed)
                 RunTwice(only.value_or(0), &verdict);
         } catch (const InfraError &error) {
-            verdict.verdict = "infra-error";
-            verdict.kind = "infra";
-            verdict.message = std::string("The judge could not do its work: ") +
-                              error.what() + "\n";
+            verdict.SetInfraError(
+                error.fault, std::string("The judge could not do its work: ") +
+                                 error.what() + "\n");
         } catch (const NemesisError &error) {
-            verdict.verdict = "infra-error";
-            verdict.kind = "infra";
-            verdict.message = std::string("The script cannot be followed: ") +
-                              error.what() + "\n";
+            verdict.SetInfraError(
+                Fault::Kit, std::string("The script cannot be followed: ") +
+                                error.what() + "\n");
         } catch (const std::exception &error) {
-            // A broken rule counts even if its story cannot be told.
-            const bool failed = verdict.verdict == "failed";
+            const std::string reason = error.what() + std::string("\n");
 
-            if (!failed) {
-                verdict.verdict = "infra-error";
-                verdict.kind = "infra";
-            }
-            verdict.message +=
-                std::string(failed ? "  The run cannot be shown: "
-                                   : "The test itself went "
-                                     "wrong: ") +
-                error.what() + "\n";
+            // A violation still counts if its report cannot be generated.
+            if (verdict.status == Status::Failed)
+                verdict.message += "  The run cannot be shown: " + reason;
+            else
+                verdict.SetInfraError(Fault::Kit,
+                                      "The test itself went wrong: " + reason);
         }
         if (info_.hunt != nullptr)
             JudgeHunt(&verdict);
-        if (verdict.verdict == "passed")
+        if (verdict.status == Status::Passed)
             FailureFiles(name_).RemoveAll();
         return Timed(std::move(verdict), start);
     }
@@ -167,9 +163,8 @@ class Runner
     void JudgeHunt(Verdict *verdict) const
     {
         verdict->hunt = true;
-        if (verdict->verdict == "passed") {
-            verdict->verdict = "failed";
-            verdict->kind = "not found";
+        if (verdict->status == Status::Passed) {
+            verdict->status = Status::NotFound;
             verdict->message = report_.NothingFound(Runs());
         }
     }
@@ -184,7 +179,7 @@ class Runner
         verdict->measures = outcome.measures;
         verdict->remark = RemarkOnScript(outcome);
         if (outcome.violation) {
-            verdict->verdict = "failed";
+            verdict->status = Status::Failed;
             Explain(number, std::move(outcome), verdict);
         }
     }
@@ -256,7 +251,7 @@ class Runner
             return at < lines.size() ? lines[at] : "(nothing more)";
         };
         second.violation = Violation{
-            "nondeterminism",
+            ViolationKind::Nondeterminism,
             "with the same events, clocks and random numbers a node does the "
             "same",
             "case " + std::to_string(i) +
@@ -266,8 +261,8 @@ class Runner
                 line(before) + "\n  again: " + line(after) +
                 "\nLook for memory that is read before it is written, and for "
                 "an order or a hash made of addresses.\n"};
-        verdict->verdict = "failed";
-        verdict->kind = "nondeterminism";
+        verdict->status = Status::Failed;
+        verdict->kind = ViolationKind::Nondeterminism;
         verdict->message = report_.Text(i, 0, second);
     }
 
@@ -288,7 +283,7 @@ class Runner
                     false);
         if (!outcome.violation)
             return false;
-        verdict->verdict = "failed";
+        verdict->status = Status::Failed;
         verdict->remark = RemarkOnScript(outcome);
         simplified_ = found->simplified;
         Explain(found->number, std::move(outcome), verdict);
@@ -340,7 +335,7 @@ class Runner
     // Makes the failure small, sure and readable.
     void Explain(uint64_t number, Outcome first, Verdict *verdict)
     {
-        const std::string kind = first.violation->kind;
+        const ViolationKind kind = first.violation->kind;
         int simplified = simplified_;
 
         // Until there is a better text.
@@ -349,12 +344,12 @@ class Runner
         Outcome shown = std::move(first);
 
         trace_head_ = report_.TraceHead(number);
-        if (kind != "hang" && !info_.real)
+        if (kind != ViolationKind::Hang && !info_.real)
             shown = Confirmed(number, std::move(shown), &simplified);
         tracing_ = true;
         // Where a batch of calls got no answer, find out which call it was.
-        if (shown.violation->kind != "expectation" && !info_.real &&
-            !shown.session->Steps().empty() &&
+        if (shown.violation->kind != ViolationKind::Expectation &&
+            !info_.real && !shown.session->Steps().empty() &&
             shown.session->Steps().back().answer.empty() &&
             shown.session->LastBatch() > 1) {
             stepwise_ = true;
@@ -365,8 +360,8 @@ class Runner
         }
         verdict->kind = shown.violation->kind;
         verdict->message = report_.Text(number, simplified, shown);
-        if (shown.hit && verdict->kind == "expectation")
-            verdict->verdict = "found";
+        if (shown.hit && verdict->kind == ViolationKind::Expectation)
+            verdict->status = Status::Found;
     }
 
     // The failure as it happens in a host that saw nothing else, made simpler where
@@ -396,11 +391,13 @@ class Runner
     // The simplest choices found that fail in the same way.
     std::vector<uint64_t> Simplest(const Outcome &failure, int *simplified)
     {
-        const std::string &kind = failure.violation->kind;
+        const ViolationKind kind = failure.violation->kind;
         // Each attempt that ends a host costs a new process, and some kinds a wait.
-        const int attempts = kind == "expectation" ? 400
-                             : kind == "sanitizer" || kind == "crash" ||
-                                     kind == "leak" || kind == "exit"
+        const int attempts = kind == ViolationKind::Expectation ? 400
+                             : kind == ViolationKind::Sanitizer ||
+                                     kind == ViolationKind::Crash ||
+                                     kind == ViolationKind::Leak ||
+                                     kind == ViolationKind::Exit
                                  ? 24
                                  : 6;
         const auto began = Clock::now();
@@ -465,8 +462,8 @@ void RunGraded(const TrialInfo &info, TrialBody body)
 
     Record(verdict);
     // Record has printed the story, so GoogleTest need only know of the failure.
-    if (verdict.verdict != "passed" && verdict.verdict != "found")
-        ADD_FAILURE() << verdict.kind;
+    if (!verdict.Succeeded())
+        ADD_FAILURE() << verdict.KindText();
 }
 
 } // namespace judge

@@ -62,27 +62,40 @@ struct Worker {
 bool planning = false;
 std::vector<Planned> plan;
 
-// A line with the number of the test and its verdict.
+// Serializes a verdict as one line of JSON that starts with the test's index.
 std::string Packed(size_t at, const Verdict &v)
 {
-    nlohmann::json table = {at,     v.test, v.verdict, v.kind,   v.message,
-                            v.seed, v.ms,   v.events,  v.remark, v.hunt};
+    nlohmann::json fields = {
+        {"test", v.test},       {"status", v.status}, {"fault", v.fault},
+        {"message", v.message}, {"seed", v.seed},     {"ms", v.ms},
+        {"events", v.events},   {"remark", v.remark}, {"hunt", v.hunt}};
 
+    if (v.kind)
+        fields["kind"] = *v.kind;
     for (const Metric &m : v.measures)
-        table.push_back({m.name, m.unit, m.value, int(m.best)});
-    return table.dump(-1, ' ', false,
-                      nlohmann::json::error_handler_t::replace) +
+        fields["measures"].push_back({m.name, m.unit, m.value, m.best});
+    return nlohmann::json::array({at, fields})
+               .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
            "\n";
 }
 
-Verdict Unpacked(const nlohmann::json &table)
+Verdict Unpacked(const nlohmann::json &fields)
 {
-    Verdict v{table[1], table[2], table[3], table[4], table[5],
-              table[6], table[7], table[8], table[9]};
+    Verdict v;
 
-    for (size_t i = 10; i < table.size(); i++)
-        v.measures.push_back({table[i][0], table[i][1], table[i][2],
-                              Metric::Best(int(table[i][3]))});
+    v.test = fields.at("test");
+    v.status = fields.at("status");
+    v.fault = fields.at("fault");
+    v.message = fields.at("message");
+    v.seed = fields.at("seed");
+    v.ms = fields.at("ms");
+    v.events = fields.at("events");
+    v.remark = fields.at("remark");
+    v.hunt = fields.at("hunt");
+    if (fields.contains("kind"))
+        v.kind = fields.at("kind").get<ViolationKind>();
+    for (const auto &m : fields.value("measures", nlohmann::json::array()))
+        v.measures.push_back({m[0], m[1], m[2], m[3]});
     return v;
 }
 
@@ -177,7 +190,7 @@ class Printer
             Print(at);
             if (++told_ == urgent_ && next_ < plan.size() && !shortly_)
                 std::printf("%s  The others:\n",
-                            verdict.verdict == "passed" ? "\n" : "");
+                            verdict.status == Status::Passed ? "\n" : "");
         }
         if (told_ == urgent_)
             PrintOthers();
@@ -194,7 +207,7 @@ class Printer
   private:
     static bool IsFailure(const Verdict &verdict)
     {
-        return verdict.verdict != "passed" && !SeesTodo(verdict.message);
+        return verdict.status != Status::Passed && !SeesTodo(verdict.message);
     }
 
     void PrintOthers()
@@ -255,7 +268,7 @@ bool Hear(Worker *worker, Printer *printer)
         worker->at = table[0].get<size_t>();
         if (table.size() == 1)
             continue;
-        printer->Take(*worker->at, Unpacked(table));
+        printer->Take(*worker->at, Unpacked(table[1]));
         worker->at.reset();
     }
     return true;
@@ -269,11 +282,15 @@ int End(Worker *worker, Printer *printer)
     close(worker->verdicts);
     while (waitpid(worker->pid, &status, 0) < 0 && errno == EINTR)
         continue;
-    if (worker->at)
-        printer->Take(*worker->at,
-                      {plan[*worker->at].Name(), "infra-error", "infra",
-                       "The judge could not do its work: the process that ran "
-                       "this test ended.\n"});
+    if (worker->at) {
+        Verdict verdict;
+
+        verdict.test = plan[*worker->at].Name();
+        verdict.SetInfraError(
+            Fault::Kit, "The judge could not do its work: the process that ran "
+                        "this test ended.\n");
+        printer->Take(*worker->at, verdict);
+    }
     return status;
 }
 

@@ -248,7 +248,7 @@ void RealTest::Break(const std::string &rule, const std::string &text,
     if (missing)
         event["missing"] = *missing;
     Cluster().TraceEvent(event.dump());
-    throw Violation{"expectation", rule, text};
+    throw Violation{ViolationKind::Expectation, rule, text};
 }
 
 void RealTest::OnFailure(node_id node, const NodeFailure &failure)
@@ -257,8 +257,8 @@ void RealTest::OnFailure(node_id node, const NodeFailure &failure)
 
     Cluster().TraceEvent(nlohmann::ordered_json{
         {"e", "violation"},
-        {"rule",
-         violation.expected.empty() ? violation.kind : violation.expected},
+        {"rule", violation.expected.empty() ? KindName(violation.kind)
+                                            : violation.expected},
         {"text", Printable(violation.seen)},
         {"n", node}}.dump());
     failure.Throw();

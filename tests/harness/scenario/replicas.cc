@@ -166,7 +166,7 @@ void CheckCoordinator(Stage &stage, node_id node)
     if (program_is_dynamo(stage.SetupOf(node).program.c_str()) &&
         !StatusList(stage, node, "lab3-coordinator").empty())
         throw Violation{
-            "expectation", "",
+            ViolationKind::Expectation, "",
             "your coordinator.c does not support lab 4 yet: coordinator_rules "
             "returns NULL. Extend the file as surroundings.h describes, or "
             "remove "

@@ -342,9 +342,10 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
 
     if (const int code = host->Open(setup, 1000, 1, stored, &effects);
         code != DYN_OK)
-        throw Violation{
-            "expectation", "a node opens again with what it has stored",
-            "open gives " + CodeName(code) + WhyNotOpen(setup, code, effects)};
+        throw Violation{ViolationKind::Expectation,
+                        "a node opens again with what it has stored",
+                        "open gives " + CodeName(code) +
+                            WhyNotOpen(setup, code, effects)};
     for (const std::string &key : keys) {
         OwnedMessage ask;
         int decoded = DYN_OK;
@@ -386,7 +387,7 @@ int CodeOfOpen(const NodeSetup &setup, const Entries &stored)
     const int code = host->Open(setup, 1000, 1, stored, &effects);
 
     if (code == DYN_ETODO)
-        throw Violation{"expectation", "open is written",
+        throw Violation{ViolationKind::Expectation, "open is written",
                         "open gives " + CodeName(code) +
                             WhyNotOpen(setup, code, effects)};
     if (code == DYN_OK)

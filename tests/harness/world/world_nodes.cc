@@ -64,7 +64,7 @@ void World::State::Fail(const std::string &expected, const std::string &seen,
                         const std::vector<int> &ops)
 {
     Mark(expected, seen, ops, {});
-    throw Violation{"expectation", expected, seen};
+    throw Violation{ViolationKind::Expectation, expected, seen};
 }
 
 void World::State::Mark(const std::string &rule, const std::string &text,

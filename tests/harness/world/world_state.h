@@ -255,7 +255,7 @@ struct World::State {
             violation.seen = "in node " + std::to_string(nodes[node].id) +
                              ", at " + std::to_string(now / kMs) +
                              " ms: " + violation.seen;
-            Mark(violation.expected.empty() ? violation.kind
+            Mark(violation.expected.empty() ? KindName(violation.kind)
                                             : violation.expected,
                  violation.seen, {}, node);
             throw;

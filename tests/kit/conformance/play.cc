@@ -135,7 +135,7 @@ class Player
              !(problem = Divergence(stage_, keys)).empty();) {
             if (stage_.NowUs() > deadline_us)
                 throw Violation{
-                    "expectation",
+                    ViolationKind::Expectation,
                     "all hints to be delivered, and all replicas to agree",
                     problem};
             stage_.Advance(kSettleMs);
@@ -181,7 +181,7 @@ Transcript Play(const Script &script, const std::function<Stage &()> &create,
         finish();
     } catch (const Violation &violation) {
         transcript.broke =
-            at + ": " + violation.kind + ": " + violation.expected +
+            at + ": " + KindName(violation.kind) + ": " + violation.expected +
             (violation.expected.empty() ? "" : "; ") + violation.seen;
     } catch (const std::exception &error) {
         transcript.broke = at + ": " + error.what();

@@ -131,21 +131,22 @@ TEST(Tail, NeverCutsACharacterInTwo)
 
 TEST(DiagnoseEnd, NamesTheKind)
 {
-    EXPECT_EQ(DiagnoseEnd(Exited(0), "", "").kind, "exit");
-    EXPECT_EQ(DiagnoseEnd(Exited(3), "", "").kind, "exit");
-    EXPECT_EQ(DiagnoseEnd(SIGSEGV, "", "").kind, "crash");
-    EXPECT_EQ(DiagnoseEnd(SIGABRT, "", "").kind, "crash");
-    EXPECT_EQ(DiagnoseEnd(Exited(128 + SIGABRT), "", "").kind, "crash");
-    EXPECT_EQ(DiagnoseEnd(SIGSYS, "", "").kind, "forbidden");
+    EXPECT_EQ(DiagnoseEnd(Exited(0), "", "").kind, ViolationKind::Exit);
+    EXPECT_EQ(DiagnoseEnd(Exited(3), "", "").kind, ViolationKind::Exit);
+    EXPECT_EQ(DiagnoseEnd(SIGSEGV, "", "").kind, ViolationKind::Crash);
+    EXPECT_EQ(DiagnoseEnd(SIGABRT, "", "").kind, ViolationKind::Crash);
+    EXPECT_EQ(DiagnoseEnd(Exited(128 + SIGABRT), "", "").kind,
+              ViolationKind::Crash);
+    EXPECT_EQ(DiagnoseEnd(SIGSYS, "", "").kind, ViolationKind::Forbidden);
     EXPECT_EQ(
         DiagnoseEnd(Exited(98), "", "host: forbidden system call 41\n").kind,
-        "forbidden");
-    EXPECT_EQ(DiagnoseEnd(SIGKILL, "", "").kind, "hang");
+        ViolationKind::Forbidden);
+    EXPECT_EQ(DiagnoseEnd(SIGKILL, "", "").kind, ViolationKind::Hang);
     // The host says so when its channel is gone from under it.
     EXPECT_EQ(DiagnoseEnd(Exited(64), "",
                           "host: the channel does not take the answer\n")
                   .kind,
-              "channel");
+              ViolationKind::Channel);
 }
 
 TEST(DiagnoseEnd, ShowsWhatWasPrinted)

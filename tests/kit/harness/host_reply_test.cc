@@ -23,7 +23,7 @@ bool Refused(const std::function<void()> &read)
     try {
         read();
     } catch (const Violation &violation) {
-        EXPECT_EQ(violation.kind, "channel");
+        EXPECT_EQ(violation.kind, ViolationKind::Channel);
         EXPECT_NE(violation.seen.find("answer"), std::string::npos);
         return true;
     }

@@ -221,7 +221,7 @@ TEST(Cluster, ReportsAnUnexpectedNodeExit)
             return false;
         });
     } catch (const Violation &violation) {
-        EXPECT_EQ("crash", violation.kind);
+        EXPECT_EQ(ViolationKind::Crash, violation.kind);
         EXPECT_THAT(violation.seen, HasSubstr("node 2"));
         EXPECT_THAT(violation.seen, HasSubstr("signal 6"));
     }

@@ -112,9 +112,9 @@ TEST(Calm, KnowsNoFaults)
 
 // ---- Rules ----
 
-// What a world without faults says of one that does so. It is not traced: some
-// of these runs are long.
-Violation Broken(const std::string &script)
+// Runs `script` in a simulation without faults, and returns the violation, if
+// any. Tracing is off because some of these runs are long.
+std::optional<Violation> ViolationOf(const std::string &script)
 {
     Trial trial(nullptr, Choices(1));
 
@@ -123,7 +123,13 @@ Violation Broken(const std::string &script)
     } catch (const Violation &violation) {
         return violation;
     }
-    return {};
+    return std::nullopt;
+}
+
+// Like ViolationOf, but throws if the script violates no rule.
+Violation Broken(const std::string &script)
+{
+    return ViolationOf(script).value();
 }
 
 TEST(Rules, EveryOperationHasAnAnswer)
@@ -131,13 +137,13 @@ TEST(Rules, EveryOperationHasAnAnswer)
     // Else a node that hangs passes: what was never answered breaks no rule.
     const Violation broken = Broken("note nothing");
 
-    EXPECT_EQ(broken.kind, "expectation");
+    EXPECT_EQ(broken.kind, ViolationKind::Expectation);
     EXPECT_EQ(broken.expected, "every request is answered, at the latest when "
                                "the network is whole again");
     EXPECT_EQ(broken.seen, "put 0 of \"k\", asked of node 1, has no answer 60 "
                            "seconds after everything was healed, and nothing "
                            "is left that could happen");
-    EXPECT_EQ(Broken("timer 59999 {reply}").kind, ""); // late is not never
+    EXPECT_FALSE(ViolationOf("timer 59999 {reply}")); // late is not never
 }
 
 TEST(Rules, NodesDoNotFloodTheNetwork)
@@ -145,10 +151,10 @@ TEST(Rules, NodesDoNotFloodTheNetwork)
     // Else a node that answers each message by two takes the judge's memory.
     const Violation broken = Broken("times 60000 {send 2 {}}; reply");
 
-    EXPECT_EQ(broken.kind, "expectation");
+    EXPECT_EQ(broken.kind, ViolationKind::Expectation);
     EXPECT_EQ(broken.expected, "nodes do not flood the network");
     EXPECT_EQ(broken.seen, "50000 messages are on their way at one time");
-    EXPECT_EQ(Broken("times 50000 {send 2 {}}; reply").kind, "");
+    EXPECT_FALSE(ViolationOf("times 50000 {send 2 {}}; reply"));
 }
 
 TEST(Rules, MessagesGoToMembers)
@@ -172,7 +178,7 @@ TEST(Rules, ANodeSetsFewTimers)
     EXPECT_EQ(broken.expected, "a node has few timers at a time");
     EXPECT_EQ(broken.seen,
               "node 1 has set 10,000 timers that have not run yet");
-    EXPECT_EQ(Broken("times 10000 {timer 5 {}}; reply").kind, "");
+    EXPECT_FALSE(ViolationOf("times 10000 {timer 5 {}}; reply"));
 }
 
 TEST(Rules, RunsEnd)
@@ -262,8 +268,8 @@ TEST(Rules, PutsSucceedInTheEnd)
 TEST(Rules, AllMemoryIsFreedByClose)
 {
     // Else leaks go unseen. A crash is none: it takes the whole heap.
-    EXPECT_EQ(Broken("forget; reply").kind, "leak");
-    EXPECT_EQ(Broken("timer 99999 {}; reply").kind, "");
+    EXPECT_EQ(Broken("forget; reply").kind, ViolationKind::Leak);
+    EXPECT_FALSE(ViolationOf("timer 99999 {}; reply"));
     TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(1));
 
