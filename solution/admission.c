@@ -13,11 +13,11 @@
 
 struct admission {
     struct admission_config config;
-    uint64_t period; /* the latest that was looked at */
-    uint32_t slices; /* of that period */
-    uint32_t taken;  /* of these */
-    uint32_t none;   /* periods in a row, up to this one, without any */
-    struct histogram *ended[]; /* of the period i at i % (window + 1) */
+    uint64_t period;  /* the latest that was looked at */
+    uint32_t slices;  /* of that period */
+    uint32_t taken;   /* of these */
+    uint32_t starved; /* periods in a row, up to this one, without any */
+    struct histogram *latencies[]; /* of the period i at i % (window + 1) */
 };
 
 /* @starter
@@ -32,7 +32,7 @@ int admission_open(struct admission **admission,
                    const struct admission_config *config)
 {
     /* @solution */
-    struct admission *made;
+    struct admission *created;
 
     if (admission == NULL || config == NULL || config->begin_us > INT64_MAX ||
         config->period_us < 1 || config->period_us > ADMISSION_US_MAX ||
@@ -42,18 +42,18 @@ int admission_open(struct admission **admission,
         config->most > ADMISSION_SLICES_MAX ||
         config->patience > ADMISSION_PATIENCE_MAX)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made + ((size_t)config->window + 1) *
-                                        sizeof(struct histogram *));
-    if (made == NULL)
+    created = calloc(1, sizeof *created + ((size_t)config->window + 1) *
+                                              sizeof(struct histogram *));
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
-    made->slices = 1;
+    created->config = *config;
+    created->slices = 1;
     for (size_t i = 0; i <= config->window; i++)
-        if (histogram_open(&made->ended[i]) != DYN_OK) {
-            admission_close(made);
+        if (histogram_open(&created->latencies[i]) != DYN_OK) {
+            admission_close(created);
             return DYN_ENOMEM;
         }
-    *admission = made;
+    *admission = created;
     return DYN_OK;
     /* @starter
     (void)admission;
@@ -68,7 +68,7 @@ void admission_close(struct admission *admission)
     if (admission == NULL)
         return;
     for (size_t i = 0; i <= admission->config.window; i++)
-        histogram_close(admission->ended[i]);
+        histogram_close(admission->latencies[i]);
     free(admission);
     /* @starter
     (void)admission;
@@ -78,9 +78,10 @@ void admission_close(struct admission *admission)
 /* @solution */
 
 /* What has ended in a period that is looked back at, or in this one. */
-static struct histogram **ended_in(struct admission *admission, uint64_t period)
+static struct histogram **histogram_of(struct admission *admission,
+                                       uint64_t period)
 {
-    return &admission->ended[period % (admission->config.window + 1)];
+    return &admission->latencies[period % (admission->config.window + 1)];
 }
 
 /* Whether the foreground was too slow in the periods before the one that is next. */
@@ -93,7 +94,8 @@ static int is_slow(struct admission *admission, bool *slow)
     for (uint32_t i = 0;
          rv == DYN_OK && i < admission->config.window && i <= admission->period;
          i++)
-        rv = histogram_merge(all, *ended_in(admission, admission->period - i));
+        rv = histogram_merge(all,
+                             *histogram_of(admission, admission->period - i));
     *slow = false;
     if (rv == DYN_OK && histogram_count(all) > 0) {
         rv = histogram_percentile(all, admission->config.per_million, &us);
@@ -104,7 +106,7 @@ static int is_slow(struct admission *admission, bool *slow)
 }
 
 /* Goes on to the next period. */
-static int go_on(struct admission *admission)
+static int next_period(struct admission *admission)
 {
     struct histogram *empty, **oldest;
     bool slow;
@@ -116,7 +118,7 @@ static int go_on(struct admission *admission)
     if (rv != DYN_OK)
         return rv;
     admission->period++;
-    oldest = ended_in(admission, admission->period);
+    oldest = histogram_of(admission, admission->period);
     histogram_close(*oldest);
     *oldest = empty;
     admission->taken = 0;
@@ -124,23 +126,24 @@ static int go_on(struct admission *admission)
         admission->slices /= 2;
     else if (admission->slices < admission->config.most)
         admission->slices++;
-    if (admission->slices == 0 && admission->none >= admission->config.patience)
+    if (admission->slices == 0 &&
+        admission->starved >= admission->config.patience)
         admission->slices = 1;
-    admission->none = admission->slices == 0 ? admission->none + 1 : 0;
+    admission->starved = admission->slices == 0 ? admission->starved + 1 : 0;
     return DYN_OK;
 }
 
 static bool is_quiet(struct admission *admission)
 {
     for (size_t i = 0; i <= admission->config.window; i++)
-        if (histogram_count(admission->ended[i]) > 0)
+        if (histogram_count(admission->latencies[i]) > 0)
             return false;
     return true;
 }
 
 /* Makes the period of now the latest. When nothing has ended for long, all periods
  * that come are alike. */
-static int come_to(struct admission *admission, uint64_t now_us)
+static int advance_to(struct admission *admission, uint64_t now_us)
 {
     const struct admission_config *config = &admission->config;
     uint64_t period = (now_us - config->begin_us) / config->period_us;
@@ -153,7 +156,7 @@ static int come_to(struct admission *admission, uint64_t now_us)
             admission->taken = 0;
             break;
         }
-        rv = go_on(admission);
+        rv = next_period(admission);
         if (rv != DYN_OK)
             return rv;
     }
@@ -170,10 +173,10 @@ int admission_note(struct admission *admission, uint64_t now_us, uint64_t us)
 
     if (admission == NULL)
         return DYN_EINVAL;
-    rv = come_to(admission, now_us);
+    rv = advance_to(admission, now_us);
     if (rv != DYN_OK)
         return rv;
-    return histogram_record(*ended_in(admission, admission->period), us, 1);
+    return histogram_record(*histogram_of(admission, admission->period), us, 1);
     /* @starter
     (void)admission;
     (void)now_us;
@@ -189,7 +192,7 @@ int admission_take(struct admission *admission, uint64_t now_us)
 
     if (admission == NULL)
         return DYN_EINVAL;
-    rv = come_to(admission, now_us);
+    rv = advance_to(admission, now_us);
     if (rv != DYN_OK)
         return rv;
     if (admission->taken == admission->slices)
@@ -211,7 +214,7 @@ int admission_slices(struct admission *admission, uint64_t now_us,
 
     if (admission == NULL || slices == NULL)
         return DYN_EINVAL;
-    rv = come_to(admission, now_us);
+    rv = advance_to(admission, now_us);
     if (rv != DYN_OK)
         return rv;
     *slices = admission->slices;

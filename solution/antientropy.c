@@ -15,9 +15,9 @@
 #include <string.h>
 
 enum {
-    HASH = sizeof(struct digest),
+    HASH_SIZE = sizeof(struct digest),
     /* At each depth 16 subtrees more, of which one is taken at a time. */
-    LEFT_MAX = 16 * MERKLE_DEPTH_MAX,
+    STACK_MAX = 16 * MERKLE_DEPTH_MAX,
     KEYS_MAX = 2 * MERKLE_LEAF_MAX,
 };
 
@@ -28,17 +28,17 @@ struct range {
 
 /* What is asked of the peer, and what is still to be. */
 struct comparison {
-    bool on;
+    bool active;
     node_id peer;
     const struct range *range;
-    struct merkle_node left[LEFT_MAX]; /* the last is asked for next */
-    size_t left_count;
+    struct merkle_node stack[STACK_MAX]; /* the last is asked for next */
+    size_t stack_size;
     uint64_t number; /* of the operation that is open */
-    uint32_t again;
-    bool tree_open;
-    struct merkle_node asked;
-    struct slice open[KEYS_MAX]; /* keys, its own copies */
-    size_t open_count;
+    uint32_t retries;
+    bool tree_pending;
+    struct merkle_node subtree;
+    struct slice pending_keys[KEYS_MAX]; /* keys, its own copies */
+    size_t pending_count;
 };
 
 struct antientropy {
@@ -47,8 +47,8 @@ struct antientropy {
     uint8_t *name;         /* room for the name of a range */
     struct range **ranges; /* by ascending names */
     size_t range_count;
-    struct merkle *nothing; /* the tree of a range without keys */
-    struct comparison now;
+    struct merkle *empty_tree; /* the tree of a range without keys */
+    struct comparison current;
 };
 
 /* @starter
@@ -68,8 +68,8 @@ static size_t name_size(const struct antientropy *antientropy)
 }
 
 /* Whether the name of a range names that node: one of its owners. */
-static inline bool names(const struct antientropy *antientropy,
-                         const uint8_t *name, node_id node)
+static inline bool has_owner(const struct antientropy *antientropy,
+                             const uint8_t *name, node_id node)
 {
     for (size_t i = 0; i < name_size(antientropy); i += 4)
         if (bytes_read(name + i, 4) == node)
@@ -78,8 +78,8 @@ static inline bool names(const struct antientropy *antientropy,
 }
 
 /* Where the range of that name is, or would be. */
-static size_t place_of(const struct antientropy *antientropy,
-                       const uint8_t *name, bool *found)
+static size_t search_range(const struct antientropy *antientropy,
+                           const uint8_t *name, bool *found)
 {
     size_t low = 0, high = antientropy->range_count;
 
@@ -110,11 +110,11 @@ static inline int find_range(struct antientropy *antientropy,
                              const uint8_t *name, struct range **range)
 {
     bool found;
-    const size_t place = place_of(antientropy, name, &found);
-    struct range *made, **grown;
+    const size_t index = search_range(antientropy, name, &found);
+    struct range *created, **grown;
 
     if (found) {
-        *range = antientropy->ranges[place];
+        *range = antientropy->ranges[index];
         return DYN_OK;
     }
     grown = realloc(antientropy->ranges,
@@ -122,20 +122,20 @@ static inline int find_range(struct antientropy *antientropy,
     if (grown == NULL)
         return DYN_ENOMEM;
     antientropy->ranges = grown;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->name = malloc(name_size(antientropy));
-    if (made->name == NULL || merkle_open(&made->tree) != DYN_OK) {
-        free_range(made);
+    created->name = malloc(name_size(antientropy));
+    if (created->name == NULL || merkle_open(&created->tree) != DYN_OK) {
+        free_range(created);
         return DYN_ENOMEM;
     }
-    memcpy(made->name, name, name_size(antientropy));
-    memmove(grown + place + 1, grown + place,
-            (antientropy->range_count - place) * sizeof(struct range *));
-    grown[place] = made;
+    memcpy(created->name, name, name_size(antientropy));
+    memmove(grown + index + 1, grown + index,
+            (antientropy->range_count - index) * sizeof(struct range *));
+    grown[index] = created;
     antientropy->range_count++;
-    *range = made;
+    *range = created;
     return DYN_OK;
 }
 
@@ -146,28 +146,28 @@ int antientropy_open(struct antientropy **antientropy,
                      const struct antientropy_config *config, struct env *env)
 {
     /* @provided */
-    struct antientropy *made = calloc(1, sizeof *made);
+    struct antientropy *created = calloc(1, sizeof *created);
     struct slice key = {NULL, 0}, set;
     int rv;
 
-    if (made == NULL)
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
-    made->now.number = UINT64_C(1) << 63;
-    made->now.peer = UINT32_MAX; // the lowest comes first
-    made->owners = calloc(config->n, sizeof *made->owners);
-    made->name = calloc(config->n, 4);
-    rv = made->owners == NULL || made->name == NULL
+    created->config = *config;
+    created->current.number = UINT64_C(1) << 63;
+    created->current.peer = UINT32_MAX; // the lowest comes first
+    created->owners = calloc(config->n, sizeof *created->owners);
+    created->name = calloc(config->n, 4);
+    rv = created->owners == NULL || created->name == NULL
              ? DYN_ENOMEM
-             : merkle_open(&made->nothing);
+             : merkle_open(&created->empty_tree);
     while (rv == DYN_OK &&
            coordinator_next(config->store, env, key, &key, &set) == DYN_OK)
-        rv = antientropy_storing(made, key, set);
+        rv = antientropy_storing(created, key, set);
     if (rv != DYN_OK) {
-        antientropy_close(made);
+        antientropy_close(created);
         return rv;
     }
-    *antientropy = made;
+    *antientropy = created;
     return DYN_OK;
     /* @starter
     (void)antientropy;
@@ -180,10 +180,12 @@ int antientropy_open(struct antientropy **antientropy,
 /* @provided */
 
 /* Forgets which keys are open. */
-static void close_keys(struct comparison *now)
+static void clear_pending_keys(struct comparison *current)
 {
-    while (now->open_count > 0)
-        free((uint8_t *)(uintptr_t)now->open[--now->open_count].data);
+    while (current->pending_count > 0)
+        free((uint8_t *)(uintptr_t)current
+                 ->pending_keys[--current->pending_count]
+                 .data);
 }
 
 /* @starter
@@ -194,11 +196,11 @@ void antientropy_close(struct antientropy *antientropy)
     /* @provided */
     if (antientropy == NULL)
         return;
-    close_keys(&antientropy->now);
+    clear_pending_keys(&antientropy->current);
     for (size_t i = 0; i < antientropy->range_count; i++)
         free_range(antientropy->ranges[i]);
     free(antientropy->ranges);
-    merkle_close(antientropy->nothing);
+    merkle_close(antientropy->empty_tree);
     free(antientropy->owners);
     free(antientropy->name);
     free(antientropy);
@@ -210,8 +212,8 @@ void antientropy_close(struct antientropy *antientropy)
 /* @solution */
 
 /* Writes the name of a key's range. */
-static int name_of(struct antientropy *antientropy, struct slice key,
-                   uint8_t *name)
+static int range_name_of(struct antientropy *antientropy, struct slice key,
+                         uint8_t *name)
 {
     const size_t n = antientropy->config.n;
     node_id *const owners = antientropy->owners;
@@ -241,9 +243,10 @@ int antientropy_storing(struct antientropy *antientropy, struct slice key,
     /* @solution */
     uint8_t *const name = antientropy->name;
     struct range *range;
-    int rv = name_of(antientropy, key, name);
+    int rv = range_name_of(antientropy, key, name);
 
-    if (rv == DYN_OK && names(antientropy, name, antientropy->config.self)) {
+    if (rv == DYN_OK &&
+        has_owner(antientropy, name, antientropy->config.self)) {
         rv = find_range(antientropy, name, &range);
         if (rv == DYN_OK)
             rv = merkle_put(range->tree, key, set);
@@ -263,12 +266,12 @@ int antientropy_storing(struct antientropy *antientropy, struct slice key,
 
 /* A path as "tree?" and "tree" carry it, in room of MERKLE_DEPTH_MAX bytes. */
 static inline struct slice write_path(const struct merkle_node *node,
-                                      uint8_t *room)
+                                      uint8_t *buffer)
 {
     for (uint32_t i = 0; i < node->depth; i++)
-        room[i] = i % 2 == 0 ? node->path.byte[i / 2] >> 4
-                             : node->path.byte[i / 2] & 15;
-    return (struct slice){room, node->depth};
+        buffer[i] = i % 2 == 0 ? node->path.byte[i / 2] >> 4
+                               : node->path.byte[i / 2] & 15;
+    return (struct slice){buffer, node->depth};
 }
 
 /* The subtree of a path. False: it is none. */
@@ -286,72 +289,74 @@ static inline bool read_path(struct slice path, struct merkle_node *node)
     return true;
 }
 
-static inline bool same(struct slice a, struct slice b)
+static inline bool equal(struct slice a, struct slice b)
 {
     return a.size == b.size &&
            (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);
 }
 
-static inline void tell_asked(struct antientropy *antientropy, struct env *env,
-                              node_id node)
+static inline void note_request(struct antientropy *antientropy,
+                                struct env *env, node_id node)
 {
     (void)detector_asked(antientropy->config.detector, node, env_now_ms(env));
 }
 
 /* Keeps a copy of a key, which is open from now on. NULL: there is no memory for it. */
-static inline const uint8_t *copy_key(struct comparison *now, struct slice key)
+static inline const uint8_t *add_pending_key(struct comparison *current,
+                                             struct slice key)
 {
     uint8_t *const copy = malloc(key.size);
 
     if (copy == NULL)
         return NULL;
     memcpy(copy, key.data, key.size);
-    now->open[now->open_count++] = (struct slice){copy, key.size};
+    current->pending_keys[current->pending_count++] =
+        (struct slice){copy, key.size};
     return copy;
 }
 
 /* The key open[at] is open no longer. */
-static inline void close_key(struct comparison *now, size_t at)
+static inline void remove_pending_key(struct comparison *current, size_t at)
 {
-    free((uint8_t *)(uintptr_t)now->open[at].data);
-    now->open[at] = now->open[--now->open_count];
+    free((uint8_t *)(uintptr_t)current->pending_keys[at].data);
+    current->pending_keys[at] = current->pending_keys[--current->pending_count];
 }
 
 /* @solution */
 
 /* Asks what is open, for the first time or again. */
-static void ask(struct antientropy *antientropy, struct env *env)
+static void send_requests(struct antientropy *antientropy, struct env *env)
 {
-    struct comparison *const now = &antientropy->now;
+    struct comparison *const current = &antientropy->current;
     uint8_t path[MERKLE_DEPTH_MAX];
     struct digest hash;
 
-    if (now->tree_open &&
-        merkle_hash(now->range->tree, &now->asked, &hash) == DYN_OK) {
-        tell_asked(antientropy, env, now->peer);
-        env_send(env, now->peer,
+    if (current->tree_pending &&
+        merkle_hash(current->range->tree, &current->subtree, &hash) == DYN_OK) {
+        note_request(antientropy, env, current->peer);
+        env_send(env, current->peer,
                  &(struct message){
                      .kind = MESSAGE_ASK_TREE,
-                     .operation = now->number,
-                     .range = {now->range->name, name_size(antientropy)},
-                     .path = write_path(&now->asked, path),
-                     .hash = {hash.byte, HASH}});
+                     .operation = current->number,
+                     .range = {current->range->name, name_size(antientropy)},
+                     .path = write_path(&current->subtree, path),
+                     .hash = {hash.byte, HASH_SIZE}});
     }
-    for (size_t i = 0; i < now->open_count; i++) {
-        tell_asked(antientropy, env, now->peer);
-        env_send(env, now->peer,
+    for (size_t i = 0; i < current->pending_count; i++) {
+        note_request(antientropy, env, current->peer);
+        env_send(env, current->peer,
                  &(struct message){.kind = MESSAGE_ASK_VERSIONS,
-                                   .operation = now->number,
-                                   .key = now->open[i]});
+                                   .operation = current->number,
+                                   .key = current->pending_keys[i]});
     }
 }
 
 /* A question that is open from now on. */
-static void begin(struct antientropy *antientropy, struct env *env)
+static void begin_requests(struct antientropy *antientropy, struct env *env)
 {
-    antientropy->now.number++;
-    antientropy->now.again = 0;
-    ask(antientropy, env);
+    antientropy->current.number++;
+    antientropy->current.retries = 0;
+    send_requests(antientropy, env);
 }
 
 /* The first range after that one that is the peer's too; NULL for the first of all. */
@@ -363,35 +368,35 @@ static const struct range *next_range(const struct antientropy *antientropy,
 
         if ((after == NULL ||
              memcmp(range->name, after->name, name_size(antientropy)) > 0) &&
-            names(antientropy, range->name, antientropy->now.peer))
+            has_owner(antientropy, range->name, antientropy->current.peer))
             return range;
     }
     return NULL;
 }
 
 /* What comes next, when nothing is open. */
-static void go_on(struct antientropy *antientropy, struct env *env)
+static void advance(struct antientropy *antientropy, struct env *env)
 {
-    struct comparison *const now = &antientropy->now;
+    struct comparison *const current = &antientropy->current;
 
-    if (now->left_count == 0) {
-        now->range = next_range(antientropy, now->range);
-        now->on = now->range != NULL;
-        if (!now->on)
+    if (current->stack_size == 0) {
+        current->range = next_range(antientropy, current->range);
+        current->active = current->range != NULL;
+        if (!current->active)
             return;
-        now->left[now->left_count++] = (struct merkle_node){0};
+        current->stack[current->stack_size++] = (struct merkle_node){0};
     }
-    now->asked = now->left[--now->left_count];
-    now->tree_open = true;
-    begin(antientropy, env);
+    current->subtree = current->stack[--current->stack_size];
+    current->tree_pending = true;
+    begin_requests(antientropy, env);
 }
 
 /* Ends a comparison. */
-static void give_up(struct comparison *now)
+static void end_comparison(struct comparison *current)
 {
-    close_keys(now);
-    now->on = now->tree_open = false;
-    now->left_count = 0;
+    clear_pending_keys(current);
+    current->active = current->tree_pending = false;
+    current->stack_size = 0;
 }
 
 /* The next node to be compared with, in *peer. */
@@ -413,7 +418,7 @@ static bool next_peer(const struct antientropy *antientropy, struct env *env,
             if (!any || node < lowest)
                 lowest = node;
             any = true;
-            if (node <= antientropy->now.peer)
+            if (node <= antientropy->current.peer)
                 continue;
             if (!any_after || node < after)
                 after = node;
@@ -429,20 +434,20 @@ static bool next_peer(const struct antientropy *antientropy, struct env *env,
 void antientropy_look(struct antientropy *antientropy, struct env *env)
 {
     /* @solution */
-    struct comparison *const now = &antientropy->now;
+    struct comparison *const current = &antientropy->current;
 
-    if (now->on && now->again < ANTIENTROPY_AGAIN &&
-        !detector_suspects(antientropy->config.detector, now->peer,
+    if (current->active && current->retries < ANTIENTROPY_AGAIN &&
+        !detector_suspects(antientropy->config.detector, current->peer,
                            env_now_ms(env))) {
-        now->again++;
-        ask(antientropy, env);
+        current->retries++;
+        send_requests(antientropy, env);
         return;
     }
-    give_up(now);
-    if (!next_peer(antientropy, env, &now->peer))
+    end_comparison(current);
+    if (!next_peer(antientropy, env, &current->peer))
         return;
-    now->range = NULL;
-    go_on(antientropy, env);
+    current->range = NULL;
+    advance(antientropy, env);
     /* @starter
     (void)antientropy;
     (void)env;
@@ -460,51 +465,51 @@ static bool is_range_of(const struct antientropy *antientropy,
     for (size_t i = 4; i < range.size; i += 4)
         if (memcmp(range.data + i - 4, range.data + i, 4) >= 0)
             return false;
-    return names(antientropy, range.data, a) &&
-           names(antientropy, range.data, b);
+    return has_owner(antientropy, range.data, a) &&
+           has_owner(antientropy, range.data, b);
 }
 
 static void describe(struct antientropy *antientropy, struct env *env,
-                     node_id from, const struct message *asked)
+                     node_id from, const struct message *request)
 {
     struct message answer = {.kind = MESSAGE_TREE,
-                             .operation = asked->operation,
-                             .range = asked->range,
-                             .path = asked->path};
-    struct merkle *tree = antientropy->nothing;
-    uint8_t room[MERKLE_DESCRIPTION_MAX];
+                             .operation = request->operation,
+                             .range = request->range,
+                             .path = request->path};
+    struct merkle *tree = antientropy->empty_tree;
+    uint8_t buffer[MERKLE_DESCRIPTION_MAX];
     struct merkle_node node;
     struct digest hash;
     bool found;
 
-    if (!is_range_of(antientropy, asked->range, antientropy->config.self,
+    if (!is_range_of(antientropy, request->range, antientropy->config.self,
                      from) ||
-        !read_path(asked->path, &node))
+        !read_path(request->path, &node))
         return;
-    const size_t place = place_of(antientropy, asked->range.data, &found);
+    const size_t index = search_range(antientropy, request->range.data, &found);
     if (found)
-        tree = antientropy->ranges[place]->tree;
+        tree = antientropy->ranges[index]->tree;
     if (merkle_hash(tree, &node, &hash) != DYN_OK ||
-        merkle_describe(tree, &node, room, sizeof room, &answer.tree.size) !=
-            DYN_OK)
+        merkle_describe(tree, &node, buffer, sizeof buffer,
+                        &answer.tree.size) != DYN_OK)
         return;
-    answer.tree.data = room;
-    if (same(asked->hash, (struct slice){hash.byte, HASH}))
+    answer.tree.data = buffer;
+    if (equal(request->hash, (struct slice){hash.byte, HASH_SIZE}))
         answer.tree.size = 0;
     env_send(env, from, &answer);
 }
 
 /* Keeps a copy of a key that is not the same, if it is of the range. */
-static int open_key(struct antientropy *antientropy, struct slice key)
+static int request_key(struct antientropy *antientropy, struct slice key)
 {
-    struct comparison *const now = &antientropy->now;
+    struct comparison *const current = &antientropy->current;
     uint8_t *const name = antientropy->name;
     const uint8_t *copy;
-    int rv = name_of(antientropy, key, name);
+    int rv = range_name_of(antientropy, key, name);
 
     if (rv == DYN_OK &&
-        memcmp(name, now->range->name, name_size(antientropy)) == 0) {
-        copy = copy_key(now, key);
+        memcmp(name, current->range->name, name_size(antientropy)) == 0) {
+        copy = add_pending_key(current, key);
         rv = copy == NULL ? DYN_ENOMEM : DYN_OK;
     }
     return rv;
@@ -513,60 +518,62 @@ static int open_key(struct antientropy *antientropy, struct slice key)
 static void take_tree(struct antientropy *antientropy, struct env *env,
                       node_id from, const struct message *message)
 {
-    struct comparison *const now = &antientropy->now;
+    struct comparison *const current = &antientropy->current;
     struct merkle_difference difference = {0};
     struct merkle_node node;
     int rv = DYN_OK;
 
-    if (!now->on || !now->tree_open || from != now->peer ||
-        message->operation != now->number ||
-        !same(message->range,
-              (struct slice){now->range->name, name_size(antientropy)}) ||
+    if (!current->active || !current->tree_pending || from != current->peer ||
+        message->operation != current->number ||
+        !equal(message->range,
+               (struct slice){current->range->name, name_size(antientropy)}) ||
         !read_path(message->path, &node) ||
-        memcmp(&node, &now->asked, sizeof node) != 0)
+        memcmp(&node, &current->subtree, sizeof node) != 0)
         return;
     if (message->tree.size > 0)
-        rv = merkle_compare(now->range->tree, &node, message->tree.data,
+        rv = merkle_compare(current->range->tree, &node, message->tree.data,
                             message->tree.size, &difference);
     if (rv != DYN_OK)
         return; /* it is asked again */
-    now->tree_open = false;
+    current->tree_pending = false;
     for (size_t i = difference.node_count; i > 0; i--)
-        now->left[now->left_count++] = difference.nodes[i - 1];
+        current->stack[current->stack_size++] = difference.nodes[i - 1];
     /* Without memory for it, a key is overlooked this time. */
     for (size_t i = 0; i < difference.key_count; i++)
-        (void)open_key(antientropy, difference.keys[i]);
-    if (now->open_count > 0)
-        begin(antientropy, env);
+        (void)request_key(antientropy, difference.keys[i]);
+    if (current->pending_count > 0)
+        begin_requests(antientropy, env);
     else
-        go_on(antientropy, env);
+        advance(antientropy, env);
 }
 
 static void take_versions(struct antientropy *antientropy, struct env *env,
                           node_id from, const struct message *message)
 {
-    struct comparison *const now = &antientropy->now;
+    struct comparison *const current = &antientropy->current;
     struct slice held;
     size_t at = 0;
 
-    if (!now->on || from != now->peer || message->operation != now->number)
+    if (!current->active || from != current->peer ||
+        message->operation != current->number)
         return;
-    while (at < now->open_count && !same(now->open[at], message->key))
+    while (at < current->pending_count &&
+           !equal(current->pending_keys[at], message->key))
         at++;
-    if (at == now->open_count ||
+    if (at == current->pending_count ||
         coordinator_merge(antientropy->config.store, env, message->key,
                           message->versions, &held) != DYN_OK)
         return;
-    if (!same(held, message->versions))
+    if (!equal(held, message->versions))
         env_send(env, from,
                  &(struct message){.kind = MESSAGE_MERGE,
                                    .operation = message->operation,
                                    .key = message->key,
                                    .versions = held});
-    close_key(now, at);
-    now->again = 0;
-    if (now->open_count == 0)
-        go_on(antientropy, env);
+    remove_pending_key(current, at);
+    current->retries = 0;
+    if (current->pending_count == 0)
+        advance(antientropy, env);
 }
 
 /* @starter

@@ -15,26 +15,26 @@
 struct object {
     uint8_t *key, *value; /* blocks of their own */
     size_t key_size, value_size;
-    bool has_new, new_durable, new_plain; /* of what kinds there are any */
-    uint64_t new_first;                   /* the oldest's number */
-    bool plain_begun; /* the write under way has one that is not durable */
+    bool dirty, dirty_durable, dirty_plain; /* of what kinds there are any */
+    uint64_t first_dirty_put;               /* the oldest's number */
+    bool writing_plain; /* the write under way has one that is not durable */
     struct object *next;
 };
 
 /* A durable put that was not answered. */
-struct promise {
+struct waiter {
     uint64_t put;
     const struct object *object; /* while no write has begun with it */
-    bool begun, written;
-    struct promise *next;
+    bool started, written;
+    struct waiter *next;
 };
 
 struct buffer {
-    uint32_t most, count;
+    uint32_t capacity, count;
     uint64_t next; /* number of the next put */
     struct object *objects;
-    struct promise *promises; /* in the order of their numbers */
-    struct object *writing;   /* NULL: no write is under way */
+    struct waiter *waiters; /* in the order of their numbers */
+    struct object *writing; /* NULL: no write is under way */
     uint8_t *written_value; /* what it writes: also when there is a newer one */
 };
 
@@ -49,15 +49,15 @@ struct buffer {
 int buffer_open(struct buffer **buffer, uint32_t most)
 {
     /* @solution */
-    struct buffer *made;
+    struct buffer *created;
 
     if (buffer == NULL || most < 1 || most > BUFFER_OBJECTS_MAX)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->most = most;
-    *buffer = made;
+    created->capacity = most;
+    *buffer = created;
     return DYN_OK;
     /* @starter
     (void)buffer;
@@ -90,10 +90,9 @@ void buffer_close(struct buffer *buffer)
         next = buffer->objects->next;
         free_object(buffer->objects);
     }
-    for (struct promise *next; buffer->promises != NULL;
-         buffer->promises = next) {
-        next = buffer->promises->next;
-        free(buffer->promises);
+    for (struct waiter *next; buffer->waiters != NULL; buffer->waiters = next) {
+        next = buffer->waiters->next;
+        free(buffer->waiters);
     }
     free(buffer);
     /* @starter
@@ -105,7 +104,7 @@ void buffer_close(struct buffer *buffer)
 
 /* @solution */
 
-static bool is_wrong(struct slice slice)
+static bool is_invalid(struct slice slice)
 {
     return slice.data == NULL && slice.size > 0;
 }
@@ -132,43 +131,43 @@ static uint8_t *copy_of(struct slice slice)
 }
 
 /* An object without a value. */
-static struct object *make_object(struct slice key)
+static struct object *create_object(struct slice key)
 {
-    struct object *const made = calloc(1, sizeof *made);
+    struct object *const created = calloc(1, sizeof *created);
 
-    if (made == NULL)
+    if (created == NULL)
         return NULL;
-    made->key = copy_of(key);
-    made->key_size = key.size;
-    if (made->key == NULL) {
-        free(made);
+    created->key = copy_of(key);
+    created->key_size = key.size;
+    if (created->key == NULL) {
+        free(created);
         return NULL;
     }
-    return made;
+    return created;
 }
 
-static void promise_last(struct buffer *buffer, struct promise *promise)
+static void append_waiter(struct buffer *buffer, struct waiter *waiter)
 {
-    struct promise **at = &buffer->promises;
+    struct waiter **at = &buffer->waiters;
 
     while (*at != NULL)
         at = &(*at)->next;
-    *at = promise;
+    *at = waiter;
 }
 
 /* Makes a value the object's. What is being written stays as it is. */
-static void take_value(struct buffer *buffer, struct object *object,
-                       uint8_t *value, size_t size, bool durable)
+static void set_value(struct buffer *buffer, struct object *object,
+                      uint8_t *value, size_t size, bool durable)
 {
     if (buffer->writing != object || buffer->written_value != object->value)
         free(object->value);
     object->value = value;
     object->value_size = size;
-    if (!object->has_new)
-        object->new_first = buffer->next;
-    object->has_new = true;
-    object->new_durable = object->new_durable || durable;
-    object->new_plain = object->new_plain || !durable;
+    if (!object->dirty)
+        object->first_dirty_put = buffer->next;
+    object->dirty = true;
+    object->dirty_durable = object->dirty_durable || durable;
+    object->dirty_plain = object->dirty_plain || !durable;
 }
 
 /* @starter
@@ -178,37 +177,37 @@ int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
                bool durable, uint64_t *put)
 {
     /* @solution */
-    struct object *object, *made = NULL;
-    struct promise *promise = NULL;
+    struct object *object, *created = NULL;
+    struct waiter *waiter = NULL;
     uint8_t *copy;
 
-    if (buffer == NULL || put == NULL || is_wrong(key) || is_wrong(value))
+    if (buffer == NULL || put == NULL || is_invalid(key) || is_invalid(value))
         return DYN_EINVAL;
     object = find(buffer, key);
-    if (object == NULL && buffer->count == buffer->most)
+    if (object == NULL && buffer->count == buffer->capacity)
         return DYN_ERANGE;
     if (object == NULL)
-        object = made = make_object(key);
+        object = created = create_object(key);
     if (durable)
-        promise = calloc(1, sizeof *promise);
+        waiter = calloc(1, sizeof *waiter);
     copy = copy_of(value);
-    if (object == NULL || copy == NULL || (durable && promise == NULL)) {
+    if (object == NULL || copy == NULL || (durable && waiter == NULL)) {
         free(copy);
-        free(promise);
-        if (made != NULL)
-            free_object(made);
+        free(waiter);
+        if (created != NULL)
+            free_object(created);
         return DYN_ENOMEM;
     }
-    if (made != NULL) {
-        made->next = buffer->objects;
-        buffer->objects = made;
+    if (created != NULL) {
+        created->next = buffer->objects;
+        buffer->objects = created;
         buffer->count++;
     }
-    take_value(buffer, object, copy, value.size, durable);
+    set_value(buffer, object, copy, value.size, durable);
     if (durable) {
-        promise->put = buffer->next;
-        promise->object = object;
-        promise_last(buffer, promise);
+        waiter->put = buffer->next;
+        waiter->object = object;
+        append_waiter(buffer, waiter);
     }
     *put = buffer->next++;
     return DYN_OK;
@@ -228,7 +227,7 @@ int buffer_get(const struct buffer *buffer, struct slice key,
     /* @solution */
     const struct object *object;
 
-    if (buffer == NULL || value == NULL || is_wrong(key))
+    if (buffer == NULL || value == NULL || is_invalid(key))
         return DYN_EINVAL;
     object = find(buffer, key);
     if (object == NULL)
@@ -248,11 +247,11 @@ int buffer_get(const struct buffer *buffer, struct slice key,
 /* @solution */
 
 /* Whether one is to be written before the other. */
-static bool goes_before(const struct object *one, const struct object *other)
+static bool has_priority(const struct object *one, const struct object *other)
 {
-    if (one->new_durable != other->new_durable)
-        return one->new_durable;
-    return one->new_first < other->new_first;
+    if (one->dirty_durable != other->dirty_durable)
+        return one->dirty_durable;
+    return one->first_dirty_put < other->first_dirty_put;
 }
 
 /* @starter
@@ -269,17 +268,17 @@ int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value)
         return DYN_ENOENT;
     for (struct object *object = buffer->objects; object != NULL;
          object = object->next)
-        if (found == NULL || goes_before(object, found))
+        if (found == NULL || has_priority(object, found))
             found = object;
     if (found == NULL)
         return DYN_ENOENT;
-    found->plain_begun = found->new_plain;
-    found->has_new = found->new_durable = found->new_plain = false;
-    for (struct promise *promise = buffer->promises; promise != NULL;
-         promise = promise->next)
-        if (promise->object == found) {
-            promise->begun = true;
-            promise->object = NULL;
+    found->writing_plain = found->dirty_plain;
+    found->dirty = found->dirty_durable = found->dirty_plain = false;
+    for (struct waiter *waiter = buffer->waiters; waiter != NULL;
+         waiter = waiter->next)
+        if (waiter->object == found) {
+            waiter->started = true;
+            waiter->object = NULL;
         }
     buffer->writing = found;
     buffer->written_value = found->value;
@@ -320,14 +319,14 @@ int buffer_written(struct buffer *buffer)
     written = buffer->writing;
     if (written == NULL)
         return DYN_ENOENT;
-    for (struct promise *promise = buffer->promises; promise != NULL;
-         promise = promise->next)
-        promise->written = promise->begun;
-    written->plain_begun = false;
+    for (struct waiter *waiter = buffer->waiters; waiter != NULL;
+         waiter = waiter->next)
+        waiter->written = waiter->started;
+    written->writing_plain = false;
     if (buffer->written_value != written->value)
         free(buffer->written_value);
     buffer->writing = NULL;
-    if (!written->has_new)
+    if (!written->dirty)
         remove_object(buffer, written);
     return DYN_OK;
     /* @starter
@@ -339,18 +338,18 @@ int buffer_written(struct buffer *buffer)
 int buffer_answer(struct buffer *buffer, uint64_t *put)
 {
     /* @solution */
-    struct promise **at, *kept;
+    struct waiter **at, *ready;
 
     if (buffer == NULL || put == NULL)
         return DYN_EINVAL;
-    for (at = &buffer->promises; *at != NULL && !(*at)->written;)
+    for (at = &buffer->waiters; *at != NULL && !(*at)->written;)
         at = &(*at)->next;
-    kept = *at;
-    if (kept == NULL)
+    ready = *at;
+    if (ready == NULL)
         return DYN_ENOENT;
-    *at = kept->next;
-    *put = kept->put;
-    free(kept);
+    *at = ready->next;
+    *put = ready->put;
+    free(ready);
     return DYN_OK;
     /* @starter
     (void)buffer;
@@ -368,7 +367,7 @@ size_t buffer_at_risk(const struct buffer *buffer)
         return 0;
     for (const struct object *object = buffer->objects; object != NULL;
          object = object->next)
-        count += object->new_plain || object->plain_begun;
+        count += object->dirty_plain || object->writing_plain;
     return count;
     /* @starter
     (void)buffer;

@@ -48,15 +48,15 @@ static bool is_item(struct slice item)
 
 static int compare(const struct line *line, struct slice item)
 {
-    size_t shared = line->size < item.size ? line->size : item.size;
-    int order = memcmp(line->name, item.data, shared);
+    size_t common = line->size < item.size ? line->size : item.size;
+    int order = memcmp(line->name, item.data, common);
 
     return order != 0 ? order
                       : (line->size > item.size) - (line->size < item.size);
 }
 
 /* The index of the item, or where it belongs. */
-static size_t find(const struct cart *cart, struct slice item, bool *there)
+static size_t find(const struct cart *cart, struct slice item, bool *found)
 {
     size_t low = 0, high = cart->count;
 
@@ -68,7 +68,7 @@ static size_t find(const struct cart *cart, struct slice item, bool *there)
         else
             high = middle;
     }
-    *there = low < cart->count && compare(&cart->lines[low], item) == 0;
+    *found = low < cart->count && compare(&cart->lines[low], item) == 0;
     return low;
 }
 
@@ -112,14 +112,14 @@ static struct slice name_of(const struct line *line)
 int cart_open(struct cart **cart)
 {
     /* @solution */
-    struct cart *made;
+    struct cart *created;
 
     if (cart == NULL)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    *cart = made;
+    *cart = created;
     return DYN_OK;
     /* @starter
     (void)cart;
@@ -143,12 +143,12 @@ int cart_add(struct cart *cart, struct slice item, uint32_t count)
 {
     /* @solution */
     size_t at;
-    bool there;
+    bool found;
 
     if (cart == NULL || !is_item(item) || count == 0)
         return DYN_EINVAL;
-    at = find(cart, item, &there);
-    if (there) {
+    at = find(cart, item, &found);
+    if (found) {
         if (count > UINT32_MAX - cart->lines[at].count)
             return DYN_ERANGE;
         cart->lines[at].count += count;
@@ -171,12 +171,12 @@ int cart_remove(struct cart *cart, struct slice item)
     /* @solution */
     struct line *line;
     size_t at;
-    bool there;
+    bool found;
 
     if (cart == NULL || !is_item(item))
         return DYN_EINVAL;
-    at = find(cart, item, &there);
-    if (!there)
+    at = find(cart, item, &found);
+    if (!found)
         return DYN_ENOENT;
     line = &cart->lines[at];
     memmove(line, line + 1, (cart->count - at - 1) * sizeof *line);
@@ -225,21 +225,21 @@ int cart_merge(struct cart *into, const struct cart *from)
 {
     /* @solution */
     size_t missing = 0, at;
-    bool there;
+    bool found;
 
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
     for (size_t i = 0; i < from->count; i++) {
-        (void)find(into, name_of(&from->lines[i]), &there);
-        missing += !there;
+        (void)find(into, name_of(&from->lines[i]), &found);
+        missing += !found;
     }
     if (reserve(into, into->count + missing) != DYN_OK)
         return DYN_ENOMEM;
     for (size_t i = 0; i < from->count; i++) {
         const struct line *line = &from->lines[i];
 
-        at = find(into, name_of(line), &there);
-        if (!there)
+        at = find(into, name_of(line), &found);
+        if (!found)
             insert(into, at, name_of(line), line->count);
         else if (into->lines[at].count < line->count)
             into->lines[at].count = line->count;
@@ -255,25 +255,25 @@ int cart_merge(struct cart *into, const struct cart *from)
 int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
 {
     /* @solution */
-    struct cart *made, *one;
+    struct cart *created, *decoded;
     int rv;
 
     if (cart == NULL || (values == NULL && count > 0))
         return DYN_EINVAL;
-    rv = cart_open(&made);
+    rv = cart_open(&created);
     if (rv != DYN_OK)
         return rv;
     for (size_t i = 0; rv == DYN_OK && i < count; i++) {
-        rv = cart_decode(&one, values[i].data, values[i].size);
+        rv = cart_decode(&decoded, values[i].data, values[i].size);
         if (rv != DYN_OK)
             break;
-        rv = cart_merge(made, one);
-        cart_close(one);
+        rv = cart_merge(created, decoded);
+        cart_close(decoded);
     }
     if (rv == DYN_OK)
-        *cart = made;
+        *cart = created;
     else
-        cart_close(made);
+        cart_close(created);
     return rv;
     /* @starter
     (void)cart;
@@ -287,7 +287,7 @@ int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
 
 /* @solution */
 
-static size_t digits_of(uint32_t number)
+static size_t count_digits(uint32_t number)
 {
     size_t digits = 1;
 
@@ -299,7 +299,7 @@ static size_t digits_of(uint32_t number)
 }
 
 /* Takes "name=count" off the front of `rest`, and the space after it. */
-static int take_line(struct slice *rest, struct slice *item, uint32_t *count)
+static int parse_line(struct slice *rest, struct slice *item, uint32_t *count)
 {
     uint64_t number = 0;
     size_t at = 0, first;
@@ -337,7 +337,7 @@ int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
         return DYN_EINVAL;
     *length = cart->count > 0 ? cart->count - 1 : 0;
     for (size_t i = 0; i < cart->count; i++)
-        *length += cart->lines[i].size + 1 + digits_of(cart->lines[i].count);
+        *length += cart->lines[i].size + 1 + count_digits(cart->lines[i].count);
     if (*length > capacity)
         return DYN_ERANGE;
     if (bytes == NULL)
@@ -345,7 +345,7 @@ int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
     for (size_t i = 0; i < cart->count; i++) {
         const struct line *line = &cart->lines[i];
         uint32_t number = line->count;
-        size_t digits = digits_of(number);
+        size_t digits = count_digits(number);
 
         if (i > 0)
             *bytes++ = ' ';
@@ -372,27 +372,27 @@ int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length)
 {
     /* @solution */
     struct slice rest = {bytes, length}, item;
-    struct cart *made;
+    struct cart *created;
     uint32_t count;
     int rv;
 
     if (cart == NULL || (bytes == NULL && length > 0))
         return DYN_EINVAL;
-    rv = cart_open(&made);
+    rv = cart_open(&created);
     if (rv != DYN_OK)
         return rv;
     while (rv == DYN_OK && rest.size > 0) {
-        rv = take_line(&rest, &item, &count);
-        if (rv == DYN_OK && made->count > 0 &&
-            compare(&made->lines[made->count - 1], item) >= 0)
+        rv = parse_line(&rest, &item, &count);
+        if (rv == DYN_OK && created->count > 0 &&
+            compare(&created->lines[created->count - 1], item) >= 0)
             rv = DYN_ECORRUPT;
         if (rv == DYN_OK)
-            rv = cart_add(made, item, count);
+            rv = cart_add(created, item, count);
     }
     if (rv == DYN_OK)
-        *cart = made;
+        *cart = created;
     else
-        cart_close(made);
+        cart_close(created);
     return rv;
     /* @starter
     (void)cart;

@@ -12,7 +12,7 @@
 /* @provided C */
 
 /* Whether a member is missing, and whether a question was asked since. */
-enum presence { PRESENT, MISSING, MISSING_AND_ASKED };
+enum presence { PRESENT, MISSING, MISSING_AND_POLLED };
 
 /* A get under way. */
 struct get {
@@ -23,7 +23,7 @@ struct get {
     struct {
         node_id node;
         bool answered;
-    } asked[]; /* count */
+    } replicas[]; /* count */
 };
 
 /* The view that is known. */
@@ -41,8 +41,9 @@ struct client {
     uint64_t poll_us, wait_us;
     node_id *seeds;
     size_t seed_count;
-    bool asked, told; /* whether anybody was, and the last one has answered */
-    uint64_t asked_us;
+    bool polled,
+        replied; /* whether anybody was, and the last one has answered */
+    uint64_t polled_us;
     struct view *view; /* NULL: none is known */
     node_id *quick;    /* of each partition: who answered first, if known */
     bool *quick_known; /* likewise */
@@ -61,7 +62,7 @@ struct client {
 int client_open(struct client **client, const struct client_config *config)
 {
     /* @provided */
-    struct client *made;
+    struct client *created;
 
     if (client == NULL || config == NULL || config->seeds == NULL ||
         config->seed_count < 1 || config->seed_count > CLIENT_NODES_MAX ||
@@ -69,21 +70,21 @@ int client_open(struct client **client, const struct client_config *config)
         config->poll_us < 1 || config->poll_us > CLIENT_US_MAX ||
         config->wait_us < 1 || config->wait_us > config->poll_us)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->seeds = calloc(config->seed_count, sizeof *made->seeds);
-    if (made->seeds == NULL) {
-        free(made);
+    created->seeds = calloc(config->seed_count, sizeof *created->seeds);
+    if (created->seeds == NULL) {
+        free(created);
         return DYN_ENOMEM;
     }
-    memcpy(made->seeds, config->seeds,
-           config->seed_count * sizeof *made->seeds);
-    made->seed_count = config->seed_count;
-    made->r = config->r;
-    made->poll_us = config->poll_us;
-    made->wait_us = config->wait_us;
-    *client = made;
+    memcpy(created->seeds, config->seeds,
+           config->seed_count * sizeof *created->seeds);
+    created->seed_count = config->seed_count;
+    created->r = config->r;
+    created->poll_us = config->poll_us;
+    created->wait_us = config->wait_us;
+    *client = created;
     return DYN_OK;
     /* @starter
     (void)client;
@@ -116,24 +117,25 @@ static void *copy_of(const void *from, size_t size)
 /* A view of its own, of which nobody is missing; NULL: there is no memory. */
 static inline struct view *copy_view(const struct client_view *view)
 {
-    const size_t places = (size_t)view->partitions * view->n;
-    struct view *const made = calloc(1, sizeof *made);
+    const size_t entries = (size_t)view->partitions * view->n;
+    struct view *const created = calloc(1, sizeof *created);
 
-    if (made == NULL)
+    if (created == NULL)
         return NULL;
-    made->stamp = view->stamp;
-    made->count = view->count;
-    made->partitions = view->partitions;
-    made->n = view->n;
-    made->nodes = copy_of(view->nodes, view->count * sizeof *made->nodes);
-    made->presence = calloc(view->count, sizeof *made->presence);
-    made->replicas = copy_of(view->replicas, places * sizeof *made->replicas);
-    if (made->nodes == NULL || made->presence == NULL ||
-        made->replicas == NULL) {
-        free_view(made);
+    created->stamp = view->stamp;
+    created->count = view->count;
+    created->partitions = view->partitions;
+    created->n = view->n;
+    created->nodes = copy_of(view->nodes, view->count * sizeof *created->nodes);
+    created->presence = calloc(view->count, sizeof *created->presence);
+    created->replicas =
+        copy_of(view->replicas, entries * sizeof *created->replicas);
+    if (created->nodes == NULL || created->presence == NULL ||
+        created->replicas == NULL) {
+        free_view(created);
         return NULL;
     }
-    return made;
+    return created;
 }
 
 /* Room for who is quick, which outlives views. */
@@ -220,7 +222,7 @@ static bool is_present(const struct client *client, node_id node)
 }
 
 /* Whether a node is missing that was not when the last question was asked. */
-static bool is_suspect(const struct view *view)
+static bool has_newly_missing(const struct view *view)
 {
     for (size_t i = 0; view != NULL && i < view->count; i++)
         if (view->presence[i] == MISSING)
@@ -228,13 +230,15 @@ static bool is_suspect(const struct view *view)
     return false;
 }
 
-static uint64_t next_question(const struct client *client)
+static uint64_t next_poll_us(const struct client *client)
 {
-    if (!client->asked)
+    if (!client->polled)
         return 0;
-    if (!client->told)
-        return client->asked_us + client->wait_us;
-    return is_suspect(client->view) ? 0 : client->asked_us + client->poll_us;
+    if (!client->replied)
+        return client->polled_us + client->wait_us;
+    return has_newly_missing(client->view)
+               ? 0
+               : client->polled_us + client->poll_us;
 }
 
 /* Number `random` of the members that are not missing, if there are any. */
@@ -262,17 +266,17 @@ int client_ask(struct client *client, uint64_t now_us, uint64_t random,
 
     if (client == NULL || node == NULL)
         return DYN_EINVAL;
-    if (now_us < next_question(client))
+    if (now_us < next_poll_us(client))
         return DYN_ENOENT;
     view = client->view;
     *node = view == NULL ? client->seeds[random % client->seed_count]
                          : choose_member(view, random);
-    client->asked = true;
-    client->told = false;
-    client->asked_us = now_us;
+    client->polled = true;
+    client->replied = false;
+    client->polled_us = now_us;
     for (size_t i = 0; view != NULL && i < view->count; i++)
         if (view->presence[i] == MISSING)
-            view->presence[i] = MISSING_AND_ASKED;
+            view->presence[i] = MISSING_AND_POLLED;
     return DYN_OK;
     /* @starter
     (void)client;
@@ -288,7 +292,7 @@ int client_next(const struct client *client, uint64_t *at_us)
     /* @solution */
     if (client == NULL || at_us == NULL)
         return DYN_EINVAL;
-    *at_us = next_question(client);
+    *at_us = next_poll_us(client);
     return DYN_OK;
     /* @starter
     (void)client;
@@ -300,7 +304,7 @@ int client_next(const struct client *client, uint64_t *at_us)
 int client_learn(struct client *client, const struct client_view *view)
 {
     /* @solution */
-    struct view *made;
+    struct view *created;
 
     if (client == NULL || view == NULL || view->nodes == NULL ||
         view->replicas == NULL || view->count < client->r ||
@@ -310,15 +314,15 @@ int client_learn(struct client *client, const struct client_view *view)
         (client->view != NULL && client->view->partitions != view->partitions))
         return DYN_EINVAL;
     if (client->view == NULL || view->stamp > client->view->stamp) {
-        made = copy_view(view);
-        if (made == NULL || make_quick(client, view->partitions) != DYN_OK) {
-            free_view(made);
+        created = copy_view(view);
+        if (created == NULL || make_quick(client, view->partitions) != DYN_OK) {
+            free_view(created);
             return DYN_ENOMEM;
         }
         free_view(client->view);
-        client->view = made;
+        client->view = created;
     }
-    client->told = true;
+    client->replied = true;
     return DYN_OK;
     /* @starter
     (void)client;
@@ -355,7 +359,7 @@ int client_get(struct client *client, uint32_t partition, uint64_t *get,
 {
     /* @solution */
     const struct view *view;
-    struct get *made;
+    struct get *created;
 
     if (client == NULL || get == NULL || nodes == NULL || count == NULL)
         return DYN_EINVAL;
@@ -364,20 +368,21 @@ int client_get(struct client *client, uint32_t partition, uint64_t *get,
         return DYN_EUNAVAILABLE;
     if (partition >= view->partitions)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made + view->n * sizeof made->asked[0]);
-    if (made == NULL)
+    created =
+        calloc(1, sizeof *created + view->n * sizeof created->replicas[0]);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->number = client->next++;
-    made->partition = partition;
-    made->count = view->n;
+    created->number = client->next++;
+    created->partition = partition;
+    created->count = view->n;
     for (uint32_t i = 0; i < view->n; i++) {
         nodes[i] = view->replicas[(size_t)partition * view->n + i];
-        made->asked[i].node = nodes[i];
+        created->replicas[i].node = nodes[i];
     }
-    made->next = client->gets;
-    client->gets = made;
-    *get = made->number;
-    *count = made->count;
+    created->next = client->gets;
+    client->gets = created;
+    *get = created->number;
+    *count = created->count;
     return DYN_OK;
     /* @starter
     (void)client;
@@ -402,11 +407,11 @@ int client_answered(struct client *client, uint64_t get, node_id node,
     at = find(client, get);
     if (at == NULL)
         return DYN_ENOENT;
-    while (i < (*at)->count && (*at)->asked[i].node != node)
+    while (i < (*at)->count && (*at)->replicas[i].node != node)
         i++;
-    if (i == (*at)->count || (*at)->asked[i].answered)
+    if (i == (*at)->count || (*at)->replicas[i].answered)
         return DYN_ENOENT;
-    (*at)->asked[i].answered = true;
+    (*at)->replicas[i].answered = true;
     if ((*at)->answers++ == 0) {
         client->quick[(*at)->partition] = node;
         client->quick_known[(*at)->partition] = true;

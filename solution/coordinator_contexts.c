@@ -8,10 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { DIGEST = sizeof(struct digest) };
+enum { DIGEST_SIZE = sizeof(struct digest) };
 
 /* The digest of a clock's bytes as the context of a key. */
-static int seal(struct slice key, struct slice clock, struct digest *digest)
+static int context_digest(struct slice key, struct slice clock,
+                          struct digest *digest)
 {
     uint8_t *all = malloc(4 + key.size + clock.size);
 
@@ -35,17 +36,17 @@ int write_context(struct slice key, const struct vclock *clock,
     int rv;
 
     (void)vclock_encode(clock, NULL, 0, &size);
-    bytes = malloc(size + DIGEST);
+    bytes = malloc(size + DIGEST_SIZE);
     if (bytes == NULL)
         return DYN_ENOMEM;
     (void)vclock_encode(clock, bytes, size, &size);
-    rv = seal(key, (struct slice){bytes, size}, &digest);
+    rv = context_digest(key, (struct slice){bytes, size}, &digest);
     if (rv != DYN_OK) {
         free(bytes);
         return rv;
     }
-    memcpy(bytes + size, digest.byte, DIGEST);
-    *context = (struct slice){bytes, size + DIGEST};
+    memcpy(bytes + size, digest.byte, DIGEST_SIZE);
+    *context = (struct slice){bytes, size + DIGEST_SIZE};
     return DYN_OK;
 }
 
@@ -58,13 +59,13 @@ int read_context(struct slice key, struct slice context, struct vclock **clock)
 
     if (context.size == 0)
         return vclock_open(clock);
-    if (context.size < DIGEST)
+    if (context.size < DIGEST_SIZE)
         return DYN_ECORRUPT;
-    bytes.size -= DIGEST;
-    rv = seal(key, bytes, &digest);
+    bytes.size -= DIGEST_SIZE;
+    rv = context_digest(key, bytes, &digest);
     if (rv != DYN_OK)
         return rv;
-    if (memcmp(digest.byte, context.data + bytes.size, DIGEST) != 0)
+    if (memcmp(digest.byte, context.data + bytes.size, DIGEST_SIZE) != 0)
         return DYN_ECORRUPT;
     return vclock_decode(clock, bytes.data, bytes.size);
 }

@@ -28,8 +28,8 @@ static bool is_held_for_all(struct node *node,
 }
 
 /* Reports the owners for which no node holds the new version. */
-static void tell_missed(struct node *node, struct env *env,
-                        struct operation *operation)
+static void report_missed(struct node *node, struct env *env,
+                          struct operation *operation)
 {
     if (node->around.missed == NULL ||
         ring_preference_list(node->ring, ring_position(operation->key),
@@ -51,7 +51,7 @@ static void settle_put(struct node *node, struct env *env,
     }
     if (quorum_count(operation->quorum, true) == operation->count &&
         is_held_for_all(node, operation))
-        forget(node, env, operation);
+        remove_operation(node, env, operation);
 }
 
 /* @provided C */
@@ -73,7 +73,7 @@ void leave(struct node *node, struct env *env, struct operation *operation)
 {
     /* @solution lab4 */
     if (operation->kind == PUTTING)
-        tell_missed(node, env, operation);
+        report_missed(node, env, operation);
     /* @provided C */
-    forget(node, env, operation);
+    remove_operation(node, env, operation);
 }

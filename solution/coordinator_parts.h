@@ -48,7 +48,7 @@ struct operation {
     struct slice set; /* what was answered, merged, or what is to be stored */
     struct target coordinator; /* FORWARDING */
     uint64_t disk;             /* which of its disks the coordinator told */
-    timer_id retry, end;
+    timer_id retry_timer, end_timer;
 };
 
 /* ---- Puts that other nodes forward ---- */
@@ -95,7 +95,7 @@ struct slice text(const char *string);
 bool equal(struct slice a, struct slice b);
 int copy_slice(struct slice *copy, struct slice bytes);
 void free_slice(struct slice *bytes);
-struct slice place_of(struct slice key, uint8_t *room);
+struct slice store_key_of(struct slice key, uint8_t *buffer);
 struct slice load_own(struct env *env, struct slice key);
 int load_number(struct env *env, struct slice name, uint64_t *number);
 int save_number(struct env *env, struct slice name, uint64_t number);
@@ -116,8 +116,8 @@ int read_context(struct slice key, struct slice context, struct vclock **clock);
 
 void free_operation(struct operation *operation);
 struct operation **find_operation(struct node *node, uint64_t number);
-struct replica *find_replica(struct operation *operation, node_id name);
-node_id name_in_clocks(const struct node *node);
+struct replica *find_replica(struct operation *operation, node_id id);
+node_id actor_id(const struct node *node);
 int find_targets(struct node *node, struct env *env, struct slice key);
 int add_voter(struct operation *operation, struct target target);
 void vote(struct operation *operation, struct replica *replica);
@@ -126,7 +126,8 @@ void send_to(struct node *node, struct env *env, struct target to,
 int make_operation(struct node *node, struct env *env, enum operation_kind kind,
                    struct slice key, uint32_t needed,
                    struct operation **operation);
-void forget(struct node *node, struct env *env, struct operation *operation);
+void remove_operation(struct node *node, struct env *env,
+                      struct operation *operation);
 void answer(struct node *node, struct env *env, struct operation *operation,
             const struct reply *reply);
 void finish(struct node *node, struct env *env, struct operation *operation,
@@ -152,16 +153,16 @@ int begin_get(struct node *node, struct env *env, request_id request,
 
 bool is_replica(struct node *node, struct env *env, struct slice key,
                 node_id *owner);
-int begin_put(struct node *node, struct env *env, const struct operation *asked,
-              struct slice key, node_id owner, struct slice context,
-              struct slice value);
+int begin_put(struct node *node, struct env *env,
+              const struct operation *source, struct slice key, node_id owner,
+              struct slice context, struct slice value);
 void take_merged(struct node *node, struct env *env,
                  struct operation *operation, node_id from);
 
 /* ---- Puts that one node hands to another (coordinator_forwards.c) ---- */
 
-uint64_t told_disk(const struct node *node);
-struct origin *find_origin(struct node *node, struct env *env, node_id name);
+uint64_t disk_id(const struct node *node);
+struct origin *find_origin(struct node *node, struct env *env, node_id id);
 struct forward *find_forward(struct origin *origin, uint64_t number);
 void answer_origin(struct node *node, struct env *env,
                    struct operation *operation, int code);
@@ -169,8 +170,8 @@ void answer_forward(struct env *env, node_id origin, uint64_t number,
                     struct slice key, int code);
 void take_forward(struct node *node, struct env *env, node_id from,
                   const struct message *message);
-void make_forwarded(struct node *node, struct env *env, node_id from,
-                    const struct message *message, node_id owner);
+void coordinate_forwarded(struct node *node, struct env *env, node_id from,
+                          const struct message *message, node_id owner);
 int begin_seeking(struct node *node, struct env *env, request_id request,
                   const struct request *asked);
 void hand_over(struct node *node, struct env *env, struct operation *operation,

@@ -23,7 +23,7 @@ struct silent {
 struct detector {
     struct detector_config config;
     struct silent *silent; /* by node */
-    size_t count, room;
+    size_t count, capacity;
 };
 
 /* @starter
@@ -49,17 +49,17 @@ int detector_open(struct detector **detector,
                   const struct detector_config *config)
 {
     /* @solution */
-    struct detector *made;
+    struct detector *created;
 
     if (detector == NULL || config == NULL || !in_range(config->patience_ms) ||
         !in_range(config->probe_ms) || !in_range(config->probe_most_ms) ||
         config->probe_most_ms < config->probe_ms)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
-    *detector = made;
+    created->config = *config;
+    *detector = created;
     return DYN_OK;
     /* @starter
     (void)detector;
@@ -96,20 +96,21 @@ static size_t find(const struct detector *detector, node_id node, bool *found)
 /* Room for one more. */
 static int grow(struct detector *detector)
 {
-    const size_t room = 2 * detector->room + 8;
-    struct silent *more;
+    const size_t capacity = 2 * detector->capacity + 8;
+    struct silent *grown;
 
-    if (detector->count < detector->room)
+    if (detector->count < detector->capacity)
         return DYN_OK;
-    more = realloc(detector->silent, room * sizeof *more);
-    if (more == NULL)
+    grown = realloc(detector->silent, capacity * sizeof *grown);
+    if (grown == NULL)
         return DYN_ENOMEM;
-    detector->silent = more;
-    detector->room = room;
+    detector->silent = grown;
+    detector->capacity = capacity;
     return DYN_OK;
 }
 
-static uint64_t shorter(uint64_t pause_ms, const struct detector_config *config)
+static uint64_t cap_pause(uint64_t pause_ms,
+                          const struct detector_config *config)
 {
     return pause_ms < config->probe_most_ms ? pause_ms : config->probe_most_ms;
 }
@@ -141,7 +142,7 @@ int detector_asked(struct detector *detector, node_id node, uint64_t now_ms)
         .node = node,
         .asked_ms = now_ms,
         .probe_ms = now_ms + config->patience_ms + config->probe_ms,
-        .pause_ms = shorter(2 * (uint64_t)config->probe_ms, config),
+        .pause_ms = cap_pause(2 * (uint64_t)config->probe_ms, config),
     };
     return DYN_OK;
     /* @starter
@@ -202,20 +203,20 @@ int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
                  size_t capacity, size_t *count)
 {
     /* @solution */
-    size_t named = 0;
+    size_t due = 0;
 
     if (detector == NULL || nodes == NULL || count == NULL || capacity == 0)
         return DYN_EINVAL;
-    for (size_t i = 0; i < detector->count && named < capacity; i++) {
+    for (size_t i = 0; i < detector->count && due < capacity; i++) {
         struct silent *const silent = &detector->silent[i];
 
         if (silent->probe_ms > now_ms)
             continue;
-        nodes[named++] = silent->node;
+        nodes[due++] = silent->node;
         silent->probe_ms = now_ms + silent->pause_ms;
-        silent->pause_ms = shorter(2 * silent->pause_ms, &detector->config);
+        silent->pause_ms = cap_pause(2 * silent->pause_ms, &detector->config);
     }
-    *count = named;
+    *count = due;
     return DYN_OK;
     /* @starter
     (void)detector;

@@ -15,7 +15,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-struct held {
+struct sibling {
     struct dot dot;
     uint8_t *value;
     size_t size;
@@ -24,7 +24,7 @@ struct held {
 /* Versions in ascending order of their dots, as they are encoded. */
 struct dvv {
     struct vclock *clock;
-    struct held *versions; /* the first `count` of `capacity` */
+    struct sibling *versions; /* the first `count` of `capacity` */
     size_t count, capacity;
 };
 
@@ -52,7 +52,7 @@ static int compare_dots(struct dot a, struct dot b)
     return (a.counter > b.counter) - (a.counter < b.counter);
 }
 
-static const struct held *find_dot(const struct dvv *set, struct dot dot)
+static const struct sibling *find_dot(const struct dvv *set, struct dot dot)
 {
     for (size_t i = 0; i < set->count; i++)
         if (compare_dots(set->versions[i].dot, dot) == 0)
@@ -62,7 +62,7 @@ static const struct held *find_dot(const struct dvv *set, struct dot dot)
 
 static int reserve(struct dvv *set, size_t capacity)
 {
-    struct held *grown;
+    struct sibling *grown;
 
     if (capacity <= set->capacity)
         return DYN_OK;
@@ -77,7 +77,7 @@ static int reserve(struct dvv *set, size_t capacity)
 /* Adds a copy of a version where its dot belongs. */
 static int insert(struct dvv *set, struct dot dot, struct slice value)
 {
-    struct held version = {dot, NULL, value.size};
+    struct sibling version = {dot, NULL, value.size};
     size_t i = set->count;
     int rv = reserve(set, set->count + 1);
 
@@ -100,15 +100,15 @@ static int insert(struct dvv *set, struct dot dot, struct slice value)
 /* Adds copies of the versions of `from` that a clock does not cover, and of those
  * that `held` has too; held may be NULL. What is there already is passed over. */
 static int insert_surviving(struct dvv *into, const struct dvv *from,
-                            const struct vclock *clock, const struct dvv *held)
+                            const struct vclock *clock, const struct dvv *other)
 {
     int rv = DYN_OK;
 
     for (size_t i = 0; rv == DYN_OK && i < from->count; i++) {
-        const struct held *version = &from->versions[i];
+        const struct sibling *version = &from->versions[i];
 
         if (covers(clock, version->dot) &&
-            (held == NULL || find_dot(held, version->dot) == NULL))
+            (other == NULL || find_dot(other, version->dot) == NULL))
             continue;
         if (find_dot(into, version->dot) != NULL)
             continue;
@@ -119,13 +119,13 @@ static int insert_surviving(struct dvv *into, const struct dvv *from,
 }
 
 /* The set becomes what was made in its stead. */
-static void become(struct dvv *set, struct dvv *made)
+static void replace_set(struct dvv *set, struct dvv *replacement)
 {
     struct dvv old = *set;
 
-    *set = *made;
-    *made = old;
-    dvv_close(made);
+    *set = *replacement;
+    *replacement = old;
+    dvv_close(replacement);
 }
 
 /* @starter
@@ -134,20 +134,20 @@ static void become(struct dvv *set, struct dvv *made)
 int dvv_open(struct dvv **set)
 {
     /* @solution */
-    struct dvv *made;
+    struct dvv *created;
     int rv;
 
     if (set == NULL)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    rv = vclock_open(&made->clock);
+    rv = vclock_open(&created->clock);
     if (rv != DYN_OK) {
-        free(made);
+        free(created);
         return rv;
     }
-    *set = made;
+    *set = created;
     return DYN_OK;
     /* @starter
     (void)set;
@@ -174,7 +174,7 @@ int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
             uint64_t time_ms, struct slice value)
 {
     /* @solution */
-    struct dvv *made;
+    struct dvv *result;
     int rv;
 
     if (set == NULL || context == NULL ||
@@ -182,24 +182,25 @@ int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
         return DYN_EINVAL;
     if (value.size > VALUE_SIZE_MAX)
         return DYN_EINVAL;
-    rv = dvv_open(&made);
+    rv = dvv_open(&result);
     if (rv != DYN_OK)
         return rv;
     /* What the client has read goes, all else stays. */
-    rv = insert_surviving(made, set, context, NULL);
+    rv = insert_surviving(result, set, context, NULL);
     if (rv == DYN_OK)
-        rv = vclock_merge(made->clock, set->clock);
+        rv = vclock_merge(result->clock, set->clock);
     if (rv == DYN_OK)
-        rv = vclock_merge(made->clock, context);
+        rv = vclock_merge(result->clock, context);
     if (rv == DYN_OK)
-        rv = vclock_increment(made->clock, node, time_ms);
+        rv = vclock_increment(result->clock, node, time_ms);
     if (rv == DYN_OK)
-        rv = insert(made, (struct dot){node, vclock_counter(made->clock, node)},
+        rv = insert(result,
+                    (struct dot){node, vclock_counter(result->clock, node)},
                     value);
     if (rv == DYN_OK)
-        become(set, made);
+        replace_set(set, result);
     else
-        dvv_close(made);
+        dvv_close(result);
     return rv;
     /* @starter
     (void)set;
@@ -214,25 +215,25 @@ int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
 int dvv_merge(struct dvv *into, const struct dvv *from)
 {
     /* @solution */
-    struct dvv *made;
+    struct dvv *result;
     int rv;
 
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
-    rv = dvv_open(&made);
+    rv = dvv_open(&result);
     if (rv != DYN_OK)
         return rv;
-    rv = insert_surviving(made, into, from->clock, from);
+    rv = insert_surviving(result, into, from->clock, from);
     if (rv == DYN_OK)
-        rv = insert_surviving(made, from, into->clock, into);
+        rv = insert_surviving(result, from, into->clock, into);
     if (rv == DYN_OK)
-        rv = vclock_merge(made->clock, into->clock);
+        rv = vclock_merge(result->clock, into->clock);
     if (rv == DYN_OK)
-        rv = vclock_merge(made->clock, from->clock);
+        rv = vclock_merge(result->clock, from->clock);
     if (rv == DYN_OK)
-        become(into, made);
+        replace_set(into, result);
     else
-        dvv_close(made);
+        dvv_close(result);
     return rv;
     /* @starter
     (void)into;
@@ -289,54 +290,56 @@ int dvv_context(const struct dvv *set, struct vclock **context)
 
 /* @solution */
 
-enum { NUMBER = 4, VERSION_HEAD = 16 };
+enum { NUMBER_SIZE = 4, VERSION_HEADER_SIZE = 16 };
 
 /* Takes one version off the front of `rest`. */
-static int take_version(struct dvv *set, struct slice *rest)
+static int read_version(struct dvv *set, struct slice *rest)
 {
     struct dot dot;
     uint64_t size;
     int rv;
 
-    if (rest->size < VERSION_HEAD)
+    if (rest->size < VERSION_HEADER_SIZE)
         return DYN_ECORRUPT;
     dot.node = (node_id)bytes_read(rest->data, 4);
     dot.counter = bytes_read(rest->data + 4, 8);
-    size = bytes_read(rest->data + 12, NUMBER);
+    size = bytes_read(rest->data + 12, NUMBER_SIZE);
     if (dot.counter == 0 || !covers(set->clock, dot))
         return DYN_ECORRUPT;
     if (set->count > 0 &&
         compare_dots(set->versions[set->count - 1].dot, dot) >= 0)
         return DYN_ECORRUPT;
-    if (size > VALUE_SIZE_MAX || size > rest->size - VERSION_HEAD)
+    if (size > VALUE_SIZE_MAX || size > rest->size - VERSION_HEADER_SIZE)
         return DYN_ECORRUPT;
-    rv = insert(set, dot, (struct slice){rest->data + VERSION_HEAD, size});
-    rest->data += VERSION_HEAD + size;
-    rest->size -= VERSION_HEAD + size;
+    rv = insert(set, dot,
+                (struct slice){rest->data + VERSION_HEADER_SIZE, size});
+    rest->data += VERSION_HEADER_SIZE + size;
+    rest->size -= VERSION_HEADER_SIZE + size;
     return rv;
 }
 
 /* Decodes the clock and the versions after it into a set that is empty. */
-static int take_set(struct dvv *set, struct slice rest)
+static int read_set(struct dvv *set, struct slice rest)
 {
     uint64_t size, count;
     int rv;
 
-    if (rest.size < NUMBER)
+    if (rest.size < NUMBER_SIZE)
         return DYN_ECORRUPT;
-    size = bytes_read(rest.data, NUMBER);
-    if (rest.size - NUMBER < NUMBER || size > rest.size - 2 * NUMBER)
+    size = bytes_read(rest.data, NUMBER_SIZE);
+    if (rest.size - NUMBER_SIZE < NUMBER_SIZE ||
+        size > rest.size - 2 * NUMBER_SIZE)
         return DYN_ECORRUPT;
     vclock_close(set->clock);
     set->clock = NULL;
-    rv = vclock_decode(&set->clock, rest.data + NUMBER, size);
+    rv = vclock_decode(&set->clock, rest.data + NUMBER_SIZE, size);
     if (rv != DYN_OK)
         return rv;
-    count = bytes_read(rest.data + NUMBER + size, NUMBER);
-    rest.data += 2 * NUMBER + size;
-    rest.size -= 2 * NUMBER + size;
+    count = bytes_read(rest.data + NUMBER_SIZE + size, NUMBER_SIZE);
+    rest.data += 2 * NUMBER_SIZE + size;
+    rest.size -= 2 * NUMBER_SIZE + size;
     for (uint64_t i = 0; rv == DYN_OK && i < count; i++)
-        rv = take_version(set, &rest);
+        rv = read_version(set, &rest);
     if (rv == DYN_OK && rest.size > 0)
         return DYN_ECORRUPT;
     return rv;
@@ -354,24 +357,25 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
     if (set == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
     (void)vclock_encode(set->clock, NULL, 0, &clock_size);
-    *length = NUMBER + clock_size + NUMBER;
+    *length = NUMBER_SIZE + clock_size + NUMBER_SIZE;
     for (size_t i = 0; i < set->count; i++)
-        *length += VERSION_HEAD + set->versions[i].size;
+        *length += VERSION_HEADER_SIZE + set->versions[i].size;
     if (*length > capacity || bytes == NULL)
         return DYN_ERANGE;
-    bytes_write(bytes, NUMBER, clock_size);
-    (void)vclock_encode(set->clock, bytes + NUMBER, clock_size, &clock_size);
-    bytes += NUMBER + clock_size;
-    bytes_write(bytes, NUMBER, set->count);
-    bytes += NUMBER;
+    bytes_write(bytes, NUMBER_SIZE, clock_size);
+    (void)vclock_encode(set->clock, bytes + NUMBER_SIZE, clock_size,
+                        &clock_size);
+    bytes += NUMBER_SIZE + clock_size;
+    bytes_write(bytes, NUMBER_SIZE, set->count);
+    bytes += NUMBER_SIZE;
     for (size_t i = 0; i < set->count; i++) {
-        const struct held *version = &set->versions[i];
+        const struct sibling *version = &set->versions[i];
 
         bytes_write(bytes, 4, version->dot.node);
         bytes_write(bytes + 4, 8, version->dot.counter);
-        bytes_write(bytes + 12, NUMBER, version->size);
-        memcpy(bytes + VERSION_HEAD, version->value, version->size);
-        bytes += VERSION_HEAD + version->size;
+        bytes_write(bytes + 12, NUMBER_SIZE, version->size);
+        memcpy(bytes + VERSION_HEADER_SIZE, version->value, version->size);
+        bytes += VERSION_HEADER_SIZE + version->size;
     }
     return DYN_OK;
     /* @starter
@@ -386,20 +390,20 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
 int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length)
 {
     /* @solution */
-    struct dvv *made;
+    struct dvv *created;
     int rv;
 
     if (set == NULL || (bytes == NULL && length > 0))
         return DYN_EINVAL;
-    rv = dvv_open(&made);
+    rv = dvv_open(&created);
     if (rv != DYN_OK)
         return rv;
-    rv = take_set(made, (struct slice){bytes, length});
+    rv = read_set(created, (struct slice){bytes, length});
     if (rv != DYN_OK) {
-        dvv_close(made);
+        dvv_close(created);
         return rv;
     }
-    *set = made;
+    *set = created;
     return DYN_OK;
     /* @starter
     (void)set;
@@ -422,15 +426,15 @@ static int open_set(struct slice bytes, struct dvv **set)
 
 static int encode_set(const struct dvv *set, struct slice *bytes)
 {
-    uint8_t *room;
+    uint8_t *buffer;
     size_t size;
 
     (void)dvv_encode(set, NULL, 0, &size);
-    room = malloc(size > 0 ? size : 1);
-    if (room == NULL)
+    buffer = malloc(size > 0 ? size : 1);
+    if (buffer == NULL)
         return DYN_ENOMEM;
-    (void)dvv_encode(set, room, size, &size);
-    *bytes = (struct slice){room, size};
+    (void)dvv_encode(set, buffer, size, &size);
+    *bytes = (struct slice){buffer, size};
     return DYN_OK;
 }
 
@@ -497,7 +501,7 @@ static int read_versions(struct slice set, struct slice **values, size_t *count,
 {
     /* @solution */
     struct dvv *held;
-    struct slice *made;
+    struct slice *array;
     size_t size = 0;
     uint8_t *at;
     int rv = open_set(set, &held);
@@ -506,20 +510,20 @@ static int read_versions(struct slice set, struct slice **values, size_t *count,
         return rv;
     for (size_t i = 0; i < held->count; i++)
         size += held->versions[i].size;
-    made = malloc(held->count * sizeof *made + size + 1);
-    rv = made == NULL ? DYN_ENOMEM : dvv_context(held, context);
+    array = malloc(held->count * sizeof *array + size + 1);
+    rv = array == NULL ? DYN_ENOMEM : dvv_context(held, context);
     if (rv != DYN_OK) {
-        free(made);
+        free(array);
         dvv_close(held);
         return rv;
     }
-    at = (uint8_t *)(made + held->count);
+    at = (uint8_t *)(array + held->count);
     for (size_t i = 0; i < held->count; i++) {
         memcpy(at, held->versions[i].value, held->versions[i].size);
-        made[i] = (struct slice){at, held->versions[i].size};
+        array[i] = (struct slice){at, held->versions[i].size};
         at += held->versions[i].size;
     }
-    *values = made;
+    *values = array;
     *count = held->count;
     dvv_close(held);
     return DYN_OK;

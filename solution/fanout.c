@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-static bool are_calls(uint32_t calls)
+static bool is_call_count(uint32_t calls)
 {
     return calls >= 1 && calls <= FANOUT_CALLS_MAX;
 }
@@ -25,13 +25,13 @@ static bool is_share(uint32_t per_million)
 /* Of events that each happen with a probability of `one`, at least one of `times`
  * happens with: 1 - (1 - one)^times, without taking two numbers near 1 from each
  * other. */
-static double any_of(double one, uint32_t times)
+static double any_of(double p, uint32_t times)
 {
-    return -expm1(times * log1p(-one));
+    return -expm1(times * log1p(-p));
 }
 
 /* Whether a share that was rounded on the way is no more than so many millionths. */
-static bool is_no_more(double share, uint32_t per_million)
+static bool is_at_most(double share, uint32_t per_million)
 {
     return share <= per_million / 1e6 * (1 + 1e-14);
 }
@@ -43,7 +43,7 @@ int fanout_over(const struct histogram *call, uint32_t calls, uint64_t us,
                 double *share)
 {
     /* @solution */
-    if (call == NULL || share == NULL || !are_calls(calls))
+    if (call == NULL || share == NULL || !is_call_count(calls))
         return DYN_EINVAL;
     if (histogram_count(call) == 0)
         return DYN_ENOENT;
@@ -62,9 +62,9 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
 {
     /* @solution */
     size_t low = 0, high = HISTOGRAM_BUCKETS - 1;
-    uint64_t least_us = 0, most_us = 0, shortest_us, longest_us;
+    uint64_t min_us = 0, max_us = 0, shortest_us, longest_us;
 
-    if (call == NULL || us == NULL || !are_calls(calls) ||
+    if (call == NULL || us == NULL || !is_call_count(calls) ||
         !is_share(per_million))
         return DYN_EINVAL;
     if (histogram_count(call) == 0)
@@ -74,21 +74,21 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
         const size_t bucket = low + (high - low) / 2;
         double share = 0;
 
-        (void)histogram_bounds(bucket, &least_us, &most_us);
-        (void)fanout_over(call, calls, most_us, &share);
-        if (is_no_more(share, 1000000 - per_million))
+        (void)histogram_bounds(bucket, &min_us, &max_us);
+        (void)fanout_over(call, calls, max_us, &share);
+        if (is_at_most(share, 1000000 - per_million))
             high = bucket;
         else
             low = bucket + 1;
     }
-    (void)histogram_bounds(low, &least_us, &most_us);
+    (void)histogram_bounds(low, &min_us, &max_us);
     (void)histogram_percentile(call, 0, &shortest_us);
     (void)histogram_percentile(call, 1000000, &longest_us);
-    if (least_us < shortest_us)
-        least_us = shortest_us;
-    if (most_us > longest_us)
-        most_us = longest_us;
-    *us = least_us + (most_us - least_us) / 2;
+    if (min_us < shortest_us)
+        min_us = shortest_us;
+    if (max_us > longest_us)
+        max_us = longest_us;
+    *us = min_us + (max_us - min_us) / 2;
     return DYN_OK;
     /* @starter
     (void)call, (void)calls, (void)per_million, (void)us;
@@ -100,17 +100,17 @@ int fanout_budget(uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million)
 {
     /* @solution */
-    uint32_t most;
+    uint32_t budget;
 
-    if (calls_per_million == NULL || !are_calls(calls) ||
+    if (calls_per_million == NULL || !is_call_count(calls) ||
         !is_share(per_million))
         return DYN_EINVAL;
     /* One page is slow with a probability of any_of(one, calls), solved for one. */
-    most = (uint32_t)(1e6 * -expm1(log1p(-(per_million / 1e6)) / calls));
+    budget = (uint32_t)(1e6 * -expm1(log1p(-(per_million / 1e6)) / calls));
     /* What was rounded on the way may have fallen short of a whole number. */
-    if (is_no_more(any_of((most + 1) / 1e6, calls), per_million))
-        most++;
-    *calls_per_million = most;
+    if (is_at_most(any_of((budget + 1) / 1e6, calls), per_million))
+        budget++;
+    *calls_per_million = budget;
     return DYN_OK;
     /* @starter
     (void)calls, (void)per_million, (void)calls_per_million;

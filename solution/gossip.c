@@ -36,42 +36,43 @@ static int encode(const struct view *view, struct slice *encoded)
     return DYN_OK;
 }
 
-static void let_go(struct slice bytes)
+static void free_slice(struct slice bytes)
 {
     free((uint8_t *)(uintptr_t)bytes.data);
 }
 
-static bool same(struct slice a, struct slice b)
+static bool equal(struct slice a, struct slice b)
 {
     return a.size == b.size && memcmp(a.data, b.data, a.size) == 0;
 }
 
 /* A view of its own, closed by the caller. */
-static int copy(const struct view *view, struct view **copied)
+static int copy_view(const struct view *view, struct view **copied)
 {
-    struct view *made;
-    int rv = view_open(&made);
+    struct view *created;
+    int rv = view_open(&created);
 
     if (rv != DYN_OK)
         return rv;
-    rv = view_merge(made, view);
+    rv = view_merge(created, view);
     if (rv == DYN_OK)
-        *copied = made;
+        *copied = created;
     else
-        view_close(made);
+        view_close(created);
     return rv;
 }
 
 /* Stores a view, which then is the node's. Whatever happens, it is the caller's no
  * more. */
-static int take_over(struct gossip *gossip, struct env *env, struct view *view)
+static int install_view(struct gossip *gossip, struct env *env,
+                        struct view *view)
 {
     struct slice bytes = {NULL, 0};
     int rv = encode(view, &bytes);
 
     if (rv == DYN_OK)
         rv = env_put(env, (struct slice){&view_key, 1}, bytes);
-    let_go(bytes);
+    free_slice(bytes);
     if (rv != DYN_OK) {
         view_close(view);
         return rv;
@@ -82,29 +83,29 @@ static int take_over(struct gossip *gossip, struct env *env, struct view *view)
 }
 
 /* The same, if what was to be changed in it could be: rv is what came of that. */
-static int take_change(struct gossip *gossip, struct env *env,
-                       struct view *view, int rv)
+static int commit_change(struct gossip *gossip, struct env *env,
+                         struct view *view, int rv)
 {
     if (rv == DYN_OK)
-        return take_over(gossip, env, view);
+        return install_view(gossip, env, view);
     view_close(view);
     return rv;
 }
 
 /* The view of a store in which nothing was ever said. */
-static int begin(const struct gossip_config *config, struct view **view)
+static int initial_view(const struct gossip_config *config, struct view **view)
 {
-    struct view *made;
-    int rv = view_open(&made);
+    struct view *created;
+    int rv = view_open(&created);
 
     if (rv != DYN_OK)
         return rv;
     for (size_t i = 0; i < config->seed_count && rv == DYN_OK; i++)
-        rv = view_join(made, config->seeds[i], config->seeds[i], 1);
+        rv = view_join(created, config->seeds[i], config->seeds[i], 1);
     if (rv == DYN_OK)
-        *view = made;
+        *view = created;
     else
-        view_close(made);
+        view_close(created);
     return rv;
 }
 
@@ -119,21 +120,21 @@ int gossip_open(struct gossip **gossip, const struct gossip_config *config,
                 struct env *env)
 {
     /* @solution */
-    struct gossip *made = calloc(1, sizeof *made);
+    struct gossip *created = calloc(1, sizeof *created);
     struct slice stored;
     int rv;
 
-    if (made == NULL)
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
+    created->config = *config;
     if (env_get(env, (struct slice){&view_key, 1}, &stored) == DYN_OK)
-        rv = view_decode(&made->view, stored.data, stored.size);
+        rv = view_decode(&created->view, stored.data, stored.size);
     else
-        rv = begin(config, &made->view);
+        rv = initial_view(config, &created->view);
     if (rv == DYN_OK)
-        *gossip = made;
+        *gossip = created;
     else
-        free(made);
+        free(created);
     return rv;
     /* @starter
     (void)gossip;
@@ -172,12 +173,12 @@ int gossip_join(struct gossip *gossip, struct env *env, node_id node,
 {
     /* @solution */
     struct view *next;
-    const int rv = copy(gossip->view, &next);
+    const int rv = copy_view(gossip->view, &next);
 
     if (rv != DYN_OK)
         return rv;
-    return take_change(gossip, env, next,
-                       view_join(next, gossip->config.self, node, weight));
+    return commit_change(gossip, env, next,
+                         view_join(next, gossip->config.self, node, weight));
     /* @starter
     (void)gossip;
     (void)env;
@@ -191,12 +192,12 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node)
 {
     /* @solution */
     struct view *next;
-    const int rv = copy(gossip->view, &next);
+    const int rv = copy_view(gossip->view, &next);
 
     if (rv != DYN_OK)
         return rv;
-    return take_change(gossip, env, next,
-                       view_leave(next, gossip->config.self, node));
+    return commit_change(gossip, env, next,
+                         view_leave(next, gossip->config.self, node));
     /* @starter
     (void)gossip;
     (void)env;
@@ -210,14 +211,14 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node)
 /* @solution */
 
 /* Adds a node to those that there are, unless it is there or is this one. */
-static void add(const struct gossip *gossip, node_id *others, size_t *count,
-                node_id node)
+static void add_peer(const struct gossip *gossip, node_id *peers, size_t *count,
+                     node_id node)
 {
     for (size_t i = 0; i < *count; i++)
-        if (others[i] == node)
+        if (peers[i] == node)
             return;
     if (node != gossip->config.self)
-        others[(*count)++] = node;
+        peers[(*count)++] = node;
 }
 
 static void send_view(const struct gossip *gossip, struct env *env, node_id to)
@@ -227,7 +228,7 @@ static void send_view(const struct gossip *gossip, struct env *env, node_id to)
     if (encode(gossip->view, &bytes) != DYN_OK)
         return; /* as if it were lost */
     env_send(env, to, &(struct message){.kind = MESSAGE_VIEW, .view = bytes});
-    let_go(bytes);
+    free_slice(bytes);
 }
 
 /* @starter
@@ -240,7 +241,7 @@ void gossip_look(struct gossip *gossip, struct env *env)
     const size_t members = view_members(gossip->view, NULL, 0);
     node_id *const nodes =
         calloc(2 * members + config->seed_count, sizeof *nodes);
-    node_id *const others = nodes + members;
+    node_id *const peers = nodes + members;
     struct digest hash;
     size_t count = 0;
 
@@ -252,11 +253,11 @@ void gossip_look(struct gossip *gossip, struct env *env)
     (void)view_members(gossip->view, nodes, members);
     for (size_t i = 0; i < members; i++)
         if (nodes[i] != config->self)
-            others[count++] = nodes[i];
+            peers[count++] = nodes[i];
     for (size_t i = 0; i < config->seed_count; i++)
-        add(gossip, others, &count, config->seeds[i]);
+        add_peer(gossip, peers, &count, config->seeds[i]);
     if (count > 0)
-        env_send(env, others[env_random(env, count)],
+        env_send(env, peers[env_random(env, count)],
                  &(struct message){.kind = MESSAGE_ASK_VIEW,
                                    .hash = {hash.byte, sizeof hash}});
     free(nodes);
@@ -268,45 +269,45 @@ void gossip_look(struct gossip *gossip, struct env *env)
 
 /* @solution */
 
-static void answer(const struct gossip *gossip, struct env *env, node_id from,
-                   struct slice theirs)
+static void answer_view_request(const struct gossip *gossip, struct env *env,
+                                node_id from, struct slice theirs)
 {
     struct digest hash;
 
     if (view_hash(gossip->view, &hash) == DYN_OK &&
-        !same((struct slice){hash.byte, sizeof hash}, theirs))
+        !equal((struct slice){hash.byte, sizeof hash}, theirs))
         send_view(gossip, env, from);
 }
 
 /* Merges what came, and answers if it was not all. Whether the view has changed. */
-static bool merge(struct gossip *gossip, struct env *env, node_id from,
-                  struct slice theirs)
+static bool merge_view(struct gossip *gossip, struct env *env, node_id from,
+                       struct slice theirs)
 {
     struct slice before = {NULL, 0}, after = {NULL, 0};
-    struct view *told, *next = NULL;
+    struct view *received, *next = NULL;
     bool changed = false;
-    int rv = view_decode(&told, theirs.data, theirs.size);
+    int rv = view_decode(&received, theirs.data, theirs.size);
 
     if (rv != DYN_OK)
         return false;
-    rv = copy(gossip->view, &next);
+    rv = copy_view(gossip->view, &next);
     if (rv == DYN_OK)
-        rv = view_merge(next, told);
-    view_close(told);
+        rv = view_merge(next, received);
+    view_close(received);
     if (rv == DYN_OK)
         rv = encode(gossip->view, &before);
     if (rv == DYN_OK)
         rv = encode(next, &after);
-    if (rv == DYN_OK && !same(before, after)) {
-        rv = take_over(gossip, env, next);
+    if (rv == DYN_OK && !equal(before, after)) {
+        rv = install_view(gossip, env, next);
         next = NULL;
         changed = rv == DYN_OK;
     }
     view_close(next);
-    if (rv == DYN_OK && !same(after, theirs))
+    if (rv == DYN_OK && !equal(after, theirs))
         send_view(gossip, env, from);
-    let_go(before);
-    let_go(after);
+    free_slice(before);
+    free_slice(after);
     return changed;
 }
 
@@ -319,9 +320,9 @@ bool gossip_take(struct gossip *gossip, struct env *env, node_id from,
     /* @solution */
     *changed = false;
     if (message->kind == MESSAGE_ASK_VIEW)
-        answer(gossip, env, from, message->hash);
+        answer_view_request(gossip, env, from, message->hash);
     else if (message->kind == MESSAGE_VIEW)
-        *changed = merge(gossip, env, from, message->view);
+        *changed = merge_view(gossip, env, from, message->view);
     else
         return false;
     return true;

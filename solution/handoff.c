@@ -17,47 +17,49 @@
 
 struct handoff {
     struct handoff_config config;
-    uint32_t forgotten;          /* names */
+    uint32_t rotations;          /* names */
     uint8_t last[STORE_KEY_MAX]; /* the hint that was sent last */
     size_t last_size;            /* 0: none */
-    size_t on_their_way;         /* since the last look */
+    size_t in_flight;            /* since the last look */
 };
 
-enum { HEAD = 1 + 4 };
+enum { HEADER_SIZE = 1 + 4 };
 
 /* ---- Where hints are ---- */
 
 /* Writes a hint's place to room of HEAD + KEY_SIZE_MAX bytes. */
-static struct slice place_of(node_id owner, struct slice key, uint8_t *room)
+static struct slice store_key_of(node_id owner, struct slice key,
+                                 uint8_t *buffer)
 {
-    room[0] = HINT_PREFIX;
-    bytes_write(room + 1, 4, owner);
-    memcpy(room + HEAD, key.data, key.size);
-    return (struct slice){room, HEAD + key.size};
+    buffer[0] = HINT_PREFIX;
+    bytes_write(buffer + 1, 4, owner);
+    memcpy(buffer + HEADER_SIZE, key.data, key.size);
+    return (struct slice){buffer, HEADER_SIZE + key.size};
 }
 
 struct hint {
-    struct slice place, key, set; /* borrowed from the store */
+    struct slice store_key, key, set; /* borrowed from the store */
     node_id owner;
 };
 
 /* The first hint whose place is greater than `after`. */
 static bool next_hint(struct env *env, struct slice after, struct hint *hint)
 {
-    static const uint8_t before_all = HINT_PREFIX;
+    static const uint8_t prefix = HINT_PREFIX;
 
     if (after.size == 0)
-        after = (struct slice){&before_all, 1};
-    if (env_next(env, after, &hint->place, &hint->set) != DYN_OK ||
-        hint->place.data[0] != HINT_PREFIX || hint->place.size <= HEAD)
+        after = (struct slice){&prefix, 1};
+    if (env_next(env, after, &hint->store_key, &hint->set) != DYN_OK ||
+        hint->store_key.data[0] != HINT_PREFIX ||
+        hint->store_key.size <= HEADER_SIZE)
         return false;
-    hint->owner = (node_id)bytes_read(hint->place.data + 1, 4);
-    hint->key =
-        (struct slice){hint->place.data + HEAD, hint->place.size - HEAD};
+    hint->owner = (node_id)bytes_read(hint->store_key.data + 1, 4);
+    hint->key = (struct slice){hint->store_key.data + HEADER_SIZE,
+                               hint->store_key.size - HEADER_SIZE};
     return true;
 }
 
-static uint64_t number_of(struct slice set)
+static uint64_t hint_id(struct slice set)
 {
     const struct digest digest = md5(set);
 
@@ -81,24 +83,24 @@ int handoff_open(struct handoff **handoff, const struct handoff_config *config,
 {
     /* @solution */
     static const uint8_t name_key = NAME_KEY;
-    struct handoff *made;
+    struct handoff *created;
     struct slice stored;
 
     if (config->self >= HANDOFF_NODES || config->disk < 1 ||
         config->disk > HANDOFF_DISKS)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
+    created->config = *config;
     if (env_get(env, (struct slice){&name_key, 1}, &stored) == DYN_OK) {
         if (stored.size != 4) {
-            free(made);
+            free(created);
             return DYN_ECORRUPT;
         }
-        made->forgotten = (uint32_t)bytes_read(stored.data, 4);
+        created->rotations = (uint32_t)bytes_read(stored.data, 4);
     }
-    *handoff = made;
+    *handoff = created;
     return DYN_OK;
     /* @starter
     (void)handoff;
@@ -123,18 +125,18 @@ int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
                  struct slice key, struct slice set)
 {
     /* @solution */
-    uint8_t room[HEAD + KEY_SIZE_MAX];
-    const struct slice place = place_of(owner, key, room);
+    uint8_t buffer[HEADER_SIZE + KEY_SIZE_MAX];
+    const struct slice store_key = store_key_of(owner, key, buffer);
     struct slice held = {NULL, 0}, merged;
     int rv;
 
-    (void)env_get(env, place, &held);
+    (void)env_get(env, store_key, &held);
     rv = handoff->config.rules->merge(held, set, &merged);
     if (rv != DYN_OK)
         return rv;
     if (held.size != merged.size ||
         (held.size > 0 && memcmp(held.data, merged.data, held.size) != 0))
-        rv = env_put(env, place, merged);
+        rv = env_put(env, store_key, merged);
     free_set(merged);
     return rv;
     /* @starter
@@ -151,11 +153,11 @@ int handoff_held(struct handoff *handoff, struct env *env, struct slice key,
                  const node_id *owners, size_t count, struct slice *set)
 {
     /* @solution */
-    uint8_t room[HEAD + KEY_SIZE_MAX];
+    uint8_t buffer[HEADER_SIZE + KEY_SIZE_MAX];
     struct slice all = {NULL, 0}, hint, merged;
 
     for (size_t i = 0; i < count; i++) {
-        if (env_get(env, place_of(owners[i], key, room), &hint) != DYN_OK)
+        if (env_get(env, store_key_of(owners[i], key, buffer), &hint) != DYN_OK)
             continue;
         const int rv = handoff->config.rules->merge(all, hint, &merged);
         free_set(all);
@@ -195,14 +197,14 @@ bool handoff_any(struct env *env)
 static void send_hint(struct handoff *handoff, struct env *env,
                       const struct hint *hint)
 {
-    memcpy(handoff->last, hint->place.data, hint->place.size);
-    handoff->last_size = hint->place.size;
-    handoff->on_their_way++;
+    memcpy(handoff->last, hint->store_key.data, hint->store_key.size);
+    handoff->last_size = hint->store_key.size;
+    handoff->in_flight++;
     (void)detector_asked(handoff->config.detector, hint->owner,
                          env_now_ms(env));
     env_send(env, hint->owner,
              &(struct message){.kind = MESSAGE_MERGE,
-                               .operation = number_of(hint->set),
+                               .operation = hint_id(hint->set),
                                .key = hint->key,
                                .versions = hint->set});
 }
@@ -212,7 +214,7 @@ static void send_hint(struct handoff *handoff, struct env *env,
 static bool next_to_send(struct handoff *handoff, struct env *env,
                          struct slice after, struct hint *hint)
 {
-    uint8_t room[HEAD];
+    uint8_t buffer[HEADER_SIZE];
 
     while (next_hint(env, after, hint)) {
         if (!detector_suspects(handoff->config.detector, hint->owner,
@@ -220,20 +222,20 @@ static bool next_to_send(struct handoff *handoff, struct env *env,
             return true;
         if (hint->owner == UINT32_MAX)
             return false;
-        room[0] = HINT_PREFIX;
-        bytes_write(room + 1, 4, hint->owner + 1);
-        after = (struct slice){room, HEAD};
+        buffer[0] = HINT_PREFIX;
+        bytes_write(buffer + 1, 4, hint->owner + 1);
+        after = (struct slice){buffer, HEADER_SIZE};
     }
     return false;
 }
 
 /* Sends what comes next, until enough is on its way. Each hint once at most, as the
  * first one says, which is the place where this began. */
-static void go_on(struct handoff *handoff, struct env *env)
+static void send_hints(struct handoff *handoff, struct env *env)
 {
     struct hint hint;
 
-    while (handoff->on_their_way < HANDOFF_MOST &&
+    while (handoff->in_flight < HANDOFF_MOST &&
            next_to_send(handoff, env,
                         (struct slice){handoff->last, handoff->last_size},
                         &hint))
@@ -246,13 +248,13 @@ static void go_on(struct handoff *handoff, struct env *env)
 void handoff_look(struct handoff *handoff, struct env *env)
 {
     /* @solution */
-    handoff->on_their_way = 0;
-    go_on(handoff, env);
+    handoff->in_flight = 0;
+    send_hints(handoff, env);
     /* From the beginning again, if that was the end; but what has been sent already
      * is not sent twice. */
-    if (handoff->on_their_way == 0) {
+    if (handoff->in_flight == 0) {
         handoff->last_size = 0;
-        go_on(handoff, env);
+        send_hints(handoff, env);
     }
     /* @starter
     (void)handoff;
@@ -264,30 +266,30 @@ void handoff_look(struct handoff *handoff, struct env *env)
 
 /* Before what this node has counted in is dropped, it takes another name. False: it
  * has none left. */
-static bool forget_name(struct handoff *handoff, struct env *env,
-                        struct slice set)
+static bool rotate_clock_id(struct handoff *handoff, struct env *env,
+                            struct slice set)
 {
     static const uint8_t name_key = NAME_KEY;
     uint8_t number[4];
     struct vclock *clock;
     struct slice *values;
     size_t count;
-    uint64_t counted;
+    uint64_t counter;
 
     if (handoff->config.rules->read(set, &values, &count, &clock) != DYN_OK)
         return false;
-    counted = vclock_counter(clock, handoff_name(handoff));
+    counter = vclock_counter(clock, handoff_name(handoff));
     vclock_close(clock);
     free(values);
-    if (counted == 0)
+    if (counter == 0)
         return true;
-    if (handoff->forgotten + 1 == HANDOFF_NAMES)
+    if (handoff->rotations + 1 == HANDOFF_NAMES)
         return false;
-    bytes_write(number, 4, handoff->forgotten + 1);
+    bytes_write(number, 4, handoff->rotations + 1);
     if (env_put(env, (struct slice){&name_key, 1}, (struct slice){number, 4}) !=
         DYN_OK)
         return false;
-    handoff->forgotten++;
+    handoff->rotations++;
     return true;
 }
 
@@ -298,20 +300,20 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
                   const struct message *message)
 {
     /* @solution */
-    uint8_t room[HEAD + KEY_SIZE_MAX];
-    struct slice place, set;
+    uint8_t buffer[HEADER_SIZE + KEY_SIZE_MAX];
+    struct slice store_key, set;
 
     if (message->kind != MESSAGE_MERGED || message->operation >> 63 == 0)
         return false;
-    place = place_of(from, message->key, room);
-    if (env_get(env, place, &set) != DYN_OK ||
-        number_of(set) != message->operation)
+    store_key = store_key_of(from, message->key, buffer);
+    if (env_get(env, store_key, &set) != DYN_OK ||
+        hint_id(set) != message->operation)
         return true; /* it was dropped before, or more has come since */
-    if (forget_name(handoff, env, set))
-        (void)env_delete(env, place);
-    if (handoff->on_their_way > 0)
-        handoff->on_their_way--;
-    go_on(handoff, env);
+    if (rotate_clock_id(handoff, env, set))
+        (void)env_delete(env, store_key);
+    if (handoff->in_flight > 0)
+        handoff->in_flight--;
+    send_hints(handoff, env);
     return true;
     /* @starter
     (void)handoff;
@@ -327,7 +329,7 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
 node_id handoff_name(const struct handoff *handoff)
 {
     /* @solution */
-    return (handoff->config.disk - 1) << 24 | handoff->forgotten << 10 |
+    return (handoff->config.disk - 1) << 24 | handoff->rotations << 10 |
            handoff->config.self;
     /* @starter
     (void)handoff;

@@ -11,21 +11,21 @@
 
 /* @solution D */
 
-enum { SECOND_COSTS = 1000 }; /* of the credit */
+enum { SECOND_REQUEST_COST = 1000 }; /* of the credit */
 
 /* @provided */
 
 /* A replica that a read asks, or may ask. */
-struct asked {
+struct attempt {
     uint32_t replica;
-    bool asked, answered;
+    bool sent, answered;
 };
 
 /* A read under way. */
 struct read {
-    uint64_t number, begun_us;
+    uint64_t number, start_us;
     uint64_t due_us; /* when the second may be asked */
-    struct asked first, second;
+    struct attempt first, second;
     bool has_second;
     bool answered; /* by anybody */
     struct read *next;
@@ -36,7 +36,7 @@ struct hedge {
     uint64_t next; /* number of the next read */
     uint32_t credit;
     struct read *reads; /* under way, the latest first */
-    bool known;
+    bool has_coordinator;
     uint32_t coordinator; /* if known */
     struct histogram *latency, *first;
 };
@@ -52,24 +52,24 @@ struct hedge {
 int hedge_open(struct hedge **hedge, const struct hedge_config *config)
 {
     /* @provided */
-    struct hedge *made;
+    struct hedge *created;
     int rv;
 
     if (hedge == NULL || config == NULL || config->per_million > 1000000 ||
         config->first_us > HEDGE_US_MAX || config->budget > 1000)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
-    rv = histogram_open(&made->latency);
+    created->config = *config;
+    rv = histogram_open(&created->latency);
     if (rv == DYN_OK)
-        rv = histogram_open(&made->first);
+        rv = histogram_open(&created->first);
     if (rv != DYN_OK) {
-        hedge_close(made);
+        hedge_close(created);
         return rv;
     }
-    *hedge = made;
+    *hedge = created;
     return DYN_OK;
     /* @starter
     (void)hedge;
@@ -131,14 +131,14 @@ static int delay_of(const struct hedge *hedge, uint64_t *us)
 
 /* Of the reads that may ask their second replica, now or later, the one whose delay
  * is over first; NULL if there is none, or no credit for it. */
-static struct read *next_second(const struct hedge *hedge)
+static struct read *next_to_hedge(const struct hedge *hedge)
 {
     struct read *found = NULL;
 
-    if (hedge->credit < SECOND_COSTS)
+    if (hedge->credit < SECOND_REQUEST_COST)
         return NULL;
     for (struct read *read = hedge->reads; read != NULL; read = read->next)
-        if (read->has_second && !read->second.asked && !read->answered &&
+        if (read->has_second && !read->second.sent && !read->answered &&
             (found == NULL || read->due_us <= found->due_us))
             found = read; /* of equal ones the last here began first */
     return found;
@@ -151,7 +151,7 @@ int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
                 size_t count, uint64_t *read)
 {
     /* @solution */
-    struct read *made;
+    struct read *created;
     uint64_t delay_us;
     int rv;
 
@@ -161,22 +161,22 @@ int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
     rv = delay_of(hedge, &delay_us);
     if (rv != DYN_OK)
         return rv;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->number = hedge->next++;
-    made->begun_us = now_us;
-    made->due_us = now_us + delay_us;
-    made->first = (struct asked){.replica = replicas[0], .asked = true};
-    made->has_second = count > 1;
-    if (made->has_second)
-        made->second.replica = replicas[1];
-    made->next = hedge->reads;
-    hedge->reads = made;
+    created->number = hedge->next++;
+    created->start_us = now_us;
+    created->due_us = now_us + delay_us;
+    created->first = (struct attempt){.replica = replicas[0], .sent = true};
+    created->has_second = count > 1;
+    if (created->has_second)
+        created->second.replica = replicas[1];
+    created->next = hedge->reads;
+    hedge->reads = created;
     hedge->credit += hedge->config.budget;
     if (hedge->credit > HEDGE_CREDIT)
         hedge->credit = HEDGE_CREDIT;
-    *read = made->number;
+    *read = created->number;
     return DYN_OK;
     /* @starter
     (void)hedge;
@@ -196,11 +196,11 @@ int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
 
     if (hedge == NULL || read == NULL || replica == NULL)
         return DYN_EINVAL;
-    due = next_second(hedge);
+    due = next_to_hedge(hedge);
     if (due == NULL || due->due_us > now_us)
         return DYN_ENOENT;
-    due->second.asked = true;
-    hedge->credit -= SECOND_COSTS;
+    due->second.sent = true;
+    hedge->credit -= SECOND_REQUEST_COST;
     *read = due->number;
     *replica = due->second.replica;
     return DYN_OK;
@@ -220,7 +220,7 @@ int hedge_next(const struct hedge *hedge, uint64_t *at_us)
 
     if (hedge == NULL || at_us == NULL)
         return DYN_EINVAL;
-    due = next_second(hedge);
+    due = next_to_hedge(hedge);
     if (due == NULL)
         return DYN_ENOENT;
     *at_us = due->due_us;
@@ -235,15 +235,15 @@ int hedge_next(const struct hedge *hedge, uint64_t *at_us)
 /* @solution */
 
 /* No time comes more than 2^64 - 1 times. */
-static void note(struct histogram *histogram, const struct read *read,
-                 uint64_t now_us)
+static void record_elapsed(struct histogram *histogram, const struct read *read,
+                           uint64_t now_us)
 {
-    (void)histogram_record(histogram, now_us - read->begun_us, 1);
+    (void)histogram_record(histogram, now_us - read->start_us, 1);
 }
 
-static bool is_open(const struct asked *asked)
+static bool is_in_flight(const struct attempt *attempt)
 {
-    return asked->asked && !asked->answered;
+    return attempt->sent && !attempt->answered;
 }
 
 /* @starter
@@ -254,7 +254,7 @@ int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
 {
     /* @solution */
     struct read **at, *found;
-    struct asked *by;
+    struct attempt *attempt;
 
     if (hedge == NULL)
         return DYN_EINVAL;
@@ -262,19 +262,19 @@ int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
     if (at == NULL)
         return DYN_ENOENT;
     found = *at;
-    by = replica == found->first.replica ? &found->first : &found->second;
-    if (by->replica != replica || !is_open(by))
+    attempt = replica == found->first.replica ? &found->first : &found->second;
+    if (attempt->replica != replica || !is_in_flight(attempt))
         return DYN_ENOENT;
-    by->answered = true;
-    if (by == &found->first)
-        note(hedge->first, found, now_us);
+    attempt->answered = true;
+    if (attempt == &found->first)
+        record_elapsed(hedge->first, found, now_us);
     if (!found->answered) {
-        note(hedge->latency, found, now_us);
-        hedge->known = true;
+        record_elapsed(hedge->latency, found, now_us);
+        hedge->has_coordinator = true;
         hedge->coordinator = replica;
     }
     found->answered = true;
-    if (!is_open(&found->first) && !is_open(&found->second))
+    if (!is_in_flight(&found->first) && !is_in_flight(&found->second))
         end_read(at);
     return DYN_OK;
     /* @starter
@@ -297,9 +297,9 @@ int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
     if (at == NULL)
         return DYN_ENOENT;
     if (!(*at)->first.answered)
-        note(hedge->first, *at, now_us);
+        record_elapsed(hedge->first, *at, now_us);
     if (!(*at)->answered)
-        note(hedge->latency, *at, now_us);
+        record_elapsed(hedge->latency, *at, now_us);
     end_read(at);
     return DYN_OK;
     /* @starter
@@ -317,7 +317,7 @@ int hedge_coordinator(const struct hedge *hedge, uint32_t *replica)
     /* @solution */
     if (hedge == NULL || replica == NULL)
         return DYN_EINVAL;
-    if (!hedge->known)
+    if (!hedge->has_coordinator)
         return DYN_ENOENT;
     *replica = hedge->coordinator;
     return DYN_OK;

@@ -23,7 +23,7 @@ enum { SINGLE_BITS = 7 }; /* of the first time whose bucket has more than one */
 struct histogram {
     uint64_t requests[HISTOGRAM_BUCKETS];
     uint64_t count;
-    uint64_t least_us, most_us; /* 0 if there are no requests */
+    uint64_t min_us, max_us; /* 0 if there are no requests */
 };
 
 /* @starter
@@ -79,14 +79,14 @@ int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
 int histogram_open(struct histogram **histogram)
 {
     /* @solution */
-    struct histogram *made;
+    struct histogram *created;
 
     if (histogram == NULL)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    *histogram = made;
+    *histogram = created;
     return DYN_OK;
     /* @starter
     (void)histogram;
@@ -107,13 +107,13 @@ void histogram_close(struct histogram *histogram)
 
 /* Takes in that the shortest and the longest of more requests are these, which have
  * not been counted yet. */
-static void widen(struct histogram *histogram, uint64_t least_us,
-                  uint64_t most_us)
+static void update_extremes(struct histogram *histogram, uint64_t min_us,
+                            uint64_t max_us)
 {
-    if (histogram->count == 0 || least_us < histogram->least_us)
-        histogram->least_us = least_us;
-    if (most_us > histogram->most_us)
-        histogram->most_us = most_us;
+    if (histogram->count == 0 || min_us < histogram->min_us)
+        histogram->min_us = min_us;
+    if (max_us > histogram->max_us)
+        histogram->max_us = max_us;
 }
 
 /* @starter
@@ -127,7 +127,7 @@ int histogram_record(struct histogram *histogram, uint64_t us,
         return DYN_EINVAL;
     if (requests > UINT64_MAX - histogram->count)
         return DYN_ERANGE;
-    widen(histogram, us, us);
+    update_extremes(histogram, us, us);
     histogram->requests[histogram_bucket(us)] += requests;
     histogram->count += requests;
     return DYN_OK;
@@ -166,7 +166,7 @@ uint64_t histogram_over(const struct histogram *histogram, uint64_t us)
 
 /* How many requests a share of all of them is, rounded up, without a product that
  * 64 bits do not hold. */
-static uint64_t share_of(uint64_t count, uint32_t per_million)
+static uint64_t rank_of(uint64_t count, uint32_t per_million)
 {
     const uint64_t rest = count % 1000000 * per_million;
 
@@ -174,16 +174,16 @@ static uint64_t share_of(uint64_t count, uint32_t per_million)
 }
 
 /* The middle of a bucket, as far as there are requests. */
-static uint64_t middle(const struct histogram *histogram, size_t bucket)
+static uint64_t midpoint(const struct histogram *histogram, size_t bucket)
 {
-    uint64_t least_us = 0, most_us = 0;
+    uint64_t min_us = 0, max_us = 0;
 
-    (void)histogram_bounds(bucket, &least_us, &most_us);
-    if (least_us < histogram->least_us)
-        least_us = histogram->least_us;
-    if (most_us > histogram->most_us)
-        most_us = histogram->most_us;
-    return least_us + (most_us - least_us) / 2;
+    (void)histogram_bounds(bucket, &min_us, &max_us);
+    if (min_us < histogram->min_us)
+        min_us = histogram->min_us;
+    if (max_us > histogram->max_us)
+        max_us = histogram->max_us;
+    return min_us + (max_us - min_us) / 2;
 }
 
 /* @starter
@@ -201,13 +201,13 @@ int histogram_percentile(const struct histogram *histogram,
     if (histogram->count == 0)
         return DYN_ENOENT;
     if (per_million == 0 || per_million == 1000000) {
-        *us = per_million == 0 ? histogram->least_us : histogram->most_us;
+        *us = per_million == 0 ? histogram->min_us : histogram->max_us;
         return DYN_OK;
     }
-    wanted = share_of(histogram->count, per_million);
+    wanted = rank_of(histogram->count, per_million);
     while ((seen += histogram->requests[bucket]) < wanted)
         bucket++;
-    *us = middle(histogram, bucket);
+    *us = midpoint(histogram, bucket);
     return DYN_OK;
     /* @starter
     (void)histogram, (void)per_million, (void)us;
@@ -227,7 +227,7 @@ int histogram_mean(const struct histogram *histogram, double *us)
     for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++)
         if (histogram->requests[i] > 0)
             sum +=
-                (double)histogram->requests[i] * (double)middle(histogram, i);
+                (double)histogram->requests[i] * (double)midpoint(histogram, i);
     *us = sum / (double)histogram->count;
     return DYN_OK;
     /* @starter
@@ -247,7 +247,7 @@ int histogram_merge(struct histogram *into, const struct histogram *from)
         return DYN_ERANGE;
     if (from->count == 0)
         return DYN_OK;
-    widen(into, from->least_us, from->most_us);
+    update_extremes(into, from->min_us, from->max_us);
     into->count += from->count;
     for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++)
         into->requests[i] += from->requests[i];
@@ -261,15 +261,15 @@ int histogram_merge(struct histogram *into, const struct histogram *from)
 /* @provided */
 
 enum {
-    LEAST_SIZE = 8, /* bytes: the shortest time, as the longest */
+    TIME_SIZE = 8, /* bytes: the shortest time, as the longest */
     NUMBER_SIZE = 4,
     BUCKET_SIZE = 2,
     REQUESTS_SIZE = 8,
-    HEAD_SIZE = 2 * LEAST_SIZE + NUMBER_SIZE,
+    HEADER_SIZE = 2 * TIME_SIZE + NUMBER_SIZE,
     ENTRY_SIZE = BUCKET_SIZE + REQUESTS_SIZE,
 };
 
-static size_t filled(const struct histogram *histogram)
+static size_t count_nonempty(const struct histogram *histogram)
 {
     size_t buckets = 0;
 
@@ -289,14 +289,14 @@ int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
 
     if (histogram == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
-    buckets = filled(histogram);
-    *length = HEAD_SIZE + buckets * ENTRY_SIZE;
+    buckets = count_nonempty(histogram);
+    *length = HEADER_SIZE + buckets * ENTRY_SIZE;
     if (*length > capacity)
         return DYN_ERANGE;
-    bytes_write(bytes, LEAST_SIZE, histogram->least_us);
-    bytes_write(bytes + LEAST_SIZE, LEAST_SIZE, histogram->most_us);
-    bytes_write(bytes + 2 * LEAST_SIZE, NUMBER_SIZE, buckets);
-    bytes += HEAD_SIZE;
+    bytes_write(bytes, TIME_SIZE, histogram->min_us);
+    bytes_write(bytes + TIME_SIZE, TIME_SIZE, histogram->max_us);
+    bytes_write(bytes + 2 * TIME_SIZE, NUMBER_SIZE, buckets);
+    bytes += HEADER_SIZE;
     for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++) {
         if (histogram->requests[i] == 0)
             continue;
@@ -335,19 +335,19 @@ static bool read_buckets(struct histogram *into, const uint8_t *bytes,
 }
 
 /* Whether the shortest and the longest time can be those of what was counted. */
-static bool ends_fit(const struct histogram *histogram)
+static bool extremes_match(const struct histogram *histogram)
 {
-    const uint64_t least_us = histogram->least_us;
-    const uint64_t most_us = histogram->most_us;
-    const size_t first = histogram_bucket(least_us);
-    const size_t last = histogram_bucket(most_us);
+    const uint64_t min_us = histogram->min_us;
+    const uint64_t max_us = histogram->max_us;
+    const size_t first = histogram_bucket(min_us);
+    const size_t last = histogram_bucket(max_us);
     uint64_t between = 0;
 
     if (histogram->count == 0)
-        return least_us == 0 && most_us == 0;
-    if (least_us > most_us || histogram->requests[first] == 0 ||
+        return min_us == 0 && max_us == 0;
+    if (min_us > max_us || histogram->requests[first] == 0 ||
         histogram->requests[last] == 0 ||
-        (histogram->count == 1 && least_us != most_us))
+        (histogram->count == 1 && min_us != max_us))
         return false;
     for (size_t i = first; i <= last; i++)
         between += histogram->requests[i];
@@ -361,28 +361,29 @@ int histogram_decode(struct histogram **histogram, const uint8_t *bytes,
                      size_t length)
 {
     /* @provided */
-    struct histogram *made;
+    struct histogram *created;
     size_t buckets;
     int code;
 
     if (histogram == NULL || (bytes == NULL && length > 0))
         return DYN_EINVAL;
-    if (length < HEAD_SIZE)
+    if (length < HEADER_SIZE)
         return DYN_ECORRUPT;
-    buckets = (size_t)bytes_read(bytes + 2 * LEAST_SIZE, NUMBER_SIZE);
-    if ((length - HEAD_SIZE) % ENTRY_SIZE != 0 ||
-        (length - HEAD_SIZE) / ENTRY_SIZE != buckets)
+    buckets = (size_t)bytes_read(bytes + 2 * TIME_SIZE, NUMBER_SIZE);
+    if ((length - HEADER_SIZE) % ENTRY_SIZE != 0 ||
+        (length - HEADER_SIZE) / ENTRY_SIZE != buckets)
         return DYN_ECORRUPT;
-    code = histogram_open(&made);
+    code = histogram_open(&created);
     if (code != DYN_OK)
         return code;
-    made->least_us = bytes_read(bytes, LEAST_SIZE);
-    made->most_us = bytes_read(bytes + LEAST_SIZE, LEAST_SIZE);
-    if (!read_buckets(made, bytes + HEAD_SIZE, buckets) || !ends_fit(made)) {
-        histogram_close(made);
+    created->min_us = bytes_read(bytes, TIME_SIZE);
+    created->max_us = bytes_read(bytes + TIME_SIZE, TIME_SIZE);
+    if (!read_buckets(created, bytes + HEADER_SIZE, buckets) ||
+        !extremes_match(created)) {
+        histogram_close(created);
         return DYN_ECORRUPT;
     }
-    *histogram = made;
+    *histogram = created;
     return DYN_OK;
     /* @starter
     (void)histogram, (void)bytes, (void)length;

@@ -82,7 +82,7 @@ void load_close(struct load *load)
 
 /* @solution */
 
-static uint64_t meant_us(const struct load *load, uint64_t request)
+static uint64_t due_time_us(const struct load *load, uint64_t request)
 {
     return load->config.begin_us + request * load->config.interval_us;
 }
@@ -108,9 +108,9 @@ int load_due(struct load *load, uint64_t now_us, uint64_t *request,
     /* @solution */
     chosen = free_connection(load);
     if (chosen == NULL || load->next == load->config.requests ||
-        meant_us(load, load->next) > now_us)
+        due_time_us(load, load->next) > now_us)
         return DYN_ENOENT;
-    *chosen = (struct connection){true, meant_us(load, load->next), now_us};
+    *chosen = (struct connection){true, due_time_us(load, load->next), now_us};
     *request = load->next++;
     /* @starter
     if (load->next == load->config.requests || load->next_us > now_us)
@@ -137,7 +137,7 @@ int load_next(const struct load *load, uint64_t *at_us)
     /* @solution */
     if (load->next == load->config.requests || free_connection(load) == NULL)
         return DYN_ENOENT;
-    *at_us = meant_us(load, load->next);
+    *at_us = due_time_us(load, load->next);
     /* @starter
     if (load->next == load->config.requests)
         return DYN_ENOENT;
@@ -149,14 +149,14 @@ int load_next(const struct load *load, uint64_t *at_us)
 uint64_t load_late(const struct load *load, uint64_t now_us)
 {
     /* @solution */
-    uint64_t meant; /* how many were to have left */
+    uint64_t due; /* how many were to have left */
 
     if (load == NULL || now_us < load->config.begin_us)
         return 0;
-    meant = (now_us - load->config.begin_us) / load->config.interval_us + 1;
-    if (meant > load->config.requests)
-        meant = load->config.requests;
-    return meant - load->next;
+    due = (now_us - load->config.begin_us) / load->config.interval_us + 1;
+    if (due > load->config.requests)
+        due = load->config.requests;
+    return due - load->next;
     /* @starter
     // None is ever late: each leaves when its time has come.
     (void)load, (void)now_us;

@@ -18,7 +18,7 @@
 
 /* A key. */
 struct item {
-    struct digest place,
+    struct digest position,
         stored;       /* the MD5 of the key, of what is stored there */
     struct slice key; /* its bytes follow this struct, or are theirs */
 };
@@ -28,11 +28,11 @@ struct item {
  * put that has failed half-way, few keys may lie in subtrees. */
 struct subtree {
     size_t count;
-    bool split, known; /* whether `hash` is that of the keys */
+    bool split, hash_valid; /* whether `hash` is that of the keys */
     struct digest hash;
     union {
         struct item *items[MERKLE_LEAF_MAX]; /* by place */
-        struct subtree *below[16];
+        struct subtree *children[16];
     };
 };
 
@@ -46,18 +46,18 @@ struct items {
     size_t count;
 };
 
-enum { DIGEST = sizeof(struct digest), FAN = 16, SIZE = 2 };
+enum { DIGEST_SIZE = sizeof(struct digest), FANOUT = 16, LENGTH_SIZE = 2 };
 
-static unsigned half_byte(const struct digest *place, uint32_t depth)
+static unsigned hex_digit(const struct digest *position, uint32_t depth)
 {
-    const uint8_t byte = place->byte[depth / 2];
+    const uint8_t byte = position->byte[depth / 2];
 
     return depth % 2 == 0 ? byte >> 4 : byte & 15;
 }
 
-static int order(const struct digest *a, const struct digest *b)
+static int compare_digests(const struct digest *a, const struct digest *b)
 {
-    return memcmp(a->byte, b->byte, DIGEST);
+    return memcmp(a->byte, b->byte, DIGEST_SIZE);
 }
 
 static void move(struct item **to, struct item *const *from, size_t count)
@@ -82,14 +82,14 @@ struct merkle {
 int merkle_open(struct merkle **tree)
 {
     /* @provided */
-    struct merkle *made;
+    struct merkle *created;
 
     if (tree == NULL)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    *tree = made;
+    *tree = created;
     return DYN_OK;
     /* @starter
     (void)tree;
@@ -105,8 +105,8 @@ static void free_subtree(struct subtree *tree)
         return;
     for (size_t i = 0; !tree->split && i < tree->count; i++)
         free(tree->items[i]);
-    for (size_t i = 0; tree->split && i < FAN; i++)
-        free_subtree(tree->below[i]);
+    for (size_t i = 0; tree->split && i < FANOUT; i++)
+        free_subtree(tree->children[i]);
     free(tree);
 }
 
@@ -128,7 +128,7 @@ void merkle_close(struct merkle *tree)
 /* @provided */
 
 /* A key, and what is stored under it; NULL: there is no memory for it. */
-static inline struct item *make_item(struct slice key, struct slice stored)
+static inline struct item *create_item(struct slice key, struct slice stored)
 {
     struct item *const item = malloc(sizeof *item + key.size);
 
@@ -141,14 +141,16 @@ static inline struct item *make_item(struct slice key, struct slice stored)
 }
 
 /* Where the place is among the items, or would be. */
-static size_t find_item(const struct subtree *leaf, const struct digest *place,
-                        bool *found)
+static size_t find_item(const struct subtree *leaf,
+                        const struct digest *position, bool *found)
 {
     size_t i = 0;
 
-    while (i < leaf->count && order(&leaf->items[i]->place, place) < 0)
+    while (i < leaf->count &&
+           compare_digests(&leaf->items[i]->position, position) < 0)
         i++;
-    *found = i < leaf->count && order(&leaf->items[i]->place, place) == 0;
+    *found = i < leaf->count &&
+             compare_digests(&leaf->items[i]->position, position) == 0;
     return i;
 }
 
@@ -156,37 +158,37 @@ static size_t find_item(const struct subtree *leaf, const struct digest *place,
 static void insert_item(struct subtree *leaf, struct item *item)
 {
     bool found;
-    const size_t at = find_item(leaf, &item->place, &found);
+    const size_t at = find_item(leaf, &item->position, &found);
 
     move(&leaf->items[at + 1], &leaf->items[at], leaf->count - at);
     leaf->items[at] = item;
     leaf->count++;
-    leaf->known = false;
+    leaf->hash_valid = false;
 }
 
 /* Moves the items of a leaf to subtrees of their own. */
 static inline int split(struct subtree *leaf, uint32_t depth)
 {
-    struct subtree *below[FAN] = {NULL};
+    struct subtree *children[FANOUT] = {NULL};
 
     for (size_t i = 0; i < leaf->count; i++) {
         struct subtree **const at =
-            &below[half_byte(&leaf->items[i]->place, depth)];
+            &children[hex_digit(&leaf->items[i]->position, depth)];
 
         if (*at == NULL)
             *at = calloc(1, sizeof **at);
         /* `below` keeps them all. NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
         if (*at == NULL) {
-            for (size_t j = 0; j < FAN; j++)
-                free(below[j]);
+            for (size_t j = 0; j < FANOUT; j++)
+                free(children[j]);
             return DYN_ENOMEM;
         }
     }
     for (size_t i = 0; i < leaf->count; i++)
-        insert_item(below[half_byte(&leaf->items[i]->place, depth)],
+        insert_item(children[hex_digit(&leaf->items[i]->position, depth)],
                     leaf->items[i]);
     leaf->split = true;
-    memcpy(leaf->below, below, sizeof below);
+    memcpy(leaf->children, children, sizeof children);
     return DYN_OK;
 }
 
@@ -198,8 +200,8 @@ static size_t list_items(const struct subtree *tree, struct item **list)
     if (tree == NULL)
         return 0;
     if (tree->split) {
-        for (size_t i = 0; i < FAN; i++)
-            count += list_items(tree->below[i], list + count);
+        for (size_t i = 0; i < FANOUT; i++)
+            count += list_items(tree->children[i], list + count);
         return count;
     }
     move(list, tree->items, tree->count);
@@ -207,15 +209,15 @@ static size_t list_items(const struct subtree *tree, struct item **list)
 }
 
 /* Makes a leaf of a subtree with few keys. */
-static inline void join(struct subtree *tree)
+static inline void collapse(struct subtree *tree)
 {
     struct item *items[MERKLE_LEAF_MAX];
 
     (void)list_items(tree, items);
-    for (size_t i = 0; i < FAN; i++) {
-        if (tree->below[i] != NULL && !tree->below[i]->split)
-            tree->below[i]->count = 0; /* they are ours now */
-        free_subtree(tree->below[i]);
+    for (size_t i = 0; i < FANOUT; i++) {
+        if (tree->children[i] != NULL && !tree->children[i]->split)
+            tree->children[i]->count = 0; /* they are ours now */
+        free_subtree(tree->children[i]);
     }
     tree->split = false;
     move(tree->items, items, tree->count);
@@ -226,7 +228,7 @@ static inline void join(struct subtree *tree)
 /* Puts an item below *at, in the place of one that is there; *more: whether there
  * was none. */
 static int put_below(struct subtree **at, uint32_t depth, struct item *item,
-                     bool *more)
+                     bool *added)
 {
     struct subtree *tree = *at;
     bool found = false;
@@ -237,13 +239,13 @@ static int put_below(struct subtree **at, uint32_t depth, struct item *item,
     if (tree == NULL)
         return DYN_ENOMEM;
     if (!tree->split) {
-        const size_t i = find_item(tree, &item->place, &found);
+        const size_t i = find_item(tree, &item->position, &found);
 
-        *more = !found;
+        *added = !found;
         if (found) {
             free(tree->items[i]);
             tree->items[i] = item;
-            tree->known = false;
+            tree->hash_valid = false;
             return DYN_OK;
         }
         if (tree->count < MERKLE_LEAF_MAX) {
@@ -253,11 +255,11 @@ static int put_below(struct subtree **at, uint32_t depth, struct item *item,
         rv = split(tree, depth);
     }
     if (rv == DYN_OK)
-        rv = put_below(&tree->below[half_byte(&item->place, depth)], depth + 1,
-                       item, more);
+        rv = put_below(&tree->children[hex_digit(&item->position, depth)],
+                       depth + 1, item, added);
     if (rv == DYN_OK) {
-        tree->count += *more;
-        tree->known = false;
+        tree->count += *added;
+        tree->hash_valid = false;
     }
     return rv;
 }
@@ -269,16 +271,16 @@ int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
 {
     /* @solution */
     struct item *item;
-    bool more;
+    bool added;
     int rv;
 
     if (tree == NULL || !is_key(key) ||
         (stored.data == NULL && stored.size > 0))
         return DYN_EINVAL;
-    item = make_item(key, stored);
+    item = create_item(key, stored);
     if (item == NULL)
         return DYN_ENOMEM;
-    rv = put_below(&tree->root, 0, item, &more);
+    rv = put_below(&tree->root, 0, item, &added);
     if (rv != DYN_OK)
         free(item);
     return rv;
@@ -293,20 +295,20 @@ int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
 /* @solution */
 
 static int remove_below(struct subtree *tree, uint32_t depth,
-                        const struct digest *place)
+                        const struct digest *position)
 {
     int rv;
 
     if (tree == NULL)
         return DYN_ENOENT;
     if (tree->split) {
-        rv = remove_below(tree->below[half_byte(place, depth)], depth + 1,
-                          place);
+        rv = remove_below(tree->children[hex_digit(position, depth)], depth + 1,
+                          position);
         if (rv != DYN_OK)
             return rv;
     } else {
         bool found;
-        const size_t i = find_item(tree, place, &found);
+        const size_t i = find_item(tree, position, &found);
 
         if (!found)
             return DYN_ENOENT;
@@ -314,9 +316,9 @@ static int remove_below(struct subtree *tree, uint32_t depth,
         move(&tree->items[i], &tree->items[i + 1], tree->count - i - 1);
     }
     tree->count--;
-    tree->known = false;
+    tree->hash_valid = false;
     if (tree->split && tree->count <= MERKLE_LEAF_MAX)
-        join(tree);
+        collapse(tree);
     return DYN_OK;
 }
 
@@ -326,12 +328,12 @@ static int remove_below(struct subtree *tree, uint32_t depth,
 int merkle_remove(struct merkle *tree, struct slice key)
 {
     /* @solution */
-    struct digest place;
+    struct digest position;
 
     if (tree == NULL || (key.data == NULL && key.size > 0))
         return DYN_EINVAL;
-    place = md5(key);
-    return remove_below(tree->root, 0, &place);
+    position = md5(key);
+    return remove_below(tree->root, 0, &position);
     /* @starter
     (void)tree;
     (void)key;
@@ -358,15 +360,16 @@ static bool is_node(const struct merkle_node *node)
     if (node->depth > MERKLE_DEPTH_MAX)
         return false;
     for (uint32_t i = node->depth; i < MERKLE_DEPTH_MAX; i++)
-        if (half_byte(&node->path, i) != 0)
+        if (hex_digit(&node->path, i) != 0)
             return false;
     return true;
 }
 
-static bool is_below(const struct digest *place, const struct merkle_node *node)
+static bool is_below(const struct digest *position,
+                     const struct merkle_node *node)
 {
     for (uint32_t i = 0; i < node->depth; i++)
-        if (half_byte(place, i) != half_byte(&node->path, i))
+        if (hex_digit(position, i) != hex_digit(&node->path, i))
             return false;
     return true;
 }
@@ -387,7 +390,7 @@ static void keep_below(struct items *items, const struct merkle_node *node)
     size_t kept = 0;
 
     for (size_t i = 0; i < items->count; i++)
-        if (is_below(&items->item[i]->place, node))
+        if (is_below(&items->item[i]->position, node))
             items->item[kept++] = items->item[i];
     items->count = kept;
 }
@@ -403,7 +406,7 @@ static struct subtree *find_subtree(const struct merkle *tree,
     for (uint32_t depth = 0; depth < node->depth; depth++) {
         if (found == NULL || found->count <= MERKLE_LEAF_MAX)
             break;
-        found = found->below[half_byte(&node->path, depth)];
+        found = found->children[hex_digit(&node->path, depth)];
     }
     if (found != NULL && found->count > MERKLE_LEAF_MAX)
         return found;
@@ -418,27 +421,27 @@ static struct subtree *find_subtree(const struct merkle *tree,
 
 static struct digest hash_of_items(const struct items *items)
 {
-    uint8_t bytes[1 + MERKLE_LEAF_MAX * 2 * DIGEST] = {'L'};
+    uint8_t bytes[1 + MERKLE_LEAF_MAX * 2 * DIGEST_SIZE] = {'L'};
     uint8_t *at = bytes + 1;
 
     if (items->count == 0)
         return (struct digest){{0}};
-    for (size_t i = 0; i < items->count; i++, at += 2 * DIGEST) {
-        memcpy(at, items->item[i]->place.byte, DIGEST);
-        memcpy(at + DIGEST, items->item[i]->stored.byte, DIGEST);
+    for (size_t i = 0; i < items->count; i++, at += 2 * DIGEST_SIZE) {
+        memcpy(at, items->item[i]->position.byte, DIGEST_SIZE);
+        memcpy(at + DIGEST_SIZE, items->item[i]->stored.byte, DIGEST_SIZE);
     }
     return md5((struct slice){bytes, (size_t)(at - bytes)});
 }
 
 static struct digest hash_of(struct subtree *tree)
 {
-    uint8_t bytes[1 + FAN * DIGEST] = {'N'};
+    uint8_t bytes[1 + FANOUT * DIGEST_SIZE] = {'N'};
     struct item *list[MERKLE_LEAF_MAX];
     struct items items;
 
     if (tree == NULL)
         return (struct digest){{0}};
-    if (tree->known)
+    if (tree->hash_valid)
         return tree->hash;
     if (tree->count <= MERKLE_LEAF_MAX) {
         items.count = list_items(tree, list);
@@ -446,14 +449,14 @@ static struct digest hash_of(struct subtree *tree)
             items.item[i] = list[i];
         tree->hash = hash_of_items(&items);
     } else {
-        for (size_t i = 0; i < FAN; i++) {
-            const struct digest below = hash_of(tree->below[i]);
+        for (size_t i = 0; i < FANOUT; i++) {
+            const struct digest child_hash = hash_of(tree->children[i]);
 
-            memcpy(bytes + 1 + DIGEST * i, below.byte, DIGEST);
+            memcpy(bytes + 1 + DIGEST_SIZE * i, child_hash.byte, DIGEST_SIZE);
         }
         tree->hash = md5((struct slice){bytes, sizeof bytes});
     }
-    tree->known = true;
+    tree->hash_valid = true;
     return tree->hash;
 }
 
@@ -500,37 +503,37 @@ int merkle_describe(struct merkle *tree, const struct merkle_node *node,
         (bytes == NULL && capacity > 0) || !is_node(node))
         return DYN_EINVAL;
     found = find_subtree(tree, node, &items);
-    *length = 1 + FAN * DIGEST;
+    *length = 1 + FANOUT * DIGEST_SIZE;
     if (found == NULL) {
-        *length = 1 + SIZE;
+        *length = 1 + LENGTH_SIZE;
         for (size_t i = 0; i < items.count; i++)
-            *length += SIZE + items.item[i]->key.size + DIGEST;
+            *length += LENGTH_SIZE + items.item[i]->key.size + DIGEST_SIZE;
     }
     if (bytes == NULL || *length > capacity)
         return DYN_ERANGE;
     if (found != NULL) {
         *bytes++ = 'N';
-        for (unsigned i = 0; i < FAN && rv == DYN_OK; i++) {
+        for (unsigned i = 0; i < FANOUT && rv == DYN_OK; i++) {
             const struct merkle_node child = child_of(node, i);
             struct digest hash;
 
             rv = merkle_hash(tree, &child, &hash);
             if (rv == DYN_OK)
-                memcpy(bytes + DIGEST * i, hash.byte, DIGEST);
+                memcpy(bytes + DIGEST_SIZE * i, hash.byte, DIGEST_SIZE);
         }
         return rv;
     }
     *bytes++ = 'L';
-    bytes_write(bytes, SIZE, items.count);
-    bytes += SIZE;
+    bytes_write(bytes, LENGTH_SIZE, items.count);
+    bytes += LENGTH_SIZE;
     for (size_t i = 0; i < items.count; i++) {
         const struct item *const item = items.item[i];
 
-        bytes_write(bytes, SIZE, item->key.size);
-        memcpy(bytes + SIZE, item->key.data, item->key.size);
-        bytes += SIZE + item->key.size;
-        memcpy(bytes, item->stored.byte, DIGEST);
-        bytes += DIGEST;
+        bytes_write(bytes, LENGTH_SIZE, item->key.size);
+        memcpy(bytes + LENGTH_SIZE, item->key.data, item->key.size);
+        bytes += LENGTH_SIZE + item->key.size;
+        memcpy(bytes, item->stored.byte, DIGEST_SIZE);
+        bytes += DIGEST_SIZE;
     }
     return DYN_OK;
     /* @starter
@@ -548,33 +551,34 @@ int merkle_describe(struct merkle *tree, const struct merkle_node *node,
 /* Reads the keys of another tree's leaf, whose bytes follow the 'L', to room[]; items are
  * those of room[]. */
 static inline int read_leaf(struct slice bytes, const struct merkle_node *node,
-                            struct item *room, struct items *items)
+                            struct item *storage, struct items *items)
 {
-    if (bytes.size < SIZE)
+    if (bytes.size < LENGTH_SIZE)
         return DYN_ECORRUPT;
-    items->count = bytes_read(bytes.data, SIZE);
+    items->count = bytes_read(bytes.data, LENGTH_SIZE);
     if (items->count > MERKLE_LEAF_MAX)
         return DYN_ECORRUPT;
-    bytes = (struct slice){bytes.data + SIZE, bytes.size - SIZE};
+    bytes = (struct slice){bytes.data + LENGTH_SIZE, bytes.size - LENGTH_SIZE};
     for (size_t i = 0; i < items->count; i++) {
-        struct item *const item = &room[i];
+        struct item *const item = &storage[i];
         size_t size;
 
-        if (bytes.size < SIZE)
+        if (bytes.size < LENGTH_SIZE)
             return DYN_ECORRUPT;
-        size = bytes_read(bytes.data, SIZE);
+        size = bytes_read(bytes.data, LENGTH_SIZE);
         if (size < 1 || size > KEY_SIZE_MAX ||
-            bytes.size < SIZE + size + DIGEST)
+            bytes.size < LENGTH_SIZE + size + DIGEST_SIZE)
             return DYN_ECORRUPT;
-        item->key = (struct slice){bytes.data + SIZE, size};
-        item->place = md5(item->key);
-        memcpy(item->stored.byte, bytes.data + SIZE + size, DIGEST);
-        if (!is_below(&item->place, node) ||
-            (i > 0 && order(&room[i - 1].place, &item->place) >= 0))
+        item->key = (struct slice){bytes.data + LENGTH_SIZE, size};
+        item->position = md5(item->key);
+        memcpy(item->stored.byte, bytes.data + LENGTH_SIZE + size, DIGEST_SIZE);
+        if (!is_below(&item->position, node) ||
+            (i > 0 &&
+             compare_digests(&storage[i - 1].position, &item->position) >= 0))
             return DYN_ECORRUPT;
         items->item[i] = item;
-        bytes = (struct slice){bytes.data + SIZE + size + DIGEST,
-                               bytes.size - SIZE - size - DIGEST};
+        bytes = (struct slice){bytes.data + LENGTH_SIZE + size + DIGEST_SIZE,
+                               bytes.size - LENGTH_SIZE - size - DIGEST_SIZE};
     }
     return bytes.size == 0 ? DYN_OK : DYN_ECORRUPT;
 }
@@ -588,20 +592,21 @@ static void compare_items(const struct items *ours, const struct items *theirs,
     size_t i = 0, j = 0;
 
     while (i < ours->count || j < theirs->count) {
-        int which; /* below 0: only ours has it; above 0: only theirs */
+        int order; /* below 0: only ours has it; above 0: only theirs */
 
         if (i == ours->count)
-            which = 1;
+            order = 1;
         else if (j == theirs->count)
-            which = -1;
+            order = -1;
         else
-            which = order(&ours->item[i]->place, &theirs->item[j]->place);
-        if (which != 0 ||
-            order(&ours->item[i]->stored, &theirs->item[j]->stored) != 0)
+            order = compare_digests(&ours->item[i]->position,
+                                    &theirs->item[j]->position);
+        if (order != 0 || compare_digests(&ours->item[i]->stored,
+                                          &theirs->item[j]->stored) != 0)
             difference->keys[difference->key_count++] =
-                which <= 0 ? ours->item[i]->key : theirs->item[j]->key;
-        i += which <= 0;
-        j += which >= 0;
+                order <= 0 ? ours->item[i]->key : theirs->item[j]->key;
+        i += order <= 0;
+        j += order >= 0;
     }
 }
 
@@ -613,9 +618,9 @@ int merkle_compare(struct merkle *tree, const struct merkle_node *node,
                    struct merkle_difference *difference)
 {
     /* @solution */
-    struct merkle_difference made = {.node_count = 0};
+    struct merkle_difference result = {.node_count = 0};
     struct items ours, theirs = {.count = 0};
-    struct item room[MERKLE_LEAF_MAX];
+    struct item storage[MERKLE_LEAF_MAX];
     struct subtree *found;
     bool leaf;
     int rv = DYN_OK;
@@ -627,31 +632,32 @@ int merkle_compare(struct merkle *tree, const struct merkle_node *node,
         return DYN_ECORRUPT;
     leaf = bytes[0] == 'L';
     if (leaf)
-        rv = read_leaf((struct slice){bytes + 1, length - 1}, node, room,
+        rv = read_leaf((struct slice){bytes + 1, length - 1}, node, storage,
                        &theirs);
-    else if (length != 1 + FAN * DIGEST || node->depth == MERKLE_DEPTH_MAX)
+    else if (length != 1 + FANOUT * DIGEST_SIZE ||
+             node->depth == MERKLE_DEPTH_MAX)
         rv = DYN_ECORRUPT;
     if (rv != DYN_OK)
         return rv;
     found = find_subtree(tree, node, &ours);
     if (leaf && found == NULL) {
-        compare_items(&ours, &theirs, &made);
-        *difference = made;
+        compare_items(&ours, &theirs, &result);
+        *difference = result;
         return DYN_OK;
     }
-    for (unsigned i = 0; i < FAN; i++) {
+    for (unsigned i = 0; i < FANOUT; i++) {
         const struct merkle_node child = child_of(node, i);
         struct digest our_hash = hash_of_node(tree, &child), their_hash;
-        struct items some = theirs;
+        struct items subset = theirs;
 
-        keep_below(&some, &child);
-        their_hash = hash_of_items(&some);
+        keep_below(&subset, &child);
+        their_hash = hash_of_items(&subset);
         if (!leaf)
-            memcpy(their_hash.byte, bytes + 1 + DIGEST * i, DIGEST);
-        if (order(&our_hash, &their_hash) != 0)
-            made.nodes[made.node_count++] = child;
+            memcpy(their_hash.byte, bytes + 1 + DIGEST_SIZE * i, DIGEST_SIZE);
+        if (compare_digests(&our_hash, &their_hash) != 0)
+            result.nodes[result.node_count++] = child;
     }
-    *difference = made;
+    *difference = result;
     return DYN_OK;
     /* @starter
     (void)tree;

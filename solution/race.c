@@ -17,8 +17,9 @@
  * it mostly does. hedge.c numbers reads as gets are numbered here. */
 struct race {
     struct hedge *hedge;
-    uint32_t waiting[RACE_NODES_MAX]; /* requests without an answer, by node */
-    bool begins; /* a get whose first node is to be asked: */
+    uint32_t
+        in_flight[RACE_NODES_MAX]; /* requests without an answer, by node */
+    bool first_pending;            /* a get whose first node is to be asked: */
     uint64_t get;
     uint32_t first;
 };
@@ -36,18 +37,18 @@ int race_open(struct race **race, uint32_t nodes)
     /* @solution */
     const struct hedge_config config = {
         .per_million = 950000, .first_us = 10000, .budget = 100};
-    struct race *made = calloc(1, sizeof *made);
+    struct race *created = calloc(1, sizeof *created);
     int rv;
 
     (void)nodes;
-    if (made == NULL)
+    if (created == NULL)
         return DYN_ENOMEM;
-    rv = hedge_open(&made->hedge, &config);
+    rv = hedge_open(&created->hedge, &config);
     if (rv != DYN_OK) {
-        free(made);
+        free(created);
         return rv;
     }
-    *race = made;
+    *race = created;
     return DYN_OK;
     /* @starter
     (void)race;
@@ -73,21 +74,21 @@ int race_begin(struct race *race, uint64_t now_us, uint64_t get,
 {
     /* @solution */
     /* Who has least to do, and next. */
-    uint32_t least[2] = {nodes[0], nodes[0]};
+    uint32_t best[2] = {nodes[0], nodes[0]};
     uint64_t read;
 
     for (size_t i = 1; i < count; i++)
-        if (race->waiting[nodes[i]] < race->waiting[least[0]]) {
-            least[1] = least[0];
-            least[0] = nodes[i];
-        } else if (least[1] == least[0] ||
-                   race->waiting[nodes[i]] < race->waiting[least[1]]) {
-            least[1] = nodes[i];
+        if (race->in_flight[nodes[i]] < race->in_flight[best[0]]) {
+            best[1] = best[0];
+            best[0] = nodes[i];
+        } else if (best[1] == best[0] ||
+                   race->in_flight[nodes[i]] < race->in_flight[best[1]]) {
+            best[1] = nodes[i];
         }
-    race->begins = true;
+    race->first_pending = true;
     race->get = get;
-    race->first = least[0];
-    return hedge_begin(race->hedge, now_us, least, count > 1 ? 2 : 1, &read);
+    race->first = best[0];
+    return hedge_begin(race->hedge, now_us, best, count > 1 ? 2 : 1, &read);
     /* @starter
     (void)race;
     (void)now_us;
@@ -101,8 +102,8 @@ int race_begin(struct race *race, uint64_t now_us, uint64_t get,
 int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node)
 {
     /* @solution */
-    if (race->begins) {
-        race->begins = false;
+    if (race->first_pending) {
+        race->first_pending = false;
         *get = race->get;
         *node = race->first;
     } else {
@@ -111,7 +112,7 @@ int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node)
         if (rv != DYN_OK)
             return rv;
     }
-    race->waiting[*node]++;
+    race->in_flight[*node]++;
     return DYN_OK;
     /* @starter
     (void)race;
@@ -137,7 +138,7 @@ int race_answered(struct race *race, uint64_t now_us, uint64_t get,
                   uint32_t node)
 {
     /* @solution */
-    race->waiting[node]--;
+    race->in_flight[node]--;
     return hedge_answered(race->hedge, get, node, now_us);
     /* @starter
     (void)race;

@@ -108,7 +108,7 @@ int ring_moved(const struct ring *before, const struct ring *after, size_t n,
     if (lists == NULL)
         return DYN_ENOMEM;
     for (size_t i = 0; i < count; i++) {
-        size_t fresh = 0;
+        size_t new_copies = 0;
 
         ring_preference_list(before, keys[i], n, lists);
         ring_preference_list(after, keys[i], n, lists + n);
@@ -117,10 +117,10 @@ int ring_moved(const struct ring *before, const struct ring *after, size_t n,
 
             while (b < n && lists[b] != lists[a])
                 b++;
-            fresh += b == n;
+            new_copies += b == n;
         }
-        sum.copies += fresh;
-        sum.keys += fresh > 0;
+        sum.copies += new_copies;
+        sum.keys += new_copies > 0;
     }
     free(lists);
     *moved = sum;
@@ -163,7 +163,7 @@ double load_imbalance(const double *loads, size_t count, double threshold)
 {
     /* @solution */
     double sum = 0, mean;
-    size_t out = 0;
+    size_t imbalanced = 0;
 
     /* @provided */
     if (loads == NULL)
@@ -176,11 +176,11 @@ double load_imbalance(const double *loads, size_t count, double threshold)
         return 0;
     mean = sum / (double)count;
     for (size_t i = 0; i < count; i++) {
-        double off = loads[i] > mean ? loads[i] - mean : mean - loads[i];
+        double deviation = loads[i] > mean ? loads[i] - mean : mean - loads[i];
 
-        out += off >= threshold * mean;
+        imbalanced += deviation >= threshold * mean;
     }
-    return (double)out / (double)count;
+    return (double)imbalanced / (double)count;
     /* @starter
     (void)loads;
     (void)count;

@@ -12,7 +12,7 @@ struct position partition_start(const struct ring *ring, uint32_t partition);
 
 /* Gives a ring of strategy 3 its table, if it has none yet. False: there is no
  * memory. */
-bool make_table(struct ring *ring);
+bool ensure_table(struct ring *ring);
 
 /* DYN_ECORRUPT where an owner is no member, or a member does not own its share. */
 int check_owners(const struct ring *ring);

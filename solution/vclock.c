@@ -52,7 +52,7 @@ static int reserve(struct vclock *clock, size_t capacity)
 /* @solution */
 
 /* Where the node's pair is, or would have to stand. */
-static size_t place_of(const struct vclock *clock, node_id node)
+static size_t lower_bound(const struct vclock *clock, node_id node)
 {
     size_t i = 0;
 
@@ -61,18 +61,18 @@ static size_t place_of(const struct vclock *clock, node_id node)
     return i;
 }
 
-static bool stands_at(const struct vclock *clock, size_t i, node_id node)
+static bool has_entry_at(const struct vclock *clock, size_t i, node_id node)
 {
     return i < clock->count && clock->pairs[i].node == node;
 }
 
 /* Sets a node's pair, whatever it was. */
-static int set(struct vclock *clock, struct vclock_pair pair)
+static int set_entry(struct vclock *clock, struct vclock_pair pair)
 {
-    size_t i = place_of(clock, pair.node);
+    size_t i = lower_bound(clock, pair.node);
     int rv;
 
-    if (!stands_at(clock, i, pair.node)) {
+    if (!has_entry_at(clock, i, pair.node)) {
         rv = reserve(clock, clock->count + 1);
         if (rv != DYN_OK)
             return rv;
@@ -90,14 +90,14 @@ static int set(struct vclock *clock, struct vclock_pair pair)
 int vclock_open(struct vclock **clock)
 {
     /* @solution */
-    struct vclock *made;
+    struct vclock *created;
 
     if (clock == NULL)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    *clock = made;
+    *clock = created;
     return DYN_OK;
     /* @starter
     (void)clock;
@@ -108,23 +108,24 @@ int vclock_open(struct vclock **clock)
 int vclock_copy(struct vclock **copy, const struct vclock *clock)
 {
     /* @solution */
-    struct vclock *made;
+    struct vclock *created;
     int rv;
 
     if (copy == NULL || clock == NULL)
         return DYN_EINVAL;
-    rv = vclock_open(&made);
+    rv = vclock_open(&created);
     if (rv != DYN_OK)
         return rv;
-    rv = reserve(made, clock->count);
+    rv = reserve(created, clock->count);
     if (rv != DYN_OK) {
-        vclock_close(made);
+        vclock_close(created);
         return rv;
     }
     if (clock->count > 0)
-        memcpy(made->pairs, clock->pairs, clock->count * sizeof *made->pairs);
-    made->count = clock->count;
-    *copy = made;
+        memcpy(created->pairs, clock->pairs,
+               clock->count * sizeof *created->pairs);
+    created->count = clock->count;
+    *copy = created;
     return DYN_OK;
     /* @starter
     (void)copy;
@@ -151,7 +152,7 @@ int vclock_raise(struct vclock *clock, node_id node, uint64_t counter,
     /* @solution */
     if (clock == NULL || counter <= vclock_counter(clock, node))
         return DYN_EINVAL;
-    return set(clock, (struct vclock_pair){node, counter, time_ms});
+    return set_entry(clock, (struct vclock_pair){node, counter, time_ms});
     /* @starter
     (void)clock;
     (void)node;
@@ -187,8 +188,8 @@ uint64_t vclock_counter(const struct vclock *clock, node_id node)
 
     if (clock == NULL)
         return 0;
-    i = place_of(clock, node);
-    return stands_at(clock, i, node) ? clock->pairs[i].counter : 0;
+    i = lower_bound(clock, node);
+    return has_entry_at(clock, i, node) ? clock->pairs[i].counter : 0;
     /* @starter
     (void)clock;
     (void)node;
@@ -222,7 +223,7 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
 
 /* Whether a <= b: no node's counter is higher in a. A node that a has no pair of
  * has the counter 0 there, which is higher than nothing. */
-static bool descends(const struct vclock *a, const struct vclock *b)
+static bool is_at_most(const struct vclock *a, const struct vclock *b)
 {
     for (size_t i = 0; i < a->count; i++)
         if (a->pairs[i].counter > vclock_counter(b, a->pairs[i].node))
@@ -240,8 +241,8 @@ int vclock_compare(const struct vclock *a, const struct vclock *b)
 
     if (a == NULL || b == NULL)
         return DYN_EINVAL;
-    before = descends(a, b);
-    after = descends(b, a);
+    before = is_at_most(a, b);
+    after = is_at_most(b, a);
     if (before)
         return after ? VCLOCK_EQUAL : VCLOCK_BEFORE;
     return after ? VCLOCK_AFTER : VCLOCK_CONCURRENT;
@@ -268,11 +269,11 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
         return rv;
     for (size_t i = 0; i < from->count; i++) {
         const struct vclock_pair *pair = &from->pairs[i];
-        size_t at = place_of(into, pair->node);
+        size_t at = lower_bound(into, pair->node);
 
-        if (!stands_at(into, at, pair->node) ||
+        if (!has_entry_at(into, at, pair->node) ||
             into->pairs[at].counter < pair->counter)
-            (void)set(into, *pair);
+            (void)set_entry(into, *pair);
         else if (into->pairs[at].counter == pair->counter &&
                  into->pairs[at].time_ms < pair->time_ms)
             into->pairs[at].time_ms = pair->time_ms;
@@ -289,7 +290,7 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
 
 /* @provided */
 
-enum { HEAD = 4, PAIR = 20 };
+enum { HEADER_SIZE = 4, ENTRY_SIZE = 20 };
 
 /* @starter
 @end */
@@ -300,12 +301,12 @@ int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
     /* @provided */
     if (clock == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
-    *length = HEAD + PAIR * clock->count;
+    *length = HEADER_SIZE + ENTRY_SIZE * clock->count;
     if (*length > capacity || bytes == NULL)
         return DYN_ERANGE;
     bytes_write(bytes, 4, clock->count);
     for (size_t i = 0; i < clock->count; i++) {
-        uint8_t *at = bytes + HEAD + PAIR * i;
+        uint8_t *at = bytes + HEADER_SIZE + ENTRY_SIZE * i;
 
         bytes_write(at, 4, clock->pairs[i].node);
         bytes_write(at + 4, 8, clock->pairs[i].counter);
@@ -324,38 +325,39 @@ int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
 int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length)
 {
     /* @provided */
-    struct vclock *made;
+    struct vclock *created;
     uint64_t count;
     int rv;
 
     if (clock == NULL || (bytes == NULL && length > 0))
         return DYN_EINVAL;
-    if (length < HEAD)
+    if (length < HEADER_SIZE)
         return DYN_ECORRUPT;
     count = bytes_read(bytes, 4);
-    if ((length - HEAD) % PAIR != 0 || (length - HEAD) / PAIR != count)
+    if ((length - HEADER_SIZE) % ENTRY_SIZE != 0 ||
+        (length - HEADER_SIZE) / ENTRY_SIZE != count)
         return DYN_ECORRUPT;
-    rv = vclock_open(&made);
+    rv = vclock_open(&created);
     if (rv != DYN_OK)
         return rv;
-    rv = reserve(made, count);
+    rv = reserve(created, count);
     for (size_t i = 0; rv == DYN_OK && i < count; i++) {
-        const uint8_t *at = bytes + HEAD + PAIR * i;
+        const uint8_t *at = bytes + HEADER_SIZE + ENTRY_SIZE * i;
         struct vclock_pair pair = {(node_id)bytes_read(at, 4),
                                    bytes_read(at + 4, 8),
                                    bytes_read(at + 12, 8)};
 
         if (pair.counter == 0 ||
-            (i > 0 && pair.node <= made->pairs[i - 1].node))
+            (i > 0 && pair.node <= created->pairs[i - 1].node))
             rv = DYN_ECORRUPT;
         else
-            made->pairs[made->count++] = pair;
+            created->pairs[created->count++] = pair;
     }
     if (rv != DYN_OK) {
-        vclock_close(made);
+        vclock_close(created);
         return rv;
     }
-    *clock = made;
+    *clock = created;
     return DYN_OK;
     /* @starter
     (void)clock;
@@ -394,7 +396,8 @@ int vclock_truncate(struct vclock *clock, size_t most)
 /* @solution */
 
 /* One more write, at a later time, which has read what `read` says. */
-static void add(struct vclock_history *history, node_id node, uint32_t read)
+static void add_write(struct vclock_history *history, node_id node,
+                      uint32_t read)
 {
     history->writes[history->count] =
         (struct vclock_write){node, 1000 + history->count, read};
@@ -402,7 +405,7 @@ static void add(struct vclock_history *history, node_id node, uint32_t read)
 }
 
 /* What has read the latest write, as a mask. */
-static uint32_t latest(const struct vclock_history *history)
+static uint32_t latest_mask(const struct vclock_history *history)
 {
     return history->count > 0 ? (uint32_t)1 << (history->count - 1) : 0;
 }
@@ -413,14 +416,15 @@ static void add_chain(struct vclock_history *history, size_t count,
                       uint32_t read)
 {
     for (size_t i = 0; i < count; i++) {
-        add(history, (node_id)history->count + 1, read);
-        read = latest(history);
+        add_write(history, (node_id)history->count + 1, read);
+        read = latest_mask(history);
     }
 }
 
-static int check_history(const struct vclock_history *history, size_t most)
+static int check_history(const struct vclock_history *history,
+                         size_t max_entries)
 {
-    if (history == NULL || most < 1 || most > VCLOCK_PAIRS_MAX)
+    if (history == NULL || max_entries < 1 || max_entries > VCLOCK_PAIRS_MAX)
         return DYN_EINVAL;
     return DYN_OK;
 }
@@ -431,16 +435,16 @@ static int check_history(const struct vclock_history *history, size_t most)
 int vclock_false_conflict(struct vclock_history *history, size_t most)
 {
     /* @solution */
-    struct vclock_history made = {.count = 0};
+    struct vclock_history result = {.count = 0};
 
     if (check_history(history, most) != DYN_OK)
         return DYN_EINVAL;
     /* The end of a chain of most + 1 has lost the pair of its beginning, which
      * is all that the first write has: <A1> and <B1,C1>. */
-    add_chain(&made, most + 1, 0);
-    made.first = 0;
-    made.second = most;
-    *history = made;
+    add_chain(&result, most + 1, 0);
+    result.first = 0;
+    result.second = most;
+    *history = result;
     return DYN_OK;
     /* @starter
     (void)history;
@@ -452,7 +456,7 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
 int vclock_lost_write(struct vclock_history *history, size_t most)
 {
     /* @solution */
-    struct vclock_history made = {.count = 0};
+    struct vclock_history result = {.count = 0};
     const node_id node = 1000;
     uint32_t chain;
 
@@ -461,14 +465,14 @@ int vclock_lost_write(struct vclock_history *history, size_t most)
     /* Two writes through one node. All that tells them apart is that the first
      * has read X, whose pair is the oldest of one too many: <X1,B1,A1> becomes
      * <B1,A1>, which is before <B1,A2>. */
-    add(&made, 1, 0);
-    add_chain(&made, most - 1, 0);
-    chain = most > 1 ? latest(&made) : 0;
-    made.first = made.count;
-    add(&made, node, chain | 1);
-    made.second = made.count;
-    add(&made, node, chain);
-    *history = made;
+    add_write(&result, 1, 0);
+    add_chain(&result, most - 1, 0);
+    chain = most > 1 ? latest_mask(&result) : 0;
+    result.first = result.count;
+    add_write(&result, node, chain | 1);
+    result.second = result.count;
+    add_write(&result, node, chain);
+    *history = result;
     return DYN_OK;
     /* @starter
     (void)history;

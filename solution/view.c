@@ -20,10 +20,11 @@ struct view {
     size_t count;
     node_id *members; /* what follows from them, in ascending order */
     size_t member_count;
-    size_t room; /* in both, for so many: there is no member without a join */
+    size_t
+        capacity; /* in both, for so many: there is no member without a join */
 };
 
-enum { HEAD_SIZE = 4, CHANGE_SIZE = 8 + 4 + 4 + 1 + 4 };
+enum { HEADER_SIZE = 4, CHANGE_SIZE = 8 + 4 + 4 + 1 + 4 };
 
 static int compare_numbers(uint64_t a, uint64_t b)
 {
@@ -57,14 +58,14 @@ struct view {
 int view_open(struct view **view)
 {
     /* @solution */
-    struct view *made;
+    struct view *created;
 
     if (view == NULL)
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    *view = made;
+    *view = created;
     return DYN_OK;
     /* @starter
     (void)view;
@@ -103,41 +104,41 @@ static void append(struct view *view, struct view_change change)
 {
     bool member;
     const size_t at = find(view, change.node, &member);
-    node_id *const place = &view->members[at];
+    node_id *const slot = &view->members[at];
     const size_t after = view->member_count - at;
 
     view->changes[view->count++] = change;
     if (change.kind == VIEW_JOIN && !member) {
-        memmove(place + 1, place, after * sizeof *place);
-        *place = change.node;
+        memmove(slot + 1, slot, after * sizeof *slot);
+        *slot = change.node;
         view->member_count++;
     } else if (change.kind == VIEW_LEAVE && member) {
-        memmove(place, place + 1, (after - 1) * sizeof *place);
+        memmove(slot, slot + 1, (after - 1) * sizeof *slot);
         view->member_count--;
     }
 }
 
 /* Room for so many changes and members, and one more, so that there are arrays also
  * of none. */
-static int make_room(struct view *view, size_t room)
+static int reserve(struct view *view, size_t capacity)
 {
     struct view_change *changes;
     node_id *members;
 
-    changes = realloc(view->changes, (room + 1) * sizeof *changes);
+    changes = realloc(view->changes, (capacity + 1) * sizeof *changes);
     if (changes == NULL)
         return DYN_ENOMEM;
     view->changes = changes;
-    members = realloc(view->members, (room + 1) * sizeof *members);
+    members = realloc(view->members, (capacity + 1) * sizeof *members);
     if (members == NULL)
         return DYN_ENOMEM;
     view->members = members;
-    view->room = room;
+    view->capacity = capacity;
     return DYN_OK;
 }
 
 /* Adds a change that comes after all that there are. */
-static int say(struct view *view, struct view_change change)
+static int record_change(struct view *view, struct view_change change)
 {
     int rv;
 
@@ -149,8 +150,8 @@ static int say(struct view *view, struct view_change change)
             return DYN_ERANGE;
         change.stamp = highest + 1;
     }
-    if (view->count == view->room) {
-        rv = make_room(view, 2 * view->room + 8);
+    if (view->count == view->capacity) {
+        rv = reserve(view, 2 * view->capacity + 8);
         if (rv != DYN_OK)
             return rv;
     }
@@ -171,7 +172,7 @@ int view_join(struct view *view, node_id by, node_id node, uint32_t weight)
     (void)find(view, node, &member);
     if (member)
         return DYN_EEXIST;
-    return say(
+    return record_change(
         view, (struct view_change){
                   .by = by, .node = node, .kind = VIEW_JOIN, .weight = weight});
     /* @starter
@@ -193,7 +194,7 @@ int view_leave(struct view *view, node_id by, node_id node)
     (void)find(view, node, &member);
     if (!member)
         return DYN_ENOENT;
-    return say(
+    return record_change(
         view, (struct view_change){.by = by, .node = node, .kind = VIEW_LEAVE});
     /* @starter
     (void)view;
@@ -212,7 +213,7 @@ int view_merge(struct view *into, const struct view *from)
 
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
-    rv = make_room(&merged, into->count + from->count);
+    rv = reserve(&merged, into->count + from->count);
     while (rv == DYN_OK && (i < into->count || j < from->count)) {
         int order; /* below 0: the next one is of into; above: of from; 0: both */
 
@@ -281,28 +282,28 @@ int view_ring(const struct view *view, const struct ring_config *config,
               struct ring **ring)
 {
     /* @solution */
-    struct ring *made;
+    struct ring *created;
     int rv;
 
     if (view == NULL || config == NULL || ring == NULL)
         return DYN_EINVAL;
-    rv = ring_open(&made, config);
+    rv = ring_open(&created, config);
     if (rv != DYN_OK)
         return rv;
     for (size_t i = 0; i < view->count; i++) {
         const struct view_change *const change = &view->changes[i];
 
         if (change->kind == VIEW_JOIN)
-            rv = ring_join(made, change->node, change->weight);
+            rv = ring_join(created, change->node, change->weight);
         else
-            rv = ring_leave(made, change->node);
+            rv = ring_leave(created, change->node);
         /* All nodes come to the same refusals, but each has its own memory. */
         if (rv == DYN_ENOMEM) {
-            ring_close(made);
+            ring_close(created);
             return rv;
         }
     }
-    *ring = made;
+    *ring = created;
     return DYN_OK;
     /* @starter
     (void)view;
@@ -320,11 +321,11 @@ int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
     /* @solution */
     if (view == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
-    *length = HEAD_SIZE + view->count * CHANGE_SIZE;
+    *length = HEADER_SIZE + view->count * CHANGE_SIZE;
     if (bytes == NULL || *length > capacity)
         return DYN_ERANGE;
-    bytes_write(bytes, HEAD_SIZE, view->count);
-    bytes += HEAD_SIZE;
+    bytes_write(bytes, HEADER_SIZE, view->count);
+    bytes += HEADER_SIZE;
     for (size_t i = 0; i < view->count; i++, bytes += CHANGE_SIZE) {
         const struct view_change *const change = &view->changes[i];
 
@@ -369,7 +370,7 @@ int view_hash(const struct view *view, struct digest *hash)
 
 /* @solution */
 
-static bool is_legal(const struct view_change *change)
+static bool is_valid(const struct view_change *change)
 {
     if (change->stamp == 0)
         return false;
@@ -391,7 +392,7 @@ static int read_changes(struct view *view, const uint8_t *bytes, size_t count)
             .weight = (uint32_t)bytes_read(bytes + 17, 4),
         };
 
-        if (!is_legal(&change))
+        if (!is_valid(&change))
             return DYN_ECORRUPT;
         if (view->count > 0 &&
             compare(&view->changes[view->count - 1], &change) >= 0)
@@ -407,30 +408,30 @@ static int read_changes(struct view *view, const uint8_t *bytes, size_t count)
 int view_decode(struct view **view, const uint8_t *bytes, size_t length)
 {
     /* @solution */
-    struct view *made;
+    struct view *created;
     size_t count;
     int rv;
 
     if (view == NULL || (bytes == NULL && length > 0))
         return DYN_EINVAL;
-    if (length < HEAD_SIZE)
+    if (length < HEADER_SIZE)
         return DYN_ECORRUPT;
     /* What the length says, and not what is claimed, decides how much memory is
      * asked for. */
-    count = (length - HEAD_SIZE) / CHANGE_SIZE;
-    if ((length - HEAD_SIZE) % CHANGE_SIZE != 0 ||
-        bytes_read(bytes, HEAD_SIZE) != count)
+    count = (length - HEADER_SIZE) / CHANGE_SIZE;
+    if ((length - HEADER_SIZE) % CHANGE_SIZE != 0 ||
+        bytes_read(bytes, HEADER_SIZE) != count)
         return DYN_ECORRUPT;
-    rv = view_open(&made);
+    rv = view_open(&created);
     if (rv != DYN_OK)
         return rv;
-    rv = make_room(made, count);
+    rv = reserve(created, count);
     if (rv == DYN_OK)
-        rv = read_changes(made, bytes + HEAD_SIZE, count);
+        rv = read_changes(created, bytes + HEADER_SIZE, count);
     if (rv == DYN_OK)
-        *view = made;
+        *view = created;
     else
-        view_close(made);
+        view_close(created);
     return rv;
     /* @starter
     (void)view;
