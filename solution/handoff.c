@@ -25,6 +25,9 @@ struct handoff {
 
 enum { HEADER_SIZE = 1 + 4 };
 
+/* Bit offsets of the fields of an actor ID. The node ID is in the low bits. */
+enum { ROTATION_SHIFT = 10, DISK_SHIFT = 24 };
+
 /* ---- Where hints are ---- */
 
 /* Writes a hint's place to room of HEAD + KEY_SIZE_MAX bytes. */
@@ -329,8 +332,8 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
 node_id handoff_name(const struct handoff *handoff)
 {
     /* @solution */
-    return (handoff->config.disk - 1) << 24 | handoff->rotations << 10 |
-           handoff->config.self;
+    return (handoff->config.disk - 1) << DISK_SHIFT |
+           handoff->rotations << ROTATION_SHIFT | handoff->config.self;
     /* @starter
     (void)handoff;
     return 0;
