@@ -1,7 +1,6 @@
-/* admission.c: how much background work begins.
+/* admission.c: admission control for background work (section 6.5).
  *
- * Interface: dynamo/admission.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/admission.h. */
 #include "dynamo/admission.h"
 
 #include "dynamo/err.h"
@@ -13,17 +12,21 @@
 
 struct admission {
     struct admission_config config;
-    uint64_t period;  /* the latest that was looked at */
-    uint32_t slices;  /* of that period */
-    uint32_t taken;   /* of these */
-    uint32_t starved; /* periods in a row, up to this one, without any */
-    struct histogram *latencies[]; /* of the period i at i % (window + 1) */
+    uint64_t period; /* index of the current period */
+    uint32_t slices; /* slices allowed in this period */
+    uint32_t taken;  /* slices already started in this period */
+    /* Number of consecutive periods without slices, including this one. */
+    uint32_t starved;
+    /* A ring buffer with one histogram per period. Period i is at index
+     * i % (window + 1). */
+    struct histogram *latencies[];
 };
 
 /* @starter
 struct admission {
     struct admission_config config;
-    // What has ended in which period, and how many slices this one has: yours to add.
+    // Add fields for the requests that finished in each period and for the
+    // number of slices in the current period.
 };
 
 @end */
@@ -77,14 +80,16 @@ void admission_close(struct admission *admission)
 
 /* @solution */
 
-/* What has ended in a period that is looked back at, or in this one. */
+/* Returns the histogram slot for `period`, which must be the current period or
+ * one in its window. */
 static struct histogram **histogram_of(struct admission *admission,
                                        uint64_t period)
 {
     return &admission->latencies[period % (admission->config.window + 1)];
 }
 
-/* Whether the foreground was too slow in the periods before the one that is next. */
+/* Sets *slow if the foreground latency percentile exceeds the threshold over
+ * the window that ends with the current period. */
 static int is_slow(struct admission *admission, bool *slow)
 {
     struct histogram *all = NULL;
@@ -105,7 +110,8 @@ static int is_slow(struct admission *admission, bool *slow)
     return rv;
 }
 
-/* Goes on to the next period. */
+/* Starts the next period and adjusts the number of slices by additive increase
+ * and multiplicative decrease. */
 static int next_period(struct admission *admission)
 {
     struct histogram *empty, **oldest;
@@ -141,8 +147,9 @@ static bool is_quiet(struct admission *admission)
     return true;
 }
 
-/* Makes the period of now the latest. When nothing has ended for long, all periods
- * that come are alike. */
+/* Advances to the period that contains `now_us`. Once the window is empty and
+ * the slices are at their maximum, further periods change nothing and are
+ * skipped in one step. */
 static int advance_to(struct admission *admission, uint64_t now_us)
 {
     const struct admission_config *config = &admission->config;

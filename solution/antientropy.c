@@ -1,7 +1,6 @@
-/* antientropy.c: replicas compare what they hold.
+/* antientropy.c: replica synchronization with Merkle trees (section 4.7).
  *
- * Interface: dynamo/antientropy.h.
- */
+ * The interface is specified in dynamo/antientropy.h. */
 #include "dynamo/antientropy.h"
 
 #include "dynamo/err.h"
@@ -16,7 +15,7 @@
 
 enum {
     HASH_SIZE = sizeof(struct digest),
-    /* At each depth 16 subtrees more, of which one is taken at a time. */
+    /* The depth-first traversal pushes at most 16 subtrees per level. */
     STACK_MAX = 16 * MERKLE_DEPTH_MAX,
     KEYS_MAX = 2 * MERKLE_LEAF_MAX,
 };
@@ -26,35 +25,36 @@ struct range {
     struct merkle *tree;
 };
 
-/* What is asked of the peer, and what is still to be. */
+/* The state of a comparison with one peer: the requests in flight and the
+ * subtrees that remain to be compared. */
 struct comparison {
     bool active;
     node_id peer;
     const struct range *range;
-    struct merkle_node stack[STACK_MAX]; /* the last is asked for next */
+    struct merkle_node stack[STACK_MAX]; /* subtrees still to compare */
     size_t stack_size;
-    uint64_t number; /* of the operation that is open */
+    uint64_t number; /* operation number of the pending requests */
     uint32_t retries;
     bool tree_pending;
     struct merkle_node subtree;
-    struct slice pending_keys[KEYS_MAX]; /* keys, its own copies */
+    struct slice pending_keys[KEYS_MAX]; /* owned copies */
     size_t pending_count;
 };
 
 struct antientropy {
     struct antientropy_config config;
-    node_id *owners;       /* room for n */
-    uint8_t *name;         /* room for the name of a range */
-    struct range **ranges; /* by ascending names */
+    node_id *owners;       /* scratch space for N node IDs */
+    uint8_t *name;         /* scratch space for one range name */
+    struct range **ranges; /* sorted by name */
     size_t range_count;
-    struct merkle *empty_tree; /* the tree of a range without keys */
+    struct merkle *empty_tree; /* used for ranges that have no keys here */
     struct comparison current;
 };
 
 /* @starter
 struct antientropy {
     struct antientropy_config config;
-    // A tree for each range, and the comparison that is on: yours to add.
+    // Add fields for one tree per range and for the comparison in progress.
 };
 @end */
 
@@ -67,7 +67,7 @@ static size_t name_size(const struct antientropy *antientropy)
     return 4 * (size_t)antientropy->config.n;
 }
 
-/* Whether the name of a range names that node: one of its owners. */
+/* Returns true if `node` is one of the owners listed in a range name. */
 static inline bool has_owner(const struct antientropy *antientropy,
                              const uint8_t *name, node_id node)
 {
@@ -77,7 +77,8 @@ static inline bool has_owner(const struct antientropy *antientropy,
     return false;
 }
 
-/* Where the range of that name is, or would be. */
+/* Returns the index of the range with the given name, or the index at which to
+ * insert it if *found is false. */
 static size_t search_range(const struct antientropy *antientropy,
                            const uint8_t *name, bool *found)
 {
@@ -105,7 +106,7 @@ static void free_range(struct range *range)
     free(range);
 }
 
-/* The range of that name, made if there is none. */
+/* Looks up the range with the given name, creating it if necessary. */
 static inline int find_range(struct antientropy *antientropy,
                              const uint8_t *name, struct range **range)
 {
@@ -154,7 +155,7 @@ int antientropy_open(struct antientropy **antientropy,
         return DYN_ENOMEM;
     created->config = *config;
     created->current.number = UINT64_C(1) << 63;
-    created->current.peer = UINT32_MAX; // the lowest comes first
+    created->current.peer = UINT32_MAX; // wraps around to the lowest peer
     created->owners = calloc(config->n, sizeof *created->owners);
     created->name = calloc(config->n, 4);
     rv = created->owners == NULL || created->name == NULL
@@ -179,7 +180,7 @@ int antientropy_open(struct antientropy **antientropy,
 
 /* @provided */
 
-/* Forgets which keys are open. */
+/* Frees all pending keys. */
 static void clear_pending_keys(struct comparison *current)
 {
     while (current->pending_count > 0)
@@ -211,7 +212,8 @@ void antientropy_close(struct antientropy *antientropy)
 
 /* @solution */
 
-/* Writes the name of a key's range. */
+/* Writes the name of the range that contains `key`, which is the sorted list of
+ * the key's owners. */
 static int range_name_of(struct antientropy *antientropy, struct slice key,
                          uint8_t *name)
 {
@@ -260,11 +262,12 @@ int antientropy_storing(struct antientropy *antientropy, struct slice key,
     @end */
 }
 
-/* ---- Comparing ---- */
+/* ---- Comparing replicas ---- */
 
 /* @provided */
 
-/* A path as "tree?" and "tree" carry it, in room of MERKLE_DEPTH_MAX bytes. */
+/* Encodes a subtree's path for a "tree?" or "tree" message in `buffer`, which
+ * must hold MERKLE_DEPTH_MAX bytes. */
 static inline struct slice write_path(const struct merkle_node *node,
                                       uint8_t *buffer)
 {
@@ -274,7 +277,7 @@ static inline struct slice write_path(const struct merkle_node *node,
     return (struct slice){buffer, node->depth};
 }
 
-/* The subtree of a path. False: it is none. */
+/* Decodes a path into *node. Returns false if the path is invalid. */
 static inline bool read_path(struct slice path, struct merkle_node *node)
 {
     *node = (struct merkle_node){.depth = (uint32_t)path.size};
@@ -301,7 +304,8 @@ static inline void note_request(struct antientropy *antientropy,
     (void)detector_asked(antientropy->config.detector, node, env_now_ms(env));
 }
 
-/* Keeps a copy of a key, which is open from now on. NULL: there is no memory for it. */
+/* Adds a copy of `key` to the pending keys and returns the copy. Returns NULL
+ * if out of memory. */
 static inline const uint8_t *add_pending_key(struct comparison *current,
                                              struct slice key)
 {
@@ -315,7 +319,7 @@ static inline const uint8_t *add_pending_key(struct comparison *current,
     return copy;
 }
 
-/* The key open[at] is open no longer. */
+/* Removes and frees the pending key at index `at`. */
 static inline void remove_pending_key(struct comparison *current, size_t at)
 {
     free((uint8_t *)(uintptr_t)current->pending_keys[at].data);
@@ -324,7 +328,7 @@ static inline void remove_pending_key(struct comparison *current, size_t at)
 
 /* @solution */
 
-/* Asks what is open, for the first time or again. */
+/* Sends or retransmits all pending requests. */
 static void send_requests(struct antientropy *antientropy, struct env *env)
 {
     struct comparison *const current = &antientropy->current;
@@ -351,7 +355,8 @@ static void send_requests(struct antientropy *antientropy, struct env *env)
     }
 }
 
-/* A question that is open from now on. */
+/* Sends the pending requests for the first time, under a new operation
+ * number. */
 static void begin_requests(struct antientropy *antientropy, struct env *env)
 {
     antientropy->current.number++;
@@ -359,7 +364,8 @@ static void begin_requests(struct antientropy *antientropy, struct env *env)
     send_requests(antientropy, env);
 }
 
-/* The first range after that one that is the peer's too; NULL for the first of all. */
+/* Returns the first range after `after` that the peer also owns, or NULL if
+ * there is none. If `after` is NULL, the search starts at the first range. */
 static const struct range *next_range(const struct antientropy *antientropy,
                                       const struct range *after)
 {
@@ -374,7 +380,8 @@ static const struct range *next_range(const struct antientropy *antientropy,
     return NULL;
 }
 
-/* What comes next, when nothing is open. */
+/* Requests the next subtree, moving on to the next range if necessary. Ends the
+ * comparison after the last range. No request may be pending. */
 static void advance(struct antientropy *antientropy, struct env *env)
 {
     struct comparison *const current = &antientropy->current;
@@ -391,7 +398,7 @@ static void advance(struct antientropy *antientropy, struct env *env)
     begin_requests(antientropy, env);
 }
 
-/* Ends a comparison. */
+/* Abandons the current comparison, if there is one. */
 static void end_comparison(struct comparison *current)
 {
     clear_pending_keys(current);
@@ -399,7 +406,8 @@ static void end_comparison(struct comparison *current)
     current->stack_size = 0;
 }
 
-/* The next node to be compared with, in *peer. */
+/* Chooses the next peer in round-robin order, skipping suspected nodes. Returns
+ * false if there is no candidate. */
 static bool next_peer(const struct antientropy *antientropy, struct env *env,
                       node_id *peer)
 {
@@ -456,7 +464,8 @@ void antientropy_look(struct antientropy *antientropy, struct env *env)
 
 /* @solution */
 
-/* Whether this is the name of a range of two nodes. */
+/* Returns true if `range` is a valid range name whose owners include both a and
+ * b. */
 static bool is_range_of(const struct antientropy *antientropy,
                         struct slice range, node_id a, node_id b)
 {
@@ -499,7 +508,8 @@ static void describe(struct antientropy *antientropy, struct env *env,
     env_send(env, from, &answer);
 }
 
-/* Keeps a copy of a key that is not the same, if it is of the range. */
+/* Adds a key that differs between the replicas to the pending keys, unless it
+ * is outside the range being compared. */
 static int request_key(struct antientropy *antientropy, struct slice key)
 {
     struct comparison *const current = &antientropy->current;
@@ -534,11 +544,12 @@ static void take_tree(struct antientropy *antientropy, struct env *env,
         rv = merkle_compare(current->range->tree, &node, message->tree.data,
                             message->tree.size, &difference);
     if (rv != DYN_OK)
-        return; /* it is asked again */
+        return; /* the request stays pending and will be retried */
     current->tree_pending = false;
+    /* Descend only into the subtrees whose hashes differ (section 4.7). */
     for (size_t i = difference.node_count; i > 0; i--)
         current->stack[current->stack_size++] = difference.nodes[i - 1];
-    /* Without memory for it, a key is overlooked this time. */
+    /* If memory runs out, the key is skipped until the next comparison. */
     for (size_t i = 0; i < difference.key_count; i++)
         (void)request_key(antientropy, difference.keys[i]);
     if (current->pending_count > 0)

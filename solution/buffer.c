@@ -1,7 +1,7 @@
-/* buffer.c: objects that are in memory, and on the disk soon.
+/* buffer.c: a write buffer that holds objects in memory until they reach the
+ * disk (section 6.1).
  *
- * Interface: dynamo/buffer.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/buffer.h. */
 #include "dynamo/buffer.h"
 
 #include "dynamo/err.h"
@@ -11,20 +11,23 @@
 
 /* @solution E */
 
-/* An object. What is new of it are the puts that no write has begun with. */
+/* A buffered object. It is dirty if no disk write has started since its latest
+ * put. A plain put is a put that is not durable. */
 struct object {
-    uint8_t *key, *value; /* blocks of their own */
+    uint8_t *key, *value; /* owned copies */
     size_t key_size, value_size;
-    bool dirty, dirty_durable, dirty_plain; /* of what kinds there are any */
-    uint64_t first_dirty_put;               /* the oldest's number */
-    bool writing_plain; /* the write under way has one that is not durable */
+    /* `dirty_durable` and `dirty_plain` record which kinds of put made the
+     * object dirty. */
+    bool dirty, dirty_durable, dirty_plain;
+    uint64_t first_dirty_put; /* number of the put that made it dirty */
+    bool writing_plain;       /* the write in progress includes a plain put */
     struct object *next;
 };
 
-/* A durable put that was not answered. */
+/* A durable put that has not been acknowledged yet. */
 struct waiter {
     uint64_t put;
-    const struct object *object; /* while no write has begun with it */
+    const struct object *object; /* NULL once the disk write has started */
     bool started, written;
     struct waiter *next;
 };
@@ -33,15 +36,17 @@ struct buffer {
     uint32_t capacity, count;
     uint64_t next; /* number of the next put */
     struct object *objects;
-    struct waiter *waiters; /* in the order of their numbers */
-    struct object *writing; /* NULL: no write is under way */
-    uint8_t *written_value; /* what it writes: also when there is a newer one */
+    struct waiter *waiters; /* sorted by put number */
+    struct object *writing; /* the object being written, or NULL */
+    /* The value being written. It stays allocated until the write completes,
+     * even if a newer put replaces the object's value. */
+    uint8_t *written_value;
 };
 
 /* @starter
 struct buffer {
     uint32_t most;
-    // The objects, which of them is being written, and who waits: yours to add.
+    // Add fields for the objects, the write in progress and the waiting puts.
 };
 
 @end */
@@ -120,7 +125,8 @@ static struct object *find(const struct buffer *buffer, struct slice key)
     return object;
 }
 
-/* A block of its own, also of no bytes. NULL: there is no memory. */
+/* Returns a heap copy of a slice, which may be empty. Returns NULL if out of
+ * memory. */
 static uint8_t *copy_of(struct slice slice)
 {
     uint8_t *const copy = malloc(slice.size + 1);
@@ -130,7 +136,7 @@ static uint8_t *copy_of(struct slice slice)
     return copy;
 }
 
-/* An object without a value. */
+/* Creates an object that has no value yet. Returns NULL if out of memory. */
 static struct object *create_object(struct slice key)
 {
     struct object *const created = calloc(1, sizeof *created);
@@ -155,7 +161,8 @@ static void append_waiter(struct buffer *buffer, struct waiter *waiter)
     *at = waiter;
 }
 
-/* Makes a value the object's. What is being written stays as it is. */
+/* Replaces an object's value and takes ownership of `value`. The old value is
+ * freed unless it is being written to disk. */
 static void set_value(struct buffer *buffer, struct object *object,
                       uint8_t *value, size_t size, bool durable)
 {
@@ -242,11 +249,13 @@ int buffer_get(const struct buffer *buffer, struct slice key,
     @end */
 }
 
-/* ---- The disk ---- */
+/* ---- Disk writes ---- */
 
 /* @solution */
 
-/* Whether one is to be written before the other. */
+/* Returns true if `one` should be written before `other`. Objects with a
+ * durable put go first, and ties go to the object that has been dirty
+ * longer. */
 static bool has_priority(const struct object *one, const struct object *other)
 {
     if (one->dirty_durable != other->dirty_durable)

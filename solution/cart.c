@@ -1,7 +1,6 @@
-/* cart.c: shopping carts that merge.
+/* cart.c: shopping carts, an example of semantic reconciliation (section 4.4).
  *
- * Interface: dynamo/cart.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/cart.h. */
 #include "dynamo/cart.h"
 
 #include "dynamo/err.h"
@@ -15,24 +14,24 @@
 
 struct line {
     uint8_t name[CART_ITEM_MAX];
-    size_t size; /* of the name */
+    size_t size; /* length of `name` in bytes */
     uint32_t count;
 };
 
-/* Lines in ascending order of their names. */
+/* The lines are sorted by item name. */
 struct cart {
-    struct line *lines; /* the first `count` of `capacity` */
+    struct line *lines; /* `count` used, `capacity` allocated */
     size_t count, capacity;
 };
 
 /* @starter
 struct cart {
     size_t count;
-    // The items: yours to add.
+    // Add fields for the items.
 };
 @end */
 
-/* ---- A cart ---- */
+/* ---- Cart operations ---- */
 
 /* @solution */
 
@@ -55,7 +54,8 @@ static int compare(const struct line *line, struct slice item)
                       : (line->size > item.size) - (line->size < item.size);
 }
 
-/* The index of the item, or where it belongs. */
+/* Returns the index of `item`, or the index at which to insert it if *found is
+ * false. */
 static size_t find(const struct cart *cart, struct slice item, bool *found)
 {
     size_t low = 0, high = cart->count;
@@ -88,7 +88,8 @@ static int reserve(struct cart *cart, size_t capacity)
     return DYN_OK;
 }
 
-/* For a name that is not there, at its index; there is room. */
+/* Inserts a new item at index `at`. The caller must have reserved space for
+ * it. */
 static void insert(struct cart *cart, size_t at, struct slice item,
                    uint32_t count)
 {
@@ -283,7 +284,7 @@ int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
     @end */
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 /* @solution */
 
@@ -298,7 +299,8 @@ static size_t count_digits(uint32_t number)
     return digits;
 }
 
-/* Takes "name=count" off the front of `rest`, and the space after it. */
+/* Consumes one "name=count" entry and its separator from the front of
+ * `rest`. */
 static int parse_line(struct slice *rest, struct slice *item, uint32_t *count)
 {
     uint64_t number = 0;
@@ -317,7 +319,7 @@ static int parse_line(struct slice *rest, struct slice *item, uint32_t *count)
         return DYN_ECORRUPT;
     *count = (uint32_t)number;
     if (at < rest->size) {
-        /* A space, and something after it. */
+        /* The separator must be a space, and another entry must follow it. */
         if (rest->data[at] != ' ' || at + 1 == rest->size)
             return DYN_ECORRUPT;
         at++;
@@ -341,7 +343,7 @@ int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
     if (*length > capacity)
         return DYN_ERANGE;
     if (bytes == NULL)
-        return DYN_OK; /* the cart is empty */
+        return DYN_OK; /* an empty cart encodes to zero bytes */
     for (size_t i = 0; i < cart->count; i++) {
         const struct line *line = &cart->lines[i];
         uint32_t number = line->count;
@@ -402,15 +404,16 @@ int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length)
     @end */
 }
 
-/* ---- What comes back ---- */
+/* ---- Deleted items that resurface ---- */
 
 int cart_resurfacing(struct cart_history *history)
 {
     /* @solution */
     if (history == NULL)
         return DYN_EINVAL;
-    /* Two clients read the cart with item 0. One removes it; the other adds item 1
-     * to the cart that it has read, item 0 in it. */
+    /* Two clients read a cart that contains item 0. One removes the item, while
+     * the other adds item 1 to its own copy. Merging the two carts brings item
+     * 0 back (section 4.4). */
     *history = (struct cart_history){
         .writes = {{0, CART_ADDS, 0}, {1, CART_REMOVES, 0}, {1, CART_ADDS, 1}},
         .count = 3,

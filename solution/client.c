@@ -1,7 +1,6 @@
-/* client.c: a client that coordinates its gets itself.
+/* client.c: client-driven coordination (section 6.4).
  *
- * Interface: dynamo/client.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/client.h. */
 #include "dynamo/client.h"
 
 #include "dynamo/err.h"
@@ -11,10 +10,11 @@
 
 /* @provided C */
 
-/* Whether a member is missing, and whether a question was asked since. */
+/* Whether a member has been reported missing and, if so, whether the client has
+ * polled for a new view since then. */
 enum presence { PRESENT, MISSING, MISSING_AND_POLLED };
 
-/* A get under way. */
+/* A get in progress. */
 struct get {
     uint64_t number;
     uint32_t partition;
@@ -23,17 +23,17 @@ struct get {
     struct {
         node_id node;
         bool answered;
-    } replicas[]; /* count */
+    } replicas[]; /* `count` entries */
 };
 
-/* The view that is known. */
+/* The client's copy of the membership view. */
 struct view {
     uint64_t stamp;
     size_t count;
     uint32_t partitions, n;
-    node_id *nodes;          /* count */
-    enum presence *presence; /* of each */
-    node_id *replicas;       /* partitions * n */
+    node_id *nodes;          /* `count` members */
+    enum presence *presence; /* one entry per member */
+    node_id *replicas;       /* partitions * n entries */
 };
 
 struct client {
@@ -42,19 +42,21 @@ struct client {
     node_id *seeds;
     size_t seed_count;
     bool polled,
-        replied; /* whether anybody was, and the last one has answered */
+        /* `polled` is set after the first poll for a view, and `replied` once
+         * the latest poll has been answered. */
+        replied;
     uint64_t polled_us;
-    struct view *view; /* NULL: none is known */
-    node_id *quick;    /* of each partition: who answered first, if known */
-    bool *quick_known; /* likewise */
+    struct view *view; /* NULL until the first view arrives */
+    node_id *quick;    /* per partition, the latest first responder */
+    bool *quick_known; /* per partition, whether `quick` is set */
     uint64_t next;     /* number of the next get */
-    struct get *gets;  /* under way */
+    struct get *gets;  /* list of gets in progress */
 };
 
 /* @starter
 struct client {
-    struct client_config config; // its seeds are only borrowed: copy them
-    // The view, who is missing, and the gets that are under way: yours to add.
+    struct client_config config; // config.seeds is borrowed, so copy it
+    // Add fields for the view, the missing nodes and the gets in progress.
 };
 
 @end */
@@ -114,7 +116,8 @@ static void *copy_of(const void *from, size_t size)
     return copy;
 }
 
-/* A view of its own, of which nobody is missing; NULL: there is no memory. */
+/* Copies a view and marks all its members as present. Returns NULL if out of
+ * memory. */
 static inline struct view *copy_view(const struct client_view *view)
 {
     const size_t entries = (size_t)view->partitions * view->n;
@@ -138,7 +141,8 @@ static inline struct view *copy_view(const struct client_view *view)
     return created;
 }
 
-/* Room for who is quick, which outlives views. */
+/* Allocates the per-partition record of first responders unless it already
+ * exists. The record is kept when the view is replaced. */
 static inline int make_quick(struct client *client, uint32_t partitions)
 {
     node_id *quick;
@@ -158,7 +162,8 @@ static inline int make_quick(struct client *client, uint32_t partitions)
     return DYN_OK;
 }
 
-/* The link that leads to a get under way, or NULL. */
+/* Returns the list link that points to the get with the given number, or NULL
+ * if no such get is in progress. */
 static inline struct get **find(struct client *client, uint64_t number)
 {
     for (struct get **at = &client->gets; *at != NULL; at = &(*at)->next)
@@ -199,11 +204,12 @@ void client_close(struct client *client)
     @end */
 }
 
-/* ---- What it knows of the store ---- */
+/* ---- Membership polling ---- */
 
 /* @solution */
 
-/* The place of a member in the view, or NULL. */
+/* Returns a pointer to a member's presence state, or NULL if the node is not in
+ * the view. */
 static enum presence *presence_of(const struct client *client, node_id node)
 {
     const struct view *const view = client->view;
@@ -221,7 +227,7 @@ static bool is_present(const struct client *client, node_id node)
     return presence != NULL && *presence == PRESENT;
 }
 
-/* Whether a node is missing that was not when the last question was asked. */
+/* Returns true if a member has gone missing since the last poll. */
 static bool has_newly_missing(const struct view *view)
 {
     for (size_t i = 0; view != NULL && i < view->count; i++)
@@ -236,19 +242,23 @@ static uint64_t next_poll_us(const struct client *client)
         return 0;
     if (!client->replied)
         return client->polled_us + client->wait_us;
+    /* Poll periodically, and immediately if the view looks stale
+     * (section 6.4). */
     return has_newly_missing(client->view)
                ? 0
                : client->polled_us + client->poll_us;
 }
 
-/* Number `random` of the members that are not missing, if there are any. */
+/* Uses `random` to pick one of the members that are present, or any member if
+ * all are missing. */
 static node_id choose_member(const struct view *view, uint64_t random)
 {
     size_t present = 0;
 
     for (size_t i = 0; i < view->count; i++)
         present += view->presence[i] == PRESENT;
-    /* There are r or more. NOLINTNEXTLINE(clang-analyzer-core.DivideZero) */
+    /* A view has at least r members, so the divisor is never 0.
+     * NOLINTNEXTLINE(clang-analyzer-core.DivideZero) */
     random %= present > 0 ? present : view->count;
     for (size_t i = 0;; i++)
         if ((present == 0 || view->presence[i] == PRESENT) && random-- == 0)
@@ -468,6 +478,7 @@ int client_coordinator(const struct client *client, uint32_t partition,
     while (first < client->view->n && !is_present(client, replicas[first]))
         first++;
     *node = replicas[first == client->view->n ? 0 : first];
+    /* Prefer the replica that replied fastest to the last read (section 5). */
     for (uint32_t i = 0; i < client->view->n; i++)
         if (client->quick_known[partition] &&
             replicas[i] == client->quick[partition] &&

@@ -1,4 +1,5 @@
-/* coordinator_contexts.c: contexts: the clocks that clients get and bring back, sealed. */
+/* coordinator_contexts.c: encoding of the contexts that gets return and puts
+ * pass back. A context is a vector clock followed by a checksum. */
 #include "coordinator_parts.h"
 
 #include "dynamo/bytes.h"
@@ -10,7 +11,8 @@
 
 enum { DIGEST_SIZE = sizeof(struct digest) };
 
-/* The digest of a clock's bytes as the context of a key. */
+/* Computes the checksum of a context. It covers the key as well as the encoded
+ * clock, so that a context is rejected for any other key. */
 static int context_digest(struct slice key, struct slice clock,
                           struct digest *digest)
 {
@@ -26,7 +28,7 @@ static int context_digest(struct slice key, struct slice clock,
     return DYN_OK;
 }
 
-/* The context of a clock, whose data the caller frees. */
+/* Encodes `clock` as a context for `key`. The caller frees context->data. */
 int write_context(struct slice key, const struct vclock *clock,
                   struct slice *context)
 {
@@ -50,7 +52,8 @@ int write_context(struct slice key, const struct vclock *clock,
     return DYN_OK;
 }
 
-/* The clock of a context, closed by the caller. */
+/* Verifies a context and decodes its clock, which the caller closes. An empty
+ * context yields an empty clock. */
 int read_context(struct slice key, struct slice context, struct vclock **clock)
 {
     struct slice bytes = context;

@@ -1,9 +1,11 @@
-/* coordinator_ends.c: how puts end; with lab 4, not before all owners have the version. */
+/* coordinator_ends.c: completion of puts. In lab 4, a put is tracked after the
+ * client's reply until a copy exists for every owner. */
 #include "coordinator_parts.h"
 
 /* @solution lab4 */
 
-/* Whether a node has confirmed that it holds the new version for that owner. */
+/* Returns true if some node has acknowledged the new version on behalf of
+ * `owner`. */
 static bool is_held(const struct operation *operation, node_id owner)
 {
     for (size_t i = 0; i < operation->count; i++)
@@ -13,8 +15,9 @@ static bool is_held(const struct operation *operation, node_id owner)
     return false;
 }
 
-/* Whether the new version is held for every owner. Nodes that suspect different owners may
- * stand in for the same one. Then all have answered, and an owner is still left out. */
+/* Returns true if the new version has been acknowledged for every owner. This
+ * can be false even after all nodes have replied, because nodes that suspect
+ * different owners may end up as fallbacks for the same owner. */
 static bool is_held_for_all(struct node *node,
                             const struct operation *operation)
 {
@@ -27,7 +30,8 @@ static bool is_held_for_all(struct node *node,
     return true;
 }
 
-/* Reports the owners for which no node holds the new version. */
+/* Calls the `missed` callback for each owner that has no acknowledged copy of
+ * the new version. */
 static void report_missed(struct node *node, struct env *env,
                           struct operation *operation)
 {
@@ -41,7 +45,8 @@ static void report_missed(struct node *node, struct env *env,
                                       operation->key, operation->set);
 }
 
-/* Answers a put, and forgets it when all have answered. */
+/* Replies to the client if that has not happened yet, and frees the put once
+ * all nodes have replied and every owner has a copy. */
 static void settle_put(struct node *node, struct env *env,
                        struct operation *operation)
 {
@@ -56,7 +61,8 @@ static void settle_put(struct node *node, struct env *env,
 
 /* @provided C */
 
-/* Ends a put that W nodes hold: its client is answered. */
+/* Completes a put that W nodes have stored by replying to the client
+ * (section 4.5). */
 void end_put(struct node *node, struct env *env, struct operation *operation)
 {
     /* @solution lab4 */
@@ -68,7 +74,8 @@ void end_put(struct node *node, struct env *env, struct operation *operation)
     finish(node, env, operation, DYN_OK);
 }
 
-/* Forgets an answered operation though some nodes have not replied. */
+/* Frees an operation whose client already has its reply, without waiting any
+ * longer for the remaining nodes. */
 void leave(struct node *node, struct env *env, struct operation *operation)
 {
     /* @solution lab4 */

@@ -1,4 +1,5 @@
-/* coordinator_parts.h: what the files of the coordinator share. */
+/* coordinator_parts.h: the types and functions that coordinator.c shares with
+ * the coordinator_*.c files. */
 #ifndef COORDINATOR_PARTS_H
 #define COORDINATOR_PARTS_H
 
@@ -15,43 +16,47 @@
 enum timer_kind { TIMER_RETRY = 1, TIMER_GIVE_UP, TIMER_FORGET };
 
 enum operation_kind {
-    GETTING,   /* asks the replicas what they hold */
-    PUTTING,   /* has a set with a new version stored by the replicas */
-    SEEKING,   /* asks the replicas which of them is up, to hand a put to it */
-    FORWARDING /* has handed it over */
+    GETTING,   /* reading the key's versions from the replicas */
+    PUTTING,   /* replicating a set that contains a new version */
+    SEEKING,   /* looking for a live replica to forward a put to */
+    FORWARDING /* waiting for the result of a forwarded put */
 };
 
-/* What is known of a node that is asked: one of the N, or one that stands in for it. */
+/* The state of one node that an operation contacts, which is either one of the
+ * key's N owners or a fallback node (stand-in) for an owner. */
 struct replica {
     struct target target;
-    bool current; /* it holds the key now, as far as is known */
+    bool current; /* still one of the key's targets */
     bool answered;
-    struct slice set; /* of a get: what it answered, or has been sent since */
+    struct slice set; /* for a get, the last set received from or sent to it */
 };
 
-/* A request of a client. It comes from the client, or from a node that forwards it. */
+/* A client request in progress, received either directly from the client or
+ * from a node that forwarded it. */
 struct operation {
     struct operation *next;
-    uint64_t number; /* in every message of it and every answer */
+    uint64_t number; /* identifies the operation in requests and replies */
     enum operation_kind kind;
     uint32_t needed;
-    struct slice key, value, context; /* its own copies */
-    bool forwarded; /* a put that `origin` handed to us as `origin_number` */
+    struct slice key, value, context; /* owned copies */
+    /* True if node `origin` forwarded this put as operation `origin_number`. */
+    bool forwarded;
     node_id origin;
     uint64_t origin_number;
-    request_id request; /* else the client's */
+    request_id request; /* the client's request, unless `forwarded` is set */
     bool answered;
-    struct quorum *quorum; /* who has answered, of all that were asked */
+    struct quorum *quorum; /* tracks which replicas have replied */
     struct replica *replicas;
-    size_t count;     /* of replicas: N, and more where others stand in */
-    size_t voters;    /* how many of them the quorum knows */
-    struct slice set; /* what was answered, merged, or what is to be stored */
-    struct target coordinator; /* FORWARDING */
-    uint64_t disk;             /* which of its disks the coordinator told */
+    size_t count;  /* N replicas, or more once fallback nodes are added */
+    size_t voters; /* number of replicas that `quorum` was opened with */
+    /* The merged replies of a get, or the set that a put stores. */
+    struct slice set;
+    struct target coordinator; /* the node that the put was forwarded to */
+    uint64_t disk;             /* the disk number that `coordinator` reported */
     timer_id retry_timer, end_timer;
 };
 
-/* ---- Puts that other nodes forward ---- */
+/* ---- Deduplication of forwarded puts ---- */
 
 struct forward {
     uint64_t number;
@@ -59,37 +64,38 @@ struct forward {
     int code;
 };
 
-/* What one node has forwarded. Nothing is known of numbers up to `floor`: this node got
- * them before a crash, or so long ago that it forgot them. */
+/* The puts that one node has forwarded to this node. The outcome of operation
+ * numbers up to `floor` is unknown, because they arrived before a crash or have
+ * been evicted from `kept`. */
 struct origin {
     struct origin *next;
     node_id node;
     uint64_t floor, highest;
-    struct forward kept[FORWARDS_KEPT]; /* the first `count` */
+    struct forward kept[FORWARDS_KEPT]; /* `count` entries are in use */
     size_t count;
 };
 
 struct node {
-    struct config config; /* without its members */
+    struct config config; /* a copy, with `members` set to NULL */
     const struct version_rules *rules;
     struct ring *ring;
     struct operation *operations;
     struct origin *origins;
-    node_id *nodes;         /* room for N */
-    struct target *targets; /* likewise */
+    node_id *nodes;         /* scratch space for N node IDs */
+    struct target *targets; /* scratch space for N targets */
     struct surroundings around;
-    uint64_t next;     /* operation */
-    uint64_t reserved; /* operations from here on may not be begun */
+    uint64_t next;     /* number of the next operation */
+    uint64_t reserved; /* first operation number not yet reserved */
 };
 
-/* One write to the store reserves so many operations. */
+/* How many operation numbers a single store write reserves. */
 enum { RESERVE = 1024 };
 
-/* A node whose disk was replaced numbers its operations from disk << DISK_SHIFT on, so that
- * it never repeats a number. */
+/* After a disk replacement, operation numbers start at
+ * (disk - 1) << DISK_SHIFT, so that a node never reuses a number. */
 enum { DISK_SHIFT = 44 };
 
-/* ---- What a node stores (coordinator_store.c) ---- */
+/* ---- Local storage (coordinator_store.c) ---- */
 
 struct slice text(const char *string);
 bool equal(struct slice a, struct slice b);
@@ -112,7 +118,7 @@ int write_context(struct slice key, const struct vclock *clock,
                   struct slice *context);
 int read_context(struct slice key, struct slice context, struct vclock **clock);
 
-/* ---- Operations: whom they ask, and their timers (coordinator_operations.c) ---- */
+/* ---- Operation lifecycle and timers (coordinator_operations.c) ---- */
 
 void free_operation(struct operation *operation);
 struct operation **find_operation(struct node *node, uint64_t number);
@@ -137,7 +143,7 @@ void ask(struct node *node, struct env *env, struct operation *operation);
 void ask_again(struct node *node, struct env *env, struct operation *operation);
 void begin(struct node *node, struct env *env, struct operation *operation);
 
-/* ---- The end of a put (coordinator_ends.c) ---- */
+/* ---- Completing a put (coordinator_ends.c) ---- */
 
 void end_put(struct node *node, struct env *env, struct operation *operation);
 void leave(struct node *node, struct env *env, struct operation *operation);
@@ -159,7 +165,7 @@ int begin_put(struct node *node, struct env *env,
 void take_merged(struct node *node, struct env *env,
                  struct operation *operation, node_id from);
 
-/* ---- Puts that one node hands to another (coordinator_forwards.c) ---- */
+/* ---- Forwarded puts (coordinator_forwards.c) ---- */
 
 uint64_t disk_id(const struct node *node);
 struct origin *find_origin(struct node *node, struct env *env, node_id id);

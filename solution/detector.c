@@ -1,7 +1,6 @@
-/* detector.c: which nodes answer, as far as this node can tell.
+/* detector.c: a local, timeout-based failure detector (section 4.8.3).
  *
- * Interface: dynamo/detector.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/detector.h. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"
@@ -12,24 +11,25 @@
 
 #include <string.h>
 
-/* A node to which a question is open. */
+/* A node that has not replied since it was sent a request at `asked_ms`. */
 struct silent {
     node_id node;
     uint64_t asked_ms;
-    uint64_t probe_ms; /* when the next probe is due */
-    uint64_t pause_ms; /* from that to the one after it */
+    uint64_t probe_ms; /* time at which the next probe is due */
+    /* interval between the next probe and the one after it */
+    uint64_t pause_ms;
 };
 
 struct detector {
     struct detector_config config;
-    struct silent *silent; /* by node */
+    struct silent *silent; /* sorted by node ID */
     size_t count, capacity;
 };
 
 /* @starter
 struct detector {
     struct detector_config config;
-    // Who has been asked, and when: yours to add.
+    // Add fields that record which nodes were sent a request, and when.
 };
 @end */
 
@@ -82,7 +82,8 @@ void detector_close(struct detector *detector)
 
 /* @solution */
 
-/* Where the node is among the silent ones, or would be. */
+/* Returns the index of `node` in detector->silent, or the index at which to
+ * insert it if *found is false. */
 static size_t find(const struct detector *detector, node_id node, bool *found)
 {
     size_t i = 0;
@@ -93,7 +94,7 @@ static size_t find(const struct detector *detector, node_id node, bool *found)
     return i;
 }
 
-/* Room for one more. */
+/* Ensures that detector->silent has space for one more entry. */
 static int grow(struct detector *detector)
 {
     const size_t capacity = 2 * detector->capacity + 8;

@@ -1,7 +1,7 @@
-/* dvv.c: siblings told apart by dots.
+/* dvv.c: the concurrent versions of one key, distinguished by dotted version
+ * vectors.
  *
- * Interface: dynamo/dvv.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/dvv.h. */
 #include "dynamo/dvv.h"
 
 #include "dynamo/bytes.h"
@@ -21,25 +21,27 @@ struct sibling {
     size_t size;
 };
 
-/* Versions in ascending order of their dots, as they are encoded. */
+/* The versions are sorted by dot, which is also their order in the encoding. */
 struct dvv {
     struct vclock *clock;
-    struct sibling *versions; /* the first `count` of `capacity` */
+    struct sibling *versions; /* `count` used, `capacity` allocated */
     size_t count, capacity;
 };
 
 /* @starter
 struct dvv {
     size_t count;
-    // The clock and the versions: yours to add. (message.h has a struct version already.)
+    // Add fields for the clock and the versions. Note that message.h already
+    // defines a struct version, so you need a different name.
 };
 @end */
 
-/* ---- A set with dots ---- */
+/* ---- Dotted version vector sets ---- */
 
 /* @solution */
 
-/* The clock has seen the version of that dot, whether or not it is still there. */
+/* Returns true if `dot` is in the causal history that `clock` describes,
+ * whether or not that version is still stored. */
 static bool covers(const struct vclock *clock, struct dot dot)
 {
     return dot.counter <= vclock_counter(clock, dot.node);
@@ -74,7 +76,7 @@ static int reserve(struct dvv *set, size_t capacity)
     return DYN_OK;
 }
 
-/* Adds a copy of a version where its dot belongs. */
+/* Inserts a copy of a version, keeping the set sorted by dot. */
 static int insert(struct dvv *set, struct dot dot, struct slice value)
 {
     struct sibling version = {dot, NULL, value.size};
@@ -97,8 +99,9 @@ static int insert(struct dvv *set, struct dot dot, struct slice value)
     return DYN_OK;
 }
 
-/* Adds copies of the versions of `from` that a clock does not cover, and of those
- * that `held` has too; held may be NULL. What is there already is passed over. */
+/* Copies into `into` the versions of `from` that survive, skipping duplicates.
+ * A version survives if `clock` does not cover it or if `other` also contains
+ * it. `other` may be NULL. */
 static int insert_surviving(struct dvv *into, const struct dvv *from,
                             const struct vclock *clock, const struct dvv *other)
 {
@@ -118,7 +121,8 @@ static int insert_surviving(struct dvv *into, const struct dvv *from,
     return rv;
 }
 
-/* The set becomes what was made in its stead. */
+/* Moves the contents of `replacement` into `set`. Frees the old contents and
+ * `replacement` itself. */
 static void replace_set(struct dvv *set, struct dvv *replacement)
 {
     struct dvv old = *set;
@@ -185,7 +189,7 @@ int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
     rv = dvv_open(&result);
     if (rv != DYN_OK)
         return rv;
-    /* What the client has read goes, all else stays. */
+    /* Drop the versions that the client has read, and keep all others. */
     rv = insert_surviving(result, set, context, NULL);
     if (rv == DYN_OK)
         rv = vclock_merge(result->clock, set->clock);
@@ -286,13 +290,13 @@ int dvv_context(const struct dvv *set, struct vclock **context)
     @end */
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 /* @solution */
 
 enum { NUMBER_SIZE = 4, VERSION_HEADER_SIZE = 16 };
 
-/* Takes one version off the front of `rest`. */
+/* Consumes one version from the front of `rest` and adds it to the set. */
 static int read_version(struct dvv *set, struct slice *rest)
 {
     struct dot dot;
@@ -318,7 +322,7 @@ static int read_version(struct dvv *set, struct slice *rest)
     return rv;
 }
 
-/* Decodes the clock and the versions after it into a set that is empty. */
+/* Decodes a clock and the versions that follow it into an empty set. */
 static int read_set(struct dvv *set, struct slice rest)
 {
     uint64_t size, count;
@@ -413,11 +417,12 @@ int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length)
     @end */
 }
 
-/* ---- The rules of dots ---- */
+/* ---- Version rules for dotted version vectors ---- */
 
 /* @solution */
 
-/* Decodes a set; one of no bytes is empty. The caller closes it. */
+/* Decodes a set, treating zero bytes as the empty set. The caller closes the
+ * set. */
 static int open_set(struct slice bytes, struct dvv **set)
 {
     return bytes.size == 0 ? dvv_open(set)
@@ -483,7 +488,7 @@ static int merge_versions(struct slice a, struct slice b, struct slice *merged)
         dvv_close(from);
     }
     if (rv == DYN_OK && a.size == 0 && b.size == 0)
-        *merged = (struct slice){NULL, 0}; /* never stored */
+        *merged = (struct slice){NULL, 0}; /* the key was never stored */
     else if (rv == DYN_OK)
         rv = encode_set(into, merged);
     dvv_close(into);

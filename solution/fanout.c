@@ -1,7 +1,6 @@
-/* fanout.c: the tail of a page that makes many calls.
+/* fanout.c: the tail latency of a page that fans out to many calls.
  *
- * Interface: dynamo/fanout.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/fanout.h. */
 #include "dynamo/fanout.h"
 
 #include "dynamo/err.h"
@@ -22,15 +21,16 @@ static bool is_share(uint32_t per_million)
     return per_million >= 1 && per_million <= 999999;
 }
 
-/* Of events that each happen with a probability of `one`, at least one of `times`
- * happens with: 1 - (1 - one)^times, without taking two numbers near 1 from each
- * other. */
+/* Returns the probability that at least one of `times` independent events
+ * occurs, if each has probability p. This is 1 - (1 - p)^times, computed so as
+ * to avoid catastrophic cancellation when p is small. */
 static double any_of(double p, uint32_t times)
 {
     return -expm1(times * log1p(-p));
 }
 
-/* Whether a share that was rounded on the way is no more than so many millionths. */
+/* Returns true if `share` is at most per_million / 1e6, allowing for
+ * floating-point rounding. */
 static bool is_at_most(double share, uint32_t per_million)
 {
     return share <= per_million / 1e6 * (1 + 1e-14);
@@ -69,7 +69,8 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
         return DYN_EINVAL;
     if (histogram_count(call) == 0)
         return DYN_ENOENT;
-    /* The first bucket that no more than so many pages exceed. */
+    /* Binary search for the first bucket whose upper bound is exceeded by no
+     * more than the allowed fraction of pages. */
     while (low < high) {
         const size_t bucket = low + (high - low) / 2;
         double share = 0;
@@ -105,9 +106,9 @@ int fanout_budget(uint32_t calls, uint32_t per_million,
     if (calls_per_million == NULL || !is_call_count(calls) ||
         !is_share(per_million))
         return DYN_EINVAL;
-    /* One page is slow with a probability of any_of(one, calls), solved for one. */
+    /* A page is slow with probability any_of(p, calls). Solve for p. */
     budget = (uint32_t)(1e6 * -expm1(log1p(-(per_million / 1e6)) / calls));
-    /* What was rounded on the way may have fallen short of a whole number. */
+    /* Rounding errors may have left the result just below a whole number. */
     if (is_at_most(any_of((budget + 1) / 1e6, calls), per_million))
         budget++;
     *calls_per_million = budget;

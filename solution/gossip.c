@@ -1,7 +1,7 @@
-/* gossip.c: nodes tell each other who belongs to the store.
+/* gossip.c: the gossip protocol that spreads membership changes (section
+ * 4.8.1).
  *
- * Interface: dynamo/gossip.h.
- */
+ * The interface is specified in dynamo/gossip.h. */
 #include "dynamo/gossip.h"
 
 #include "dynamo/err.h"
@@ -19,9 +19,9 @@ struct gossip {
 
 static const uint8_t view_key = GOSSIP_VIEW_KEY;
 
-/* ---- The view ---- */
+/* ---- The local view ---- */
 
-/* The view as bytes, which the caller frees. */
+/* Encodes a view. The caller frees encoded->data. */
 static int encode(const struct view *view, struct slice *encoded)
 {
     uint8_t *bytes;
@@ -46,7 +46,7 @@ static bool equal(struct slice a, struct slice b)
     return a.size == b.size && memcmp(a.data, b.data, a.size) == 0;
 }
 
-/* A view of its own, closed by the caller. */
+/* Copies a view. The caller closes the copy. */
 static int copy_view(const struct view *view, struct view **copied)
 {
     struct view *created;
@@ -62,8 +62,8 @@ static int copy_view(const struct view *view, struct view **copied)
     return rv;
 }
 
-/* Stores a view, which then is the node's. Whatever happens, it is the caller's no
- * more. */
+/* Persists `view` and makes it the node's current view. Takes ownership of
+ * `view`, even on failure. */
 static int install_view(struct gossip *gossip, struct env *env,
                         struct view *view)
 {
@@ -82,7 +82,8 @@ static int install_view(struct gossip *gossip, struct env *env,
     return DYN_OK;
 }
 
-/* The same, if what was to be changed in it could be: rv is what came of that. */
+/* Installs a modified copy of the view if `rv`, the result of the modification,
+ * is DYN_OK. Otherwise discards the copy and returns `rv`. */
 static int commit_change(struct gossip *gossip, struct env *env,
                          struct view *view, int rv)
 {
@@ -92,7 +93,8 @@ static int commit_change(struct gossip *gossip, struct env *env,
     return rv;
 }
 
-/* The view of a store in which nothing was ever said. */
+/* Creates the view of a node that has none stored, with the seeds as the only
+ * members. */
 static int initial_view(const struct gossip_config *config, struct view **view)
 {
     struct view *created;
@@ -112,7 +114,7 @@ static int initial_view(const struct gossip_config *config, struct view **view)
 /* @starter
 struct gossip {
     struct gossip_config config;
-    // The view: yours to add.
+    // Add a field for the view.
 };
 @end */
 
@@ -166,7 +168,7 @@ const struct view *gossip_view(const struct gossip *gossip)
     @end */
 }
 
-/* ---- What is said to this node ---- */
+/* ---- Join and leave commands ---- */
 
 int gossip_join(struct gossip *gossip, struct env *env, node_id node,
                 uint32_t weight)
@@ -206,11 +208,11 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node)
     @end */
 }
 
-/* ---- Telling each other ---- */
+/* ---- Exchanging views ---- */
 
 /* @solution */
 
-/* Adds a node to those that there are, unless it is there or is this one. */
+/* Appends `node` to `peers` unless it is already listed or is this node. */
 static void add_peer(const struct gossip *gossip, node_id *peers, size_t *count,
                      node_id node)
 {
@@ -226,7 +228,7 @@ static void send_view(const struct gossip *gossip, struct env *env, node_id to)
     struct slice bytes;
 
     if (encode(gossip->view, &bytes) != DYN_OK)
-        return; /* as if it were lost */
+        return; /* treat the message as lost */
     env_send(env, to, &(struct message){.kind = MESSAGE_VIEW, .view = bytes});
     free_slice(bytes);
 }
@@ -245,7 +247,7 @@ void gossip_look(struct gossip *gossip, struct env *env)
     struct digest hash;
     size_t count = 0;
 
-    /* Without memory it is left out this time. */
+    /* Skip this round if out of memory. */
     if (nodes == NULL || view_hash(gossip->view, &hash) != DYN_OK) {
         free(nodes);
         return;
@@ -254,6 +256,8 @@ void gossip_look(struct gossip *gossip, struct env *env)
     for (size_t i = 0; i < members; i++)
         if (nodes[i] != config->self)
             peers[count++] = nodes[i];
+    /* Seeds are always candidates, which prevents the cluster from splitting
+     * into separate rings (section 4.8). */
     for (size_t i = 0; i < config->seed_count; i++)
         add_peer(gossip, peers, &count, config->seeds[i]);
     if (count > 0)
@@ -279,7 +283,8 @@ static void answer_view_request(const struct gossip *gossip, struct env *env,
         send_view(gossip, env, from);
 }
 
-/* Merges what came, and answers if it was not all. Whether the view has changed. */
+/* Merges a view received from a peer, and sends the result back if the peer was
+ * missing any changes. Returns true if the local view changed. */
 static bool merge_view(struct gossip *gossip, struct env *env, node_id from,
                        struct slice theirs)
 {

@@ -1,7 +1,7 @@
-/* handoff.c: hints, and how they come home.
+/* handoff.c: hinted handoff, which stores writes for unreachable owners and
+ * delivers them later (section 4.6).
  *
- * Interface: dynamo/handoff.h.
- */
+ * The interface is specified in dynamo/handoff.h. */
 #include "dynamo/handoff.h"
 
 #include "dynamo/err.h"
@@ -17,10 +17,10 @@
 
 struct handoff {
     struct handoff_config config;
-    uint32_t rotations;          /* names */
-    uint8_t last[STORE_KEY_MAX]; /* the hint that was sent last */
-    size_t last_size;            /* 0: none */
-    size_t in_flight;            /* since the last look */
+    uint32_t rotations;          /* actor IDs retired on this disk */
+    uint8_t last[STORE_KEY_MAX]; /* store key of the last hint sent */
+    size_t last_size;            /* 0 to start from the first hint */
+    size_t in_flight;            /* unacknowledged hints in this round */
 };
 
 enum { HEADER_SIZE = 1 + 4 };
@@ -28,9 +28,10 @@ enum { HEADER_SIZE = 1 + 4 };
 /* Bit offsets of the fields of an actor ID. The node ID is in the low bits. */
 enum { ROTATION_SHIFT = 10, DISK_SHIFT = 24 };
 
-/* ---- Where hints are ---- */
+/* ---- Hint storage ---- */
 
-/* Writes a hint's place to room of HEAD + KEY_SIZE_MAX bytes. */
+/* Builds the store key of a hint in `buffer`, which must hold
+ * HEADER_SIZE + KEY_SIZE_MAX bytes. */
 static struct slice store_key_of(node_id owner, struct slice key,
                                  uint8_t *buffer)
 {
@@ -45,7 +46,8 @@ struct hint {
     node_id owner;
 };
 
-/* The first hint whose place is greater than `after`. */
+/* Finds the first hint whose store key is greater than `after`. Returns false
+ * if there is none. */
 static bool next_hint(struct env *env, struct slice after, struct hint *hint)
 {
     static const uint8_t prefix = HINT_PREFIX;
@@ -62,6 +64,8 @@ static bool next_hint(struct env *env, struct slice after, struct hint *hint)
     return true;
 }
 
+/* Derives the operation number for delivering a hint from its contents, so that
+ * an acknowledgement matches only the exact set that was sent. */
 static uint64_t hint_id(struct slice set)
 {
     const struct digest digest = md5(set);
@@ -77,7 +81,7 @@ static void free_set(struct slice set)
 /* @starter
 struct handoff {
     struct handoff_config config;
-    // Which hint comes next, and how many are on their way: yours to add.
+    // Add fields for the next hint to send and the number of hints in flight.
 };
 @end */
 
@@ -122,7 +126,7 @@ void handoff_close(struct handoff *handoff)
     @end */
 }
 
-/* ---- Hints ---- */
+/* ---- Storing and reading hints ---- */
 
 int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
                  struct slice key, struct slice set)
@@ -193,7 +197,7 @@ bool handoff_any(struct env *env)
     @end */
 }
 
-/* ---- Handing off ---- */
+/* ---- Delivering hints ---- */
 
 /* @solution */
 
@@ -212,8 +216,8 @@ static void send_hint(struct handoff *handoff, struct env *env,
                                .versions = hint->set});
 }
 
-/* The next hint after a place whose owner is not suspected. Of a suspected one all
- * hints are stepped over at once. */
+/* Finds the first hint after the store key `after` whose owner is not
+ * suspected. All hints of a suspected owner are skipped in a single step. */
 static bool next_to_send(struct handoff *handoff, struct env *env,
                          struct slice after, struct hint *hint)
 {
@@ -232,8 +236,9 @@ static bool next_to_send(struct handoff *handoff, struct env *env,
     return false;
 }
 
-/* Sends what comes next, until enough is on its way. Each hint once at most, as the
- * first one says, which is the place where this began. */
+/* Sends the hints that follow the last one sent, until HANDOFF_MOST are in
+ * flight or the last hint is reached. The scan does not wrap around, so no hint
+ * is sent twice. */
 static void send_hints(struct handoff *handoff, struct env *env)
 {
     struct hint hint;
@@ -253,8 +258,8 @@ void handoff_look(struct handoff *handoff, struct env *env)
     /* @solution */
     handoff->in_flight = 0;
     send_hints(handoff, env);
-    /* From the beginning again, if that was the end; but what has been sent already
-     * is not sent twice. */
+    /* Wrap around to the first hint only if the scan sent nothing, so that no
+     * hint is sent twice in one round. */
     if (handoff->in_flight == 0) {
         handoff->last_size = 0;
         send_hints(handoff, env);
@@ -267,8 +272,10 @@ void handoff_look(struct handoff *handoff, struct env *env)
 
 /* @solution */
 
-/* Before what this node has counted in is dropped, it takes another name. False: it
- * has none left. */
+/* Switches to a new actor ID if the hint `set`, which is about to be deleted,
+ * contains a counter of the current ID. Deleting the hint loses that counter,
+ * and reusing it would give two versions the same dot. Returns false if the
+ * hint must be kept because the IDs are exhausted or an error occurred. */
 static bool rotate_clock_id(struct handoff *handoff, struct env *env,
                             struct slice set)
 {
@@ -311,7 +318,8 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
     store_key = store_key_of(from, message->key, buffer);
     if (env_get(env, store_key, &set) != DYN_OK ||
         hint_id(set) != message->operation)
-        return true; /* it was dropped before, or more has come since */
+        return true; /* the hint was already deleted, or has changed since */
+    /* The owner has the hint now, so it can be deleted (section 4.6). */
     if (rotate_clock_id(handoff, env, set))
         (void)env_delete(env, store_key);
     if (handoff->in_flight > 0)
@@ -327,7 +335,7 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
     @end */
 }
 
-/* ---- Names ---- */
+/* ---- Actor IDs ---- */
 
 node_id handoff_name(const struct handoff *handoff)
 {

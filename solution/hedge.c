@@ -1,7 +1,7 @@
-/* hedge.c: whom a read asks, and when.
+/* hedge.c: hedged reads, which query a second replica when the first is slow
+ * (Dean and Barroso, 2013).
  *
- * Interface: dynamo/hedge.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/hedge.h. */
 #include "dynamo/hedge.h"
 
 #include "dynamo/err.h"
@@ -11,23 +11,24 @@
 
 /* @solution D */
 
-enum { SECOND_REQUEST_COST = 1000 }; /* of the credit */
+/* The amount of credit that one hedged request consumes. */
+enum { SECOND_REQUEST_COST = 1000 };
 
 /* @provided */
 
-/* A replica that a read asks, or may ask. */
+/* The state of a read's request to one replica. */
 struct attempt {
     uint32_t replica;
     bool sent, answered;
 };
 
-/* A read under way. */
+/* A read in progress. */
 struct read {
     uint64_t number, start_us;
-    uint64_t due_us; /* when the second may be asked */
+    uint64_t due_us; /* earliest time for the second request */
     struct attempt first, second;
     bool has_second;
-    bool answered; /* by anybody */
+    bool answered; /* true once either replica has replied */
     struct read *next;
 };
 
@@ -35,16 +36,16 @@ struct hedge {
     struct hedge_config config;
     uint64_t next; /* number of the next read */
     uint32_t credit;
-    struct read *reads; /* under way, the latest first */
+    struct read *reads; /* reads in progress, newest first */
     bool has_coordinator;
-    uint32_t coordinator; /* if known */
+    uint32_t coordinator; /* valid only if has_coordinator is set */
     struct histogram *latency, *first;
 };
 
 /* @starter
 struct hedge {
     struct hedge_config config;
-    // The reads that are under way, and what is known: yours to add.
+    // Add fields for the reads in progress and for the statistics.
 };
 
 @end */
@@ -101,7 +102,8 @@ void hedge_close(struct hedge *hedge)
 
 /* ---- Reads ---- */
 
-/* The link that leads to a read under way, or NULL. */
+/* Returns the list link that points to the read with the given number, or NULL
+ * if no such read is in progress. */
 static inline struct read **find(struct hedge *hedge, uint64_t number)
 {
     for (struct read **at = &hedge->reads; *at != NULL; at = &(*at)->next)
@@ -129,8 +131,9 @@ static int delay_of(const struct hedge *hedge, uint64_t *us)
     return DYN_OK;
 }
 
-/* Of the reads that may ask their second replica, now or later, the one whose delay
- * is over first; NULL if there is none, or no credit for it. */
+/* Returns the read whose second request is due first, even if it is not due
+ * yet. Returns NULL if no read is waiting to send one, or if there is not
+ * enough credit. */
 static struct read *next_to_hedge(const struct hedge *hedge)
 {
     struct read *found = NULL;
@@ -140,7 +143,8 @@ static struct read *next_to_hedge(const struct hedge *hedge)
     for (struct read *read = hedge->reads; read != NULL; read = read->next)
         if (read->has_second && !read->second.sent && !read->answered &&
             (found == NULL || read->due_us <= found->due_us))
-            found = read; /* of equal ones the last here began first */
+            /* ties go to the oldest read, which is listed last */
+            found = read;
     return found;
 }
 
@@ -234,7 +238,8 @@ int hedge_next(const struct hedge *hedge, uint64_t *at_us)
 
 /* @solution */
 
-/* No time comes more than 2^64 - 1 times. */
+/* Records the time since the read started. This cannot fail, because the count
+ * never approaches 2^64. */
 static void record_elapsed(struct histogram *histogram, const struct read *read,
                            uint64_t now_us)
 {
@@ -310,7 +315,7 @@ int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
     @end */
 }
 
-/* ---- What is known ---- */
+/* ---- Statistics ---- */
 
 int hedge_coordinator(const struct hedge *hedge, uint32_t *replica)
 {

@@ -1,7 +1,6 @@
-/* histogram.c: times counted in buckets, and percentiles of them.
+/* histogram.c: latency histograms and percentiles.
  *
- * Interface: dynamo/histogram.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/histogram.h. */
 #include "dynamo/histogram.h"
 
 #include "dynamo/bytes.h"
@@ -15,21 +14,22 @@
 
 /* @solution */
 
-enum { SINGLE_BITS = 7 }; /* of the first time whose bucket has more than one */
+/* log2(HISTOGRAM_SINGLE). Latencies below 2^7 each have their own bucket. */
+enum { SINGLE_BITS = 7 };
 
 /* @provided */
 
-/* How many requests are in each bucket, and in all of them. */
+/* The number of requests in each bucket, and their total. */
 struct histogram {
     uint64_t requests[HISTOGRAM_BUCKETS];
     uint64_t count;
-    uint64_t min_us, max_us; /* 0 if there are no requests */
+    uint64_t min_us, max_us; /* both 0 if the histogram is empty */
 };
 
 /* @starter
 struct histogram {
     uint64_t count;
-    // The buckets, and what else you need: yours to add.
+    // Add fields for the buckets and for anything else that you need.
 };
 @end */
 
@@ -44,7 +44,8 @@ size_t histogram_bucket(uint64_t us)
         return (size_t)us;
     while (bits < 63 && us >> (bits + 1) != 0)
         bits++;
-    /* The highest seven bits are 64 .. 127. */
+    /* The top seven bits of `us` form a number from 64 to 127, which selects
+     * the bucket within this power of two. */
     return HISTOGRAM_SINGLE + (bits - SINGLE_BITS) * HISTOGRAM_HALVES +
            (size_t)(us >> (bits - 6)) - HISTOGRAM_HALVES;
     /* @starter
@@ -74,7 +75,7 @@ int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
 @end */
 }
 
-/* ---- What was recorded ---- */
+/* ---- Recording and queries ---- */
 
 int histogram_open(struct histogram **histogram)
 {
@@ -105,8 +106,8 @@ void histogram_close(struct histogram *histogram)
 
 /* @solution */
 
-/* Takes in that the shortest and the longest of more requests are these, which have
- * not been counted yet. */
+/* Extends the recorded minimum and maximum to cover new requests. Must be
+ * called before those requests are added to the count. */
 static void update_extremes(struct histogram *histogram, uint64_t min_us,
                             uint64_t max_us)
 {
@@ -164,8 +165,7 @@ uint64_t histogram_over(const struct histogram *histogram, uint64_t us)
 
 /* @solution */
 
-/* How many requests a share of all of them is, rounded up, without a product that
- * 64 bits do not hold. */
+/* Returns ceil(count * per_million / 1000000) without overflowing 64 bits. */
 static uint64_t rank_of(uint64_t count, uint32_t per_million)
 {
     const uint64_t rest = count % 1000000 * per_million;
@@ -173,7 +173,8 @@ static uint64_t rank_of(uint64_t count, uint32_t per_million)
     return count / 1000000 * per_million + (rest + 999999) / 1000000;
 }
 
-/* The middle of a bucket, as far as there are requests. */
+/* Returns the midpoint of a bucket after clamping its bounds to the recorded
+ * minimum and maximum. */
 static uint64_t midpoint(const struct histogram *histogram, size_t bucket)
 {
     uint64_t min_us = 0, max_us = 0;
@@ -236,7 +237,7 @@ int histogram_mean(const struct histogram *histogram, double *us)
 @end */
 }
 
-/* ---- From many nodes ---- */
+/* ---- Merging and serialization ---- */
 
 int histogram_merge(struct histogram *into, const struct histogram *from)
 {
@@ -261,7 +262,7 @@ int histogram_merge(struct histogram *into, const struct histogram *from)
 /* @provided */
 
 enum {
-    TIME_SIZE = 8, /* bytes: the shortest time, as the longest */
+    TIME_SIZE = 8, /* size in bytes of the minimum or the maximum */
     NUMBER_SIZE = 4,
     BUCKET_SIZE = 2,
     REQUESTS_SIZE = 8,
@@ -313,11 +314,12 @@ int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
 
 /* @provided */
 
-/* Reads the buckets into an empty histogram. False: no histogram has these. */
+/* Decodes the bucket entries into an empty histogram. Returns false if they are
+ * invalid. */
 static bool read_buckets(struct histogram *into, const uint8_t *bytes,
                          size_t buckets)
 {
-    size_t next = 0; /* the first that may come */
+    size_t next = 0; /* lowest bucket index that the next entry may have */
 
     for (size_t i = 0; i < buckets; i++, bytes += ENTRY_SIZE) {
         const size_t bucket = (size_t)bytes_read(bytes, BUCKET_SIZE);
@@ -334,7 +336,8 @@ static bool read_buckets(struct histogram *into, const uint8_t *bytes,
     return true;
 }
 
-/* Whether the shortest and the longest time can be those of what was counted. */
+/* Returns true if the minimum and maximum are consistent with the bucket
+ * counts. */
 static bool extremes_match(const struct histogram *histogram)
 {
     const uint64_t min_us = histogram->min_us;

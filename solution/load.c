@@ -1,7 +1,6 @@
-/* load.c: what is sent when, and how long it took.
+/* load.c: a load generator that schedules requests and measures their latency.
  *
- * Interface: dynamo/load.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/load.h. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"
@@ -12,17 +11,17 @@
 /* @solution B */
 /* @starter
 @end */
-/* A connection, and the request on it. */
+/* A connection and the request that it currently carries. */
 struct connection {
     bool busy;
-    uint64_t meant_us; /* when the request was to leave */
-    uint64_t left_us;  /* when it left */
+    uint64_t meant_us; /* time at which the request was due */
+    uint64_t left_us;  /* time at which the request was sent */
 };
 
 struct load {
     struct load_config config;
     struct connection *connections;
-    uint64_t next; /* the first request that has not left */
+    uint64_t next; /* number of the first request that has not been sent */
     /* @starter
     uint64_t next_us;
 @end */
@@ -78,7 +77,7 @@ void load_close(struct load *load)
     free(load);
 }
 
-/* ---- What is sent ---- */
+/* ---- Sending requests ---- */
 
 /* @solution */
 
@@ -89,7 +88,7 @@ static uint64_t due_time_us(const struct load *load, uint64_t request)
 
 /* @starter
 @end */
-/* The free connection of the lowest number, or NULL. */
+/* Returns the lowest-numbered free connection, or NULL if all are busy. */
 static struct connection *free_connection(const struct load *load)
 {
     for (uint32_t i = 0; i < load->config.connections; i++)
@@ -115,11 +114,11 @@ int load_due(struct load *load, uint64_t now_us, uint64_t *request,
     /* @starter
     if (load->next == load->config.requests || load->next_us > now_us)
         return DYN_ENOENT;
-    // Whatever happens, the store gets no more than it is meant to get.
+    // Never send to the store faster than the configured rate.
     load->next_us = now_us + load->config.interval_us;
     chosen = free_connection(load);
     if (chosen == NULL) {
-        // All are busy: the next one will find one that is free.
+        // All connections are busy. The next request will find a free one.
         load->next++;
         return DYN_ENOENT;
     }
@@ -149,7 +148,7 @@ int load_next(const struct load *load, uint64_t *at_us)
 uint64_t load_late(const struct load *load, uint64_t now_us)
 {
     /* @solution */
-    uint64_t due; /* how many were to have left */
+    uint64_t due; /* number of requests that are due by now */
 
     if (load == NULL || now_us < load->config.begin_us)
         return 0;
@@ -158,13 +157,13 @@ uint64_t load_late(const struct load *load, uint64_t now_us)
         due = load->config.requests;
     return due - load->next;
     /* @starter
-    // None is ever late: each leaves when its time has come.
+    // No request is ever late, because each one is sent when it is due.
     (void)load, (void)now_us;
     return 0;
 @end */
 }
 
-/* ---- What was measured ---- */
+/* ---- Measurements ---- */
 
 int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
 {
@@ -176,7 +175,7 @@ int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
     if (!answered->busy)
         return DYN_ENOENT;
     answered->busy = false;
-    /* No time comes more than 2^64 - 1 times. */
+    /* Recording cannot fail, because the count never approaches 2^64. */
     (void)histogram_record(load->latency, now_us - answered->meant_us, 1);
     (void)histogram_record(load->service, now_us - answered->left_us, 1);
     return DYN_OK;

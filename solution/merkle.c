@@ -1,7 +1,6 @@
-/* merkle.c: a tree of hashes over the keys of a range.
+/* merkle.c: a Merkle tree over the keys of one range (section 4.7).
  *
- * Interface: dynamo/merkle.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/merkle.h. */
 #include "dynamo/merkle.h"
 
 #include "dynamo/err.h"
@@ -16,22 +15,26 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* A key. */
+/* One key in the tree. */
 struct item {
-    struct digest position,
-        stored;       /* the MD5 of the key, of what is stored there */
-    struct slice key; /* its bytes follow this struct, or are theirs */
+    struct digest position, stored; /* MD5 of the key and of its stored value */
+    /* The key's bytes directly follow this struct, or are in a peer's message
+     * if the item was parsed from one. */
+    struct slice key;
 };
 
-/* A subtree: its keys, or the 16 subtrees below, of which an empty one may be NULL.
- * What it is called in contracts, leaf or not, is decided by `count` alone: after a
- * put that has failed half-way, few keys may lie in subtrees. */
+/* A subtree holds either its items or, once it is split, 16 children, of which
+ * the empty ones may be NULL.
+ *
+ * Whether a subtree is a leaf in the sense of merkle.h depends only on `count`,
+ * not on `split`. A put that runs out of memory can leave a subtree split even
+ * though its keys would fit in a leaf. */
 struct subtree {
     size_t count;
-    bool split, hash_valid; /* whether `hash` is that of the keys */
-    struct digest hash;
+    bool split, hash_valid;
+    struct digest hash; /* cached; stale unless hash_valid is set */
     union {
-        struct item *items[MERKLE_LEAF_MAX]; /* by place */
+        struct item *items[MERKLE_LEAF_MAX]; /* sorted by position */
         struct subtree *children[16];
     };
 };
@@ -40,7 +43,7 @@ struct merkle {
     struct subtree *root;
 };
 
-/* Some keys, by place, no more than a leaf has. */
+/* A list of at most MERKLE_LEAF_MAX items, sorted by position. */
 struct items {
     const struct item *item[MERKLE_LEAF_MAX];
     size_t count;
@@ -73,11 +76,11 @@ static inline bool is_key(struct slice key)
 /* @starter
 struct merkle {
     size_t count;
-    // The keys and their hashes: yours to add.
+    // Add fields for the keys and their hashes.
 };
 @end */
 
-/* ---- What is in a tree ---- */
+/* ---- Adding and removing keys ---- */
 
 int merkle_open(struct merkle **tree)
 {
@@ -127,7 +130,8 @@ void merkle_close(struct merkle *tree)
 
 /* @provided */
 
-/* A key, and what is stored under it; NULL: there is no memory for it. */
+/* Creates the item for a key and its stored value. Returns NULL if out of
+ * memory. */
 static inline struct item *create_item(struct slice key, struct slice stored)
 {
     struct item *const item = malloc(sizeof *item + key.size);
@@ -140,7 +144,8 @@ static inline struct item *create_item(struct slice key, struct slice stored)
     return item;
 }
 
-/* Where the place is among the items, or would be. */
+/* Returns the index of `position` in a leaf, or the index at which to insert it
+ * if *found is false. */
 static size_t find_item(const struct subtree *leaf,
                         const struct digest *position, bool *found)
 {
@@ -154,7 +159,8 @@ static size_t find_item(const struct subtree *leaf,
     return i;
 }
 
-/* A leaf has room for MERKLE_LEAF_MAX. */
+/* Inserts an item into a leaf, which must have fewer than MERKLE_LEAF_MAX
+ * items. */
 static void insert_item(struct subtree *leaf, struct item *item)
 {
     bool found;
@@ -166,7 +172,7 @@ static void insert_item(struct subtree *leaf, struct item *item)
     leaf->hash_valid = false;
 }
 
-/* Moves the items of a leaf to subtrees of their own. */
+/* Splits a leaf by distributing its items among newly allocated children. */
 static inline int split(struct subtree *leaf, uint32_t depth)
 {
     struct subtree *children[FANOUT] = {NULL};
@@ -177,7 +183,8 @@ static inline int split(struct subtree *leaf, uint32_t depth)
 
         if (*at == NULL)
             *at = calloc(1, sizeof **at);
-        /* `below` keeps them all. NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
+        /* This is not a leak, because `children` holds every allocation.
+         * NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
         if (*at == NULL) {
             for (size_t j = 0; j < FANOUT; j++)
                 free(children[j]);
@@ -192,7 +199,8 @@ static inline int split(struct subtree *leaf, uint32_t depth)
     return DYN_OK;
 }
 
-/* Moves all items below to list[0 ..]; tells how many. */
+/* Collects all items of a subtree into `list` and returns their number. The
+ * subtree still owns the items. */
 static size_t list_items(const struct subtree *tree, struct item **list)
 {
     size_t count = 0;
@@ -208,7 +216,7 @@ static size_t list_items(const struct subtree *tree, struct item **list)
     return tree->count;
 }
 
-/* Makes a leaf of a subtree with few keys. */
+/* Turns a split subtree with at most MERKLE_LEAF_MAX keys back into a leaf. */
 static inline void collapse(struct subtree *tree)
 {
     struct item *items[MERKLE_LEAF_MAX];
@@ -216,7 +224,7 @@ static inline void collapse(struct subtree *tree)
     (void)list_items(tree, items);
     for (size_t i = 0; i < FANOUT; i++) {
         if (tree->children[i] != NULL && !tree->children[i]->split)
-            tree->children[i]->count = 0; /* they are ours now */
+            tree->children[i]->count = 0; /* do not free the moved items */
         free_subtree(tree->children[i]);
     }
     tree->split = false;
@@ -225,8 +233,8 @@ static inline void collapse(struct subtree *tree)
 
 /* @solution */
 
-/* Puts an item below *at, in the place of one that is there; *more: whether there
- * was none. */
+/* Inserts an item into the subtree *at, replacing any item with the same
+ * position. Sets *added to true if the key is new. */
 static int put_below(struct subtree **at, uint32_t depth, struct item *item,
                      bool *added)
 {
@@ -374,7 +382,7 @@ static bool is_below(const struct digest *position,
     return true;
 }
 
-/* The subtree that is one half-byte deeper. */
+/* Returns the name of child number `i` of `node`. */
 static struct merkle_node child_of(const struct merkle_node *node, unsigned i)
 {
     struct merkle_node child = {node->depth + 1, node->path};
@@ -384,7 +392,7 @@ static struct merkle_node child_of(const struct merkle_node *node, unsigned i)
     return child;
 }
 
-/* Those of some items that are below a node. */
+/* Removes from `items` all items that are outside the subtree `node`. */
 static void keep_below(struct items *items, const struct merkle_node *node)
 {
     size_t kept = 0;
@@ -395,7 +403,8 @@ static void keep_below(struct items *items, const struct merkle_node *node)
     items->count = kept;
 }
 
-/* The subtree of a node if it has many keys. If not: NULL, and its items. */
+/* Returns the subtree that `node` names if it has more than MERKLE_LEAF_MAX
+ * keys. Otherwise stores its items in *items and returns NULL. */
 static struct subtree *find_subtree(const struct merkle *tree,
                                     const struct merkle_node *node,
                                     struct items *items)
@@ -478,7 +487,8 @@ int merkle_hash(struct merkle *tree, const struct merkle_node *node,
     /* @solution */
     if (tree == NULL || node == NULL || hash == NULL || !is_node(node))
         return DYN_EINVAL;
-    /* Through the root, whose hash is kept. */
+    /* Hash the root directly, so that the result is cached even if it is a
+     * leaf. */
     *hash = node->depth == 0 ? hash_of(tree->root) : hash_of_node(tree, node);
     return DYN_OK;
     /* @starter
@@ -489,7 +499,7 @@ int merkle_hash(struct merkle *tree, const struct merkle_node *node,
     @end */
 }
 
-/* ---- Comparing ---- */
+/* ---- Comparing trees ---- */
 
 int merkle_describe(struct merkle *tree, const struct merkle_node *node,
                     uint8_t *bytes, size_t capacity, size_t *length)
@@ -548,8 +558,8 @@ int merkle_describe(struct merkle *tree, const struct merkle_node *node,
 
 /* @provided */
 
-/* Reads the keys of another tree's leaf, whose bytes follow the 'L', to room[]; items are
- * those of room[]. */
+/* Parses a peer's description of a leaf, starting after the 'L' tag. The items
+ * are written to `storage`, and *items points to them. */
 static inline int read_leaf(struct slice bytes, const struct merkle_node *node,
                             struct item *storage, struct items *items)
 {
@@ -585,14 +595,15 @@ static inline int read_leaf(struct slice bytes, const struct merkle_node *node,
 
 /* @solution */
 
-/* Tells the keys that are not the same on both sides. */
+/* Adds to *difference every key that exists on only one side or has different
+ * values on the two sides. */
 static void compare_items(const struct items *ours, const struct items *theirs,
                           struct merkle_difference *difference)
 {
     size_t i = 0, j = 0;
 
     while (i < ours->count || j < theirs->count) {
-        int order; /* below 0: only ours has it; above 0: only theirs */
+        int order; /* < 0: only in ours; > 0: only in theirs; 0: in both */
 
         if (i == ours->count)
             order = 1;

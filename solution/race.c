@@ -1,7 +1,7 @@
-/* race.c: a client that decides for itself whom to ask, and when.
+/* race.c: a client that chooses its own strategy for which replicas to query,
+ * and when.
  *
- * Interface: dynamo/race.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/race.h. */
 #include "dynamo/race.h"
 
 #include "dynamo/err.h"
@@ -13,20 +13,22 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-/* Who has the least to do is asked first, and the next one when that takes longer than
- * it mostly does. hedge.c numbers reads as gets are numbered here. */
+/* Each get goes to the replica with the fewest requests in flight. If that
+ * replica takes longer than the 95th percentile, the get is hedged to the next
+ * least loaded replica. hedge.c numbers its reads in the same way as the caller
+ * numbers gets, so no mapping is needed. */
 struct race {
     struct hedge *hedge;
-    uint32_t
-        in_flight[RACE_NODES_MAX]; /* requests without an answer, by node */
-    bool first_pending;            /* a get whose first node is to be asked: */
+    uint32_t in_flight[RACE_NODES_MAX]; /* unanswered requests per node */
+    /* True if `get` still has to be sent to node `first`. */
+    bool first_pending;
     uint64_t get;
     uint32_t first;
 };
 
 /* @starter
 struct race {
-    // What you know of the nodes and of the gets that are under way.
+    // Add fields for the state of the nodes and the gets in progress.
     uint32_t nodes;
 };
 
@@ -73,7 +75,7 @@ int race_begin(struct race *race, uint64_t now_us, uint64_t get,
                const uint32_t *nodes, size_t count)
 {
     /* @solution */
-    /* Who has least to do, and next. */
+    /* The least loaded replica and the runner-up. */
     uint32_t best[2] = {nodes[0], nodes[0]};
     uint64_t read;
 

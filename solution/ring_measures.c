@@ -1,11 +1,13 @@
-/* ring_measures.c: how evenly a ring shares the load, and what a change of members moves. */
+/* ring_measures.c: metrics for load balance and for the data that a membership
+ * change moves (section 6.2). */
 #include "ring_parts.h"
 
 #include "dynamo/err.h"
 
 #include <stdlib.h>
 
-/* The part of the circle between the token before and this one. */
+/* Returns the fraction of the ring between token `index` and the previous
+ * token. */
 static double token_width(const struct ring *ring, size_t index)
 {
     size_t last = ring->token_count - 1;
@@ -13,7 +15,8 @@ static double token_width(const struct ring *ring, size_t index)
     struct position from = ring->tokens[index > 0 ? index - 1 : last].at;
     uint64_t hi = to.hi - from.hi - (to.lo < from.lo), lo = to.lo - from.lo;
 
-    /* From a token round to itself: nothing, or all if it is the only place. */
+    /* The two tokens share a position. The arc is empty, unless all tokens
+     * share that position, in which case token 0 covers the whole ring. */
     if (hi == 0 && lo == 0)
         return index == 0 ? 1.0 : 0.0;
     return ((double)hi + (double)lo * 0x1p-64) * 0x1p-64;
@@ -43,7 +46,8 @@ int ring_shares(const struct ring *ring, size_t n, double *shares,
     for (size_t i = 0; i < ring->member_count; i++)
         shares[i] = 0;
     partitions = ring->config.strategy == RING_TOKENS_PARTITIONS;
-    /* All positions of an arc have one walk. */
+    /* All positions in an arc have the same preference list, so one lookup per
+     * arc is enough. */
     arcs = partitions ? ring->config.partitions : ring->token_count;
     for (size_t a = 0; a < arcs; a++) {
         struct position at;

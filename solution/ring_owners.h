@@ -1,20 +1,22 @@
-/* ring_owners.h: partitions, and the rules that a table of their owners keeps. */
+/* ring_owners.h: partition arithmetic and validation of the owner table. */
 #ifndef RING_OWNERS_H
 #define RING_OWNERS_H
 
 #include "ring_parts.h"
 
-/* The partition that holds a position. */
+/* Returns the partition that contains `position`. */
 uint32_t partition_of(const struct ring *ring, struct position position);
 
-/* The first position of a partition; of the one after the last: 0. */
+/* Returns the first position of a partition. Partition Q, one past the last,
+ * wraps around to position 0. */
 struct position partition_start(const struct ring *ring, uint32_t partition);
 
-/* Gives a ring of strategy 3 its table, if it has none yet. False: there is no
- * memory. */
+/* Allocates the owner table of a strategy 3 ring unless it already exists.
+ * Returns false if out of memory. */
 bool ensure_table(struct ring *ring);
 
-/* DYN_ECORRUPT where an owner is no member, or a member does not own its share. */
+/* Validates the owner table. Returns DYN_ECORRUPT if an owner is not a member
+ * or if a member owns more or fewer partitions than its weight allows. */
 int check_owners(const struct ring *ring);
 
 #endif

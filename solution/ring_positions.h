@@ -1,10 +1,11 @@
-/* ring_positions.h: the order of positions on the circle. */
+/* ring_positions.h: ordering of positions on the ring. */
 #ifndef RING_POSITIONS_H
 #define RING_POSITIONS_H
 
 #include "dynamo/ring.h"
 
-/* Below, at or above 0, as a lies before, at or after b. */
+/* Returns a negative number if a < b, 0 if a == b, and a positive number if a >
+ * b. */
 int compare_positions(struct position a, struct position b);
 
 #endif

@@ -1,7 +1,7 @@
-/* sloppy.c: who holds the replicas of a key while owners do not answer.
+/* sloppy.c: sloppy quorums, which replace unreachable owners of a key with
+ * fallback nodes (section 4.6).
  *
- * Interface: dynamo/sloppy.h.
- */
+ * The interface is specified in dynamo/sloppy.h. */
 #include "dynamo/sloppy.h"
 
 #include "dynamo/err.h"
@@ -10,7 +10,7 @@ int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
                    size_t n, struct target *targets)
 {
     /* @solution B */
-    size_t next = n; /* who may stand in */
+    size_t next = n; /* index of the next candidate fallback node */
 
     if (list == NULL || suspected == NULL || targets == NULL || n == 0 ||
         n > count)

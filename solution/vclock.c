@@ -1,7 +1,6 @@
-/* vclock.c: vector clocks.
+/* vclock.c: vector clocks (section 4.4).
  *
- * Interface: dynamo/vclock.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/vclock.h. */
 #include "dynamo/vclock.h"
 
 #include "dynamo/bytes.h"
@@ -14,17 +13,17 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* Pairs in ascending order of the node, as they are encoded. Clocks are small:
- * finding one among them needs no more than a look at each. */
+/* The entries are sorted by node ID, which is also their order in the encoding.
+ * Clocks are small, so lookups use a linear search. */
 struct vclock {
-    struct vclock_pair *pairs; /* the first `count` of `capacity` */
+    struct vclock_pair *pairs; /* `count` used, `capacity` allocated */
     size_t count, capacity;
 };
 
 /* @starter
 struct vclock {
     size_t count;
-    // The pairs: yours to add.
+    // Add fields for the clock's entries.
 };
 @end */
 
@@ -32,7 +31,8 @@ struct vclock {
 
 /* @provided */
 
-/* Makes room for so many pairs. Without memory nothing has changed. */
+/* Grows the entry array to at least `capacity` entries. The clock is unchanged
+ * if memory runs out. */
 static int reserve(struct vclock *clock, size_t capacity)
 {
     struct vclock_pair *grown;
@@ -51,7 +51,7 @@ static int reserve(struct vclock *clock, size_t capacity)
 
 /* @solution */
 
-/* Where the node's pair is, or would have to stand. */
+/* Returns the index of the node's entry, or the index at which to insert it. */
 static size_t lower_bound(const struct vclock *clock, node_id node)
 {
     size_t i = 0;
@@ -66,7 +66,7 @@ static bool has_entry_at(const struct vclock *clock, size_t i, node_id node)
     return i < clock->count && clock->pairs[i].node == node;
 }
 
-/* Sets a node's pair, whatever it was. */
+/* Inserts an entry, or overwrites the existing entry of the same node. */
 static int set_entry(struct vclock *clock, struct vclock_pair pair)
 {
     size_t i = lower_bound(clock, pair.node);
@@ -217,12 +217,12 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
     @end */
 }
 
-/* ---- Order ---- */
+/* ---- Comparison and merging ---- */
 
 /* @solution */
 
-/* Whether a <= b: no node's counter is higher in a. A node that a has no pair of
- * has the counter 0 there, which is higher than nothing. */
+/* Returns true if a <= b, meaning that no counter in a exceeds the same node's
+ * counter in b (section 4.4). A missing entry counts as 0. */
 static bool is_at_most(const struct vclock *a, const struct vclock *b)
 {
     for (size_t i = 0; i < a->count; i++)
@@ -261,7 +261,7 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
 
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
-    /* Room first: without memory nothing may have changed. */
+    /* Allocate first, so that `into` is unchanged if memory runs out. */
     for (size_t i = 0; i < from->count; i++)
         added += vclock_counter(into, from->pairs[i].node) == 0;
     rv = reserve(into, into->count + added);
@@ -286,7 +286,7 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
     @end */
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 /* @provided */
 
@@ -377,7 +377,8 @@ int vclock_truncate(struct vclock *clock, size_t most)
     while (clock->count > most) {
         size_t oldest = 0;
 
-        /* Of those of one time the first, which has the smallest node. */
+        /* Drop the entry with the oldest timestamp (section 4.4). Ties go to
+         * the first such entry, which has the smallest node ID. */
         for (size_t i = 1; i < clock->count; i++)
             if (clock->pairs[i].time_ms < clock->pairs[oldest].time_ms)
                 oldest = i;
@@ -395,7 +396,8 @@ int vclock_truncate(struct vclock *clock, size_t most)
 
 /* @solution */
 
-/* One more write, at a later time, which has read what `read` says. */
+/* Appends a write with a later timestamp than all earlier writes. `read` is the
+ * bit mask of the writes that its client had read. */
 static void add_write(struct vclock_history *history, node_id node,
                       uint32_t read)
 {
@@ -404,14 +406,15 @@ static void add_write(struct vclock_history *history, node_id node,
     history->count++;
 }
 
-/* What has read the latest write, as a mask. */
+/* Returns a bit mask that selects the latest write, or 0 if there is none. */
 static uint32_t latest_mask(const struct vclock_history *history)
 {
     return history->count > 0 ? (uint32_t)1 << (history->count - 1) : 0;
 }
 
-/* `count` writes through as many nodes, each of which has read the one before;
- * the first of them what `read` says. */
+/* Appends a chain of `count` writes, each through a different node and each
+ * descending from the previous one. The first write descends from the writes in
+ * the bit mask `read`. */
 static void add_chain(struct vclock_history *history, size_t count,
                       uint32_t read)
 {
@@ -439,8 +442,9 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
 
     if (check_history(history, most) != DYN_OK)
         return DYN_EINVAL;
-    /* The end of a chain of most + 1 has lost the pair of its beginning, which
-     * is all that the first write has: <A1> and <B1,C1>. */
+    /* After a chain of most + 1 writes, truncation has dropped the first
+     * write's only entry from the last clock. The two writes then look
+     * concurrent, like <A1> and <B1,C1>. */
     add_chain(&result, most + 1, 0);
     result.first = 0;
     result.second = most;
@@ -462,9 +466,10 @@ int vclock_lost_write(struct vclock_history *history, size_t most)
 
     if (check_history(history, most) != DYN_OK)
         return DYN_EINVAL;
-    /* Two writes through one node. All that tells them apart is that the first
-     * has read X, whose pair is the oldest of one too many: <X1,B1,A1> becomes
-     * <B1,A1>, which is before <B1,A2>. */
+    /* Create two concurrent writes through the same node, of which only the
+     * first has read X. Its clock has one entry too many, and X is the oldest.
+     * Truncation turns <X1,B1,A1> into <B1,A1>, which looks like an ancestor of
+     * the second write's <B1,A2>. */
     add_write(&result, 1, 0);
     add_chain(&result, most - 1, 0);
     chain = most > 1 ? latest_mask(&result) : 0;

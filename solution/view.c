@@ -1,7 +1,7 @@
-/* view.c: who belongs to the store.
+/* view.c: the membership view, a mergeable history of joins and leaves (section
+ * 4.8.1).
  *
- * Interface: dynamo/view.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/view.h. */
 #include "dynamo/view.h"
 
 #include "dynamo/err.h"
@@ -16,12 +16,14 @@
 #include <string.h>
 
 struct view {
-    struct view_change *changes; /* in their order */
+    struct view_change *changes; /* sorted by compare() */
     size_t count;
-    node_id *members; /* what follows from them, in ascending order */
+    node_id *members; /* derived from `changes`, sorted by node ID */
     size_t member_count;
     size_t
-        capacity; /* in both, for so many: there is no member without a join */
+        /* Capacity of both arrays. Every member has a join, so there are never
+         * more members than changes. */
+        capacity;
 };
 
 enum { HEADER_SIZE = 4, CHANGE_SIZE = 8 + 4 + 4 + 1 + 4 };
@@ -49,11 +51,11 @@ static int compare(const struct view_change *a, const struct view_change *b)
 /* @starter
 struct view {
     size_t count;
-    // The changes, and what you make of them: yours to add.
+    // Add fields for the changes and for any state that you derive from them.
 };
 @end */
 
-/* ---- Changes ---- */
+/* ---- Membership changes ---- */
 
 int view_open(struct view **view)
 {
@@ -88,7 +90,8 @@ void view_close(struct view *view)
 
 /* @solution */
 
-/* Where the node is among the members, or would be. */
+/* Returns the index of `node` in view->members, or the index at which to insert
+ * it if *found is false. */
 static size_t find(const struct view *view, node_id node, bool *found)
 {
     size_t at = 0;
@@ -99,7 +102,8 @@ static size_t find(const struct view *view, node_id node, bool *found)
     return at;
 }
 
-/* Takes a change, for which there is room, after all that there are. */
+/* Appends a change and applies it to the member list. The caller must have
+ * reserved space for it. */
 static void append(struct view *view, struct view_change change)
 {
     bool member;
@@ -118,8 +122,8 @@ static void append(struct view *view, struct view_change change)
     }
 }
 
-/* Room for so many changes and members, and one more, so that there are arrays also
- * of none. */
+/* Resizes both arrays to `capacity` entries. One extra entry is allocated so
+ * that the arrays exist even if `capacity` is 0. */
 static int reserve(struct view *view, size_t capacity)
 {
     struct view_change *changes;
@@ -137,7 +141,7 @@ static int reserve(struct view *view, size_t capacity)
     return DYN_OK;
 }
 
-/* Adds a change that comes after all that there are. */
+/* Appends a new change with a higher stamp than all existing changes. */
 static int record_change(struct view *view, struct view_change change)
 {
     int rv;
@@ -215,7 +219,7 @@ int view_merge(struct view *into, const struct view *from)
         return DYN_EINVAL;
     rv = reserve(&merged, into->count + from->count);
     while (rv == DYN_OK && (i < into->count || j < from->count)) {
-        int order; /* below 0: the next one is of into; above: of from; 0: both */
+        int order; /* < 0: take from `into`; > 0: from `from`; 0: in both */
 
         if (i == into->count)
             order = 1;
@@ -227,7 +231,7 @@ int view_merge(struct view *into, const struct view *from)
         i += order <= 0;
         j += order >= 0;
     }
-    /* `from` may be `into`, which is replaced only now. */
+    /* Replace `into` only at the end, because `from` may be the same view. */
     old = merged;
     if (rv == DYN_OK) {
         old = *into;
@@ -260,7 +264,7 @@ size_t view_changes(const struct view *view, struct view_change *changes,
     @end */
 }
 
-/* ---- What follows from them ---- */
+/* ---- Derived state ---- */
 
 size_t view_members(const struct view *view, node_id *members, size_t capacity)
 {
@@ -297,7 +301,9 @@ int view_ring(const struct view *view, const struct ring_config *config,
             rv = ring_join(created, change->node, change->weight);
         else
             rv = ring_leave(created, change->node);
-        /* All nodes come to the same refusals, but each has its own memory. */
+        /* Skip a change that the ring rejects, because every node rejects it in
+         * the same way. Running out of memory is specific to this node, so it
+         * must be reported. */
         if (rv == DYN_ENOMEM) {
             ring_close(created);
             return rv;
@@ -313,7 +319,7 @@ int view_ring(const struct view *view, const struct ring_config *config,
     @end */
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
                 size_t *length)
@@ -380,7 +386,7 @@ static bool is_valid(const struct view_change *change)
            change->weight <= RING_WEIGHT_MAX;
 }
 
-/* Reads changes, for which there is room, into a view without any. */
+/* Decodes `count` changes into an empty view that has enough capacity. */
 static int read_changes(struct view *view, const uint8_t *bytes, size_t count)
 {
     for (; view->count < count; bytes += CHANGE_SIZE) {
@@ -416,8 +422,8 @@ int view_decode(struct view **view, const uint8_t *bytes, size_t length)
         return DYN_EINVAL;
     if (length < HEADER_SIZE)
         return DYN_ECORRUPT;
-    /* What the length says, and not what is claimed, decides how much memory is
-     * asked for. */
+    /* Size the allocation from the actual input length rather than from the
+     * untrusted count in the header. */
     count = (length - HEADER_SIZE) / CHANGE_SIZE;
     if ((length - HEADER_SIZE) % CHANGE_SIZE != 0 ||
         bytes_read(bytes, HEADER_SIZE) != count)

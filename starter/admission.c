@@ -1,7 +1,6 @@
-/* admission.c: how much background work begins.
+/* admission.c: admission control for background work (section 6.5).
  *
- * Interface: dynamo/admission.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/admission.h. */
 #include "dynamo/admission.h"
 
 #include "dynamo/err.h"
@@ -11,7 +10,8 @@
 
 struct admission {
     struct admission_config config;
-    // What has ended in which period, and how many slices this one has: yours to add.
+    // Add fields for the requests that finished in each period and for the
+    // number of slices in the current period.
 };
 
 int admission_open(struct admission **admission,

@@ -1,7 +1,6 @@
-/* antientropy.c: replicas compare what they hold.
+/* antientropy.c: replica synchronization with Merkle trees (section 4.7).
  *
- * Interface: dynamo/antientropy.h.
- */
+ * The interface is specified in dynamo/antientropy.h. */
 #include "dynamo/antientropy.h"
 
 #include "dynamo/err.h"
@@ -10,7 +9,7 @@
 
 struct antientropy {
     struct antientropy_config config;
-    // A tree for each range, and the comparison that is on: yours to add.
+    // Add fields for one tree per range and for the comparison in progress.
 };
 
 int antientropy_open(struct antientropy **antientropy,
@@ -36,7 +35,7 @@ int antientropy_storing(struct antientropy *antientropy, struct slice key,
     return DYN_ETODO;
 }
 
-/* ---- Comparing ---- */
+/* ---- Comparing replicas ---- */
 
 void antientropy_look(struct antientropy *antientropy, struct env *env)
 {

@@ -1,7 +1,7 @@
-/* buffer.c: objects that are in memory, and on the disk soon.
+/* buffer.c: a write buffer that holds objects in memory until they reach the
+ * disk (section 6.1).
  *
- * Interface: dynamo/buffer.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/buffer.h. */
 #include "dynamo/buffer.h"
 
 #include "dynamo/err.h"
@@ -11,7 +11,7 @@
 
 struct buffer {
     uint32_t most;
-    // The objects, which of them is being written, and who waits: yours to add.
+    // Add fields for the objects, the write in progress and the waiting puts.
 };
 
 int buffer_open(struct buffer **buffer, uint32_t most)
@@ -48,7 +48,7 @@ int buffer_get(const struct buffer *buffer, struct slice key,
     return DYN_ETODO;
 }
 
-/* ---- The disk ---- */
+/* ---- Disk writes ---- */
 
 int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value)
 {

@@ -1,7 +1,6 @@
-/* cart.c: shopping carts that merge.
+/* cart.c: shopping carts, an example of semantic reconciliation (section 4.4).
  *
- * Interface: dynamo/cart.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/cart.h. */
 #include "dynamo/cart.h"
 
 #include "dynamo/err.h"
@@ -10,10 +9,10 @@
 
 struct cart {
     size_t count;
-    // The items: yours to add.
+    // Add fields for the items.
 };
 
-/* ---- A cart ---- */
+/* ---- Cart operations ---- */
 
 int cart_open(struct cart **cart)
 {
@@ -74,7 +73,7 @@ int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
     return DYN_ETODO;
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
                 size_t *length)
@@ -94,7 +93,7 @@ int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length)
     return DYN_ETODO;
 }
 
-/* ---- What comes back ---- */
+/* ---- Deleted items that resurface ---- */
 
 int cart_resurfacing(struct cart_history *history)
 {

@@ -1,7 +1,6 @@
-/* client.c: a client that coordinates its gets itself.
+/* client.c: client-driven coordination (section 6.4).
  *
- * Interface: dynamo/client.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/client.h. */
 #include "dynamo/client.h"
 
 #include "dynamo/err.h"
@@ -10,8 +9,8 @@
 #include <string.h>
 
 struct client {
-    struct client_config config; // its seeds are only borrowed: copy them
-    // The view, who is missing, and the gets that are under way: yours to add.
+    struct client_config config; // config.seeds is borrowed, so copy it
+    // Add fields for the view, the missing nodes and the gets in progress.
 };
 
 int client_open(struct client **client, const struct client_config *config)
@@ -26,7 +25,7 @@ void client_close(struct client *client)
     (void)client;
 }
 
-/* ---- What it knows of the store ---- */
+/* ---- Membership polling ---- */
 
 int client_ask(struct client *client, uint64_t now_us, uint64_t random,
                node_id *node)

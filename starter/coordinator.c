@@ -1,22 +1,22 @@
-/* coordinator.c: Dynamo's get and put on N replicas.
+/* coordinator.c: Dynamo's get and put operations on N replicas (section 4.5).
  *
- * Interface: dynamo/coordinator.h, and the contract of a node, dynamo/program.h.
- */
+ * The interface is specified in dynamo/coordinator.h, and the callbacks of a
+ * node in dynamo/program.h. */
 #include "dynamo/coordinator.h"
 
 #include "dynamo/err.h"
 #include "dynamo/quorum.h"
 #include "dynamo/setup.h"
-#include "dynamo/surroundings.h" // of lab 4: not needed before
+#include "dynamo/surroundings.h" // not needed until lab 4
 
 #include <stdlib.h>
 
 struct node {
-    struct config config; // its members are borrowed until open returns
-    // The ring, and the operations that are under way: yours to add.
+    struct config config; // config.members is only valid until open returns
+    // Add fields for the ring and the operations in progress.
 };
 
-/* ---- The rules of the paper's clocks ---- */
+/* ---- Version rules for vector clocks ---- */
 
 static int put_version(struct slice set, const struct vclock *context,
                        node_id node, uint64_t time_ms, struct slice value,
@@ -73,7 +73,7 @@ const struct program vclock_program = {
     .close = coordinator_close,
 };
 
-/* ---- Handlers ---- */
+/* ---- Event handlers ---- */
 
 void coordinator_on_request(struct node *node, struct env *env,
                             request_id request, const struct request *asked)
@@ -111,7 +111,8 @@ void coordinator_close(struct node *node)
 int coordinator_open(struct node **node, const struct config *config,
                      struct env *env, const struct version_rules *rules)
 {
-    // dynamo/setup.h checks a configuration, opens the ring and marks the store.
+    // dynamo/setup.h has helpers that validate the configuration, build the
+    // ring and record which program owns the store.
     (void)node;
     (void)config;
     (void)env;
@@ -119,7 +120,7 @@ int coordinator_open(struct node **node, const struct config *config,
     return DYN_ETODO;
 }
 
-/* ---- Lab 4 (surroundings.h); in lab 3 these stay as they are ---- */
+/* ---- Lab 4 extensions (surroundings.h); leave unchanged in lab 3 ---- */
 
 void coordinator_surround(struct node *node, const struct surroundings *around)
 {

@@ -1,7 +1,6 @@
-/* detector.c: which nodes answer, as far as this node can tell.
+/* detector.c: a local, timeout-based failure detector (section 4.8.3).
  *
- * Interface: dynamo/detector.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/detector.h. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"
@@ -10,7 +9,7 @@
 
 struct detector {
     struct detector_config config;
-    // Who has been asked, and when: yours to add.
+    // Add fields that record which nodes were sent a request, and when.
 };
 
 /* ---- Suspicion ---- */

@@ -1,7 +1,7 @@
-/* dvv.c: siblings told apart by dots.
+/* dvv.c: the concurrent versions of one key, distinguished by dotted version
+ * vectors.
  *
- * Interface: dynamo/dvv.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/dvv.h. */
 #include "dynamo/dvv.h"
 
 #include "dynamo/bytes.h"
@@ -12,10 +12,11 @@
 
 struct dvv {
     size_t count;
-    // The clock and the versions: yours to add. (message.h has a struct version already.)
+    // Add fields for the clock and the versions. Note that message.h already
+    // defines a struct version, so you need a different name.
 };
 
-/* ---- A set with dots ---- */
+/* ---- Dotted version vector sets ---- */
 
 int dvv_open(struct dvv **set)
 {
@@ -69,7 +70,7 @@ int dvv_context(const struct dvv *set, struct vclock **context)
     return DYN_ETODO;
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
                size_t *length)
@@ -89,7 +90,7 @@ int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length)
     return DYN_ETODO;
 }
 
-/* ---- The rules of dots ---- */
+/* ---- Version rules for dotted version vectors ---- */
 
 static int put_version(struct slice set, const struct vclock *context,
                        node_id node, uint64_t time_ms, struct slice value,

@@ -1,7 +1,6 @@
-/* fanout.c: the tail of a page that makes many calls.
+/* fanout.c: the tail latency of a page that fans out to many calls.
  *
- * Interface: dynamo/fanout.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/fanout.h. */
 #include "dynamo/fanout.h"
 
 #include "dynamo/err.h"

@@ -1,7 +1,7 @@
-/* gossip.c: nodes tell each other who belongs to the store.
+/* gossip.c: the gossip protocol that spreads membership changes (section
+ * 4.8.1).
  *
- * Interface: dynamo/gossip.h.
- */
+ * The interface is specified in dynamo/gossip.h. */
 #include "dynamo/gossip.h"
 
 #include "dynamo/err.h"
@@ -10,7 +10,7 @@
 
 struct gossip {
     struct gossip_config config;
-    // The view: yours to add.
+    // Add a field for the view.
 };
 
 int gossip_open(struct gossip **gossip, const struct gossip_config *config,
@@ -33,7 +33,7 @@ const struct view *gossip_view(const struct gossip *gossip)
     return NULL;
 }
 
-/* ---- What is said to this node ---- */
+/* ---- Join and leave commands ---- */
 
 int gossip_join(struct gossip *gossip, struct env *env, node_id node,
                 uint32_t weight)
@@ -53,7 +53,7 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node)
     return DYN_ETODO;
 }
 
-/* ---- Telling each other ---- */
+/* ---- Exchanging views ---- */
 
 void gossip_look(struct gossip *gossip, struct env *env)
 {

@@ -1,7 +1,7 @@
-/* handoff.c: hints, and how they come home.
+/* handoff.c: hinted handoff, which stores writes for unreachable owners and
+ * delivers them later (section 4.6).
  *
- * Interface: dynamo/handoff.h.
- */
+ * The interface is specified in dynamo/handoff.h. */
 #include "dynamo/handoff.h"
 
 #include "dynamo/err.h"
@@ -10,7 +10,7 @@
 
 struct handoff {
     struct handoff_config config;
-    // Which hint comes next, and how many are on their way: yours to add.
+    // Add fields for the next hint to send and the number of hints in flight.
 };
 
 int handoff_open(struct handoff **handoff, const struct handoff_config *config,
@@ -27,7 +27,7 @@ void handoff_close(struct handoff *handoff)
     (void)handoff;
 }
 
-/* ---- Hints ---- */
+/* ---- Storing and reading hints ---- */
 
 int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
                  struct slice key, struct slice set)
@@ -58,7 +58,7 @@ bool handoff_any(struct env *env)
     return false;
 }
 
-/* ---- Handing off ---- */
+/* ---- Delivering hints ---- */
 
 void handoff_look(struct handoff *handoff, struct env *env)
 {
@@ -76,7 +76,7 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
     return false;
 }
 
-/* ---- Names ---- */
+/* ---- Actor IDs ---- */
 
 node_id handoff_name(const struct handoff *handoff)
 {

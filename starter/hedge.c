@@ -1,7 +1,7 @@
-/* hedge.c: whom a read asks, and when.
+/* hedge.c: hedged reads, which query a second replica when the first is slow
+ * (Dean and Barroso, 2013).
  *
- * Interface: dynamo/hedge.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/hedge.h. */
 #include "dynamo/hedge.h"
 
 #include "dynamo/err.h"
@@ -11,7 +11,7 @@
 
 struct hedge {
     struct hedge_config config;
-    // The reads that are under way, and what is known: yours to add.
+    // Add fields for the reads in progress and for the statistics.
 };
 
 int hedge_open(struct hedge **hedge, const struct hedge_config *config)
@@ -72,7 +72,7 @@ int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
     return DYN_ETODO;
 }
 
-/* ---- What is known ---- */
+/* ---- Statistics ---- */
 
 int hedge_coordinator(const struct hedge *hedge, uint32_t *replica)
 {

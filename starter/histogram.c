@@ -1,7 +1,6 @@
-/* histogram.c: times counted in buckets, and percentiles of them.
+/* histogram.c: latency histograms and percentiles.
  *
- * Interface: dynamo/histogram.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/histogram.h. */
 #include "dynamo/histogram.h"
 
 #include "dynamo/bytes.h"
@@ -11,7 +10,7 @@
 
 struct histogram {
     uint64_t count;
-    // The buckets, and what else you need: yours to add.
+    // Add fields for the buckets and for anything else that you need.
 };
 
 /* ---- Buckets ---- */
@@ -28,7 +27,7 @@ int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
     return DYN_ETODO;
 }
 
-/* ---- What was recorded ---- */
+/* ---- Recording and queries ---- */
 
 int histogram_open(struct histogram **histogram)
 {
@@ -73,7 +72,7 @@ int histogram_mean(const struct histogram *histogram, double *us)
     return DYN_ETODO;
 }
 
-/* ---- From many nodes ---- */
+/* ---- Merging and serialization ---- */
 
 int histogram_merge(struct histogram *into, const struct histogram *from)
 {

@@ -1,7 +1,6 @@
-/* load.c: what is sent when, and how long it took.
+/* load.c: a load generator that schedules requests and measures their latency.
  *
- * Interface: dynamo/load.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/load.h. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"
@@ -9,17 +8,17 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-/* A connection, and the request on it. */
+/* A connection and the request that it currently carries. */
 struct connection {
     bool busy;
-    uint64_t meant_us; /* when the request was to leave */
-    uint64_t left_us;  /* when it left */
+    uint64_t meant_us; /* time at which the request was due */
+    uint64_t left_us;  /* time at which the request was sent */
 };
 
 struct load {
     struct load_config config;
     struct connection *connections;
-    uint64_t next; /* the first request that has not left */
+    uint64_t next; /* number of the first request that has not been sent */
     uint64_t next_us;
     struct histogram *latency, *service;
 };
@@ -67,9 +66,9 @@ void load_close(struct load *load)
     free(load);
 }
 
-/* ---- What is sent ---- */
+/* ---- Sending requests ---- */
 
-/* The free connection of the lowest number, or NULL. */
+/* Returns the lowest-numbered free connection, or NULL if all are busy. */
 static struct connection *free_connection(const struct load *load)
 {
     for (uint32_t i = 0; i < load->config.connections; i++)
@@ -87,11 +86,11 @@ int load_due(struct load *load, uint64_t now_us, uint64_t *request,
         return DYN_EINVAL;
     if (load->next == load->config.requests || load->next_us > now_us)
         return DYN_ENOENT;
-    // Whatever happens, the store gets no more than it is meant to get.
+    // Never send to the store faster than the configured rate.
     load->next_us = now_us + load->config.interval_us;
     chosen = free_connection(load);
     if (chosen == NULL) {
-        // All are busy: the next one will find one that is free.
+        // All connections are busy. The next request will find a free one.
         load->next++;
         return DYN_ENOENT;
     }
@@ -113,12 +112,12 @@ int load_next(const struct load *load, uint64_t *at_us)
 
 uint64_t load_late(const struct load *load, uint64_t now_us)
 {
-    // None is ever late: each leaves when its time has come.
+    // No request is ever late, because each one is sent when it is due.
     (void)load, (void)now_us;
     return 0;
 }
 
-/* ---- What was measured ---- */
+/* ---- Measurements ---- */
 
 int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
 {
@@ -130,7 +129,7 @@ int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
     if (!answered->busy)
         return DYN_ENOENT;
     answered->busy = false;
-    /* No time comes more than 2^64 - 1 times. */
+    /* Recording cannot fail, because the count never approaches 2^64. */
     (void)histogram_record(load->latency, now_us - answered->meant_us, 1);
     (void)histogram_record(load->service, now_us - answered->left_us, 1);
     return DYN_OK;

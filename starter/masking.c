@@ -1,8 +1,8 @@
-/* masking.c: a register of which f replicas may lie.
+/* masking.c: a register that tolerates f Byzantine replicas by using masking
+ * quorums (Malkhi and Reiter, 1998).
  *
- * Interface: dynamo/masking.h; what it shares with the register of part B is in
- * dynamo/register.h.
- */
+ * The interface is specified in dynamo/masking.h. The parts that are shared
+ * with the register of part B are specified in dynamo/register.h. */
 #include "dynamo/masking.h"
 
 #include "dynamo/err.h"
@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-/* ---- Choosing among answers ---- */
+/* ---- Choosing among replies ---- */
 
 int masking_choose(const struct register_reply *replies, size_t count,
                    uint32_t f, size_t *chosen)
@@ -40,7 +40,7 @@ int masking_size(uint32_t n, uint32_t f, uint32_t *size)
     return DYN_ETODO;
 }
 
-/* ---- The program ---- */
+/* ---- Program definition ---- */
 
 static int node_open(struct node **node, const struct config *config,
                      struct env *env)
@@ -51,8 +51,9 @@ static int node_open(struct node **node, const struct config *config,
     return DYN_ETODO;
 }
 
-/* The rest is part B's, if that does all its work by the rules that it is
- * given. */
+/* The remaining callbacks are those of part B. They can be reused as long as
+ * register.c makes all its decisions through the rules passed to
+ * register_open. */
 const struct program masking_program = {
     .name = "masking",
     .open = node_open,

@@ -1,7 +1,6 @@
-/* merkle.c: a tree of hashes over the keys of a range.
+/* merkle.c: a Merkle tree over the keys of one range (section 4.7).
  *
- * Interface: dynamo/merkle.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/merkle.h. */
 #include "dynamo/merkle.h"
 
 #include "dynamo/err.h"
@@ -10,10 +9,10 @@
 
 struct merkle {
     size_t count;
-    // The keys and their hashes: yours to add.
+    // Add fields for the keys and their hashes.
 };
 
-/* ---- What is in a tree ---- */
+/* ---- Adding and removing keys ---- */
 
 int merkle_open(struct merkle **tree)
 {
@@ -58,7 +57,7 @@ int merkle_hash(struct merkle *tree, const struct merkle_node *node,
     return DYN_ETODO;
 }
 
-/* ---- Comparing ---- */
+/* ---- Comparing trees ---- */
 
 int merkle_describe(struct merkle *tree, const struct merkle_node *node,
                     uint8_t *bytes, size_t capacity, size_t *length)

@@ -1,7 +1,6 @@
-/* quorum.c: counting votes, and what the sizes of quorums promise.
+/* quorum.c: vote counting and the guarantees that follow from quorum sizes.
  *
- * Interface: dynamo/quorum.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/quorum.h. */
 #include "dynamo/quorum.h"
 
 #include "dynamo/err.h"
@@ -10,10 +9,10 @@
 
 struct quorum {
     size_t needed;
-    // Who the voters are, and what each of them said: yours to add.
+    // Add fields for the voters and their votes.
 };
 
-/* ---- Votes ---- */
+/* ---- Voting ---- */
 
 int quorum_open(struct quorum **quorum, const node_id *voters, size_t count,
                 size_t needed)
@@ -60,7 +59,7 @@ size_t quorum_silent(const struct quorum *quorum, node_id *nodes,
     return 0;
 }
 
-/* ---- Sizes ---- */
+/* ---- Quorum sizes ---- */
 
 int quorum_facts(const struct quorum_sizes *sizes, struct quorum_facts *facts)
 {

@@ -1,13 +1,13 @@
-/* race.c: a client that decides for itself whom to ask, and when.
+/* race.c: a client that chooses its own strategy for which replicas to query,
+ * and when.
  *
- * Interface: dynamo/race.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/race.h. */
 #include "dynamo/race.h"
 
 #include "dynamo/err.h"
 
 struct race {
-    // What you know of the nodes and of the gets that are under way.
+    // Add fields for the state of the nodes and the gets in progress.
     uint32_t nodes;
 };
 

@@ -1,7 +1,7 @@
-/* register.c: the lecture's versioned register on N replicas.
+/* register.c: the versioned register from the lecture, replicated on N nodes.
  *
- * Interface: dynamo/register.h, and the contract of a node, dynamo/program.h.
- */
+ * The interface is specified in dynamo/register.h, and the callbacks of a node
+ * in dynamo/program.h. */
 #include "dynamo/register.h"
 
 #include "dynamo/err.h"
@@ -14,7 +14,7 @@
 
 struct node {
     struct config config;
-    // The ring, and the operations that are under way: yours to add.
+    // Add fields for the ring and the operations in progress.
 };
 
 void register_close(struct node *node)
@@ -25,7 +25,8 @@ void register_close(struct node *node)
 int register_open(struct node **node, const struct config *config,
                   struct env *env, const struct register_rules *rules)
 {
-    // dynamo/setup.h checks a configuration, opens the ring and marks the store.
+    // dynamo/setup.h has helpers that validate the configuration, build the
+    // ring and record which program owns the store.
     (void)node;
     (void)config;
     (void)env;
@@ -60,7 +61,7 @@ void register_on_timer(struct node *node, struct env *env, timer_id timer,
     (void)arg;
 }
 
-/* ---- The rules of a register whose replicas tell the truth ---- */
+/* ---- Rules for a register without Byzantine replicas ---- */
 
 static bool suits(const struct config *config)
 {

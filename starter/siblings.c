@@ -1,7 +1,7 @@
-/* siblings.c: what a replica holds of one key, told apart by vector clocks.
+/* siblings.c: the concurrent versions of one key, distinguished by vector
+ * clocks (section 4.4).
  *
- * Interface: dynamo/siblings.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/siblings.h. */
 #include "dynamo/siblings.h"
 
 #include "dynamo/bytes.h"
@@ -11,10 +11,11 @@
 
 struct siblings {
     size_t count;
-    // The versions: yours to add. (message.h has a struct version already.)
+    // Add fields for the versions. Note that message.h already defines a
+    // struct version, so you need a different name.
 };
 
-/* ---- A set of siblings ---- */
+/* ---- Sibling sets ---- */
 
 int siblings_open(struct siblings **set)
 {
@@ -81,7 +82,7 @@ int siblings_put(struct siblings *set, const struct vclock *context,
     return DYN_ETODO;
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 int siblings_encode(const struct siblings *set, uint8_t *bytes, size_t capacity,
                     size_t *length)

@@ -1,7 +1,7 @@
-/* sloppy.c: who holds the replicas of a key while owners do not answer.
+/* sloppy.c: sloppy quorums, which replace unreachable owners of a key with
+ * fallback nodes (section 4.6).
  *
- * Interface: dynamo/sloppy.h.
- */
+ * The interface is specified in dynamo/sloppy.h. */
 #include "dynamo/sloppy.h"
 
 #include "dynamo/err.h"

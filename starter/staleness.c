@@ -1,12 +1,12 @@
-/* staleness.c: what the sizes of quorums cost and buy, as numbers.
+/* staleness.c: the latency, staleness and availability that result from a
+ * choice of quorum sizes.
  *
- * Interface: dynamo/staleness.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/staleness.h. */
 #include "dynamo/staleness.h"
 
 #include "dynamo/err.h"
 
-/* ---- One put and one get ---- */
+/* ---- A single put followed by a get ---- */
 
 int staleness_once(const struct quorum_sizes *sizes,
                    const struct staleness_delays *delays,
@@ -18,7 +18,7 @@ int staleness_once(const struct quorum_sizes *sizes,
     return DYN_ETODO;
 }
 
-/* ---- Many of them ---- */
+/* ---- Monte Carlo simulation ---- */
 
 int staleness_many(const struct quorum_sizes *sizes,
                    const struct staleness_legs *legs, struct prng *generator,

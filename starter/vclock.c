@@ -1,7 +1,6 @@
-/* vclock.c: vector clocks.
+/* vclock.c: vector clocks (section 4.4).
  *
- * Interface: dynamo/vclock.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/vclock.h. */
 #include "dynamo/vclock.h"
 
 #include "dynamo/bytes.h"
@@ -11,7 +10,7 @@
 
 struct vclock {
     size_t count;
-    // The pairs: yours to add.
+    // Add fields for the clock's entries.
 };
 
 /* ---- Clocks ---- */
@@ -68,7 +67,7 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
     return 0;
 }
 
-/* ---- Order ---- */
+/* ---- Comparison and merging ---- */
 
 int vclock_compare(const struct vclock *a, const struct vclock *b)
 {
@@ -84,7 +83,7 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
     return DYN_ETODO;
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
                   size_t *length)

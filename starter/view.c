@@ -1,7 +1,7 @@
-/* view.c: who belongs to the store.
+/* view.c: the membership view, a mergeable history of joins and leaves (section
+ * 4.8.1).
  *
- * Interface: dynamo/view.h, which says what every function owes its caller.
- */
+ * The interface is specified in dynamo/view.h. */
 #include "dynamo/view.h"
 
 #include "dynamo/err.h"
@@ -10,10 +10,10 @@
 
 struct view {
     size_t count;
-    // The changes, and what you make of them: yours to add.
+    // Add fields for the changes and for any state that you derive from them.
 };
 
-/* ---- Changes ---- */
+/* ---- Membership changes ---- */
 
 int view_open(struct view **view)
 {
@@ -59,7 +59,7 @@ size_t view_changes(const struct view *view, struct view_change *changes,
     return 0;
 }
 
-/* ---- What follows from them ---- */
+/* ---- Derived state ---- */
 
 size_t view_members(const struct view *view, node_id *members, size_t capacity)
 {
@@ -78,7 +78,7 @@ int view_ring(const struct view *view, const struct ring_config *config,
     return DYN_ETODO;
 }
 
-/* ---- Bytes ---- */
+/* ---- Serialization ---- */
 
 int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
                 size_t *length)
