@@ -5,6 +5,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 
@@ -85,6 +86,8 @@ void admission_close(struct admission *admission)
 static struct histogram **histogram_of(struct admission *admission,
                                        uint64_t period)
 {
+    assert(period <= admission->period);
+    assert(admission->period - period <= admission->config.window);
     return &admission->latencies[period % (admission->config.window + 1)];
 }
 
@@ -136,6 +139,8 @@ static int next_period(struct admission *admission)
         admission->starved >= admission->config.patience)
         admission->slices = 1;
     admission->starved = admission->slices == 0 ? admission->starved + 1 : 0;
+    assert(admission->slices <= admission->config.most);
+    assert(admission->starved <= admission->config.patience);
     return DYN_OK;
 }
 
@@ -202,6 +207,7 @@ int admission_take(struct admission *admission, uint64_t now_us)
     rv = advance_to(admission, now_us);
     if (rv != DYN_OK)
         return rv;
+    assert(admission->taken <= admission->slices);
     if (admission->taken == admission->slices)
         return DYN_ENOENT;
     admission->taken++;

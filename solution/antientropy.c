@@ -11,6 +11,7 @@
 
 #include "dynamo/bytes.h"
 
+#include <assert.h>
 #include <string.h>
 
 enum {
@@ -335,6 +336,8 @@ static void send_requests(struct antientropy *antientropy, struct env *env)
     uint8_t path[MERKLE_DEPTH_MAX];
     struct digest hash;
 
+    assert(current->active && current->range != NULL);
+    assert(!current->tree_pending || current->pending_count == 0);
     if (current->tree_pending &&
         merkle_hash(current->range->tree, &current->subtree, &hash) == DYN_OK) {
         note_request(antientropy, env, current->peer);
@@ -359,6 +362,8 @@ static void send_requests(struct antientropy *antientropy, struct env *env)
  * number. */
 static void begin_requests(struct antientropy *antientropy, struct env *env)
 {
+    assert(antientropy->current.tree_pending ||
+           antientropy->current.pending_count > 0);
     antientropy->current.number++;
     antientropy->current.retries = 0;
     send_requests(antientropy, env);
@@ -386,6 +391,7 @@ static void advance(struct antientropy *antientropy, struct env *env)
 {
     struct comparison *const current = &antientropy->current;
 
+    assert(!current->tree_pending && current->pending_count == 0);
     if (current->stack_size == 0) {
         current->range = next_range(antientropy, current->range);
         current->active = current->range != NULL;
@@ -517,6 +523,7 @@ static int request_key(struct antientropy *antientropy, struct slice key)
     const uint8_t *copy;
     int rv = range_name_of(antientropy, key, name);
 
+    assert(current->active && !current->tree_pending);
     if (rv == DYN_OK &&
         memcmp(name, current->range->name, name_size(antientropy)) == 0) {
         copy = add_pending_key(current, key);

@@ -6,6 +6,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -156,6 +157,7 @@ static void append_waiter(struct buffer *buffer, struct waiter *waiter)
 {
     struct waiter **at = &buffer->waiters;
 
+    assert(waiter->next == NULL);
     while (*at != NULL)
         at = &(*at)->next;
     *at = waiter;
@@ -166,6 +168,7 @@ static void append_waiter(struct buffer *buffer, struct waiter *waiter)
 static void set_value(struct buffer *buffer, struct object *object,
                       uint8_t *value, size_t size, bool durable)
 {
+    assert(value != NULL);
     if (buffer->writing != object || buffer->written_value != object->value)
         free(object->value);
     object->value = value;
@@ -190,6 +193,7 @@ int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
 
     if (buffer == NULL || put == NULL || is_invalid(key) || is_invalid(value))
         return DYN_EINVAL;
+    assert(buffer->count <= buffer->capacity);
     object = find(buffer, key);
     if (object == NULL && buffer->count == buffer->capacity)
         return DYN_ERANGE;
@@ -258,6 +262,7 @@ int buffer_get(const struct buffer *buffer, struct slice key,
  * longer. */
 static bool has_priority(const struct object *one, const struct object *other)
 {
+    assert(one->dirty && other->dirty);
     if (one->dirty_durable != other->dirty_durable)
         return one->dirty_durable;
     return one->first_dirty_put < other->first_dirty_put;
@@ -281,6 +286,7 @@ int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value)
             found = object;
     if (found == NULL)
         return DYN_ENOENT;
+    assert(found->dirty_durable || found->dirty_plain);
     found->writing_plain = found->dirty_plain;
     found->dirty = found->dirty_durable = found->dirty_plain = false;
     for (struct waiter *waiter = buffer->waiters; waiter != NULL;
@@ -308,6 +314,8 @@ static void remove_object(struct buffer *buffer, struct object *object)
 {
     struct object **at = &buffer->objects;
 
+    assert(buffer->count > 0);
+    assert(!object->dirty && object != buffer->writing);
     while (*at != object)
         at = &(*at)->next;
     *at = object->next;
@@ -356,6 +364,7 @@ int buffer_answer(struct buffer *buffer, uint64_t *put)
     ready = *at;
     if (ready == NULL)
         return DYN_ENOENT;
+    assert(ready->started && ready->object == NULL);
     *at = ready->next;
     *put = ready->put;
     free(ready);

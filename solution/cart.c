@@ -9,6 +9,7 @@
 
 /* @solution F */
 
+#include <assert.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -95,6 +96,11 @@ static void insert(struct cart *cart, size_t at, struct slice item,
 {
     struct line *line = &cart->lines[at];
 
+    assert(at <= cart->count && cart->count < cart->capacity);
+    assert(item.size >= 1 && item.size <= CART_ITEM_MAX);
+    assert(count > 0);
+    assert(at == 0 || compare(line - 1, item) < 0);
+    assert(at == cart->count || compare(line, item) > 0);
     memmove(line + 1, line, (cart->count - at) * sizeof *line);
     memcpy(line->name, item.data, item.size);
     line->size = item.size;
@@ -358,6 +364,7 @@ int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
             bytes[k - 1] = (uint8_t)('0' + number % 10);
             number /= 10;
         }
+        assert(number == 0);
         bytes += digits;
     }
     return DYN_OK;

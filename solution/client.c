@@ -5,6 +5,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -255,6 +256,7 @@ static node_id choose_member(const struct view *view, uint64_t random)
 {
     size_t present = 0;
 
+    assert(view->count > 0);
     for (size_t i = 0; i < view->count; i++)
         present += view->presence[i] == PRESENT;
     /* A view has at least r members, so the divisor is never 0.
@@ -378,6 +380,7 @@ int client_get(struct client *client, uint32_t partition, uint64_t *get,
         return DYN_EUNAVAILABLE;
     if (partition >= view->partitions)
         return DYN_EINVAL;
+    assert(view->n >= client->r && view->n <= CLIENT_REPLICAS_MAX);
     created =
         calloc(1, sizeof *created + view->n * sizeof created->replicas[0]);
     if (created == NULL)
@@ -421,6 +424,7 @@ int client_answered(struct client *client, uint64_t get, node_id node,
         i++;
     if (i == (*at)->count || (*at)->replicas[i].answered)
         return DYN_ENOENT;
+    assert((*at)->answers < client->r); /* a get ends at r replies */
     (*at)->replicas[i].answered = true;
     if ((*at)->answers++ == 0) {
         client->quick[(*at)->partition] = node;
@@ -474,6 +478,7 @@ int client_coordinator(const struct client *client, uint32_t partition,
         return DYN_EUNAVAILABLE;
     if (partition >= client->view->partitions)
         return DYN_EINVAL;
+    assert(client->quick != NULL && client->quick_known != NULL);
     replicas = client->view->replicas + (size_t)partition * client->view->n;
     while (first < client->view->n && !is_present(client, replicas[first]))
         first++;

@@ -9,6 +9,7 @@
 
 /* @solution A */
 
+#include <assert.h>
 #include <string.h>
 
 /* A node that has not replied since it was sent a request at `asked_ms`. */
@@ -100,6 +101,7 @@ static int grow(struct detector *detector)
     const size_t capacity = 2 * detector->capacity + 8;
     struct silent *grown;
 
+    assert(detector->count <= detector->capacity);
     if (detector->count < detector->capacity)
         return DYN_OK;
     grown = realloc(detector->silent, capacity * sizeof *grown);
@@ -135,6 +137,8 @@ int detector_asked(struct detector *detector, node_id node, uint64_t now_ms)
     rv = grow(detector);
     if (rv != DYN_OK)
         return rv;
+    assert(detector->count < detector->capacity);
+    assert(at == detector->count || detector->silent[at].node > node);
     memmove(&detector->silent[at + 1], &detector->silent[at],
             (detector->count - at) * sizeof detector->silent[0]);
     detector->count++;
@@ -213,6 +217,8 @@ int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
 
         if (silent->probe_ms > now_ms)
             continue;
+        assert(silent->pause_ms >= detector->config.probe_ms);
+        assert(silent->pause_ms <= detector->config.probe_most_ms);
         nodes[due++] = silent->node;
         silent->probe_ms = now_ms + silent->pause_ms;
         silent->pause_ms = cap_pause(2 * silent->pause_ms, &detector->config);

@@ -12,6 +12,7 @@
 
 /* @solution E */
 
+#include <assert.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -83,6 +84,7 @@ static int insert(struct dvv *set, struct dot dot, struct slice value)
     size_t i = set->count;
     int rv = reserve(set, set->count + 1);
 
+    assert(value.size <= VALUE_SIZE_MAX);
     if (rv != DYN_OK)
         return rv;
     version.value = malloc(value.size > 0 ? value.size : 1);
@@ -94,6 +96,7 @@ static int insert(struct dvv *set, struct dot dot, struct slice value)
         set->versions[i] = set->versions[i - 1];
         i--;
     }
+    assert(set->count < set->capacity);
     set->versions[i] = version;
     set->count++;
     return DYN_OK;
@@ -107,6 +110,7 @@ static int insert_surviving(struct dvv *into, const struct dvv *from,
 {
     int rv = DYN_OK;
 
+    assert(into != from);
     for (size_t i = 0; rv == DYN_OK && i < from->count; i++) {
         const struct sibling *version = &from->versions[i];
 
@@ -127,6 +131,7 @@ static void replace_set(struct dvv *set, struct dvv *replacement)
 {
     struct dvv old = *set;
 
+    assert(set != replacement);
     *set = *replacement;
     *replacement = old;
     dvv_close(replacement);
@@ -328,6 +333,7 @@ static int read_set(struct dvv *set, struct slice rest)
     uint64_t size, count;
     int rv;
 
+    assert(set->count == 0);
     if (rest.size < NUMBER_SIZE)
         return DYN_ECORRUPT;
     size = bytes_read(rest.data, NUMBER_SIZE);
@@ -528,6 +534,7 @@ static int read_versions(struct slice set, struct slice **values, size_t *count,
         array[i] = (struct slice){at, held->versions[i].size};
         at += held->versions[i].size;
     }
+    assert(at == (uint8_t *)(array + held->count) + size);
     *values = array;
     *count = held->count;
     dvv_close(held);

@@ -7,6 +7,7 @@
 
 /* @solution G */
 
+#include <assert.h>
 #include <math.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -26,6 +27,7 @@ static bool is_share(uint32_t per_million)
  * to avoid catastrophic cancellation when p is small. */
 static double any_of(double p, uint32_t times)
 {
+    assert(is_call_count(times));
     return -expm1(times * log1p(-p));
 }
 
@@ -33,6 +35,7 @@ static double any_of(double p, uint32_t times)
  * floating-point rounding. */
 static bool is_at_most(double share, uint32_t per_million)
 {
+    assert(is_share(per_million));
     return share <= per_million / 1e6 * (1 + 1e-14);
 }
 
@@ -111,6 +114,7 @@ int fanout_budget(uint32_t calls, uint32_t per_million,
     /* Rounding errors may have left the result just below a whole number. */
     if (is_at_most(any_of((budget + 1) / 1e6, calls), per_million))
         budget++;
+    assert(budget <= per_million); /* a page is never faster than one call */
     *calls_per_million = budget;
     return DYN_OK;
     /* @starter

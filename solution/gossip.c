@@ -10,6 +10,7 @@
 
 /* @solution F */
 
+#include <assert.h>
 #include <string.h>
 
 struct gossip {
@@ -260,6 +261,7 @@ void gossip_look(struct gossip *gossip, struct env *env)
      * into separate rings (section 4.8). */
     for (size_t i = 0; i < config->seed_count; i++)
         add_peer(gossip, peers, &count, config->seeds[i]);
+    assert(count <= members + config->seed_count);
     if (count > 0)
         env_send(env, peers[env_random(env, count)],
                  &(struct message){.kind = MESSAGE_ASK_VIEW,

@@ -13,6 +13,7 @@
 #include "dynamo/bytes.h"
 #include "dynamo/hash.h"
 
+#include <assert.h>
 #include <string.h>
 
 struct handoff {
@@ -27,6 +28,9 @@ enum { HEADER_SIZE = 1 + 4 };
 
 /* Bit offsets of the fields of an actor ID. The node ID is in the low bits. */
 enum { ROTATION_SHIFT = 10, DISK_SHIFT = 24 };
+static_assert(HANDOFF_NODES == 1 << ROTATION_SHIFT &&
+                  HANDOFF_NAMES == 1 << (DISK_SHIFT - ROTATION_SHIFT),
+              "the fields of an actor ID must match the limits in handoff.h");
 
 /* ---- Hint storage ---- */
 
@@ -204,6 +208,7 @@ bool handoff_any(struct env *env)
 static void send_hint(struct handoff *handoff, struct env *env,
                       const struct hint *hint)
 {
+    assert(handoff->in_flight < HANDOFF_MOST);
     memcpy(handoff->last, hint->store_key.data, hint->store_key.size);
     handoff->last_size = hint->store_key.size;
     handoff->in_flight++;
@@ -340,6 +345,8 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
 node_id handoff_name(const struct handoff *handoff)
 {
     /* @solution */
+    assert(handoff->config.self < HANDOFF_NODES);
+    assert(handoff->config.disk >= 1 && handoff->config.disk <= HANDOFF_DISKS);
     return (handoff->config.disk - 1) << DISK_SHIFT |
            handoff->rotations << ROTATION_SHIFT | handoff->config.self;
     /* @starter

@@ -6,6 +6,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 
@@ -138,6 +139,7 @@ static struct read *next_to_hedge(const struct hedge *hedge)
 {
     struct read *found = NULL;
 
+    assert(hedge->credit <= HEDGE_CREDIT);
     if (hedge->credit < SECOND_REQUEST_COST)
         return NULL;
     for (struct read *read = hedge->reads; read != NULL; read = read->next)
@@ -203,6 +205,8 @@ int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
     due = next_to_hedge(hedge);
     if (due == NULL || due->due_us > now_us)
         return DYN_ENOENT;
+    assert(due->has_second && !due->second.sent);
+    assert(hedge->credit >= SECOND_REQUEST_COST);
     due->second.sent = true;
     hedge->credit -= SECOND_REQUEST_COST;
     *read = due->number;
@@ -267,6 +271,8 @@ int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
     if (at == NULL)
         return DYN_ENOENT;
     found = *at;
+    assert(found->answered ==
+           (found->first.answered || found->second.answered));
     attempt = replica == found->first.replica ? &found->first : &found->second;
     if (attempt->replica != replica || !is_in_flight(attempt))
         return DYN_ENOENT;
@@ -301,6 +307,7 @@ int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
     at = find(hedge, read);
     if (at == NULL)
         return DYN_ENOENT;
+    assert(is_in_flight(&(*at)->first) || is_in_flight(&(*at)->second));
     if (!(*at)->first.answered)
         record_elapsed(hedge->first, *at, now_us);
     if (!(*at)->answered)

@@ -7,6 +7,7 @@
 #include "dynamo/err.h"
 
 /* @provided A */
+#include <assert.h>
 #include <stdbool.h>
 /* @starter
 @end */
@@ -111,6 +112,7 @@ void histogram_close(struct histogram *histogram)
 static void update_extremes(struct histogram *histogram, uint64_t min_us,
                             uint64_t max_us)
 {
+    assert(min_us <= max_us);
     if (histogram->count == 0 || min_us < histogram->min_us)
         histogram->min_us = min_us;
     if (max_us > histogram->max_us)
@@ -170,6 +172,7 @@ static uint64_t rank_of(uint64_t count, uint32_t per_million)
 {
     const uint64_t rest = count % 1000000 * per_million;
 
+    assert(per_million <= 1000000);
     return count / 1000000 * per_million + (rest + 999999) / 1000000;
 }
 
@@ -179,11 +182,13 @@ static uint64_t midpoint(const struct histogram *histogram, size_t bucket)
 {
     uint64_t min_us = 0, max_us = 0;
 
+    assert(bucket < HISTOGRAM_BUCKETS && histogram->requests[bucket] > 0);
     (void)histogram_bounds(bucket, &min_us, &max_us);
     if (min_us < histogram->min_us)
         min_us = histogram->min_us;
     if (max_us > histogram->max_us)
         max_us = histogram->max_us;
+    assert(min_us <= max_us);
     return min_us + (max_us - min_us) / 2;
 }
 
@@ -206,6 +211,7 @@ int histogram_percentile(const struct histogram *histogram,
         return DYN_OK;
     }
     wanted = rank_of(histogram->count, per_million);
+    assert(wanted >= 1 && wanted <= histogram->count);
     while ((seen += histogram->requests[bucket]) < wanted)
         bucket++;
     *us = midpoint(histogram, bucket);

@@ -5,6 +5,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 
@@ -83,6 +84,7 @@ void load_close(struct load *load)
 
 static uint64_t due_time_us(const struct load *load, uint64_t request)
 {
+    assert(request < load->config.requests);
     return load->config.begin_us + request * load->config.interval_us;
 }
 

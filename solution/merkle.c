@@ -12,6 +12,7 @@
 #include "dynamo/bytes.h"
 #include "dynamo/message.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -242,6 +243,7 @@ static int put_below(struct subtree **at, uint32_t depth, struct item *item,
     bool found = false;
     int rv = DYN_OK;
 
+    assert(depth <= MERKLE_DEPTH_MAX);
     if (tree == NULL)
         tree = *at = calloc(1, sizeof *tree);
     if (tree == NULL)
@@ -260,6 +262,8 @@ static int put_below(struct subtree **at, uint32_t depth, struct item *item,
             insert_item(tree, item);
             return DYN_OK;
         }
+        assert(tree->count == MERKLE_LEAF_MAX);
+        assert(depth < MERKLE_DEPTH_MAX); /* positions are distinct */
         rv = split(tree, depth);
     }
     if (rv == DYN_OK)
@@ -323,6 +327,7 @@ static int remove_below(struct subtree *tree, uint32_t depth,
         free(tree->items[i]);
         move(&tree->items[i], &tree->items[i + 1], tree->count - i - 1);
     }
+    assert(tree->count > 0);
     tree->count--;
     tree->hash_valid = false;
     if (tree->split && tree->count <= MERKLE_LEAF_MAX)
@@ -433,6 +438,7 @@ static struct digest hash_of_items(const struct items *items)
     uint8_t bytes[1 + MERKLE_LEAF_MAX * 2 * DIGEST_SIZE] = {'L'};
     uint8_t *at = bytes + 1;
 
+    assert(items->count <= MERKLE_LEAF_MAX);
     if (items->count == 0)
         return (struct digest){{0}};
     for (size_t i = 0; i < items->count; i++, at += 2 * DIGEST_SIZE) {
@@ -454,10 +460,12 @@ static struct digest hash_of(struct subtree *tree)
         return tree->hash;
     if (tree->count <= MERKLE_LEAF_MAX) {
         items.count = list_items(tree, list);
+        assert(items.count == tree->count);
         for (size_t i = 0; i < items.count; i++)
             items.item[i] = list[i];
         tree->hash = hash_of_items(&items);
     } else {
+        assert(tree->split);
         for (size_t i = 0; i < FANOUT; i++) {
             const struct digest child_hash = hash_of(tree->children[i]);
 
@@ -602,6 +610,8 @@ static void compare_items(const struct items *ours, const struct items *theirs,
 {
     size_t i = 0, j = 0;
 
+    assert(difference->key_count == 0);
+    assert(ours->count <= MERKLE_LEAF_MAX && theirs->count <= MERKLE_LEAF_MAX);
     while (i < ours->count || j < theirs->count) {
         int order; /* < 0: only in ours; > 0: only in theirs; 0: in both */
 
@@ -656,6 +666,7 @@ int merkle_compare(struct merkle *tree, const struct merkle_node *node,
         *difference = result;
         return DYN_OK;
     }
+    assert(node->depth < MERKLE_DEPTH_MAX);
     for (unsigned i = 0; i < FANOUT; i++) {
         const struct merkle_node child = child_of(node, i);
         struct digest our_hash = hash_of_node(tree, &child), their_hash;

@@ -6,6 +6,8 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
+
 int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
                    size_t n, struct target *targets)
 {
@@ -21,6 +23,7 @@ int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
             continue;
         while (next < count && suspected[next])
             next++;
+        assert(next >= n && next <= count); /* a fallback is never an owner */
         if (next < count)
             targets[i].node = list[next++];
     }

@@ -10,6 +10,7 @@
 
 /* @provided A */
 
+#include <assert.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -76,6 +77,7 @@ static int set_entry(struct vclock *clock, struct vclock_pair pair)
         rv = reserve(clock, clock->count + 1);
         if (rv != DYN_OK)
             return rv;
+        assert(clock->count < clock->capacity);
         memmove(clock->pairs + i + 1, clock->pairs + i,
                 (clock->count - i) * sizeof *clock->pairs);
         clock->count++;
@@ -121,6 +123,7 @@ int vclock_copy(struct vclock **copy, const struct vclock *clock)
         vclock_close(created);
         return rv;
     }
+    assert(created->capacity >= clock->count);
     if (clock->count > 0)
         memcpy(created->pairs, clock->pairs,
                clock->count * sizeof *created->pairs);
@@ -401,6 +404,8 @@ int vclock_truncate(struct vclock *clock, size_t most)
 static void add_write(struct vclock_history *history, node_id node,
                       uint32_t read)
 {
+    assert(history->count < VCLOCK_WRITES_MAX);
+    assert(read >> history->count == 0); /* only earlier writes can be read */
     history->writes[history->count] =
         (struct vclock_write){node, 1000 + history->count, read};
     history->count++;
@@ -448,6 +453,7 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
     add_chain(&result, most + 1, 0);
     result.first = 0;
     result.second = most;
+    assert(result.second == result.count - 1);
     *history = result;
     return DYN_OK;
     /* @starter
@@ -477,6 +483,7 @@ int vclock_lost_write(struct vclock_history *history, size_t most)
     add_write(&result, node, chain | 1);
     result.second = result.count;
     add_write(&result, node, chain);
+    assert(result.count == most + 2);
     *history = result;
     return DYN_OK;
     /* @starter

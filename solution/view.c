@@ -12,6 +12,7 @@
 
 #include "dynamo/bytes.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -111,6 +112,10 @@ static void append(struct view *view, struct view_change change)
     node_id *const slot = &view->members[at];
     const size_t after = view->member_count - at;
 
+    assert(view->count < view->capacity);
+    assert(view->member_count <= view->count);
+    assert(view->count == 0 ||
+           compare(&view->changes[view->count - 1], &change) < 0);
     view->changes[view->count++] = change;
     if (change.kind == VIEW_JOIN && !member) {
         memmove(slot + 1, slot, after * sizeof *slot);
@@ -129,6 +134,7 @@ static int reserve(struct view *view, size_t capacity)
     struct view_change *changes;
     node_id *members;
 
+    assert(capacity >= view->count);
     changes = realloc(view->changes, (capacity + 1) * sizeof *changes);
     if (changes == NULL)
         return DYN_ENOMEM;
@@ -389,6 +395,7 @@ static bool is_valid(const struct view_change *change)
 /* Decodes `count` changes into an empty view that has enough capacity. */
 static int read_changes(struct view *view, const uint8_t *bytes, size_t count)
 {
+    assert(view->count == 0 && count <= view->capacity);
     for (; view->count < count; bytes += CHANGE_SIZE) {
         const struct view_change change = {
             .stamp = bytes_read(bytes, 8),

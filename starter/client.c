@@ -5,6 +5,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -6,6 +6,7 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 

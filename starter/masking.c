@@ -8,6 +8,7 @@
 #include "dynamo/err.h"
 #include "dynamo/quorum.h"
 
+#include <assert.h>
 #include <string.h>
 
 /* ---- Choosing among replies ---- */

@@ -8,6 +8,7 @@
 #include "dynamo/quorum.h"
 #include "dynamo/setup.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>

@@ -6,6 +6,8 @@
 
 #include "dynamo/err.h"
 
+#include <assert.h>
+
 int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
                    size_t n, struct target *targets)
 {
