@@ -1,14 +1,18 @@
-/* calls.c: what a host of lab 1 can be told: the calls of ring.h.
+/* calls.c: the calls that a judge can make to a lab 1 host, which cover ring.h.
  *
- * Answers end with `only`, where there is one: whether nothing was written but results,
- * so nothing at all after an error. */
+ * Each handler is documented as `call(arguments) -> [reply]`. A nil argument
+ * stands for a NULL pointer. Replies use these flags:
+ * - created: the function returned a non-NULL ring.
+ * - untouched: the function did not write to its output.
+ * - clean: the function wrote nothing except its results, and nothing at all if
+ *   it failed. */
 #include "arguments.h"
 #include "calls_node.h"
 #include "dynamo/ring.h"
 #include "null_arguments.h"
 #include "store.h"
 
-enum { LIST = 4096 /* nodes */ };
+enum { LIST = 4096 /* nodes in a preference list */ };
 
 static struct ring *rings[SLOTS];
 
@@ -29,8 +33,8 @@ static struct position read_position(struct reader *in)
     return (struct position){hi, read_uint(in)};
 }
 
-/* An array of positions, borrowed bytes turned into a block of exactly their
- * size; the caller frees it. nil: NULL. */
+/* Reads an array of positions into an exactly sized allocation, which the
+ * caller frees. Returns NULL for nil. */
 static struct position *read_positions(struct reader *in, size_t *count)
 {
     struct position *positions;
@@ -74,7 +78,8 @@ static void call_token(struct reader *in, struct writer *out)
     write_position(out, ring_token(seed, node, (uint32_t)read_uint(in)));
 }
 
-/* What stands where a new ring is to be stored: no ring, and not NULL. */
+/* Returns a non-NULL sentinel that shows whether a function has written to its
+ * `struct ring **` output. */
 static struct ring *no_ring(void)
 {
     return (struct ring *)&rings;
@@ -93,9 +98,10 @@ static void answer_new_ring(struct ring **slot, struct ring *made, int code,
         *slot = made;
 }
 
-/* ring_open(ring, strategy, tokens, partitions, seed) -> [code, made, only]
- * A strategy of nil: the configuration is NULL. A ring of nil: the place for
- * the result is NULL. */
+/* ring_open(ring, strategy, tokens, partitions, seed)
+ *       -> [code, created, clean]
+ * A nil strategy passes a NULL config. A nil ring passes a NULL output
+ * pointer. */
 static void call_open(struct reader *in, struct writer *out)
 {
     bool nowhere = read_nil(in), nothing;
@@ -138,8 +144,10 @@ static void call_join(struct reader *in, struct writer *out)
     write_int(out, ring_join(ring, node, (uint32_t)read_uint(in)));
 }
 
-/* ring_join_at(ring, node, [hi, lo, ...], count) -> [code]; there are `count` tokens,
- * and those that are not given lie at one place */
+/* ring_join_at(ring, node, [hi, lo, ...], count) -> [code]
+ *
+ * If `count` exceeds the number of tokens given, the array is padded with
+ * identical tokens. */
 static void call_join_at(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -169,8 +177,9 @@ static void call_leave(struct reader *in, struct writer *out)
     write_int(out, ring_leave(ring, (node_id)read_uint(in)));
 }
 
-/* ring_members(ring, capacity) -> [count, [node, ...], only]; capacity 0 passes
- * a NULL array */
+/* ring_members(ring, capacity) -> [count, [node, ...], clean]
+ *
+ * A capacity of 0 passes a NULL array. */
 static void call_members(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -202,7 +211,9 @@ static void call_lookup(struct reader *in, struct writer *out)
 }
 
 /* ring_preference_list(ring, hi, lo, n) -> [code, [node, ...], untouched]
- * Of a list that no memory could hold there is the beginning. */
+ *
+ * The output array has at most LIST_MAX entries, so that tests can pass a huge
+ * n. */
 static void call_preference_list(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -218,8 +229,8 @@ static void call_preference_list(struct reader *in, struct writer *out)
     free(list);
 }
 
-/* ring_successors(ring, hi, lo, skip, capacity) -> [code, count, [node, ...],
- * only] */
+/* ring_successors(ring, hi, lo, skip, capacity)
+ *       -> [code, count, [node, ...], clean] */
 static void call_successors(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -269,8 +280,10 @@ static void call_owner(struct reader *in, struct writer *out)
     free(node);
 }
 
-/* ring_owner for the partitions 0 .. count-1, as far as it succeeds:
- * ring_owners(ring, count) -> [code of the last call, [node, ...]] */
+/* ring_owners(ring, count) -> [last code, [node, ...]]
+ *
+ * Calls ring_owner for partitions 0 to count - 1, and stops at the first
+ * error. */
 static void call_owners(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -288,8 +301,9 @@ static void call_owners(struct reader *in, struct writer *out)
     free(nodes);
 }
 
-/* ring_encode(ring, capacity) -> [code, length, bytes, untouched, only]; the
- * length is a result also where there is no room */
+/* ring_encode(ring, capacity) -> [code, length, bytes, untouched, clean]
+ *
+ * The length counts as a result even if the buffer is too small. */
 static void call_encode(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -310,8 +324,9 @@ static void call_encode(struct reader *in, struct writer *out)
     free(length);
 }
 
-/* ring_decode(ring, bytes) -> [code, made, only]; a ring of nil as for ring_open
- */
+/* ring_decode(ring, bytes) -> [code, created, clean]
+ *
+ * A nil ring passes a NULL output pointer. */
 static void call_decode(struct reader *in, struct writer *out)
 {
     bool nowhere = read_nil(in);
@@ -327,8 +342,9 @@ static void call_decode(struct reader *in, struct writer *out)
     free(copy);
 }
 
-/* ring_shares(ring, n, capacity) -> [code, [share of member 0, ...], untouched,
- * only] with as many shares as ring_members counts */
+/* ring_shares(ring, n, capacity) -> [code, [share, ...], untouched, clean]
+ *
+ * The reply has one share for each member that ring_members reports. */
 static void call_shares(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -358,8 +374,8 @@ static void call_metadata(struct reader *in, struct writer *out)
     write_uint(out, ring_metadata(ring));
 }
 
-/* ring_moved(before, after, n, [hi, lo, ...]) -> [code, keys, copies, untouched]
- */
+/* ring_moved(before, after, n, [hi, lo, ...])
+ *       -> [code, keys, copies, untouched] */
 static void call_moved(struct reader *in, struct writer *out)
 {
     struct ring *before = read_ring(in), *after = read_ring(in);
@@ -410,8 +426,10 @@ static void call_imbalance(struct reader *in, struct writer *out)
     free(loads);
 }
 
-/* ring_null(number, ring of strategy 1, ring of strategy 3) -> [result, only]: a
- * call with a NULL pointer (null_arguments.h). Named as the call is: a debugger stops here. */
+/* ring_null(number, strategy 1 ring, strategy 3 ring) -> [result, clean]
+ *
+ * Makes one of the calls in null_arguments.c. The handler has the same name as
+ * the call so that the debugger can set a breakpoint on it. */
 static void ring_null(struct reader *in, struct writer *out)
 {
     uint64_t number = read_uint(in);

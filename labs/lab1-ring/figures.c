@@ -1,16 +1,17 @@
-/* figures.c: the experiments behind Figures 6 and 8 of the Dynamo paper, made
- * with your ring.
+/* figures.c: reproduces Figures 6 and 8 of the Dynamo paper with your ring.
  *
  *     figures 8 [--seconds=S] [--trials=N] [--seed=K]
  *     figures 6 [--seconds=S] [--trials=N] [--seed=K]
  *     figures places [--seed=K]
  *
- * prints one table as CSV on stdout, and its progress on stderr. All that is
- * known about placement comes through ring.h. Each trial has a ring of its own,
- * named by a seed; the CSV says which seeds. Without --trials a point gets as
- * many trials as fit in its part of the time, so that a slow ring ends too.
+ * Prints one CSV table on stdout, and progress on stderr. The experiments use
+ * only the interface in ring.h. Each trial builds a ring from a different seed,
+ * and the CSV lists the seeds. Without --trials, each data point runs as many
+ * trials as fit in its share of the time budget, so that even a slow ring
+ * finishes.
  *
- * Exit status: 0 done, 1 the ring cannot do it yet, 2 wrong arguments. */
+ * Exit status: 0 on success, 1 if the ring is incomplete or incorrect, 2 for
+ * invalid arguments. */
 #define _POSIX_C_SOURCE 200809L
 #include "dynamo/err.h"
 #include "dynamo/prng.h"
@@ -29,21 +30,21 @@
 enum {
     NODES = 30,      /* S in Figure 8 */
     REPLICAS = 3,    /* N in Figure 8 */
-    TRIALS_MAX = 400 /* more would not move a mean that is drawn */
+    TRIALS_MAX = 400 /* more trials would not visibly change a mean */
 };
 
 struct options {
-    int figure;      /* 6 or 8; 0: places */
+    int figure;      /* 6 or 8, or 0 for `places` */
     double seconds;  /* CPU time for the whole table */
-    unsigned trials; /* for each point; 0: as many as fit in the time */
-    uint64_t seed;   /* of the first trial; the next trials count on from it */
+    unsigned trials; /* per data point; 0 means as many as time allows */
+    uint64_t seed;   /* for the first trial; incremented for each trial */
 };
 
-/* Mean and standard deviation of a growing sample (Welford's method). */
+/* Running mean and standard deviation (Welford's method). */
 struct sample {
     unsigned count;
     double mean;
-    double squares; /* sum of squared distances from the mean */
+    double squares; /* sum of squared deviations from the mean */
 };
 
 static void sample_add(struct sample *sample, double value)
@@ -65,7 +66,7 @@ static double cpu_seconds(void)
     return (double)clock() / CLOCKS_PER_SEC;
 }
 
-/* One line on a terminal, written over and over. */
+/* Overwrites the progress line if stderr is a terminal. */
 static void progress(const char *format, ...)
 {
     va_list arguments;
@@ -87,7 +88,7 @@ static bool more_trials(const struct options *options, unsigned done,
            (done < TRIALS_MAX && cpu_seconds() - started < seconds);
 }
 
-/* ---- What an unfinished ring is told ---- */
+/* ---- Error messages for an incomplete ring ---- */
 
 static void unfinished(const char *function, const char *part, const char *what)
 {
@@ -117,14 +118,14 @@ static const char *part_of(enum ring_strategy strategy)
     return strategy == RING_TOKENS ? "A" : "B";
 }
 
-/* A ring of NODES members whose metadata has `metadata` entries. */
+/* Builds a ring with NODES members and `metadata` metadata entries. */
 static struct ring *ring_of(enum ring_strategy strategy, uint32_t metadata,
                             uint64_t seed)
 {
     struct ring_config config = {
         .strategy = strategy,
         .tokens = metadata / NODES,
-        /* The paper does not give strategy 2's Q; 1024 fits its curve. */
+        /* The paper does not state Q for strategy 2. 1024 matches its curve. */
         .partitions = strategy == RING_PARTITIONS ? metadata : 1024,
         .seed = seed,
     };
@@ -145,7 +146,7 @@ static struct ring *ring_of(enum ring_strategy strategy, uint32_t metadata,
     return ring;
 }
 
-/* ---- Figure 8: efficiency against the size of the metadata ---- */
+/* ---- Figure 8: efficiency versus metadata size ---- */
 
 static double efficiency(enum ring_strategy strategy, uint32_t metadata,
                          uint64_t seed)
@@ -161,7 +162,8 @@ static double efficiency(enum ring_strategy strategy, uint32_t metadata,
     if (!(fabs(sum - REPLICAS) < 1e-6))
         unfinished("ring_shares", "C", "gave shares that do not add up to n");
     result = load_efficiency(shares, NODES);
-    /* Of equal loads the mean may be rounded up. The tests allow as much. */
+    /* With equal loads, rounding can push the result slightly above 1. The
+     * tests allow the same tolerance. */
     if (!(result > 0 && result <= 1 + 1e-9))
         unfinished("load_efficiency", "C", "gave a number outside (0, 1]");
     ring_close(ring);
@@ -181,7 +183,8 @@ static void figure8(const struct options *options)
             struct sample sample = {0};
             double started = cpu_seconds();
 
-            /* What a small ring does not use of its time, a large one gets. */
+            /* Time that the small rings do not use carries over to the large
+             * rings. */
             double share = (end - started) / (POINTS - done);
 
             progress("Figure 8: strategy %d, point %d of %d ", strategy, ++done,
@@ -200,27 +203,31 @@ static void figure8(const struct options *options)
     progress("%40s\r", "");
 }
 
-/* ---- Figure 6: nodes out of balance against load ---- */
+/* ---- Figure 6: fraction of imbalanced nodes versus load ---- */
 
-/* The ring is yours; the traffic is a model, since Amazon's is not public:
- * - Load follows the hour, as one wave between 1/8 of the peak and the peak.
- * - At the peak HOT_KEYS keys are popular; with less load proportionally fewer
- *   are ("during low loads fewer popular keys are accessed", section 6.2).
- * - The r-th most popular key gets requests in proportion to r^-SKEW.
- * - Each window has popular keys of its own, and each request for a key loads
- *   all N nodes of its preference list.
- * T, HOT_KEYS and SKEW are not in the paper. They were chosen so that strategy
- * 1 meets its two numbers: about 20 % at the lowest load, 10 % at the peak. */
+/* This experiment uses your ring with synthetic traffic, because Amazon's
+ * traces are not public:
+ * - The load follows a daily sine wave between 1/8 of the peak and the peak.
+ * - HOT_KEYS keys are popular at the peak, and proportionally fewer at lower
+ *   loads ("during low loads fewer popular keys are accessed", section 6.2).
+ * - The request rate of the r-th most popular key is proportional to r^-skew.
+ * - Each time window has its own popular keys, and each request adds load to
+ *   all N nodes in the key's preference list.
+ *
+ * The paper does not specify T, HOT_KEYS or skew. They were chosen so that
+ * strategy 1 matches the two published values: about 20% at the lowest load and
+ * 10% at the peak. */
 enum {
-    WINDOWS = 48, /* of 30 minutes */
+    WINDOWS = 48, /* 30 minutes each */
     HOT_KEYS = 24000,
-    METADATA = 48 * NODES /* T = 48; the same size for strategy 3 */
+    METADATA = 48 * NODES /* T = 48; strategy 3 uses the same size */
 };
 static const double skew = 0.5;
 static const double low_load = 0.125;
 static const double threshold = 0.15;
 
-/* Quietest at 4 in the morning, busiest at 4 in the afternoon. */
+/* Returns the load relative to the peak. It is lowest at 04:00 and highest at
+ * 16:00. */
 static double load_at(int window)
 {
     double hour = (window + 0.5) * 24 / WINDOWS;
@@ -229,7 +236,7 @@ static double load_at(int window)
     return low_load + (1 - low_load) * wave;
 }
 
-/* The preference list of every key, REPLICAS nodes each, into lists[]. */
+/* Writes each key's preference list, REPLICAS nodes per key, to lists[]. */
 static void place_keys(const struct ring *ring, enum ring_strategy strategy,
                        uint64_t seed, node_id *lists)
 {
@@ -260,7 +267,7 @@ static void shuffle(struct prng *prng, uint32_t *numbers, uint32_t count)
     }
 }
 
-/* One day of one ring: a value into each of the WINDOWS samples. */
+/* Simulates one day on one ring, and adds one value to each window's sample. */
 static void day(enum ring_strategy strategy, uint64_t seed,
                 const double *weight, node_id *lists, uint32_t *ranking,
                 struct sample *samples)
@@ -336,7 +343,8 @@ static void usage(void)
     exit(2);
 }
 
-/* The text after `name` in `argument`, or NULL. */
+/* Returns the rest of `argument` if it starts with `name`, and NULL
+ * otherwise. */
 static const char *value_of(const char *argument, const char *name)
 {
     size_t length = strlen(name);

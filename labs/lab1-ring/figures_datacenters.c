@@ -1,8 +1,10 @@
-/* figures_datacenters.c: what a store loses with a data centre, by ring_preference_list and by
- * ring_list_across_places (section 4.6). The latter is voluntary, and a ring.c may lack it.
+/* figures_datacenters.c: measures how many replicas survive the loss of a data
+ * center, with ring_preference_list and with ring_list_across_places (section
+ * 4.6). The second function is optional, so ring.c may not define it.
  *
- * It is compared with a plain rule first: the first node of each place in the order of the
- * walk, then the second of each, and so on. */
+ * Before measuring, this file checks ring_list_across_places against a simple
+ * model: take the first node of each data center in ring order, then the second
+ * node of each, and so on. */
 #include "figures_datacenters.h"
 
 #include "dynamo/err.h"
@@ -16,19 +18,19 @@
 #pragma weak ring_list_across_places
 
 enum {
-    MEMBERS = 8,        /* at most, of a ring that is compared */
-    RINGS = 40,         /* of each size */
-    CENTRES = 3,        /* of the store that loses one */
-    NODES = 30,         /* in them */
-    REPLICAS = 3,       /* of each key */
-    KEYS = 10000,       /* of each store */
-    TEXT = 16 * MEMBERS /* of a list of nodes */
+    MEMBERS = 8,        /* size of the largest ring that is checked */
+    RINGS = 40,         /* rings checked per size */
+    CENTRES = 3,        /* in the outage experiment */
+    NODES = 30,         /* in the outage experiment */
+    REPLICAS = 3,       /* per key */
+    KEYS = 10000,       /* in the outage experiment */
+    TEXT = 16 * MEMBERS /* bytes for a formatted list of nodes */
 };
 
-/* A ring, and where its members stand. */
+/* A ring, and the data center (place) of each member. */
 struct store {
     struct ring *ring;
-    node_id nodes[NODES]; /* ascending */
+    node_id nodes[NODES]; /* in ascending order */
     uint32_t places[NODES];
     size_t count;
 };
@@ -42,7 +44,8 @@ static struct position position_drawn(struct prng *prng)
     return at;
 }
 
-/* Opens a ring of the store's nodes. False: the ring cannot do it yet. */
+/* Builds a ring of the store's nodes. Returns false if a ring function
+ * fails. */
 static bool open_store(struct store *store, enum ring_strategy strategy,
                        uint64_t seed)
 {
@@ -66,9 +69,10 @@ static size_t index_of(const struct store *store, node_id node)
     return i;
 }
 
-/* ---- The comparison ---- */
+/* ---- Checking against the model ---- */
 
-/* The list that is right, from the whole walk. */
+/* Computes the expected list from `walk`, which lists all members in ring
+ * order. */
 static void list_by_rounds(const struct store *store, const node_id *walk,
                            size_t n, node_id *list)
 {
@@ -76,7 +80,7 @@ static void list_by_rounds(const struct store *store, const node_id *walk,
 
     for (size_t round = 0; met < n; round++)
         for (size_t i = 0; i < store->count && met < n; i++) {
-            size_t before = 0; /* of the same place */
+            size_t before = 0; /* earlier nodes in the same data center */
 
             for (size_t k = 0; k < i; k++)
                 before += store->places[index_of(store, walk[k])] ==
@@ -98,7 +102,8 @@ static const char *in_words(char text[TEXT], const uint32_t *numbers,
     return text;
 }
 
-/* Whether a call returned what is due; else says so. */
+/* Returns true if a call returned the expected code. Otherwise prints an
+ * explanation. */
 static bool is_due(int seen, int due, const char *when)
 {
     if (seen != due)
@@ -130,7 +135,8 @@ static bool are_errors_right(const struct store *store)
                   DYN_ERANGE, "n is one more than there are members");
 }
 
-/* Whether the list of one position is right; else says which ring shows it. */
+/* Checks the list for one position. On a mismatch, prints the counterexample
+ * and returns false. */
 static bool is_list_right(const struct store *store, struct position at,
                           size_t n)
 {
@@ -138,7 +144,7 @@ static bool is_list_right(const struct store *store, struct position at,
     node_id walk[MEMBERS], right[MEMBERS], list[MEMBERS] = {0};
 
     if (ring_preference_list(store->ring, at, store->count, walk) != DYN_OK)
-        return true; /* the graded tests tell of that */
+        return true; /* the graded tests report this error */
     list_by_rounds(store, walk, n, right);
     if (!is_due(ring_list_across_places(store->ring, at, n, store->places,
                                         store->count, list),
@@ -155,7 +161,8 @@ static bool is_list_right(const struct store *store, struct position at,
     return false;
 }
 
-/* Small rings first, so that what is told is simple. */
+/* Checks random rings in order of increasing size, so that the first
+ * counterexample is small. */
 static bool is_right(uint64_t seed)
 {
     struct prng prng = prng_seeded(seed);
@@ -180,9 +187,10 @@ static bool is_right(uint64_t seed)
     return right;
 }
 
-/* ---- A data centre is lost ---- */
+/* ---- Losing a data center ---- */
 
-/* Counts in left[r] the keys of which r replicas are left, once for each centre. */
+/* For each data center, increments left[r], where r is the number of the key's
+ * replicas that survive the loss of that data center. */
 static void lose_each(const struct store *store, const node_id *list,
                       unsigned left[REPLICAS + 1])
 {

@@ -1,6 +1,8 @@
-/* null_arguments.c: calls of ring.h in which one pointer is NULL and all else is sound.
+/* null_arguments.c: calls to ring.h that pass one NULL pointer and otherwise
+ * valid arguments.
  *
- * The judge knows them by their numbers (tests/lab1-ring/student_nulls.cc). */
+ * The judge refers to these calls by number
+ * (tests/lab1-ring/student_nulls.cc). */
 #include "null_arguments.h"
 
 #include "calls.h"
@@ -9,7 +11,7 @@
 
 enum { ROOM = 4, BYTES = 256 };
 
-/* Where results go. */
+/* Storage for the output parameters. */
 struct results {
     struct ring *ring;
     node_id nodes[ROOM];
@@ -93,7 +95,7 @@ static int64_t call(uint64_t number, struct ring *tokens, struct ring *table,
         return load_efficiency(NULL, 2) != 0;
     case 32:
         return load_imbalance(NULL, 2, 0) != 0;
-    /* Where nothing is to be read or written the array may be NULL. */
+    /* In the remaining cases NULL is valid, because the array is empty. */
     case 33:
         return (int64_t)ring_members(tokens, NULL, 0);
     case 34:

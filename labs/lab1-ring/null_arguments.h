@@ -1,4 +1,5 @@
-/* null_arguments.h: calls of ring.h in which one pointer is NULL and all else is sound. */
+/* null_arguments.h: calls to ring.h that pass one NULL pointer and otherwise
+ * valid arguments. */
 #ifndef LAB1_NULL_ARGUMENTS_H
 #define LAB1_NULL_ARGUMENTS_H
 
@@ -7,9 +8,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Makes call `number` of the list in null_arguments.c, on a ring of strategy 1 and one of
- * strategy 3 that have members, and gives what it returns. *only: nothing was
- * written to where results belong. */
+/* Makes call `number` from the list in null_arguments.c and returns its result.
+ * `tokens` and `table` must be non-empty rings of strategy 1 and 3. Sets
+ * *untouched to true if the call wrote to none of its output parameters. */
 int64_t with_null(uint64_t number, struct ring *tokens, struct ring *table,
                   bool *only);
 

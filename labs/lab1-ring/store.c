@@ -1,7 +1,8 @@
-/* store.c: lab 1's store, in which each key lives on exactly one node.
+/* store.c: lab 1's store, in which each key is stored on exactly one node.
  *
- * The coordinator sends each request to the owner once and never retries. A retried put could
- * overwrite a later one; lab 2 adds the version numbers that make retries safe. */
+ * The coordinator sends each request to the owner once and never retries. A
+ * retried put could overwrite a later put. Lab 2 adds the version numbers that
+ * make retries safe. */
 #include "store.h"
 
 #include "dynamo/err.h"
@@ -13,7 +14,8 @@ struct node {
     uint32_t give_up_ms;
 };
 
-/* Returns `rv`. If it is an error, records the name of the function in the trace. */
+/* Returns `rv`. If it is an error, records the name of the function in the
+ * trace. */
 static int check(struct env *env, const char *function, int rv)
 {
     if (rv != DYN_OK)
@@ -55,7 +57,8 @@ static int node_open(struct node **node, const struct config *config,
     for (size_t i = 0; i < config->member_count && rv == DYN_OK; i++)
         rv = check(env, "ring_join",
                    ring_join(opened->ring, config->members[i], 1));
-    /* Reports an unwritten ring_lookup now rather than at the first request. */
+    /* Detect an unimplemented ring_lookup now, rather than on the first
+     * request. */
     if (rv == DYN_OK)
         rv = find_owner(opened, env, any_key, &owner);
     if (rv == DYN_OK)
@@ -65,7 +68,8 @@ static int node_open(struct node **node, const struct config *config,
     return rv;
 }
 
-/* The request ID doubles as the operation number, so the coordinator keeps no state. */
+/* The request ID doubles as the operation number, so the coordinator keeps no
+ * state. */
 static void on_request(struct node *node, struct env *env, request_id request,
                        const struct request *asked)
 {
@@ -118,7 +122,8 @@ static void on_message(struct node *node, struct env *env, node_id from,
     }
 }
 
-/* Only the first reply to a request counts, so the timer does not have to be cancelled. */
+/* Only the first reply to a request counts, so the timer does not have to be
+ * cancelled. */
 static void on_timer(struct node *node, struct env *env, timer_id timer,
                      int kind, uint64_t request)
 {

@@ -1,5 +1,12 @@
-/* calls.c: what a host of lab 2 can be told: a table for each header, which is in
- * calls_HEADER.c. */
+/* calls.c: the calls that a judge can make to a lab 2 host. The table for each
+ * header is defined in calls_HEADER.c.
+ *
+ * Each handler is documented as `call(arguments) -> [reply]`. A nil argument
+ * stands for a NULL pointer. Replies use these flags:
+ * - created: the function returned a non-NULL object.
+ * - untouched: the function did not write to its output.
+ * - clean: the function wrote nothing except its results, and nothing at all if
+ *   it failed. */
 #include "calls.h"
 
 #include <stddef.h>

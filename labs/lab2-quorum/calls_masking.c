@@ -1,9 +1,9 @@
-/* calls_masking.c: the calls of masking.h. */
+/* calls_masking.c: host call handlers for masking.h. */
 #include "arguments.h"
 #include "dynamo/masking.h"
 
-/* [node, counter, writer, value, ...] as an array of exactly its size, whose
- * values are blocks of theirs; free_replies frees it. nil: NULL. */
+/* Reads [node, counter, writer, value, ...]. The array and each value get
+ * exactly sized allocations, which free_replies frees. Returns NULL for nil. */
 static struct register_reply *read_replies(struct reader *in, size_t *count)
 {
     struct register_reply *replies;
@@ -36,8 +36,9 @@ static void free_replies(struct register_reply *replies, size_t count)
     free(replies);
 }
 
-/* masking_choose([replies], count, f, nowhere: 0 or 1) -> [code, chosen,
- * untouched]. Replies of nil are NULL, with that count. */
+/* masking_choose([replies], count, f, null_output) -> [code, chosen, untouched]
+ *
+ * If the replies are nil, passes a NULL array with the given count. */
 static void call_choose(struct reader *in, struct writer *out)
 {
     size_t given, *chosen = marked_room(sizeof *chosen);
@@ -55,7 +56,8 @@ static void call_choose(struct reader *in, struct writer *out)
     free(chosen);
 }
 
-/* masking_counter: as masking_choose, with the counter for the index */
+/* masking_counter([replies], count, f, null_output)
+ *       -> [code, counter, untouched] */
 static void call_counter(struct reader *in, struct writer *out)
 {
     uint64_t *counter = marked_room(sizeof *counter);
@@ -74,7 +76,7 @@ static void call_counter(struct reader *in, struct writer *out)
     free(counter);
 }
 
-/* masking_size(n, f, nowhere: 0 or 1) -> [code, size, untouched] */
+/* masking_size(n, f, null_output) -> [code, size, untouched] */
 static void call_size(struct reader *in, struct writer *out)
 {
     uint32_t *size = marked_room(sizeof *size);

@@ -1,7 +1,4 @@
-/* calls_quorum.c: the calls of quorum.h.
- *
- * `only` in an answer: whether nothing was written but results, so nothing at all after
- * an error. */
+/* calls_quorum.c: host call handlers for quorum.h. */
 #include "arguments.h"
 #include "dynamo/quorum.h"
 
@@ -17,12 +14,14 @@ static struct quorum *read_vote(struct reader *in)
     return read_nil(in) ? NULL : *vote_slot(in);
 }
 
-/* quorum_open(vote, [node, ...], count, needed) -> [code, made, only]
- * A vote of nil: the place for the result is NULL. Nodes of nil: NULL. */
+/* quorum_open(vote, [node, ...], count, needed) -> [code, created, clean]
+ *
+ * A nil vote passes a NULL output pointer. A nil node list passes a NULL
+ * array. */
 static void call_open(struct reader *in, struct writer *out)
 {
     bool nowhere = read_nil(in);
-    /* No vote, and not NULL: what stands where one is to be stored. */
+    /* A non-NULL sentinel, which shows whether the output was written. */
     struct quorum *const none = (struct quorum *)&votes;
     struct quorum **slot = nowhere ? NULL : vote_slot(in), *made = none;
     node_id *nodes = NULL;
@@ -87,8 +86,10 @@ static void call_count(struct reader *in, struct writer *out)
     write_uint(out, quorum_count(quorum, read_uint(in) != 0));
 }
 
-/* quorum_silent(vote, capacity) -> [count, [node, ...], only]; capacity 0 passes a
- * NULL array, and so does nil, which says that there is room */
+/* quorum_silent(vote, capacity) -> [count, [node, ...], clean]
+ *
+ * A capacity of 0 passes a NULL array. A nil capacity passes a NULL array with
+ * a capacity of 1. */
 static void call_silent(struct reader *in, struct writer *out)
 {
     struct quorum *quorum = read_vote(in);
@@ -110,7 +111,8 @@ static void call_silent(struct reader *in, struct writer *out)
     free(nodes);
 }
 
-/* A bool that may never have been written is no bool: its byte as a number. */
+/* Writes a bool as its raw byte. Reading it as a bool would be undefined
+ * behavior if it was never assigned. */
 static void write_flag(struct writer *out, const bool *flag)
 {
     uint8_t byte;
@@ -119,8 +121,10 @@ static void write_flag(struct writer *out, const bool *flag)
     write_uint(out, byte);
 }
 
-/* quorum_facts(n, r, w, f, nowhere: 0 or 1) -> [code, the six numbers, safe,
- * live, untouched]. n of nil: the sizes are NULL; nowhere 1: the result is. */
+/* quorum_facts(n, r, w, f, null_output)
+ *       -> [code, six numeric fields, safe, live, untouched]
+ *
+ * A nil n passes NULL for the sizes. */
 static void call_facts(struct reader *in, struct writer *out)
 {
     struct quorum_facts *facts = marked_room(sizeof *facts);

@@ -1,6 +1,7 @@
-/* calls_staleness.c: the calls of staleness.h.
+/* calls_staleness.c: host call handlers for staleness.h.
  *
- * `null` in a call tells which argument is NULL, counted from 1; 0: none. */
+ * The `null` argument of a call selects the pointer to pass as NULL. It counts
+ * from 1, and 0 means that no pointer is NULL. */
 #include "arguments.h"
 #include "dynamo/staleness.h"
 
@@ -27,8 +28,8 @@ static void write_outcomes(struct writer *out,
     }
 }
 
-/* staleness_once(n, r, w, f, [write, ack, read, response, ...], null) ->
- * [code, [put, get, fresh after], untouched] */
+/* staleness_once(n, r, w, f, [write, ack, read, response, ...], null)
+ *       -> [code, [put, get, fresh_after], untouched] */
 static void call_once(struct reader *in, struct writer *out)
 {
     struct staleness_outcome *outcome = marked_room(sizeof *outcome);
@@ -57,9 +58,10 @@ static void call_once(struct reader *in, struct writer *out)
 enum { LEGS = 4 };
 
 /* staleness_many(n, r, w, f, [write, ...], [ack, ...], [read, ...],
- * [response, ...], seed, count, null) -> [code, [put, get, fresh after, ...],
- * untouched, the generator's state afterwards]. Samples of nil are NULL, though
- * there are some. */
+ *                  [response, ...], seed, count, null)
+ *       -> [code, [put, get, fresh_after, ...], untouched, final PRNG state]
+ *
+ * A nil list of samples passes a NULL array with a nonzero count. */
 static void call_many(struct reader *in, struct writer *out)
 {
     struct quorum_sizes sizes = read_sizes(in);
@@ -96,7 +98,8 @@ static void call_many(struct reader *in, struct writer *out)
     free(outcomes);
 }
 
-/* Outcomes of which only `fresh_after_us` says anything, from those numbers. */
+/* Reads a list of times, and returns outcomes in which only fresh_after_us is
+ * set. */
 static struct staleness_outcome *read_fresh(struct reader *in)
 {
     struct staleness_outcome *outcomes;
@@ -112,7 +115,7 @@ static struct staleness_outcome *read_fresh(struct reader *in)
     return outcomes;
 }
 
-/* staleness_fresh([fresh after, ...], count, t) -> [share] */
+/* staleness_fresh([fresh_after, ...], count, t) -> [share] */
 static void call_fresh(struct reader *in, struct writer *out)
 {
     struct staleness_outcome *outcomes = read_fresh(in);
@@ -123,8 +126,8 @@ static void call_fresh(struct reader *in, struct writer *out)
     free(outcomes);
 }
 
-/* staleness_wait([fresh after, ...], count, share, null) -> [code, t,
- * untouched] */
+/* staleness_wait([fresh_after, ...], count, share, null)
+ *       -> [code, t, untouched] */
 static void call_wait(struct reader *in, struct writer *out)
 {
     uint64_t *time = marked_room(sizeof *time);
@@ -142,8 +145,8 @@ static void call_wait(struct reader *in, struct writer *out)
     free(time);
 }
 
-/* staleness_available(n, r, w, f, up, null) -> [code, the three numbers,
- * untouched] */
+/* staleness_available(n, r, w, f, up, null)
+ *       -> [code, r_up, w_up, both_up, untouched] */
 static void call_available(struct reader *in, struct writer *out)
 {
     struct staleness_availability *availability =

@@ -1,4 +1,4 @@
-/* calls_cart.c: the calls of cart.h. */
+/* calls_cart.c: host call handlers for cart.h. */
 #include "dynamo/cart.h"
 #include "handles.h"
 
@@ -33,8 +33,8 @@ static void call_cart_count(struct reader *in, struct writer *out)
     write_uint(out, cart_count(read_cart(in)));
 }
 
-/* cart_at(cart, index, without item: 0 or 1, without count: 0 or 1)
- *     -> [code, item, count, untouched] */
+/* cart_at(cart, index, null_item, null_count) -> [code, item, count,
+ * untouched] */
 static void call_cart_at(struct reader *in, struct writer *out)
 {
     static const uint8_t mark[1];
@@ -61,8 +61,9 @@ static void call_cart_merge(struct reader *in, struct writer *out)
     answer_code(out, cart_merge(into, read_cart(in)));
 }
 
-/* cart_reconcile(cart, [value, ...]) -> [code, made]; nil for the values passes a
- * NULL array as if it had one */
+/* cart_reconcile(cart, [value, ...]) -> [code, created]
+ *
+ * A nil value list passes a NULL array with a count of 1. */
 static void call_cart_reconcile(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -84,8 +85,8 @@ static void call_cart_reconcile(struct reader *in, struct writer *out)
     answer_cart(out, place, code, made);
 }
 
-/* cart_resurfacing(nil or 0) -> [code, untouched, count, removal, [read, change,
- * item, ...]]; nil: NULL */
+/* cart_resurfacing(history: nil or 0)
+ *     -> [code, untouched, count, removal, [read, change, item, ...]] */
 static void call_cart_resurfacing(struct reader *in, struct writer *out)
 {
     struct cart_history *history = NULL;

@@ -1,4 +1,4 @@
-/* calls_dvv.c: the calls of dvv.h. */
+/* calls_dvv.c: host call handlers for dvv.h. */
 #include "calls_vclock.h"
 #include "dynamo/dvv.h"
 #include "handles.h"
@@ -35,7 +35,7 @@ static void call_dvv_count(struct reader *in, struct writer *out)
     write_uint(out, dvv_count(read_dvv(in)));
 }
 
-/* dvv_at(set, index, without dot: 0 or 1, without value: 0 or 1)
+/* dvv_at(set, index, null_dot, null_value)
  *     -> [code, node, counter, value, untouched] */
 static void call_dvv_at(struct reader *in, struct writer *out)
 {
@@ -57,7 +57,7 @@ static void call_dvv_at(struct reader *in, struct writer *out)
                         value.size == 0);
 }
 
-/* dvv_context(set, clock) -> [code, made] */
+/* dvv_context(set, clock) -> [code, created] */
 static void call_dvv_context(struct reader *in, struct writer *out)
 {
     const struct dvv *set = read_dvv(in);

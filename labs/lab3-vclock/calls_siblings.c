@@ -1,4 +1,4 @@
-/* calls_siblings.c: the calls of siblings.h. */
+/* calls_siblings.c: host call handlers for siblings.h. */
 #include "calls_vclock.h"
 #include "dynamo/siblings.h"
 #include "handles.h"
@@ -33,7 +33,7 @@ static void call_siblings_count(struct reader *in, struct writer *out)
     write_uint(out, siblings_count(read_siblings(in)));
 }
 
-/* siblings_at(set, index, without clock: 0 or 1, without value: 0 or 1)
+/* siblings_at(set, index, null_clock, null_value)
  *     -> [code, [node, counter, time, ...], value, untouched] */
 static void call_siblings_at(struct reader *in, struct writer *out)
 {
@@ -53,7 +53,7 @@ static void call_siblings_at(struct reader *in, struct writer *out)
     write_bool(out, clock == NULL && value.data == mark && value.size == 0);
 }
 
-/* siblings_context(set, clock) -> [code, made] */
+/* siblings_context(set, clock) -> [code, created] */
 static void call_siblings_context(struct reader *in, struct writer *out)
 {
     const struct siblings *set = read_siblings(in);
@@ -64,7 +64,7 @@ static void call_siblings_context(struct reader *in, struct writer *out)
     answer_vclock(out, place, code, made);
 }
 
-/* siblings_put(set, context, node, time, value, most) -> [code] */
+/* siblings_put(set, context, node, time, value, max_entries) -> [code] */
 static void call_siblings_put(struct reader *in, struct writer *out)
 {
     struct siblings *set = read_siblings(in);

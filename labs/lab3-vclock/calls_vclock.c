@@ -1,4 +1,4 @@
-/* calls_vclock.c: the calls of vclock.h. */
+/* calls_vclock.c: host call handlers for vclock.h. */
 #include "calls_vclock.h"
 #include "handles.h"
 
@@ -6,7 +6,7 @@ THINGS(extern, vclock)
 OPENED_THINGS(vclock)
 ENCODED_THINGS(vclock)
 
-/* [node, counter, time, ...] */
+/* Writes clock entries as a flat array: [node, counter, time, ...]. */
 static void write_triples(struct writer *out, const struct vclock_pair *pairs,
                           size_t count)
 {
@@ -32,7 +32,7 @@ void write_pairs(struct writer *out, const struct vclock *clock)
     free(pairs);
 }
 
-/* vclock_copy(copy, clock) -> [code, made] */
+/* vclock_copy(copy, clock) -> [code, created] */
 static void call_clock_copy(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -70,9 +70,11 @@ static void call_clock_counter(struct reader *in, struct writer *out)
     write_uint(out, vclock_counter(clock, (node_id)read_uint(in)));
 }
 
-/* vclock_pairs(clock, capacity) -> [count, [node, counter, time, ...],
- * untouched]; capacity 0 passes a NULL array, nil a NULL array as if there were
- * room */
+/* vclock_pairs(clock, capacity)
+ *     -> [count, [node, counter, time, ...], rest untouched]
+ *
+ * A capacity of 0 passes a NULL array. A nil capacity passes a NULL array with
+ * a capacity of 1. */
 static void call_clock_pairs(struct reader *in, struct writer *out)
 {
     const struct vclock *clock = read_vclock(in);
@@ -96,7 +98,7 @@ static void call_clock_pairs(struct reader *in, struct writer *out)
     free(pairs);
 }
 
-/* vclock_compare(a, b) -> [order, or a code] */
+/* vclock_compare(a, b) -> [order or error code] */
 static void call_clock_compare(struct reader *in, struct writer *out)
 {
     const struct vclock *a = read_vclock(in);
@@ -112,7 +114,7 @@ static void call_clock_merge(struct reader *in, struct writer *out)
     answer_code(out, vclock_merge(into, read_vclock(in)));
 }
 
-/* vclock_truncate(clock, most) -> [code] */
+/* vclock_truncate(clock, max_entries) -> [code] */
 static void call_clock_truncate(struct reader *in, struct writer *out)
 {
     struct vclock *clock = read_vclock(in);
@@ -122,7 +124,8 @@ static void call_clock_truncate(struct reader *in, struct writer *out)
 
 typedef int history_fn(struct vclock_history *history, size_t most);
 
-/* [code, untouched, first, second, [node, time, read, ...]] */
+/* Calls a function that builds a history, and replies with
+ *     [code, untouched, count, first, second, [node, time, read, ...]] */
 static void answer_history(struct reader *in, struct writer *out,
                            history_fn *make)
 {
@@ -154,13 +157,14 @@ static void answer_history(struct reader *in, struct writer *out,
     free(history);
 }
 
-/* vclock_false_conflict(nil or 0, most) -> as answer_history; nil: NULL */
+/* vclock_false_conflict(history: nil or 0, max_entries) -> see
+ * answer_history */
 static void call_false_conflict(struct reader *in, struct writer *out)
 {
     answer_history(in, out, vclock_false_conflict);
 }
 
-/* vclock_lost_write(nil or 0, most) -> as answer_history; nil: NULL */
+/* vclock_lost_write(history: nil or 0, max_entries) -> see answer_history */
 static void call_lost_write(struct reader *in, struct writer *out)
 {
     answer_history(in, out, vclock_lost_write);

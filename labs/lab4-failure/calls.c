@@ -1,5 +1,10 @@
-/* calls.c: what a host of lab 4 can be told: a table for each header, which is in
- * calls_HEADER.c. */
+/* calls.c: the calls that a judge can make to a lab 4 host. The table for each
+ * header is defined in calls_HEADER.c.
+ *
+ * Each handler is documented as `call(arguments) -> [reply]`. A nil argument
+ * stands for a NULL pointer. In a reply, `created` means that the function
+ * returned a non-NULL object, and `untouched` means that it did not write to
+ * its output. */
 #include "calls.h"
 
 #include <stddef.h>

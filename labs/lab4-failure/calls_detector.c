@@ -1,10 +1,11 @@
-/* calls_detector.c: the calls of detector.h. */
+/* calls_detector.c: host call handlers for detector.h. */
 #include "dynamo/detector.h"
 #include "handles.h"
 
 THINGS(static, detector)
 
-/* detector_open(detector, nil or 0, patience, probe, most) -> [code, made] */
+/* detector_open(detector, config: nil or 0, patience_ms, probe_ms,
+ *               probe_most_ms) -> [code, created] */
 static void call_detector_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -50,8 +51,11 @@ static void call_detector_suspects(struct reader *in, struct writer *out)
     write_bool(out, detector_suspects(detector, node, read_uint(in)));
 }
 
-/* detector_due(detector, now, capacity, what is NULL: 0 nothing, 1 nodes, 2 count)
- *     -> [code, count, [node, ...], untouched] */
+/* detector_due(detector, now, capacity, null)
+ *     -> [code, count, [node, ...], untouched]
+ *
+ * `null` selects the pointer to pass as NULL: 0 for none, 1 for nodes, 2 for
+ * count. */
 static void call_detector_due(struct reader *in, struct writer *out)
 {
     struct detector *detector = read_detector(in);
@@ -79,7 +83,7 @@ static void call_detector_due(struct reader *in, struct writer *out)
     free(nodes);
 }
 
-/* detector_next(detector, nil or 0) -> [code, time, untouched] */
+/* detector_next(detector, time: nil or 0) -> [code, time, untouched] */
 static void call_detector_next(struct reader *in, struct writer *out)
 {
     struct detector *detector = read_detector(in);

@@ -1,4 +1,4 @@
-/* calls_merkle.c: the calls of merkle.h. */
+/* calls_merkle.c: host call handlers for merkle.h. */
 #include "dynamo/merkle.h"
 #include "handles.h"
 
@@ -18,7 +18,7 @@ static void call_merkle_put(struct reader *in, struct writer *out)
     free_copy(stored);
 }
 
-/* What merkle_put_many puts: key-17 and, say, 17.3 under it. */
+/* Buffer size for a key or value that merkle_put_many generates. */
 enum { NAME_ROOM = 64 };
 
 static struct slice name(uint8_t *room, const char *format, uint64_t a,
@@ -30,8 +30,10 @@ static struct slice name(uint8_t *room, const char *format, uint64_t a,
     return (struct slice){room, (size_t)size};
 }
 
-/* merkle_put_many(tree, first, count, edition): keys key-FIRST and those after it
- *     -> [code of the last, calls made]; it ends with the first that fails. */
+/* merkle_put_many(tree, first, count, edition) -> [last code, number of calls]
+ *
+ * Puts the value "I.EDITION" under the key "key-I" for `count` consecutive
+ * values of I, starting at `first`. Stops at the first error. */
 static void call_merkle_put_many(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
@@ -67,7 +69,7 @@ static void call_merkle_count(struct reader *in, struct writer *out)
     write_uint(out, merkle_count(read_merkle(in)));
 }
 
-/* A node as (depth, path); NULL if the depth is nil. */
+/* Reads a tree node as (depth, path). Returns NULL if the depth is nil. */
 static struct merkle_node *read_merkle_node(struct reader *in,
                                             struct merkle_node *room)
 {
@@ -83,7 +85,7 @@ static struct merkle_node *read_merkle_node(struct reader *in,
     return node;
 }
 
-/* merkle_hash(tree, depth, path, nil or 0) -> [code, hash, untouched] */
+/* merkle_hash(tree, depth, path, hash: nil or 0) -> [code, hash, untouched] */
 static void call_merkle_hash(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
@@ -102,8 +104,8 @@ static void call_merkle_hash(struct reader *in, struct writer *out)
     free(hash);
 }
 
-/* merkle_describe(tree, depth, path, capacity or nil, whether length is NULL)
- *     -> as answer_room does */
+/* merkle_describe(tree, depth, path, capacity or nil, null_length)
+ *     -> see answer_room */
 static void call_merkle_describe(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
@@ -115,7 +117,7 @@ static void call_merkle_describe(struct reader *in, struct writer *out)
                                 room.no_length ? NULL : &room.length));
 }
 
-/* merkle_compare(tree, depth, path, bytes, nil or 0)
+/* merkle_compare(tree, depth, path, bytes, difference: nil or 0)
  *     -> [code, untouched, nodes, [depth, path, ...], keys, [key, ...]] */
 static void call_merkle_compare(struct reader *in, struct writer *out)
 {

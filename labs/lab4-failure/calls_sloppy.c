@@ -1,10 +1,12 @@
-/* calls_sloppy.c: the call of sloppy.h. */
+/* calls_sloppy.c: the host call handler for sloppy.h. */
 #include "arguments.h"
 #include "dynamo/sloppy.h"
 
-/* sloppy_targets([node, ...], [suspected: 0 or 1, ...], count, n, what is NULL: 0
- *     nothing, 1 list, 2 suspected, 3 targets)
- *     -> [code, [node, owner, ...], untouched] */
+/* sloppy_targets([node, ...], [suspected: 0 or 1, ...], count, n, null)
+ *       -> [code, [node, owner, ...], untouched]
+ *
+ * `null` selects the pointer to pass as NULL: 0 for none, 1 for list, 2 for
+ * suspected, 3 for targets. */
 static void call_sloppy_targets(struct reader *in, struct writer *out)
 {
     uint32_t listed = read_array(in), told, written = 0;

@@ -1,4 +1,4 @@
-/* calls_view.c: the calls of view.h. */
+/* calls_view.c: host call handlers for view.h. */
 #include "dynamo/view.h"
 #include "handles.h"
 #include "heap.h"
@@ -33,7 +33,8 @@ static void call_view_merge(struct reader *in, struct writer *out)
     answer_code(out, view_merge(into, read_view(in)));
 }
 
-/* Room for so many results of one size; nil: NULL, and a capacity of 1. */
+/* Reads a capacity and allocates an output array of `size`-byte elements. For
+ * nil, returns NULL and sets the capacity to 1. */
 static void *read_results(struct reader *in, size_t size, size_t *capacity)
 {
     *capacity = 1;
@@ -44,7 +45,7 @@ static void *read_results(struct reader *in, size_t size, size_t *capacity)
 }
 
 /* view_changes(view, capacity)
- *     -> [count, [stamp, by, node, kind, weight, ...], nothing after them] */
+ *     -> [count, [stamp, by, node, kind, weight, ...], rest untouched] */
 static void call_view_changes(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
@@ -70,7 +71,7 @@ static void call_view_changes(struct reader *in, struct writer *out)
     free(changes);
 }
 
-/* view_members(view, capacity) -> [count, [node, ...], nothing after them] */
+/* view_members(view, capacity) -> [count, [node, ...], rest untouched] */
 static void call_view_members(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
@@ -89,7 +90,7 @@ static void call_view_members(struct reader *in, struct writer *out)
     free(members);
 }
 
-/* view_hash(view, nil or 0) -> [code, hash, untouched] */
+/* view_hash(view, hash: nil or 0) -> [code, hash, untouched] */
 static void call_view_hash(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
@@ -107,15 +108,16 @@ static void call_view_hash(struct reader *in, struct writer *out)
     free(hash);
 }
 
-/* ---- Rings: the one that a view makes, and one to compare it with ---- */
+/* ---- The ring built from a view, and a reference ring for comparison ---- */
 
 enum {
     MEMBERS_LISTED = 4096,
-    PLACES = 64, /* spread evenly over the circle */
+    PLACES = 64, /* positions sampled, evenly spaced around the ring */
     ENCODING_ROOM = 1 << 16,
 };
 
-/* strategy or nil, T, Q, seed. nil: NULL. */
+/* Reads a ring configuration as (strategy, T, Q, seed). Returns NULL if the
+ * strategy is nil. */
 static struct ring_config *read_config(struct reader *in,
                                        struct ring_config *room)
 {
@@ -130,8 +132,9 @@ static struct ring_config *read_config(struct reader *in,
     return none ? NULL : room;
 }
 
-/* What a ring says of itself: [member, ...], [first node at place 0, ...] as far as
- * that can be told, its encoding if it has one. */
+/* Writes three values that describe a ring: its members, the owner of each
+ * sampled position up to the first failed lookup, and its encoding (empty if
+ * encoding fails). */
 static void write_ring(struct writer *out, struct ring *ring)
 {
     node_id *members = marked_room(MEMBERS_LISTED * sizeof *members);
@@ -157,8 +160,8 @@ static void write_ring(struct writer *out, struct ring *ring)
     free(members);
 }
 
-/* view_ring(view, nil or 0, strategy, T, Q, seed)
- *     -> [code, made, and what write_ring writes] */
+/* view_ring(view, ring: nil or 0, strategy, T, Q, seed)
+ *     -> [code, created, the three values of write_ring] */
 static void call_view_ring(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
@@ -171,7 +174,8 @@ static void call_view_ring(struct reader *in, struct writer *out)
         (void)read_uint(in);
     config = read_config(in, &room);
     code = view_ring(view, config, nowhere ? NULL : &made);
-    /* What the ring is asked from here on is not for view_ring to answer. */
+    /* Stop injecting allocation failures, since only view_ring is under
+     * test. */
     heap_fail_at(0);
     write_array(out, 5);
     write_int(out, code);
@@ -181,8 +185,10 @@ static void call_view_ring(struct reader *in, struct writer *out)
         ring_close(made);
 }
 
-/* ring_told(strategy, T, Q, seed, [kind, node, weight, ...]): a ring that is told
- * these joins and leaves -> as view_ring; the code is that of ring_open */
+/* ring_told(strategy, T, Q, seed, [kind, node, weight, ...]) -> see view_ring
+ *
+ * Builds the reference ring by applying the joins and leaves directly. The
+ * reply's code is the result of ring_open. */
 static void call_ring_told(struct reader *in, struct writer *out)
 {
     struct ring_config room, *config = read_config(in, &room);

@@ -1,4 +1,4 @@
-/* calls_admission.c: the calls of admission.h. */
+/* calls_admission.c: host call handlers for admission.h. */
 #include "dynamo/admission.h"
 #include "handles.h"
 #include "out_parameters.h"
@@ -7,8 +7,8 @@
 
 THINGS(static, admission)
 
-/* admission_open(admission, nil or 0, begin, period, window, per million, threshold,
- * most, patience) -> [code, made] */
+/* admission_open(admission, *config, begin_us, period_us, window, per_million,
+ *                threshold_us, most, patience) -> [code, created] */
 static void call_admission_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -48,7 +48,7 @@ static void call_admission_take(struct reader *in, struct writer *out)
     answer_code(out, admission_take(admission, read_uint(in)));
 }
 
-/* admission_slices(admission, now, slices: nil or 0) -> [code, slices, untouched] */
+/* admission_slices(admission, now, *slices) -> [code, slices, untouched] */
 static void call_admission_slices(struct reader *in, struct writer *out)
 {
     struct admission *admission = read_admission(in);

@@ -1,16 +1,16 @@
-/* calls_buffer.c: the calls of buffer.h. */
+/* calls_buffer.c: host call handlers for buffer.h. */
 #include "dynamo/buffer.h"
 #include "handles.h"
 #include "out_parameters.h"
 
 THINGS(static, buffer)
 
-/* Of each buffer: the write that is under way, as buffer_next has given it. */
+/* The write in progress for each buffer, as returned by buffer_next. */
 static struct {
     struct slice key, value;
 } writes[SLOTS];
 
-/* buffer_open(buffer, most) -> [code, made] */
+/* buffer_open(buffer, capacity) -> [code, created] */
 static void call_buffer_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -21,7 +21,7 @@ static void call_buffer_open(struct reader *in, struct writer *out)
     answer_buffer(out, place, code, made);
 }
 
-/* buffer_put(buffer, key, value, durable, put: nil or 0) -> [code, put, untouched] */
+/* buffer_put(buffer, key, value, durable, *put) -> [code, put, untouched] */
 static void call_buffer_put(struct reader *in, struct writer *out)
 {
     struct buffer *buffer = read_buffer(in);
@@ -35,7 +35,7 @@ static void call_buffer_put(struct reader *in, struct writer *out)
     answer_one(out, code, put, answer_us);
 }
 
-/* buffer_get(buffer, key, value: nil or 0) -> [code, value, untouched] */
+/* buffer_get(buffer, key, *value) -> [code, value, untouched] */
 static void call_buffer_get(struct reader *in, struct writer *out)
 {
     struct buffer *buffer = read_buffer(in);
@@ -47,8 +47,8 @@ static void call_buffer_get(struct reader *in, struct writer *out)
     answer_one(out, code, value, answer_slice);
 }
 
-/* buffer_next(buffer, key, value: nil or 0)
- *     -> [code, key, value, how many of both are untouched] */
+/* buffer_next(buffer, *key, *value)
+ *     -> [code, key, value, number of untouched outputs] */
 static void call_buffer_next(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -76,8 +76,10 @@ static void call_buffer_next(struct reader *in, struct writer *out)
     free(value.room);
 }
 
-/* buffer_written(buffer, whether a write is under way): what it writes is then read once
- * more before the call, as a slow disk does -> [key, value, code] */
+/* buffer_written(buffer, write_in_progress) -> [key, value, code]
+ *
+ * If a write is in progress, reads its key and value again just before the
+ * call, as a slow disk would. */
 static void call_buffer_written(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -94,7 +96,7 @@ static void call_buffer_written(struct reader *in, struct writer *out)
               buffer_written(place.nowhere ? NULL : all_buffer[place.slot]));
 }
 
-/* buffer_answer(buffer, put: nil or 0) -> [code, put, untouched] */
+/* buffer_answer(buffer, *put) -> [code, put, untouched] */
 static void call_buffer_answer(struct reader *in, struct writer *out)
 {
     struct buffer *buffer = read_buffer(in);

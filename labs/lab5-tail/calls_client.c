@@ -1,4 +1,4 @@
-/* calls_client.c: the calls of client.h. */
+/* calls_client.c: host call handlers for client.h. */
 #include "dynamo/client.h"
 #include "handles.h"
 #include "out_parameters.h"
@@ -7,7 +7,8 @@
 
 THINGS(static, client)
 
-/* client_open(client, nil or 0, [seed, ...] or nil, r, poll, wait) -> [code, made] */
+/* client_open(client, *config, [seed, ...] or nil, r, poll_us, wait_us)
+ *     -> [code, created] */
 static void call_client_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -30,7 +31,7 @@ static void call_client_open(struct reader *in, struct writer *out)
     answer_client(out, place, code, made);
 }
 
-/* client_ask(client, now, random, node: nil or 0) -> [code, node, untouched] */
+/* client_ask(client, now, random, *node) -> [code, node, untouched] */
 static void call_client_ask(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);
@@ -42,7 +43,7 @@ static void call_client_ask(struct reader *in, struct writer *out)
     answer_one(out, code, node, answer_word);
 }
 
-/* client_next(client, at: nil or 0) -> [code, at, untouched] */
+/* client_next(client, *at) -> [code, at, untouched] */
 static void call_client_next(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);
@@ -52,8 +53,8 @@ static void call_client_next(struct reader *in, struct writer *out)
     answer_one(out, code, at, answer_us);
 }
 
-/* client_learn(client, nil or 0, stamp, [node, ...] or nil, partitions, n,
- * [replica, ...] or nil) -> [code] */
+/* client_learn(client, *view, stamp, [node, ...] or nil, partitions, n,
+ *              [replica, ...] or nil) -> [code] */
 static void call_client_learn(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);
@@ -85,9 +86,11 @@ static void call_client_missing(struct reader *in, struct writer *out)
     answer_code(out, client_missing(client, (uint32_t)read_uint(in)));
 }
 
-/* client_get(client, partition, get, nodes, count: nil or 0)
- *     -> [code, get, [node, ...], how many of get and count are untouched, whether the
- *         nodes are, or those behind the last] */
+/* client_get(client, partition, *get, *nodes, *count)
+ *     -> [code, get, [node, ...], untouched_count, rest_untouched]
+ *
+ * untouched_count is the number of untouched outputs among `get` and `count`.
+ * rest_untouched is true if the unused part of `nodes` was not written. */
 static void call_client_get(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);
@@ -118,7 +121,7 @@ static void call_client_get(struct reader *in, struct writer *out)
     free(count.room);
 }
 
-/* client_answered(client, get, node, over: nil or 0) -> [code, over, untouched] */
+/* client_answered(client, get, node, *over) -> [code, over, untouched] */
 static void call_client_answered(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);
@@ -138,7 +141,7 @@ static void call_client_give_up(struct reader *in, struct writer *out)
     answer_code(out, client_give_up(client, read_uint(in)));
 }
 
-/* client_coordinator(client, partition, node: nil or 0) -> [code, node, untouched] */
+/* client_coordinator(client, partition, *node) -> [code, node, untouched] */
 static void call_client_coordinator(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);

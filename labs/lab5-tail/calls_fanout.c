@@ -1,9 +1,9 @@
-/* calls_fanout.c: the calls of fanout.h. */
+/* calls_fanout.c: host call handlers for fanout.h. */
 #include "calls_histogram.h"
 #include "dynamo/fanout.h"
 #include "out_parameters.h"
 
-/* fanout_over(histogram, calls, us, share: nil or 0) -> [code, share, untouched] */
+/* fanout_over(histogram, calls, us, *share) -> [code, share, untouched] */
 static void call_fanout_over(struct reader *in, struct writer *out)
 {
     struct histogram *histogram = read_histogram(in);
@@ -15,7 +15,7 @@ static void call_fanout_over(struct reader *in, struct writer *out)
     answer_one(out, code, share, answer_double);
 }
 
-/* fanout_percentile(histogram, calls, per million, us: nil or 0)
+/* fanout_percentile(histogram, calls, per_million, *us)
  *     -> [code, us, untouched] */
 static void call_fanout_percentile(struct reader *in, struct writer *out)
 {
@@ -28,8 +28,7 @@ static void call_fanout_percentile(struct reader *in, struct writer *out)
     answer_one(out, code, us, answer_us);
 }
 
-/* fanout_budget(calls, per million, calls per million: nil or 0)
- *     -> [code, calls per million, untouched] */
+/* fanout_budget(calls, per_million, *slow) -> [code, slow, untouched] */
 static void call_fanout_budget(struct reader *in, struct writer *out)
 {
     uint32_t calls = (uint32_t)read_uint(in);

@@ -1,4 +1,4 @@
-/* calls_hedge.c: the calls of hedge.h. */
+/* calls_hedge.c: host call handlers for hedge.h. */
 #include "calls_histogram.h"
 #include "dynamo/hedge.h"
 #include "handles.h"
@@ -8,7 +8,8 @@
 
 THINGS(static, hedge)
 
-/* hedge_open(hedge, nil or 0, per million, first, budget) -> [code, made] */
+/* hedge_open(hedge, *config, per_million, first_us, budget) -> [code,
+ * created] */
 static void call_hedge_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -27,7 +28,7 @@ static void call_hedge_open(struct reader *in, struct writer *out)
     answer_hedge(out, place, code, made);
 }
 
-/* hedge_begin(hedge, now, [replica, ...] or nil, read: nil or 0)
+/* hedge_begin(hedge, now, [replica, ...] or nil, *read)
  *     -> [code, read, untouched] */
 static void call_hedge_begin(struct reader *in, struct writer *out)
 {
@@ -42,8 +43,8 @@ static void call_hedge_begin(struct reader *in, struct writer *out)
     answer_one(out, code, read, answer_us);
 }
 
-/* hedge_due(hedge, now, read, replica: nil or 0)
- *     -> [code, read, replica, how many of both are untouched] */
+/* hedge_due(hedge, now, *read, *replica)
+ *     -> [code, read, replica, number of untouched outputs] */
 static void call_hedge_due(struct reader *in, struct writer *out)
 {
     struct hedge *hedge = read_hedge(in);
@@ -55,7 +56,7 @@ static void call_hedge_due(struct reader *in, struct writer *out)
     answer_due(out, code, read, replica);
 }
 
-/* hedge_next(hedge, at: nil or 0) -> [code, at, untouched] */
+/* hedge_next(hedge, *at) -> [code, at, untouched] */
 static void call_hedge_next(struct reader *in, struct writer *out)
 {
     struct hedge *hedge = read_hedge(in);
@@ -84,7 +85,7 @@ static void call_hedge_give_up(struct reader *in, struct writer *out)
     answer_code(out, hedge_give_up(hedge, read, read_uint(in)));
 }
 
-/* hedge_coordinator(hedge, replica: nil or 0) -> [code, replica, untouched] */
+/* hedge_coordinator(hedge, *replica) -> [code, replica, untouched] */
 static void call_hedge_coordinator(struct reader *in, struct writer *out)
 {
     struct hedge *hedge = read_hedge(in);
@@ -94,7 +95,9 @@ static void call_hedge_coordinator(struct reader *in, struct writer *out)
     answer_one(out, code, replica, answer_word);
 }
 
-/* hedge_times(hedge, histogram, 0 latency or 1 first) -> as answer_times does */
+/* hedge_times(hedge, histogram, which) -> see answer_times
+ *
+ * Copies hedge_latency if `which` is 0, and hedge_first otherwise. */
 static void call_hedge_times(struct reader *in, struct writer *out)
 {
     struct hedge *hedge = read_hedge(in);
@@ -105,8 +108,9 @@ static void call_hedge_times(struct reader *in, struct writer *out)
                                     : hedge_first(hedge));
 }
 
-/* hedge_delay(hedge, per million): histogram_percentile of hedge_first
- *     -> [code, us] */
+/* hedge_delay(hedge, per_million) -> [code, us]
+ *
+ * Returns a percentile of the hedge_first histogram. */
 static void call_hedge_delay(struct reader *in, struct writer *out)
 {
     struct hedge *hedge = read_hedge(in);

@@ -1,4 +1,4 @@
-/* calls_histogram.c: the calls of histogram.h. */
+/* calls_histogram.c: host call handlers for histogram.h. */
 #include "calls_histogram.h"
 #include "handles.h"
 #include "out_parameters.h"
@@ -34,8 +34,7 @@ static void call_histogram_bucket(struct reader *in, struct writer *out)
     write_uint(out, histogram_bucket(us));
 }
 
-/* histogram_bounds(bucket, least, most: nil or 0)
- *     -> [code, least, most, least and most untouched] */
+/* histogram_bounds(bucket, *min, *max) -> [code, min, max, both untouched] */
 static void call_histogram_bounds(struct reader *in, struct writer *out)
 {
     uint64_t bucket = read_uint(in);
@@ -60,8 +59,9 @@ static void call_histogram_record(struct reader *in, struct writer *out)
     answer_code(out, histogram_record(histogram, us, read_uint(in)));
 }
 
-/* histogram_record_all(histogram, [us, requests, ...]): one call for each, up to the
- * first that fails -> [code] */
+/* histogram_record_all(histogram, [us, requests, ...]) -> [code]
+ *
+ * Calls histogram_record for each pair, and stops at the first error. */
 static void call_histogram_record_all(struct reader *in, struct writer *out)
 {
     struct histogram *histogram = read_histogram(in);
@@ -92,8 +92,7 @@ static void call_histogram_over(struct reader *in, struct writer *out)
     write_uint(out, histogram_over(histogram, read_uint(in)));
 }
 
-/* histogram_percentile(histogram, per million, us: nil or 0)
- *     -> [code, us, untouched] */
+/* histogram_percentile(histogram, per_million, *us) -> [code, us, untouched] */
 static void call_histogram_percentile(struct reader *in, struct writer *out)
 {
     struct histogram *histogram = read_histogram(in);
@@ -104,7 +103,7 @@ static void call_histogram_percentile(struct reader *in, struct writer *out)
     answer_one(out, code, us, answer_us);
 }
 
-/* histogram_mean(histogram, us: nil or 0) -> [code, us, untouched] */
+/* histogram_mean(histogram, *us) -> [code, us, untouched] */
 static void call_histogram_mean(struct reader *in, struct writer *out)
 {
     struct histogram *histogram = read_histogram(in);

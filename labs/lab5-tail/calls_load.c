@@ -1,4 +1,4 @@
-/* calls_load.c: the calls of load.h. */
+/* calls_load.c: host call handlers for load.h. */
 #include "calls_histogram.h"
 #include "dynamo/load.h"
 #include "handles.h"
@@ -8,8 +8,8 @@
 
 THINGS(static, load)
 
-/* load_open(load, nil or 0, begin, interval, requests, connections)
- *     -> [code, made] */
+/* load_open(load, *config, begin_us, interval_us, requests, connections)
+ *     -> [code, created] */
 static void call_load_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -29,8 +29,8 @@ static void call_load_open(struct reader *in, struct writer *out)
     answer_load(out, place, code, made);
 }
 
-/* load_due(load, now, request, connection: nil or 0)
- *     -> [code, request, connection, how many of both are untouched] */
+/* load_due(load, now, *request, *connection)
+ *     -> [code, request, connection, number of untouched outputs] */
 static void call_load_due(struct reader *in, struct writer *out)
 {
     struct load *load = read_load(in);
@@ -42,7 +42,7 @@ static void call_load_due(struct reader *in, struct writer *out)
     answer_due(out, code, request, connection);
 }
 
-/* load_next(load, at: nil or 0) -> [code, at, untouched] */
+/* load_next(load, *at) -> [code, at, untouched] */
 static void call_load_next(struct reader *in, struct writer *out)
 {
     struct load *load = read_load(in);
@@ -70,7 +70,9 @@ static void call_load_late(struct reader *in, struct writer *out)
     write_uint(out, load_late(load, read_uint(in)));
 }
 
-/* load_times(load, histogram, 0 latency or 1 service) -> as answer_times does */
+/* load_times(load, histogram, which) -> see answer_times
+ *
+ * Copies load_latency if `which` is 0, and load_service otherwise. */
 static void call_load_times(struct reader *in, struct writer *out)
 {
     struct load *load = read_load(in);

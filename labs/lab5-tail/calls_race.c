@@ -1,4 +1,4 @@
-/* calls_race.c: the calls of race.h. */
+/* calls_race.c: host call handlers for race.h. */
 #include "dynamo/race.h"
 #include "handles.h"
 
@@ -6,7 +6,7 @@
 
 THINGS(static, race)
 
-/* race_open(race, nodes) -> [code, made] */
+/* race_open(race, nodes) -> [code, created] */
 static void call_race_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
@@ -20,15 +20,17 @@ enum {
     RACE_TIME_PASSES,
     RACE_GET_BEGINS,
     RACE_NODE_ANSWERS,
-    /* At one moment: more than all gets of a run have replicas. A judge takes more for
-     * endless. */
+    /* The limit on requests per event. It exceeds the total number of replicas
+     * over all gets of a run, so the judge treats reaching it as an infinite
+     * loop. */
     RACE_ASKED_MAX = 24001,
 };
 
-/* race_tell(race, what happens, now, get, [node, ...]): tells the race what happens, calls
- * race_ask until no node is to be asked, and then race_next
- *     -> [code of the first, [get, node, ...], last code of race_ask, code of race_next,
- *         at] */
+/* race_tell(race, event, now, get, [node, ...])
+ *     -> [event code, [get, node, ...], last race_ask code, race_next code, at]
+ *
+ * Reports an event to the race, calls race_ask until no more requests are due,
+ * and then calls race_next. */
 static void call_race_tell(struct reader *in, struct writer *out)
 {
     struct race *race = read_race(in);
@@ -49,7 +51,8 @@ static void call_race_tell(struct reader *in, struct writer *out)
         code = race_answered(race, now_us, get, nodes[0]);
     free(nodes);
     while (code == DYN_OK && asks < RACE_ASKED_MAX) {
-        asked[asks].get = UINT64_MAX; /* of a function that stores nothing */
+        /* Invalid defaults, in case race_ask does not write its outputs. */
+        asked[asks].get = UINT64_MAX;
         asked[asks].node = UINT32_MAX;
         asks_code = race_ask(race, now_us, &asked[asks].get, &asked[asks].node);
         if (asks_code != DYN_OK)

@@ -1,28 +1,32 @@
-/* figures.c: experiments about tails, measured with the files of your lab.
+/* figures.c: tail latency experiments that run on your lab 5 code.
  *
- *     figures [--pages=N] [--seed=K]
+ *       figures [--pages=N] [--seed=K] [--only=NAME]
  *
- * prints what they gave as JSON on stdout:
- *   stall   a store that stalls now and then, under your load
- *   stores  percentiles of ten nodes, their average, and that of their sum
- *   ways    gets and puts by your client, and through a load balancer
- *   hedges  replicas that are slow now and then, or all at once, and your hedge
- *   writes  puts that wait for disks, or not, with your buffer
- *   repair  a disk that clients and repair share, and your admission
- *   pages   pages of many calls, predicted by fanout.h and drawn at random
- * Time is virtual. Whatever your code says is set beside what is counted here from
- * every single time, without your code.
+ * Prints the results as JSON on stdout. The experiments are:
  *
- * Exit status: 0 done, 1 the code cannot do it yet, 2 wrong arguments. */
+ *     stall   open-loop and closed-loop load on a store that stalls (load.c)
+ *     stores  the average of ten nodes' percentiles versus the true percentile
+ *     ways    client-driven versus server-driven coordination (client.c)
+ *     hedges  hedged requests to slow or overloaded replicas (hedge.c)
+ *     writes  put latency with and without write buffering (buffer.c)
+ *     repair  background repair with and without admission control (admission.c)
+ *     pages   predicted versus simulated latency under fan-out (fanout.c)
+ *
+ * Time is simulated. Results from your code are shown next to exact values that
+ * this program computes from the raw samples.
+ *
+ * Exit status: 0 on success, 1 if the lab's code is incomplete or incorrect, 2
+ * for invalid arguments. */
 #include "figures.h"
 
 #include <string.h>
 
-/* In the order of the page. */
+/* The experiments, in the order in which the results page shows them. */
 static const struct figure {
     const char *name;
     void (*draw)(const struct options *);
-    /* Instead of draw: also says how far percentiles of histograms are off. */
+    /* Used instead of `draw` by experiments that also measure the error of
+     * histogram percentiles. */
     void (*compare)(const struct options *, struct error *);
 } all_figures[] = {
     {"stall", .compare = figures_stall}, {"stores", .compare = figures_stores},
@@ -40,7 +44,8 @@ static _Noreturn void usage(void)
     exit(2);
 }
 
-/* The text after `name` in `argument`, or NULL. */
+/* Returns the rest of `argument` if it starts with `name`, and NULL
+ * otherwise. */
 static const char *value_of(const char *argument, const char *name)
 {
     const size_t length = strlen(name);

@@ -1,5 +1,6 @@
-/* figures.h: what the experiments of lab 5 share. All is static: a student's files are
- * linked with them, and may have functions of the same names. */
+/* figures.h: helpers shared by lab 5's experiments. They are all static,
+ * because student files are linked into the same program and may use the same
+ * names. */
 #ifndef LAB5_FIGURES_H
 #define LAB5_FIGURES_H
 
@@ -18,14 +19,15 @@
 enum { MILLION = 1000000, MS = 1000 /* us */ };
 
 struct options {
-    uint32_t pages; /* drawn for each number of calls */
+    uint32_t pages; /* pages simulated per fan-out */
     uint64_t seed;
-    const char *only; /* the figure that is asked for; NULL: all */
+    const char *only; /* the experiment to run, or NULL for all */
 };
 
-/* ---- Messages about unfinished code ----
+/* ---- Error messages for incomplete code ----
  *
- * They name functions rather than parts, since a course may omit a part. */
+ * The messages name functions rather than lab parts, since a course may omit a
+ * part. */
 
 static inline _Noreturn void unfinished(const char *function, const char *what)
 {
@@ -70,7 +72,7 @@ static inline void *room_for(size_t count, size_t size)
     return room;
 }
 
-/* ---- Times, each of them kept ---- */
+/* ---- Raw latency samples ---- */
 
 struct times {
     uint64_t *us;
@@ -95,7 +97,7 @@ static inline void sort(struct times *times)
     qsort(times->us, times->count, sizeof *times->us, ascending);
 }
 
-/* The percentile of times that are sorted, as histogram.h defines it. */
+/* Returns the exact percentile of sorted samples, as defined in histogram.h. */
 static inline uint64_t exact(const struct times *sorted, uint32_t per_million)
 {
     const uint64_t rank =
@@ -104,15 +106,15 @@ static inline uint64_t exact(const struct times *sorted, uint32_t per_million)
     return sorted->us[rank == 0 ? 0 : rank - 1];
 }
 
-/* ---- Chance ---- */
+/* ---- Random numbers ---- */
 
-/* In (0, 1). */
+/* Returns a uniformly distributed number in (0, 1). */
 static inline double uniform(struct prng *prng)
 {
     return ((double)(prng_next(prng) >> 12) + 0.5) / 4503599627370496.0;
 }
 
-/* As likely above the median as below; of wider spread the larger sigma is. */
+/* Samples a log-normal distribution. A larger sigma gives a wider spread. */
 static inline double log_normal(struct prng *prng, double median, double sigma)
 {
     const double radius = sqrt(-2 * log(uniform(prng)));
@@ -125,10 +127,11 @@ static inline uint64_t whole_us(double us)
     return us < 1 ? 1 : (uint64_t)us;
 }
 
-/* ---- What is drawn ---- */
+/* ---- Output ---- */
 
-/* The percentiles that are drawn: from one in two, the rest shrinks by a tenth of a
- * power of ten in two steps, to one in ten thousand. */
+/* Returns the percentile to plot at `step`, in parts per million. The
+ * percentiles run from p50 to p99.99 on a logarithmic scale, with 20 steps for
+ * each factor of ten in the tail. */
 static inline uint32_t drawn_share(int step)
 {
     return step == 0 ? MILLION / 2
@@ -138,7 +141,8 @@ static inline uint32_t drawn_share(int step)
 
 enum { SHARES = 75 };
 
-/* "percentiles":[[share, what it is of each], ...] of times that are sorted. */
+/* Prints "percentiles":[[per_million, value, ...], ...], with one value for
+ * each series. Each series must be sorted. */
 static inline void print_percentiles(const struct times *const *of,
                                      size_t count)
 {
@@ -152,13 +156,14 @@ static inline void print_percentiles(const struct times *const *of,
     printf("]");
 }
 
-/* How far percentiles of a histogram are from the exact ones, at the most. */
+/* The largest difference between a histogram's percentiles and the exact
+ * values. */
 struct error {
-    double most; /* as a share of the exact one */
+    double most; /* relative to the exact value */
     size_t compared;
 };
 
-/* ---- The experiments: figures_NAME.c has each, which prints a member of the JSON ---- */
+/* ---- Experiments: each prints one member of the JSON object ---- */
 
 void figures_stall(const struct options *options, struct error *error);
 void figures_stores(const struct options *options, struct error *error);

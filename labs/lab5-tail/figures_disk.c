@@ -1,16 +1,17 @@
-/* figures_disk.c: a disk that clients wait for: puts through your buffer.c, and repair
- * that your admission.c lets in. */
+/* figures_disk.c: experiments in which clients wait for a disk. They cover
+ * write buffering (buffer.c) and admission control for background repair
+ * (admission.c). */
 #include "dynamo/admission.h"
 #include "dynamo/buffer.h"
 #include "figures.h"
 
 #include <string.h>
 
-/* ---- Writing later ---- */
+/* ---- Write buffering ---- */
 
-/* Three replicas have a disk each, which writes one object after the other, quickly but
- * for stalls. A put comes in each millisecond, and is answered when two replicas have
- * it. */
+/* Each of three replicas has a disk that writes one object at a time. Writes
+ * are fast, apart from occasional stalls. One put arrives every millisecond,
+ * and completes when two replicas have acknowledged it. */
 enum {
     WRITE_REPLICAS = 3,
     WRITE_QUORUM = 2,
@@ -18,15 +19,15 @@ enum {
     WRITE_KEYS = 5000,
     OBJECTS = 1000,
     MEMORY_US = 10,
-    RISK_EVERY = 100, /* puts */
+    RISK_EVERY = 100, /* puts between two samples of buffer_at_risk */
 };
 
 struct writer {
     struct prng prng;
-    uint64_t free_us;      /* the disk, where each put waits for it */
-    struct buffer *buffer; /* and where it does not */
+    uint64_t free_us;      /* unbuffered run: when the disk becomes idle */
+    struct buffer *buffer; /* for the buffered run */
     bool writes;
-    uint64_t ends_us; /* the write that is under way */
+    uint64_t ends_us; /* when the write in progress completes */
 };
 
 static uint64_t write_takes(struct prng *prng)
@@ -49,7 +50,8 @@ static void begin_write(struct writer *writer, uint64_t now_us)
         writer->ends_us = now_us + write_takes(&writer->prng);
 }
 
-/* The disk does what it can until now. took_us[i] becomes what a durable put i took. */
+/* Completes all disk writes that end by now_us. Stores the latency of each
+ * completed durable put i in took_us[i]. */
 static void write_until(struct writer *writer, uint64_t now_us,
                         uint64_t *took_us)
 {
@@ -81,7 +83,7 @@ static void put_object(struct writer *writer, uint64_t i, uint64_t key,
         begin_write(writer, i * MS);
 }
 
-/* What a put took whose replicas took so long each. */
+/* Returns the latency of a put, given the latency of each replica. */
 static uint64_t second_of(const uint64_t *us)
 {
     struct times times = {.count = WRITE_REPLICAS};
@@ -160,10 +162,11 @@ void figures_writes(const struct options *options)
     free(without.us);
 }
 
-/* ---- Work in the background ---- */
+/* ---- Admission control ---- */
 
-/* A disk does one thing after the other: a request in each millisecond, and slices of
- * repair from when a node has come back, by so many tasks at a time. */
+/* A disk serves one operation at a time. A client request arrives every
+ * millisecond. From REPAIR_FROM_US on, up to REPAIR_TASKS concurrent tasks also
+ * submit slices of repair work. */
 enum {
     DISK_SECONDS = 20,
     DISK_REQUESTS = DISK_SECONDS * 1000,
@@ -178,12 +181,13 @@ enum {
 };
 
 struct disk {
-    struct admission *admission; /* NULL: whatever wants to begin does */
-    uint64_t free_us;            /* when all that it got is done */
+    struct admission *admission; /* NULL admits every slice */
+    uint64_t free_us;            /* when the disk's queue becomes empty */
     uint64_t busy_us[REPAIR_TASKS];
-    uint64_t begun, done_us;     /* slices; when the last of them is done */
-    uint64_t *took_us, *ends_us; /* by request */
-    uint64_t told;               /* requests that the admission knows of */
+    /* repair slices started; when the last slice completes */
+    uint64_t begun, done_us;
+    uint64_t *took_us, *ends_us; /* indexed by request */
+    uint64_t told; /* requests reported to admission control so far */
 };
 
 static void tell_ended(struct disk *disk, uint64_t now_us, uint64_t begun)
@@ -218,7 +222,8 @@ static void begin_slices(struct disk *disk, uint64_t now_us)
     }
 }
 
-/* What each period's requests took, at most 99 % of them, and how far repair is. */
+/* Runs the simulation, and prints the repair progress and the 99th percentile
+ * of request latency for each period. */
 static void run_disk(struct disk *disk)
 {
     const uint64_t each = DISK_REQUESTS / PERIODS;

@@ -1,21 +1,22 @@
-/* figures_hedge.c: second requests by your hedge.c, where replicas are slow now and then
- * and where all of them are. */
+/* figures_hedge.c: runs your hedge.c against replicas that are occasionally
+ * slow, and against replicas that are all overloaded at once. */
 #include "dynamo/hedge.h"
 #include "figures.h"
 
-/* Reads of three replicas, which are asked first in turn. */
+/* Reads choose their first replica round-robin from three replicas. */
 enum {
     REPLICAS = 3,
     READ_EVERY_US = 1 * MS,
     HEDGED_READS = 100000,
-    /* A storm: for some seconds all replicas take longer than they have. */
+    /* In the overload experiment (the "storm"), requests arrive faster than the
+     * replicas can serve them for a few seconds. */
     STORM_SECONDS = 45,
     STORM_READS = STORM_SECONDS * 1000 * MS / READ_EVERY_US,
     STORM_FROM = 10,
     STORM_TO = 14,
 };
 
-/* Which reads may have a second request: none, one in a hundred, ... */
+/* Hedging budgets, in extra requests per thousand reads. */
 static const uint32_t tail_budgets[] = {0, 10, 50};
 static const uint32_t storm_budgets[] = {0, 50, 1000};
 
@@ -24,11 +25,12 @@ enum { BUDGETS = 3 };
 struct replicas {
     struct prng prng;
     bool storm;
-    /* In a storm: when all that came before is done. */
+    /* When each replica's queue becomes empty. Used only in the overload
+     * experiment. */
     uint64_t free_us[REPLICAS];
 };
 
-/* When a replica answers a request that comes now. */
+/* Returns the time at which a replica replies to a request that arrives now. */
 static uint64_t replica_answers(struct replicas *replicas, uint32_t replica,
                                 uint64_t now_us)
 {
@@ -47,20 +49,21 @@ static uint64_t replica_answers(struct replicas *replicas, uint32_t replica,
     return *free_us;
 }
 
-/* An answer that is on its way. */
+/* A reply in flight. */
 struct coming {
     uint64_t at_us, read;
     uint32_t replica;
 };
 
-/* Your hedge, and the answers that are on their way: a heap, the next one on top. */
+/* One run of your hedge.c. The replies in flight form a min-heap, ordered by
+ * arrival time. */
 struct hedged {
     struct hedge *hedge;
     struct replicas replicas;
     struct coming *heap;
     size_t coming;
     uint64_t reads, begun, seconds;
-    uint64_t *took_us; /* by read; 0: it has no answer */
+    uint64_t *took_us; /* indexed by read; 0 until the first reply */
     uint64_t now_us;
 };
 
@@ -129,7 +132,7 @@ static void take_answer(struct hedged *run)
         run->took_us[answer.read] = run->now_us - answer.read * READ_EVERY_US;
 }
 
-/* How many second requests leave now. */
+/* Sends the hedged requests that are due, and returns their number. */
 static size_t ask_seconds(struct hedged *run)
 {
     uint64_t read = 0;
@@ -152,7 +155,7 @@ static size_t ask_seconds(struct hedged *run)
     return asked;
 }
 
-/* What happens next. False: nothing more. */
+/* Processes the next event. Returns false if there are no more events. */
 static bool hedged_step(struct hedged *run)
 {
     const uint64_t begins =
@@ -211,7 +214,8 @@ static void end_hedge(struct hedged *run)
     free(run->took_us);
 }
 
-/* Percentiles of what reads took. */
+/* Runs the experiment with occasionally slow replicas, and prints the
+ * percentiles of read latency. */
 static void tail(const struct options *options, uint32_t budget)
 {
     struct hedged run = run_hedge(options, false, HEDGED_READS, budget);
@@ -223,7 +227,8 @@ static void tail(const struct options *options, uint32_t budget)
     end_hedge(&run);
 }
 
-/* What half of the reads took that began in each second. */
+/* Runs the overload experiment, and prints the median latency of the reads that
+ * started in each second. */
 static void storm(const struct options *options, uint32_t budget)
 {
     struct hedged run = run_hedge(options, true, STORM_READS, budget);

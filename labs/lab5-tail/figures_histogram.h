@@ -1,5 +1,5 @@
-/* figures_histogram.h: your histograms, for the experiments that draw them. All is static,
- * as in figures.h. */
+/* figures_histogram.h: wrappers around your histogram.c for the experiments
+ * that use it. They are static for the same reason as those in figures.h. */
 #ifndef LAB5_FIGURES_HISTOGRAM_H
 #define LAB5_FIGURES_HISTOGRAM_H
 

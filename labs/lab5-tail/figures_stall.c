@@ -1,24 +1,27 @@
-/* figures_stall.c: a store that stands still now and then, under your load. */
+/* figures_stall.c: demonstrates coordinated omission by running your load.c
+ * against a store that stalls periodically. */
 #include "dynamo/load.h"
 #include "figures_histogram.h"
 
-/* A store that takes about half a millisecond for each of any number of requests at
- * once, except that in each STALL_EVERY_US it stands still for a while. */
+/* The simulated store serves any number of requests concurrently, each in about
+ * half a millisecond. It stalls for STALL_US once in every STALL_EVERY_US. */
 enum {
     SECONDS = 60,
-    INTERVAL_US = 1 * MS, /* from each request to the next */
+    INTERVAL_US = 1 * MS, /* between two requests */
     REQUESTS = SECONDS * 1000 * MS / INTERVAL_US,
     CONNECTIONS = 10,
     STALL_US = 200 * MS,
     STALL_EVERY_US = 4000 * MS,
     STALLS = SECONDS * 1000 * MS / STALL_EVERY_US,
-    BEFORE_US = 40 * MS, /* the part that is drawn, from the first stall on */
+    /* The plotted time window, relative to the start of the first stall. */
+    BEFORE_US = 40 * MS,
     AFTER_US = 280 * MS,
 };
 
 struct store {
-    uint64_t stalls[STALLS]; /* when they begin */
-    uint64_t work[REQUESTS]; /* what each request takes without a stall */
+    uint64_t stalls[STALLS]; /* start time of each stall */
+    /* service time of each request, excluding stalls */
+    uint64_t work[REQUESTS];
 };
 
 static void store_make(struct store *store, uint64_t seed)
@@ -33,7 +36,8 @@ static void store_make(struct store *store, uint64_t seed)
         store->work[i] = whole_us(log_normal(&prng, 0.4 * MS, 0.6));
 }
 
-/* When the store answers a request that reaches it at a time. */
+/* Returns the time at which the store replies to a request that arrives at
+ * at_us. */
 static uint64_t answer_us(const struct store *store, uint64_t at_us,
                           uint64_t request)
 {
@@ -50,7 +54,8 @@ static uint64_t answer_us(const struct store *store, uint64_t at_us,
     return done_us;
 }
 
-/* One of the points around the first stall. */
+/* Returns true if the time falls in the plotted window around the first
+ * stall. */
 static bool is_drawn(const struct store *store, uint64_t at_us)
 {
     return at_us + BEFORE_US >= store->stalls[0] &&
@@ -82,11 +87,14 @@ static void dots_end(void)
     printf("],\n");
 }
 
-/* What clients meet. One client comes at each interval, however long others wait. */
+/* Computes the latencies that real clients would experience. A new client
+ * arrives at every interval, however long the other clients have been
+ * waiting. */
 static struct times clients_met(const struct store *store)
 {
     struct times met = times_of(REQUESTS);
-    uint64_t free_us[CONNECTIONS] = {0}; /* when each connection is */
+    /* when each connection becomes idle */
+    uint64_t free_us[CONNECTIONS] = {0};
     struct dots dots = {false};
 
     dots_begin("met_dots");
@@ -107,8 +115,9 @@ static struct times clients_met(const struct store *store)
     return met;
 }
 
-/* What a single client measures that waits for each answer before its next request, and
- * for the rest of the interval. */
+/* Computes the latencies that a closed-loop client measures. It sends its next
+ * request only after the previous reply has arrived and the interval has
+ * passed. */
 static struct times closed_loop(const struct store *store)
 {
     struct times measured = times_of(REQUESTS);
@@ -130,17 +139,18 @@ static struct times closed_loop(const struct store *store)
     return measured;
 }
 
-/* Your load, and the requests that are on its connections. */
+/* One run of your load.c, with the request in flight on each connection. */
 struct run {
     struct load *load;
     const struct store *store;
-    uint64_t left; /* how many requests have left */
+    uint64_t left; /* requests sent so far */
     bool busy[CONNECTIONS];
     uint64_t answer_us[CONNECTIONS];
     struct dots dots;
 };
 
-/* The connection with the first answer to come; CONNECTIONS: none is waited for. */
+/* Returns the connection whose reply arrives first, or CONNECTIONS if no
+ * request is in flight. */
 static uint32_t first_answer(const struct run *run)
 {
     uint32_t first = CONNECTIONS;
@@ -183,7 +193,8 @@ static void send_due(struct run *run, uint64_t now_us)
         need(rv, "load_due");
 }
 
-/* When there is something to hear or to send again. False: never. */
+/* Stores the time of the next reply or request in *at_us. Returns false if
+ * there are no more events. */
 static bool next_us(const struct run *run, uint64_t now_us, uint64_t *at_us)
 {
     const uint32_t i = first_answer(run);

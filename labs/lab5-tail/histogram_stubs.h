@@ -1,7 +1,8 @@
-/* histogram_stubs.h: finds unwritten functions of histogram.c.
+/* histogram_stubs.h: detects unimplemented functions in histogram.c.
  *
- * The other files of the lab fail when a histogram function is a stub. Without this
- * check, a message would blame the caller, which may even be provided code. */
+ * The lab's other files fail if a histogram function is a stub. Without this
+ * check, the error message would blame the caller, which may even be provided
+ * code. */
 #ifndef LAB5_HISTOGRAM_STUBS_H
 #define LAB5_HISTOGRAM_STUBS_H
 
@@ -12,8 +13,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Returns the name of the first function that is still a stub, or NULL. histogram_over
- * and histogram_merge are only checked if `all` is set. */
+/* Returns the name of the first function that is still a stub, or NULL.
+ * histogram_over and histogram_merge are only checked if `all` is set. */
 static inline const char *first_histogram_stub(bool all)
 {
     struct histogram *histogram = NULL;

@@ -1,5 +1,6 @@
-/* fill.c: writes and reads every key once. The time that this takes tells the caller what
- * rate of requests the machine can sustain. It uses none of the lab's files. */
+/* fill.c: writes and reads every key once. The caller uses the elapsed time to
+ * estimate the request rate that the machine can sustain. This experiment uses
+ * no student code. */
 #include "network.h"
 
 void measure_fill(const struct measure_options *options)

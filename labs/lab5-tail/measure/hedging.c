@@ -1,8 +1,9 @@
-/* hedging.c: the latency, load and staleness of hedged reads.
+/* hedging.c: measures the latency, load and staleness of hedged reads.
  *
- * Puts and three kinds of reads are mixed at random, so that all of them meet the same
- * pauses. Every read is of the key whose put was acknowledged last. A read is stale if it
- * returns an older value than that put wrote. */
+ * Puts and three kinds of reads are interleaved randomly, so that node pauses
+ * affect all of them equally. Every read requests the key of the most recently
+ * acknowledged put. A read is stale if it returns an older value than that put
+ * wrote. */
 #include "network.h"
 
 #include "dynamo/hedge.h"
@@ -12,22 +13,23 @@
 
 enum kind {
     SINGLE, /* a read from one replica */
-    HEDGED, /* the same, with a second request when hedge.c decides so */
+    HEDGED, /* like SINGLE, but hedge.c may send a second request */
     QUORUM, /* an ordinary get, coordinated by a node */
     PUT,
     KINDS
 };
 
-/* Hedge at the 95th percentile, with at most 10 % extra requests. */
+/* Hedge at the 95th percentile, with at most 10% extra requests. */
 static const struct hedge_config config = {
     .per_million = 950000, .first_us = 20000, .budget = 100};
 
 struct operation {
     enum kind kind;
     uint32_t key;
-    /* The sequence number that a put writes, or the lowest that a fresh read returns. */
+    /* For a put, the sequence number that it writes. For a read, the lowest
+     * sequence number that is not stale. */
     uint64_t sequence;
-    uint64_t read; /* hedge.c's number */
+    uint64_t read; /* the read ID assigned by hedge.c */
     bool done;
 };
 
@@ -39,7 +41,8 @@ struct run {
     uint64_t begin_us;
     struct operation *operations;
     uint64_t *id_of_read, hedged_reads, second_requests;
-    /* Indexed by key. One put at a time keeps each key's values ordered. */
+    /* Indexed by key. Allowing only one put per key at a time keeps each key's
+     * values ordered. */
     bool *is_being_written;
     struct operation last_put;
     struct histogram *latency[KINDS];
@@ -87,7 +90,8 @@ static void start(struct run *run, uint64_t id)
         if (run->is_being_written[operation->key])
             return;
         run->is_being_written[operation->key] = true;
-        /* The clock exceeds the sequence numbers of earlier experiments. */
+        /* A timestamp is larger than any sequence number that earlier
+         * experiments wrote. */
         operation->sequence = measure_now_us();
     } else if (operation->kind == HEDGED) {
         measure_need(hedge_begin(run->hedge, measure_now_us(), replicas, 2,
@@ -100,7 +104,8 @@ static void start(struct run *run, uint64_t id)
     send_to(run, node, id);
 }
 
-/* Returns the time of the next second request, or UINT64_MAX. */
+/* Sends the hedged requests that are due. Returns the time at which the next
+ * one is due, or UINT64_MAX. */
 static uint64_t send_second_requests(struct run *run)
 {
     uint64_t read, next_us;
@@ -144,8 +149,8 @@ static void on_reply(struct run *run, const struct measure_reply *reply)
     }
 }
 
-/* Handles replies and second requests until `due_us`. For UINT64_MAX, continues until
- * nothing is in flight. */
+/* Handles replies and hedged requests until `due_us`. If `due_us` is
+ * UINT64_MAX, continues until no request is in flight. */
 static void run_until(struct run *run, uint64_t due_us)
 {
     do {

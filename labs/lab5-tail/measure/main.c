@@ -14,7 +14,7 @@
 static const struct experiment {
     const char *name;
     void (*run)(const struct measure_options *);
-    void (*check)(void); /* NULL if it needs no file other than histogram.c */
+    void (*check)(void); /* NULL if the experiment needs only histogram.c */
 } experiments[] = {
     {"fill", measure_fill, NULL},
     {"closed", measure_closed_loop, NULL},
@@ -95,7 +95,7 @@ int main(int argc, char **argv)
     const char *stub;
 
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    /* Debugging output of the lab's files must not corrupt the result. */
+    /* Keep debug output from student code out of the JSON result. */
     options.out = fdopen(dup(STDOUT_FILENO), "w");
     if (options.out == NULL || freopen("/dev/null", "w", stdout) == NULL)
         measure_fail(EXIT_USAGE, "The standard output", "is not open");

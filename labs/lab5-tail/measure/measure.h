@@ -1,12 +1,12 @@
-/* measure.h: experiments that run lab 5's files against a real store.
+/* measure.h: experiments that run lab 5's code against a real store.
  *
- * The program only generates load and records latencies. Its caller starts the nodes and
- * pauses them (handouts/plots/lab5_measure.py). Every node must be a replica of every
- * key.
+ * The program only generates load and records latencies. Its caller,
+ * handouts/plots/lab5_measure.py, starts and pauses the nodes. Every node must
+ * be a replica of every key.
  *
- * All external names start with measure_, because the student's files are linked into the
- * same program. Times are in microseconds of CLOCK_MONOTONIC. A function that fails prints
- * one sentence and exits. */
+ * All external names start with measure_, because student files are linked into
+ * the same program. Times are in microseconds of CLOCK_MONOTONIC. On failure, a
+ * function prints a one-line message and exits. */
 #ifndef LAB5_MEASURE_H
 #define LAB5_MEASURE_H
 
@@ -25,16 +25,18 @@ enum { EXIT_LAB_CODE = 1, EXIT_USAGE = 2, EXIT_STORE = 3 };
 struct measure_options {
     uint16_t ports[MEASURE_NODES_MAX]; /* the nodes' Redis ports on 127.0.0.1 */
     size_t nodes;
-    uint16_t balancer;    /* the port for server-driven requests; 0: any node */
-    uint32_t connections; /* to each port */
+    uint16_t balancer;    /* for server-driven requests; 0 picks random nodes */
+    uint32_t connections; /* per port */
     uint32_t keys;
     uint64_t interval_us; /* between two requests */
     uint64_t requests;
-    uint64_t warmup; /* routing: the first requests, which are not recorded */
-    FILE *out;       /* for the result, one JSON object */
+    uint64_t warmup; /* initial requests that routing.c does not record */
+    FILE *out;       /* receives the result, a single JSON object */
 };
 
-/* ---- Experiments: each writes members of the JSON object, with a trailing comma ---- */
+/* ---- Experiments ----
+ *
+ * Each experiment writes members of the JSON object, with a trailing comma. */
 
 void measure_fill(const struct measure_options *options);
 void measure_closed_loop(const struct measure_options *options);
@@ -44,7 +46,8 @@ void measure_client_driven(const struct measure_options *options);
 void measure_both_routes(const struct measure_options *options);
 void measure_hedging(const struct measure_options *options);
 
-/* These call an experiment's functions without a store, to find stubs early. */
+/* These call an experiment's student functions without a store, to detect stubs
+ * early. */
 void measure_check_load(void);
 void measure_check_client(void);
 void measure_check_hedge(void);
@@ -56,16 +59,17 @@ _Noreturn void measure_fail(int status, const char *subject, const char *text);
 void measure_need(int code, const char *function);
 /* Returns false for DYN_ENOENT, and otherwise acts like measure_need. */
 bool measure_found(int code, const char *function);
-/* Fails with "`function` `text`" unless the condition holds. */
+/* Exits with the message "`function` `text`" unless the condition holds. */
 void measure_expect(bool holds, const char *function, const char *text);
 
 uint64_t measure_now_us(void);
-/* Zeroed memory, which the caller frees. */
+/* Allocates zeroed memory, which the caller frees. */
 void *measure_allocate(size_t count, size_t size);
-/* An empty histogram, which the caller closes. */
+/* Returns an empty histogram, which the caller closes. */
 struct histogram *measure_histogram(void);
 
-/* Writes "name": {"count": ..., "mean": ..., "percentiles": [[per million, us], ...]}. */
+/* Writes "name": {"count": ..., "mean": ..., "percentiles": [...]}. Each
+ * percentile is a pair [per_million, us]. */
 void measure_print_histogram(FILE *out, const char *name,
                              const struct histogram *histogram);
 /* Writes "name": number. */

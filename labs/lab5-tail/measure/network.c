@@ -1,4 +1,4 @@
-/* network.c: see network.h. */
+/* network.c: a minimal pipelining Redis client. */
 #define _GNU_SOURCE
 #include "network.h"
 
@@ -19,14 +19,14 @@ enum {
     SILENCE_MAX_US = 10 * US_PER_S,
 };
 
-/* A value is this marker, then its sequence number, padded with zeros. */
+/* A value consists of this marker followed by a zero-padded sequence number. */
 static const char marker[] = "sequence=";
 enum { MARKER_SIZE = sizeof marker - 1 };
 
 struct connection {
     uint64_t ids[PIPELINE_MAX]; /* a ring buffer of the requests in flight */
     size_t first, count;
-    char input[INPUT_SIZE + 1]; /* ends with a NUL, for strtol */
+    char input[INPUT_SIZE + 1]; /* NUL-terminated, for strtol */
     size_t size;
 };
 
@@ -34,7 +34,8 @@ struct measure_network {
     struct connection *connections;
     struct pollfd *sockets;
     size_t count, per_target, in_flight;
-    /* The time of the last reply, or of the last request to an idle store. */
+    /* The time of the last reply, or of the last request that was sent while
+     * none was in flight. */
     uint64_t active_us;
 };
 
@@ -103,7 +104,7 @@ void measure_send(struct measure_network *network, size_t target,
         target * network->per_target + connection % network->per_target;
     struct connection *to = &network->connections[index];
     char line[VALUE_SIZE + 64];
-    /* These are inline commands: one line of words. */
+    /* Requests use Redis's inline command format. */
     const int size =
         request.command == COMMAND_SET
             ? snprintf(line, sizeof line,
@@ -125,7 +126,7 @@ void measure_send(struct measure_network *network, size_t target,
 
 /* ---- Replies ---- */
 
-/* Returns the size of the first reply in the input, or 0 if it is incomplete. */
+/* Returns the size of the first buffered reply, or 0 if it is incomplete. */
 static size_t reply_size(const struct connection *from)
 {
     size_t size = 0;

@@ -1,5 +1,6 @@
-/* omission.c: a closed loop, and load.c's open loop. Both send gets to the first node, at
- * the same intended rate. */
+/* omission.c: measures coordinated omission by comparing a closed loop with
+ * load.c's open loop. Both send gets to the first node at the same target
+ * rate. */
 #include "network.h"
 
 #include "dynamo/load.h"
@@ -8,12 +9,11 @@
 #include <stdlib.h>
 
 struct sample {
-    uint64_t start_us,
-        end_us; /* end_us is 0 for a request that was never sent */
+    uint64_t start_us, end_us; /* 0 if the request was never sent */
 };
 
-/* Writes "samples": [[start, latency], ...]. These do not depend on the lab's files, so
- * the page can check the histograms against them. */
+/* Writes "samples": [[start, latency], ...]. The raw samples do not depend on
+ * student code, so the results page can use them to check the histograms. */
 static void print_samples(FILE *out, const struct sample *samples,
                           uint64_t count)
 {
@@ -38,7 +38,8 @@ static struct measure_request get_of(const struct measure_options *options,
                                     .key = (uint32_t)(id % options->keys)};
 }
 
-/* One request at a time. Requests that fall due while it waits are never sent. */
+/* Sends one request at a time. Requests that become due while a reply is
+ * outstanding are skipped. */
 void measure_closed_loop(const struct measure_options *options)
 {
     struct measure_network *network = measure_connect(options);

@@ -12,7 +12,7 @@
 _Noreturn void measure_fail(int status, const char *subject, const char *text)
 {
     (void)fprintf(stderr, "%s %s.\n", subject, text);
-    _exit(status); /* skips the sanitizer's leak check, if that is linked in */
+    _exit(status); /* skips the leak check if a sanitizer is linked in */
 }
 
 void measure_expect(bool holds, const char *function, const char *text)

@@ -1,11 +1,13 @@
-/* routing.c: server-driven and client-driven coordination, as in Table 2 of the paper.
+/* routing.c: compares server-driven and client-driven coordination, as in Table
+ * 2 of the paper.
  *
- * A server-driven request goes to the load balancer, or to a random node, which
- * coordinates it. A client-driven get goes to all replicas, and client.c decides when it
- * is complete. A client-driven put goes to the node that client.c chooses.
+ * A server-driven request goes to the load balancer or to a random node, which
+ * coordinates it. A client-driven get goes to all replicas, and client.c
+ * decides when it is complete. A client-driven put goes to the node that
+ * client.c chooses.
  *
- * Half of the requests are puts. The load is open-loop: latency is measured from each request's
- * scheduled send time. */
+ * Half of the requests are puts. The load is open-loop: latency is measured
+ * from each request's scheduled send time. */
 #include "network.h"
 
 #include "dynamo/client.h"
@@ -18,7 +20,7 @@ enum route { SERVER, CLIENT, ROUTES };
 struct operation {
     enum route route;
     bool is_put, done;
-    uint64_t get; /* client.c's number */
+    uint64_t get; /* the get ID assigned by client.c */
 };
 
 struct run {
@@ -31,7 +33,8 @@ struct run {
     struct histogram *gets[ROUTES], *puts[ROUTES];
 };
 
-/* The view never changes: one partition, which all nodes hold. R is a majority. */
+/* Opens a client with a fixed view: a single partition, replicated on all
+ * nodes. R is a majority. */
 static struct client *open_client(size_t count)
 {
     node_id nodes[MEASURE_NODES_MAX];
@@ -131,7 +134,8 @@ static void on_reply(struct run *run, const struct measure_reply *reply)
                      "histogram_record");
 }
 
-/* The requests take the routes from `first` to `last` in turn. */
+/* Runs the experiment. Requests alternate between the routes `first` and
+ * `last`. */
 static void run_routes(const struct measure_options *options, enum route first,
                        enum route last)
 {
