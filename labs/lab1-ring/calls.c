@@ -12,7 +12,7 @@
 #include "null_arguments.h"
 #include "store.h"
 
-enum { LIST = 4096 /* nodes in a preference list */ };
+enum { LIST_MAX = 4096 /* nodes in a preference list */ };
 
 static struct ring *rings[SLOTS];
 
@@ -80,44 +80,47 @@ static void call_token(struct reader *in, struct writer *out)
 
 /* Returns a non-NULL sentinel that shows whether a function has written to its
  * `struct ring **` output. */
-static struct ring *no_ring(void)
+static struct ring *sentinel_ring(void)
 {
     return (struct ring *)&rings;
 }
 
-static void answer_new_ring(struct ring **slot, struct ring *made, int code,
+static void answer_new_ring(struct ring **slot, struct ring *created, int code,
                             struct writer *out)
 {
-    bool stored = made != no_ring();
+    bool stored = created != sentinel_ring();
 
     write_array(out, 3);
     write_int(out, code);
-    write_bool(out, stored && made != NULL);
+    write_bool(out, stored && created != NULL);
     write_bool(out, code == DYN_OK || !stored);
     if (code == DYN_OK && slot != NULL && stored)
-        *slot = made;
+        *slot = created;
 }
 
 /* ring_open(ring, strategy, tokens, partitions, seed)
- *       -> [code, created, clean]
+ *     -> [code, created, clean]
+ *
  * A nil strategy passes a NULL config. A nil ring passes a NULL output
  * pointer. */
 static void call_open(struct reader *in, struct writer *out)
 {
-    bool nowhere = read_nil(in), nothing;
-    struct ring **slot = nowhere ? NULL : ring_slot(in), *made = no_ring();
+    bool null_output = read_nil(in), null_config;
+    struct ring **slot = null_output ? NULL : ring_slot(in),
+                *created = sentinel_ring();
     struct ring_config config;
     int code;
 
     memset(&config, 0, sizeof config);
-    nothing = read_nil(in);
-    if (!nothing)
+    null_config = read_nil(in);
+    if (!null_config)
         config.strategy = (enum ring_strategy)read_uint(in);
     config.tokens = (uint32_t)read_uint(in);
     config.partitions = (uint32_t)read_uint(in);
     config.seed = read_uint(in);
-    code = ring_open(nowhere ? NULL : &made, nothing ? NULL : &config);
-    answer_new_ring(slot, made, code, out);
+    code =
+        ring_open(null_output ? NULL : &created, null_config ? NULL : &config);
+    answer_new_ring(slot, created, code, out);
 }
 
 /* ring_close(ring) -> [] */
@@ -218,19 +221,19 @@ static void call_preference_list(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
     struct position position = read_position(in);
-    size_t n = read_uint(in), there = n < LIST ? n : LIST;
-    node_id *list = marked_room(there * sizeof *list);
+    size_t n = read_uint(in), capacity = n < LIST_MAX ? n : LIST_MAX;
+    node_id *list = marked_room(capacity * sizeof *list);
     int code = ring_preference_list(ring, position, n, list);
 
     write_array(out, 3);
     write_int(out, code);
-    write_nodes(out, list, code == DYN_OK ? there : 0);
-    write_bool(out, room_is_marked(list, there * sizeof *list));
+    write_nodes(out, list, code == DYN_OK ? capacity : 0);
+    write_bool(out, room_is_marked(list, capacity * sizeof *list));
     free(list);
 }
 
 /* ring_successors(ring, hi, lo, skip, capacity)
- *       -> [code, count, [node, ...], clean] */
+ *     -> [code, count, [node, ...], clean] */
 static void call_successors(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -310,14 +313,14 @@ static void call_encode(struct reader *in, struct writer *out)
     size_t capacity = read_uint(in), *length = marked_room(sizeof *length);
     uint8_t *bytes = capacity == 0 ? NULL : marked_room(capacity);
     int code = ring_encode(ring, bytes, capacity, length);
-    bool whole = code == DYN_OK && *length <= capacity;
+    bool complete = code == DYN_OK && *length <= capacity;
 
     write_array(out, 5);
     write_int(out, code);
     write_uint(out, *length);
-    write_bytes(out, bytes, whole ? *length : 0);
+    write_bytes(out, bytes, complete ? *length : 0);
     write_bool(out, room_is_marked(bytes, capacity));
-    write_bool(out, nothing_after(bytes, whole ? *length : 0, capacity, 1) &&
+    write_bool(out, nothing_after(bytes, complete ? *length : 0, capacity, 1) &&
                         (code == DYN_OK || code == DYN_ERANGE ||
                          room_is_marked(length, sizeof *length)));
     free(bytes);
@@ -329,16 +332,17 @@ static void call_encode(struct reader *in, struct writer *out)
  * A nil ring passes a NULL output pointer. */
 static void call_decode(struct reader *in, struct writer *out)
 {
-    bool nowhere = read_nil(in);
-    struct ring **slot = nowhere ? NULL : ring_slot(in), *made = no_ring();
+    bool null_output = read_nil(in);
+    struct ring **slot = null_output ? NULL : ring_slot(in),
+                *created = sentinel_ring();
     struct slice bytes = read_bytes(in);
     uint8_t *copy = marked_room(bytes.size);
     int code;
 
     if (bytes.size > 0)
         memcpy(copy, bytes.data, bytes.size);
-    code = ring_decode(nowhere ? NULL : &made, copy, bytes.size);
-    answer_new_ring(slot, made, code, out);
+    code = ring_decode(null_output ? NULL : &created, copy, bytes.size);
+    answer_new_ring(slot, created, code, out);
     free(copy);
 }
 
@@ -375,7 +379,7 @@ static void call_metadata(struct reader *in, struct writer *out)
 }
 
 /* ring_moved(before, after, n, [hi, lo, ...])
- *       -> [code, keys, copies, untouched] */
+ *     -> [code, keys, copies, untouched] */
 static void call_moved(struct reader *in, struct writer *out)
 {
     struct ring *before = read_ring(in), *after = read_ring(in);
@@ -434,11 +438,11 @@ static void ring_null(struct reader *in, struct writer *out)
 {
     uint64_t number = read_uint(in);
     struct ring *tokens = read_ring(in), *table = read_ring(in);
-    bool only;
+    bool clean;
 
     write_array(out, 2);
-    write_int(out, with_null(number, tokens, table, &only));
-    write_bool(out, only);
+    write_int(out, lab1_call_with_null(number, tokens, table, &clean));
+    write_bool(out, clean);
 }
 
 /* The provided store, which real clusters run on the student's ring. */

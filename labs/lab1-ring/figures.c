@@ -90,25 +90,25 @@ static bool more_trials(const struct options *options, unsigned done,
 
 /* ---- Error messages for an incomplete ring ---- */
 
-static void unfinished(const char *function, const char *part, const char *what)
+static void fail(const char *function, const char *part, const char *problem)
 {
     progress("%40s\r", "");
     (void)fprintf(stderr,
-                  "figures: %s %s; finish part %s of the lab before you "
-                  "draw its figures (make test-lab1 says what is missing).\n",
-                  function, what, part);
+                  "figures: %s %s. Finish part %s of the lab before you plot "
+                  "its figures (make test-lab1 shows what is missing).\n",
+                  function, problem, part);
     exit(1);
 }
 
-static void need(int rv, const char *function, const char *part)
+static void check(int rv, const char *function, const char *part)
 {
-    char what[160];
+    char problem[160];
 
     if (rv == DYN_OK)
         return;
-    (void)snprintf(what, sizeof what, "returned %s (%s)", dyn_error_name(rv),
-                   dyn_error_text(rv));
-    unfinished(function, part, what);
+    (void)snprintf(problem, sizeof problem, "returned %s (%s)",
+                   dyn_error_name(rv), dyn_error_text(rv));
+    fail(function, part, problem);
 }
 
 /* ---- Rings ---- */
@@ -119,8 +119,8 @@ static const char *part_of(enum ring_strategy strategy)
 }
 
 /* Builds a ring with NODES members and `metadata` metadata entries. */
-static struct ring *ring_of(enum ring_strategy strategy, uint32_t metadata,
-                            uint64_t seed)
+static struct ring *build_ring(enum ring_strategy strategy, uint32_t metadata,
+                               uint64_t seed)
 {
     struct ring_config config = {
         .strategy = strategy,
@@ -132,17 +132,17 @@ static struct ring *ring_of(enum ring_strategy strategy, uint32_t metadata,
     const char *part = part_of(strategy);
     struct ring *ring = NULL;
 
-    need(ring_open(&ring, &config), "ring_open", part);
+    check(ring_open(&ring, &config), "ring_open", part);
     if (ring == NULL)
-        unfinished("ring_open", part, "returned DYN_OK without a ring");
+        fail("ring_open", part, "returned DYN_OK but no ring");
     for (node_id node = 0; node < NODES; node++)
-        need(ring_join(ring, node, 1), "ring_join", part);
+        check(ring_join(ring, node, 1), "ring_join", part);
     if (ring_members(ring, NULL, 0) != NODES)
-        unfinished("ring_members", part, "does not count 30 after 30 joins");
+        fail("ring_members", part, "did not return 30 after 30 joins");
     if (ring_metadata(ring) != metadata)
-        unfinished("ring_metadata", "C",
-                   "does not count one entry a token (strategies 1 and 2) or "
-                   "a partition (strategy 3)");
+        fail("ring_metadata", "C",
+             "did not count one entry per token (strategies 1 and 2) "
+             "or per partition (strategy 3)");
     return ring;
 }
 
@@ -151,21 +151,21 @@ static struct ring *ring_of(enum ring_strategy strategy, uint32_t metadata,
 static double efficiency(enum ring_strategy strategy, uint32_t metadata,
                          uint64_t seed)
 {
-    struct ring *ring = ring_of(strategy, metadata, seed);
+    struct ring *ring = build_ring(strategy, metadata, seed);
     double shares[NODES] = {0};
     double sum = 0;
     double result;
 
-    need(ring_shares(ring, REPLICAS, shares, NODES), "ring_shares", "C");
+    check(ring_shares(ring, REPLICAS, shares, NODES), "ring_shares", "C");
     for (size_t i = 0; i < NODES; i++)
         sum += shares[i];
     if (!(fabs(sum - REPLICAS) < 1e-6))
-        unfinished("ring_shares", "C", "gave shares that do not add up to n");
+        fail("ring_shares", "C", "returned shares that do not add up to n");
     result = load_efficiency(shares, NODES);
     /* With equal loads, rounding can push the result slightly above 1. The
      * tests allow the same tolerance. */
     if (!(result > 0 && result <= 1 + 1e-9))
-        unfinished("load_efficiency", "C", "gave a number outside (0, 1]");
+        fail("load_efficiency", "C", "returned a value outside (0, 1]");
     ring_close(ring);
     return result < 1 ? result : 1;
 }
@@ -247,12 +247,12 @@ static void place_keys(const struct ring *ring, enum ring_strategy strategy,
         struct slice key = {(const uint8_t *)name, (size_t)length};
         node_id *list = &lists[(size_t)i * REPLICAS];
 
-        need(ring_preference_list(ring, ring_position(key), REPLICAS, list),
-             "ring_preference_list", part_of(strategy));
+        check(ring_preference_list(ring, ring_position(key), REPLICAS, list),
+              "ring_preference_list", part_of(strategy));
         for (int r = 0; r < REPLICAS; r++)
             if (list[r] >= NODES)
-                unfinished("ring_preference_list", part_of(strategy),
-                           "named a node that is no member");
+                fail("ring_preference_list", part_of(strategy),
+                     "returned a node that is not a member");
     }
 }
 
@@ -260,19 +260,19 @@ static void shuffle(struct prng *prng, uint32_t *numbers, uint32_t count)
 {
     for (uint32_t i = count; i > 1; i--) {
         uint32_t j = (uint32_t)prng_below(prng, i);
-        uint32_t kept = numbers[i - 1];
+        uint32_t saved = numbers[i - 1];
 
         numbers[i - 1] = numbers[j];
-        numbers[j] = kept;
+        numbers[j] = saved;
     }
 }
 
 /* Simulates one day on one ring, and adds one value to each window's sample. */
-static void day(enum ring_strategy strategy, uint64_t seed,
-                const double *weight, node_id *lists, uint32_t *ranking,
-                struct sample *samples)
+static void simulate_day(enum ring_strategy strategy, uint64_t seed,
+                         const double *weight, node_id *lists,
+                         uint32_t *ranking, struct sample *samples)
 {
-    struct ring *ring = ring_of(strategy, METADATA, seed);
+    struct ring *ring = build_ring(strategy, METADATA, seed);
     struct prng prng = prng_seeded(seed);
 
     place_keys(ring, strategy, seed, lists);
@@ -299,7 +299,9 @@ static void figure6(const struct options *options)
     double *weight = calloc(HOT_KEYS, sizeof *weight);
 
     if (lists == NULL || ranking == NULL || weight == NULL) {
-        (void)fprintf(stderr, "figures: no memory for %d keys.\n", HOT_KEYS);
+        (void)fprintf(stderr,
+                      "figures: out of memory while allocating %d keys.\n",
+                      HOT_KEYS);
         exit(1);
     }
     for (int i = 0; i < HOT_KEYS; i++)
@@ -316,8 +318,9 @@ static void figure6(const struct options *options)
                            options->seconds / 2)) {
             progress("Figure 6: strategy %d, day %u ", strategy,
                      samples[0].count + 1);
-            day((enum ring_strategy)strategy, options->seed + samples[0].count,
-                weight, lists, ranking, samples);
+            simulate_day((enum ring_strategy)strategy,
+                         options->seed + samples[0].count, weight, lists,
+                         ranking, samples);
         }
         for (int window = 0; window < WINDOWS; window++)
             printf(

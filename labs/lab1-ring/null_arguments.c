@@ -9,13 +9,13 @@
 
 #include <stdlib.h>
 
-enum { ROOM = 4, BYTES = 256 };
+enum { CAPACITY = 4, BYTES = 256 };
 
 /* Storage for the output parameters. */
 struct results {
     struct ring *ring;
-    node_id nodes[ROOM];
-    double shares[ROOM];
+    node_id nodes[CAPACITY];
+    double shares[CAPACITY];
     uint8_t bytes[BYTES];
     size_t number;
     uint32_t partition;
@@ -23,7 +23,7 @@ struct results {
 };
 
 static int64_t call(uint64_t number, struct ring *tokens, struct ring *table,
-                    struct results *to)
+                    struct results *out)
 {
     const struct ring_config config = {RING_TOKENS, 1, 1, 1};
     const struct position at = {1, 1};
@@ -32,7 +32,7 @@ static int64_t call(uint64_t number, struct ring *tokens, struct ring *table,
     case 0:
         return ring_open(NULL, &config);
     case 1:
-        return ring_open(&to->ring, NULL);
+        return ring_open(&out->ring, NULL);
     case 2:
         return ring_join(NULL, 9, 1);
     case 3:
@@ -42,53 +42,53 @@ static int64_t call(uint64_t number, struct ring *tokens, struct ring *table,
     case 5:
         return ring_leave(NULL, 9);
     case 6:
-        return (int64_t)ring_members(NULL, to->nodes, ROOM);
+        return (int64_t)ring_members(NULL, out->nodes, CAPACITY);
     case 7:
-        return (int64_t)ring_members(tokens, NULL, ROOM);
+        return (int64_t)ring_members(tokens, NULL, CAPACITY);
     case 8:
-        return ring_lookup(NULL, at, to->nodes);
+        return ring_lookup(NULL, at, out->nodes);
     case 9:
         return ring_lookup(tokens, at, NULL);
     case 10:
-        return ring_preference_list(NULL, at, 1, to->nodes);
+        return ring_preference_list(NULL, at, 1, out->nodes);
     case 11:
         return ring_preference_list(tokens, at, 1, NULL);
     case 12:
-        return ring_successors(NULL, at, 0, ROOM, to->nodes, &to->number);
+        return ring_successors(NULL, at, 0, CAPACITY, out->nodes, &out->number);
     case 13:
-        return ring_successors(tokens, at, 0, ROOM, NULL, &to->number);
+        return ring_successors(tokens, at, 0, CAPACITY, NULL, &out->number);
     case 14:
-        return ring_successors(tokens, at, 0, ROOM, to->nodes, NULL);
+        return ring_successors(tokens, at, 0, CAPACITY, out->nodes, NULL);
     case 15:
-        return ring_partition(NULL, at, &to->partition);
+        return ring_partition(NULL, at, &out->partition);
     case 16:
         return ring_partition(table, at, NULL);
     case 17:
-        return ring_owner(NULL, 0, to->nodes);
+        return ring_owner(NULL, 0, out->nodes);
     case 18:
         return ring_owner(table, 0, NULL);
     case 19:
-        return ring_encode(NULL, to->bytes, BYTES, &to->number);
+        return ring_encode(NULL, out->bytes, BYTES, &out->number);
     case 20:
-        return ring_encode(table, NULL, BYTES, &to->number);
+        return ring_encode(table, NULL, BYTES, &out->number);
     case 21:
-        return ring_encode(table, to->bytes, BYTES, NULL);
+        return ring_encode(table, out->bytes, BYTES, NULL);
     case 22:
-        return ring_decode(NULL, to->bytes, BYTES);
+        return ring_decode(NULL, out->bytes, BYTES);
     case 23:
-        return ring_decode(&to->ring, NULL, BYTES);
+        return ring_decode(&out->ring, NULL, BYTES);
     case 24:
-        return ring_shares(NULL, 1, to->shares, ROOM);
+        return ring_shares(NULL, 1, out->shares, CAPACITY);
     case 25:
-        return ring_shares(tokens, 1, NULL, ROOM);
+        return ring_shares(tokens, 1, NULL, CAPACITY);
     case 26:
         return (int64_t)ring_metadata(NULL);
     case 27:
-        return ring_moved(NULL, tokens, 1, &at, 1, &to->moved);
+        return ring_moved(NULL, tokens, 1, &at, 1, &out->moved);
     case 28:
-        return ring_moved(tokens, NULL, 1, &at, 1, &to->moved);
+        return ring_moved(tokens, NULL, 1, &at, 1, &out->moved);
     case 29:
-        return ring_moved(tokens, tokens, 1, NULL, 1, &to->moved);
+        return ring_moved(tokens, tokens, 1, NULL, 1, &out->moved);
     case 30:
         return ring_moved(tokens, tokens, 1, &at, 1, NULL);
     case 31:
@@ -99,29 +99,29 @@ static int64_t call(uint64_t number, struct ring *tokens, struct ring *table,
     case 33:
         return (int64_t)ring_members(tokens, NULL, 0);
     case 34:
-        return ring_successors(tokens, at, 0, 0, NULL, &to->number);
+        return ring_successors(tokens, at, 0, 0, NULL, &out->number);
     case 35:
         return ring_shares(tokens, 1, NULL, 0);
     case 36:
-        return ring_moved(tokens, tokens, 1, NULL, 0, &to->moved);
+        return ring_moved(tokens, tokens, 1, NULL, 0, &out->moved);
     case 37:
-        return ring_decode(&to->ring, NULL, 0);
+        return ring_decode(&out->ring, NULL, 0);
     case 38:
         return load_efficiency(NULL, 0) == 1;
     case 39:
         return load_imbalance(NULL, 0, 0) != 0;
     default:
-        host_fail("malformed call: no such call with NULL");
+        host_fail("malformed call: unknown NULL argument case");
     }
 }
 
-int64_t with_null(uint64_t number, struct ring *tokens, struct ring *table,
-                  bool *only)
+int64_t lab1_call_with_null(uint64_t number, struct ring *tokens,
+                            struct ring *table, bool *untouched)
 {
-    struct results *to = marked_room(sizeof *to);
-    int64_t result = call(number, tokens, table, to);
+    struct results *out = marked_room(sizeof *out);
+    int64_t result = call(number, tokens, table, out);
 
-    *only = room_is_marked(to, sizeof *to);
-    free(to);
+    *untouched = room_is_marked(out, sizeof *out);
+    free(out);
     return result;
 }

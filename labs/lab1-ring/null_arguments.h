@@ -11,7 +11,7 @@
 /* Makes call `number` from the list in null_arguments.c and returns its result.
  * `tokens` and `table` must be non-empty rings of strategy 1 and 3. Sets
  * *untouched to true if the call wrote to none of its output parameters. */
-int64_t with_null(uint64_t number, struct ring *tokens, struct ring *table,
-                  bool *only);
+int64_t lab1_call_with_null(uint64_t number, struct ring *tokens,
+                            struct ring *table, bool *untouched);
 
 #endif

@@ -45,8 +45,8 @@ static void call_choose(struct reader *in, struct writer *out)
     struct register_reply *replies = read_replies(in, &given);
     size_t count = read_uint(in);
     uint32_t f = (uint32_t)read_uint(in);
-    bool nowhere = read_uint(in) != 0;
-    int code = masking_choose(replies, count, f, nowhere ? NULL : chosen);
+    bool null_output = read_uint(in) != 0;
+    int code = masking_choose(replies, count, f, null_output ? NULL : chosen);
 
     write_array(out, 3);
     write_int(out, code);
@@ -57,7 +57,7 @@ static void call_choose(struct reader *in, struct writer *out)
 }
 
 /* masking_counter([replies], count, f, null_output)
- *       -> [code, counter, untouched] */
+ *     -> [code, counter, untouched] */
 static void call_counter(struct reader *in, struct writer *out)
 {
     uint64_t *counter = marked_room(sizeof *counter);
@@ -65,8 +65,8 @@ static void call_counter(struct reader *in, struct writer *out)
     struct register_reply *replies = read_replies(in, &given);
     size_t count = read_uint(in);
     uint32_t f = (uint32_t)read_uint(in);
-    bool nowhere = read_uint(in) != 0;
-    int code = masking_counter(replies, count, f, nowhere ? NULL : counter);
+    bool null_output = read_uint(in) != 0;
+    int code = masking_counter(replies, count, f, null_output ? NULL : counter);
 
     write_array(out, 3);
     write_int(out, code);
@@ -81,8 +81,8 @@ static void call_size(struct reader *in, struct writer *out)
 {
     uint32_t *size = marked_room(sizeof *size);
     uint32_t n = (uint32_t)read_uint(in), f = (uint32_t)read_uint(in);
-    bool nowhere = read_uint(in) != 0;
-    int code = masking_size(n, f, nowhere ? NULL : size);
+    bool null_output = read_uint(in) != 0;
+    int code = masking_size(n, f, null_output ? NULL : size);
 
     write_array(out, 3);
     write_int(out, code);

@@ -20,10 +20,11 @@ static struct quorum *read_vote(struct reader *in)
  * array. */
 static void call_open(struct reader *in, struct writer *out)
 {
-    bool nowhere = read_nil(in);
+    bool null_output = read_nil(in);
     /* A non-NULL sentinel, which shows whether the output was written. */
-    struct quorum *const none = (struct quorum *)&votes;
-    struct quorum **slot = nowhere ? NULL : vote_slot(in), *made = none;
+    struct quorum *const sentinel = (struct quorum *)&votes;
+    struct quorum **slot = null_output ? NULL : vote_slot(in),
+                  *created = sentinel;
     node_id *nodes = NULL;
     size_t count;
     int code;
@@ -36,14 +37,15 @@ static void call_open(struct reader *in, struct writer *out)
             nodes[i] = (node_id)read_uint(in);
     }
     count = read_uint(in);
-    code = quorum_open(nowhere ? NULL : &made, nodes, count, read_uint(in));
+    code =
+        quorum_open(null_output ? NULL : &created, nodes, count, read_uint(in));
     free(nodes);
     write_array(out, 3);
     write_int(out, code);
-    write_bool(out, made != none && made != NULL);
-    write_bool(out, code == DYN_OK || made == none);
-    if (code == DYN_OK && slot != NULL && made != none)
-        *slot = made;
+    write_bool(out, created != sentinel && created != NULL);
+    write_bool(out, code == DYN_OK || created == sentinel);
+    if (code == DYN_OK && slot != NULL && created != sentinel)
+        *slot = created;
 }
 
 /* quorum_close(vote) -> [] */
@@ -93,10 +95,11 @@ static void call_count(struct reader *in, struct writer *out)
 static void call_silent(struct reader *in, struct writer *out)
 {
     struct quorum *quorum = read_vote(in);
-    bool nowhere = read_nil(in);
-    size_t capacity = nowhere ? 1 : read_uint(in), count, listed;
-    node_id *nodes =
-        nowhere || capacity == 0 ? NULL : marked_room(capacity * sizeof *nodes);
+    bool null_output = read_nil(in);
+    size_t capacity = null_output ? 1 : read_uint(in), count, listed;
+    node_id *nodes = null_output || capacity == 0
+                         ? NULL
+                         : marked_room(capacity * sizeof *nodes);
 
     count = quorum_silent(quorum, nodes, capacity);
     listed = nodes == NULL ? 0 : count < capacity ? count : capacity;
@@ -122,23 +125,23 @@ static void write_flag(struct writer *out, const bool *flag)
 }
 
 /* quorum_facts(n, r, w, f, null_output)
- *       -> [code, six numeric fields, safe, live, untouched]
+ *     -> [code, six numeric fields, safe, live, untouched]
  *
  * A nil n passes NULL for the sizes. */
 static void call_facts(struct reader *in, struct writer *out)
 {
     struct quorum_facts *facts = marked_room(sizeof *facts);
     struct quorum_sizes sizes = {0, 0, 0, 0};
-    bool nothing = read_nil(in), nowhere;
+    bool null_sizes = read_nil(in), null_output;
     int code;
 
-    if (!nothing)
+    if (!null_sizes)
         sizes.n = (uint32_t)read_uint(in);
     sizes.r = (uint32_t)read_uint(in);
     sizes.w = (uint32_t)read_uint(in);
     sizes.f = (uint32_t)read_uint(in);
-    nowhere = read_uint(in) != 0;
-    code = quorum_facts(nothing ? NULL : &sizes, nowhere ? NULL : facts);
+    null_output = read_uint(in) != 0;
+    code = quorum_facts(null_sizes ? NULL : &sizes, null_output ? NULL : facts);
     write_array(out, 10);
     write_int(out, code);
     write_uint(out, facts->read_write_shared);

@@ -29,7 +29,7 @@ static void write_outcomes(struct writer *out,
 }
 
 /* staleness_once(n, r, w, f, [write, ack, read, response, ...], null)
- *       -> [code, [put, get, fresh_after], untouched] */
+ *     -> [code, [put, get, fresh_after], untouched] */
 static void call_once(struct reader *in, struct writer *out)
 {
     struct staleness_outcome *outcome = marked_room(sizeof *outcome);
@@ -58,8 +58,8 @@ static void call_once(struct reader *in, struct writer *out)
 enum { LEGS = 4 };
 
 /* staleness_many(n, r, w, f, [write, ...], [ack, ...], [read, ...],
- *                  [response, ...], seed, count, null)
- *       -> [code, [put, get, fresh_after, ...], untouched, final PRNG state]
+ *                [response, ...], seed, count, null)
+ *     -> [code, [put, get, fresh_after, ...], untouched, final PRNG state]
  *
  * A nil list of samples passes a NULL array with a nonzero count. */
 static void call_many(struct reader *in, struct writer *out)
@@ -127,7 +127,7 @@ static void call_fresh(struct reader *in, struct writer *out)
 }
 
 /* staleness_wait([fresh_after, ...], count, share, null)
- *       -> [code, t, untouched] */
+ *     -> [code, t, untouched] */
 static void call_wait(struct reader *in, struct writer *out)
 {
     uint64_t *time = marked_room(sizeof *time);
@@ -146,7 +146,7 @@ static void call_wait(struct reader *in, struct writer *out)
 }
 
 /* staleness_available(n, r, w, f, up, null)
- *       -> [code, r_up, w_up, both_up, untouched] */
+ *     -> [code, r_up, w_up, both_up, untouched] */
 static void call_available(struct reader *in, struct writer *out)
 {
     struct staleness_availability *availability =

@@ -40,11 +40,11 @@ static void call_cart_at(struct reader *in, struct writer *out)
     static const uint8_t mark[1];
     const struct cart *cart = read_cart(in);
     uint64_t index = read_uint(in);
-    bool no_item = read_uint(in) != 0, no_count = read_uint(in) != 0;
+    bool null_item = read_uint(in) != 0, null_count = read_uint(in) != 0;
     struct slice item = {mark, 0};
     uint32_t count = 0;
-    int code =
-        cart_at(cart, index, no_item ? NULL : &item, no_count ? NULL : &count);
+    int code = cart_at(cart, index, null_item ? NULL : &item,
+                       null_count ? NULL : &count);
 
     write_array(out, 4);
     write_int(out, code);
@@ -68,7 +68,7 @@ static void call_cart_reconcile(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
     struct slice *values = NULL;
-    struct cart *made = NULL;
+    struct cart *created = NULL;
     uint32_t count = 1;
     int code;
 
@@ -78,11 +78,11 @@ static void call_cart_reconcile(struct reader *in, struct writer *out)
         for (uint32_t i = 0; i < count; i++)
             values[i] = read_copy(in);
     }
-    code = cart_reconcile(place.nowhere ? NULL : &made, values, count);
+    code = cart_reconcile(place.nowhere ? NULL : &created, values, count);
     for (uint32_t i = 0; values != NULL && i < count; i++)
         free_copy(values[i]);
     free(values);
-    answer_cart(out, place, code, made);
+    answer_cart(out, place, code, created);
 }
 
 /* cart_resurfacing(history: nil or 0)

@@ -42,11 +42,11 @@ static void call_dvv_at(struct reader *in, struct writer *out)
     static const uint8_t mark[1];
     const struct dvv *set = read_dvv(in);
     uint64_t index = read_uint(in);
-    bool no_dot = read_uint(in) != 0, no_value = read_uint(in) != 0;
+    bool null_dot = read_uint(in) != 0, null_value = read_uint(in) != 0;
     struct dot dot = {0, 0};
     struct slice value = {mark, 0};
     int code =
-        dvv_at(set, index, no_dot ? NULL : &dot, no_value ? NULL : &value);
+        dvv_at(set, index, null_dot ? NULL : &dot, null_value ? NULL : &value);
 
     write_array(out, 5);
     write_int(out, code);
@@ -62,10 +62,10 @@ static void call_dvv_context(struct reader *in, struct writer *out)
 {
     const struct dvv *set = read_dvv(in);
     struct place place = read_place(in);
-    struct vclock *made = NULL;
-    int code = dvv_context(set, place.nowhere ? NULL : &made);
+    struct vclock *created = NULL;
+    int code = dvv_context(set, place.nowhere ? NULL : &created);
 
-    answer_vclock(out, place, code, made);
+    answer_vclock(out, place, code, created);
 }
 
 const struct call dvv_calls[] = {

@@ -40,11 +40,11 @@ static void call_siblings_at(struct reader *in, struct writer *out)
     static const uint8_t mark[1];
     const struct siblings *set = read_siblings(in);
     uint64_t index = read_uint(in);
-    bool no_clock = read_uint(in) != 0, no_value = read_uint(in) != 0;
+    bool null_clock = read_uint(in) != 0, null_value = read_uint(in) != 0;
     const struct vclock *clock = NULL;
     struct slice value = {mark, 0};
-    int code = siblings_at(set, index, no_clock ? NULL : &clock,
-                           no_value ? NULL : &value);
+    int code = siblings_at(set, index, null_clock ? NULL : &clock,
+                           null_value ? NULL : &value);
 
     write_array(out, 4);
     write_int(out, code);
@@ -58,10 +58,10 @@ static void call_siblings_context(struct reader *in, struct writer *out)
 {
     const struct siblings *set = read_siblings(in);
     struct place place = read_place(in);
-    struct vclock *made = NULL;
-    int code = siblings_context(set, place.nowhere ? NULL : &made);
+    struct vclock *created = NULL;
+    int code = siblings_context(set, place.nowhere ? NULL : &created);
 
-    answer_vclock(out, place, code, made);
+    answer_vclock(out, place, code, created);
 }
 
 /* siblings_put(set, context, node, time, value, max_entries) -> [code] */

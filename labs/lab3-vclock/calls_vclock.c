@@ -24,10 +24,12 @@ void write_pairs(struct writer *out, const struct vclock *clock)
     struct vclock_pair *pairs;
 
     if (count > 1 << 20)
-        host_fail("vclock_pairs counts more pairs than were ever made");
+        host_fail(
+            "vclock_pairs returned an impossibly large number of entries");
     pairs = marked_room(count * sizeof *pairs);
     if (count > 0 && vclock_pairs(clock, pairs, count) != count)
-        host_fail("vclock_pairs gives two counts for one clock");
+        host_fail(
+            "vclock_pairs returned two different counts for the same clock");
     write_triples(out, pairs, count);
     free(pairs);
 }
@@ -36,10 +38,10 @@ void write_pairs(struct writer *out, const struct vclock *clock)
 static void call_clock_copy(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
-    struct vclock *made = NULL;
-    int code = vclock_copy(place.nowhere ? NULL : &made, read_vclock(in));
+    struct vclock *created = NULL;
+    int code = vclock_copy(place.nowhere ? NULL : &created, read_vclock(in));
 
-    answer_vclock(out, place, code, made);
+    answer_vclock(out, place, code, created);
 }
 
 /* vclock_raise(clock, node, counter, time) -> [code] */
@@ -122,12 +124,12 @@ static void call_clock_truncate(struct reader *in, struct writer *out)
     answer_code(out, vclock_truncate(clock, read_uint(in)));
 }
 
-typedef int history_fn(struct vclock_history *history, size_t most);
+typedef int history_fn(struct vclock_history *history, size_t max_entries);
 
 /* Calls a function that builds a history, and replies with
  *     [code, untouched, count, first, second, [node, time, read, ...]] */
 static void answer_history(struct reader *in, struct writer *out,
-                           history_fn *make)
+                           history_fn *build)
 {
     struct vclock_history *history = NULL;
     size_t listed = 0;
@@ -137,7 +139,7 @@ static void answer_history(struct reader *in, struct writer *out,
         (void)read_uint(in);
         history = marked_room(sizeof *history);
     }
-    code = make(history, read_uint(in));
+    code = build(history, read_uint(in));
     if (code == DYN_OK && history != NULL)
         listed = history->count < VCLOCK_WRITES_MAX ? history->count
                                                     : VCLOCK_WRITES_MAX;

@@ -12,7 +12,7 @@ struct vclock *read_vclock(struct reader *in);
 /* Stores a newly created clock under its handle, and replies with [code,
  * created]. */
 void answer_vclock(struct writer *out, struct place place, int code,
-                   struct vclock *made);
+                   struct vclock *created);
 
 /* Writes all entries of a clock as [node, counter, time, ...]. */
 void write_pairs(struct writer *out, const struct vclock *clock);

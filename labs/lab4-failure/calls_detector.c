@@ -10,17 +10,18 @@ static void call_detector_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
     struct detector_config config;
-    struct detector *made = NULL;
-    bool none = read_nil(in);
+    struct detector *created = NULL;
+    bool null_config = read_nil(in);
     int code;
 
-    if (!none)
+    if (!null_config)
         (void)read_uint(in);
     config.patience_ms = (uint32_t)read_uint(in);
     config.probe_ms = (uint32_t)read_uint(in);
     config.probe_most_ms = (uint32_t)read_uint(in);
-    code = detector_open(place.nowhere ? NULL : &made, none ? NULL : &config);
-    answer_detector(out, place, code, made);
+    code = detector_open(place.nowhere ? NULL : &created,
+                         null_config ? NULL : &config);
+    answer_detector(out, place, code, created);
 }
 
 /* detector_asked(detector, node, now) -> [code] */

@@ -19,15 +19,15 @@ static void call_merkle_put(struct reader *in, struct writer *out)
 }
 
 /* Buffer size for a key or value that merkle_put_many generates. */
-enum { NAME_ROOM = 64 };
+enum { TEXT_SIZE = 64 };
 
-static struct slice name(uint8_t *room, const char *format, uint64_t a,
-                         uint64_t b)
+static struct slice format_slice(uint8_t *buffer, const char *format,
+                                 uint64_t a, uint64_t b)
 {
-    int size = snprintf((char *)room, NAME_ROOM, format, (unsigned long long)a,
-                        (unsigned long long)b);
+    int size = snprintf((char *)buffer, TEXT_SIZE, format,
+                        (unsigned long long)a, (unsigned long long)b);
 
-    return (struct slice){room, (size_t)size};
+    return (struct slice){buffer, (size_t)size};
 }
 
 /* merkle_put_many(tree, first, count, edition) -> [last code, number of calls]
@@ -38,18 +38,19 @@ static void call_merkle_put_many(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
     uint64_t first = read_uint(in), count = read_uint(in);
-    uint64_t edition = read_uint(in), made = 0;
-    uint8_t key[NAME_ROOM], stored[NAME_ROOM];
+    uint64_t edition = read_uint(in), calls = 0;
+    uint8_t key[TEXT_SIZE], stored[TEXT_SIZE];
     int code = DYN_OK;
 
-    while (made < count && code == DYN_OK) {
-        code = merkle_put(tree, name(key, "key-%llu", first + made, 0),
-                          name(stored, "%llu.%llu", first + made, edition));
-        made++;
+    while (calls < count && code == DYN_OK) {
+        code = merkle_put(
+            tree, format_slice(key, "key-%llu", first + calls, 0),
+            format_slice(stored, "%llu.%llu", first + calls, edition));
+        calls++;
     }
     write_array(out, 2);
     write_int(out, code);
-    write_uint(out, made);
+    write_uint(out, calls);
 }
 
 /* merkle_remove(tree, key) -> [code] */
@@ -71,17 +72,17 @@ static void call_merkle_count(struct reader *in, struct writer *out)
 
 /* Reads a tree node as (depth, path). Returns NULL if the depth is nil. */
 static struct merkle_node *read_merkle_node(struct reader *in,
-                                            struct merkle_node *room)
+                                            struct merkle_node *storage)
 {
-    struct merkle_node *node = read_nil(in) ? NULL : room;
+    struct merkle_node *node = read_nil(in) ? NULL : storage;
     struct slice path;
 
     if (node != NULL)
         node->depth = (uint32_t)read_uint(in);
     path = read_bytes(in);
-    if (path.size != sizeof room->path.byte)
-        host_fail("malformed call: a path has 16 bytes");
-    memcpy(room->path.byte, path.data, path.size);
+    if (path.size != sizeof storage->path.byte)
+        host_fail("malformed call: a path must be 16 bytes long");
+    memcpy(storage->path.byte, path.data, path.size);
     return node;
 }
 
@@ -89,7 +90,7 @@ static struct merkle_node *read_merkle_node(struct reader *in,
 static void call_merkle_hash(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
-    struct merkle_node room, *node = read_merkle_node(in, &room);
+    struct merkle_node at, *node = read_merkle_node(in, &at);
     struct digest *hash = marked_room(sizeof *hash);
     bool null = read_nil(in);
     int code;

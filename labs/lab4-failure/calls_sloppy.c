@@ -9,7 +9,7 @@
  * suspected, 3 for targets. */
 static void call_sloppy_targets(struct reader *in, struct writer *out)
 {
-    uint32_t listed = read_array(in), told, written = 0;
+    uint32_t listed = read_array(in), flags, written = 0;
     node_id *list = marked_room(listed * sizeof *list);
     bool *suspected = marked_room(listed * sizeof *suspected);
     struct target *targets;
@@ -18,16 +18,16 @@ static void call_sloppy_targets(struct reader *in, struct writer *out)
 
     for (uint32_t i = 0; i < listed; i++)
         list[i] = read_node(in);
-    told = read_array(in);
-    if (told != listed)
-        host_fail("malformed call: as many suspicions as nodes are needed");
-    for (uint32_t i = 0; i < told; i++)
+    flags = read_array(in);
+    if (flags != listed)
+        host_fail("malformed call: expected one `suspected` flag per node");
+    for (uint32_t i = 0; i < flags; i++)
         suspected[i] = read_uint(in) != 0;
     count = read_uint(in);
     n = read_uint(in);
     null = read_uint(in);
     if (count > listed)
-        host_fail("malformed call: there are not so many nodes");
+        host_fail("malformed call: count exceeds the number of nodes");
     targets = marked_room((n <= count ? n : count) * sizeof *targets);
     code = sloppy_targets(null == 1 ? NULL : list, null == 2 ? NULL : suspected,
                           count, n, null == 3 ? NULL : targets);

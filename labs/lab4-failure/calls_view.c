@@ -112,24 +112,24 @@ static void call_view_hash(struct reader *in, struct writer *out)
 
 enum {
     MEMBERS_LISTED = 4096,
-    PLACES = 64, /* positions sampled, evenly spaced around the ring */
-    ENCODING_ROOM = 1 << 16,
+    SAMPLES = 64, /* positions sampled, evenly spaced around the ring */
+    ENCODING_SIZE_MAX = 1 << 16,
 };
 
 /* Reads a ring configuration as (strategy, T, Q, seed). Returns NULL if the
  * strategy is nil. */
 static struct ring_config *read_config(struct reader *in,
-                                       struct ring_config *room)
+                                       struct ring_config *storage)
 {
-    bool none = read_nil(in);
+    bool null_config = read_nil(in);
 
-    memset(room, 0, sizeof *room);
-    if (!none)
-        room->strategy = (enum ring_strategy)read_uint(in);
-    room->tokens = (uint32_t)read_uint(in);
-    room->partitions = (uint32_t)read_uint(in);
-    room->seed = read_uint(in);
-    return none ? NULL : room;
+    memset(storage, 0, sizeof *storage);
+    if (!null_config)
+        storage->strategy = (enum ring_strategy)read_uint(in);
+    storage->tokens = (uint32_t)read_uint(in);
+    storage->partitions = (uint32_t)read_uint(in);
+    storage->seed = read_uint(in);
+    return null_config ? NULL : storage;
 }
 
 /* Writes three values that describe a ring: its members, the owner of each
@@ -138,23 +138,23 @@ static struct ring_config *read_config(struct reader *in,
 static void write_ring(struct writer *out, struct ring *ring)
 {
     node_id *members = marked_room(MEMBERS_LISTED * sizeof *members);
-    uint8_t *bytes = marked_room(ENCODING_ROOM);
-    size_t count = 0, places = 0, length = 0;
-    node_id owners[PLACES];
+    uint8_t *bytes = marked_room(ENCODING_SIZE_MAX);
+    size_t count = 0, samples = 0, length = 0;
+    node_id owners[SAMPLES];
 
     if (ring != NULL) {
         count = ring_members(ring, members, MEMBERS_LISTED);
-        while (places < PLACES &&
-               ring_lookup(ring, (struct position){(uint64_t)places << 58, 0},
-                           &owners[places]) == DYN_OK)
-            places++;
-        if (ring_encode(ring, bytes, ENCODING_ROOM, &length) != DYN_OK ||
-            length > ENCODING_ROOM)
+        while (samples < SAMPLES &&
+               ring_lookup(ring, (struct position){(uint64_t)samples << 58, 0},
+                           &owners[samples]) == DYN_OK)
+            samples++;
+        if (ring_encode(ring, bytes, ENCODING_SIZE_MAX, &length) != DYN_OK ||
+            length > ENCODING_SIZE_MAX)
             length = 0;
     }
     write_nodes(out, members,
                 count < MEMBERS_LISTED ? count : (size_t)MEMBERS_LISTED);
-    write_nodes(out, owners, places);
+    write_nodes(out, owners, samples);
     write_bytes(out, bytes, length);
     free(bytes);
     free(members);
@@ -165,24 +165,24 @@ static void write_ring(struct writer *out, struct ring *ring)
 static void call_view_ring(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
-    struct ring_config room, *config;
-    struct ring *made = NULL;
-    bool nowhere = read_nil(in);
+    struct ring_config storage, *config;
+    struct ring *created = NULL;
+    bool null_output = read_nil(in);
     int code;
 
-    if (!nowhere)
+    if (!null_output)
         (void)read_uint(in);
-    config = read_config(in, &room);
-    code = view_ring(view, config, nowhere ? NULL : &made);
+    config = read_config(in, &storage);
+    code = view_ring(view, config, null_output ? NULL : &created);
     /* Stop injecting allocation failures, since only view_ring is under
      * test. */
     heap_fail_at(0);
     write_array(out, 5);
     write_int(out, code);
-    write_bool(out, made != NULL);
-    write_ring(out, code == DYN_OK ? made : NULL);
+    write_bool(out, created != NULL);
+    write_ring(out, code == DYN_OK ? created : NULL);
     if (code == DYN_OK)
-        ring_close(made);
+        ring_close(created);
 }
 
 /* ring_told(strategy, T, Q, seed, [kind, node, weight, ...]) -> see view_ring
@@ -191,26 +191,26 @@ static void call_view_ring(struct reader *in, struct writer *out)
  * reply's code is the result of ring_open. */
 static void call_ring_told(struct reader *in, struct writer *out)
 {
-    struct ring_config room, *config = read_config(in, &room);
-    struct ring *made = NULL;
-    int code = ring_open(&made, config);
+    struct ring_config storage, *config = read_config(in, &storage);
+    struct ring *created = NULL;
+    int code = ring_open(&created, config);
 
-    for (uint32_t told = read_array(in) / 3; told > 0; told--) {
+    for (uint32_t remaining = read_array(in) / 3; remaining > 0; remaining--) {
         uint64_t kind = read_uint(in);
         node_id node = read_node(in);
         uint32_t weight = (uint32_t)read_uint(in);
 
         if (code == DYN_OK && kind == VIEW_JOIN)
-            (void)ring_join(made, node, weight);
+            (void)ring_join(created, node, weight);
         else if (code == DYN_OK)
-            (void)ring_leave(made, node);
+            (void)ring_leave(created, node);
     }
     write_array(out, 5);
     write_int(out, code);
-    write_bool(out, made != NULL);
-    write_ring(out, code == DYN_OK ? made : NULL);
+    write_bool(out, created != NULL);
+    write_ring(out, code == DYN_OK ? created : NULL);
     if (code == DYN_OK)
-        ring_close(made);
+        ring_close(created);
 }
 
 const struct call view_calls[] = {

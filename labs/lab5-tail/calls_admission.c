@@ -13,11 +13,11 @@ static void call_admission_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
     struct admission_config config;
-    struct admission *made = NULL;
-    bool none = read_nil(in);
+    struct admission *created = NULL;
+    bool null_config = read_nil(in);
     int code;
 
-    if (!none)
+    if (!null_config)
         (void)read_uint(in);
     memset(&config, 0, sizeof config);
     config.begin_us = read_uint(in);
@@ -27,8 +27,9 @@ static void call_admission_open(struct reader *in, struct writer *out)
     config.threshold_us = read_uint(in);
     config.most = (uint32_t)read_uint(in);
     config.patience = (uint32_t)read_uint(in);
-    code = admission_open(place.nowhere ? NULL : &made, none ? NULL : &config);
-    answer_admission(out, place, code, made);
+    code = admission_open(place.nowhere ? NULL : &created,
+                          null_config ? NULL : &config);
+    answer_admission(out, place, code, created);
 }
 
 /* admission_note(admission, now, us) -> [code] */

@@ -14,11 +14,11 @@ static struct {
 static void call_buffer_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
-    struct buffer *made = NULL;
+    struct buffer *created = NULL;
     int code =
-        buffer_open(place.nowhere ? NULL : &made, (uint32_t)read_uint(in));
+        buffer_open(place.nowhere ? NULL : &created, (uint32_t)read_uint(in));
 
-    answer_buffer(out, place, code, made);
+    answer_buffer(out, place, code, created);
 }
 
 /* buffer_put(buffer, key, value, durable, *put) -> [code, put, untouched] */

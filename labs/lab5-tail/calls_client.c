@@ -13,12 +13,12 @@ static void call_client_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
     struct client_config config;
-    struct client *made = NULL;
-    bool none = read_nil(in);
+    struct client *created = NULL;
+    bool is_null = read_nil(in);
     uint32_t *seeds;
     int code;
 
-    if (!none)
+    if (!is_null)
         (void)read_uint(in);
     memset(&config, 0, sizeof config);
     seeds = read_words(in, &config.seed_count);
@@ -26,9 +26,10 @@ static void call_client_open(struct reader *in, struct writer *out)
     config.r = (uint32_t)read_uint(in);
     config.poll_us = read_uint(in);
     config.wait_us = read_uint(in);
-    code = client_open(place.nowhere ? NULL : &made, none ? NULL : &config);
+    code =
+        client_open(place.nowhere ? NULL : &created, is_null ? NULL : &config);
     free(seeds);
-    answer_client(out, place, code, made);
+    answer_client(out, place, code, created);
 }
 
 /* client_ask(client, now, random, *node) -> [code, node, untouched] */
@@ -60,10 +61,10 @@ static void call_client_learn(struct reader *in, struct writer *out)
     struct client *client = read_client(in);
     struct client_view view;
     uint32_t *nodes, *replicas;
-    size_t places;
-    bool none = read_nil(in);
+    size_t replica_count;
+    bool is_null = read_nil(in);
 
-    if (!none)
+    if (!is_null)
         (void)read_uint(in);
     memset(&view, 0, sizeof view);
     view.stamp = read_uint(in);
@@ -71,9 +72,9 @@ static void call_client_learn(struct reader *in, struct writer *out)
     view.nodes = nodes;
     view.partitions = (uint32_t)read_uint(in);
     view.n = (uint32_t)read_uint(in);
-    replicas = read_words(in, &places);
+    replicas = read_words(in, &replica_count);
     view.replicas = replicas;
-    answer_code(out, client_learn(client, none ? NULL : &view));
+    answer_code(out, client_learn(client, is_null ? NULL : &view));
     free(nodes);
     free(replicas);
 }

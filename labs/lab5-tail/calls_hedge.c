@@ -14,18 +14,19 @@ static void call_hedge_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
     struct hedge_config config;
-    struct hedge *made = NULL;
-    bool none = read_nil(in);
+    struct hedge *created = NULL;
+    bool null_config = read_nil(in);
     int code;
 
-    if (!none)
+    if (!null_config)
         (void)read_uint(in);
     memset(&config, 0, sizeof config);
     config.per_million = (uint32_t)read_uint(in);
     config.first_us = read_uint(in);
     config.budget = (uint32_t)read_uint(in);
-    code = hedge_open(place.nowhere ? NULL : &made, none ? NULL : &config);
-    answer_hedge(out, place, code, made);
+    code = hedge_open(place.nowhere ? NULL : &created,
+                      null_config ? NULL : &config);
+    answer_hedge(out, place, code, created);
 }
 
 /* hedge_begin(hedge, now, [replica, ...] or nil, *read)

@@ -38,15 +38,15 @@ static void call_histogram_bucket(struct reader *in, struct writer *out)
 static void call_histogram_bounds(struct reader *in, struct writer *out)
 {
     uint64_t bucket = read_uint(in);
-    struct result least = read_result(in, sizeof(uint64_t));
-    struct result most = read_result(in, sizeof(uint64_t));
-    int code = histogram_bounds(bucket, place_of(least), place_of(most));
-    bool untouched = is_untouched(least) && is_untouched(most);
+    struct result min = read_result(in, sizeof(uint64_t));
+    struct result max = read_result(in, sizeof(uint64_t));
+    int code = histogram_bounds(bucket, place_of(min), place_of(max));
+    bool untouched = is_untouched(min) && is_untouched(max);
 
     write_array(out, 4);
     write_int(out, code);
-    answer_us(out, least);
-    answer_us(out, most);
+    answer_us(out, min);
+    answer_us(out, max);
     write_bool(out, untouched);
 }
 

@@ -14,19 +14,20 @@ static void call_load_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
     struct load_config config;
-    struct load *made = NULL;
-    bool none = read_nil(in);
+    struct load *created = NULL;
+    bool null_config = read_nil(in);
     int code;
 
-    if (!none)
+    if (!null_config)
         (void)read_uint(in);
     memset(&config, 0, sizeof config);
     config.begin_us = read_uint(in);
     config.interval_us = read_uint(in);
     config.requests = read_uint(in);
     config.connections = (uint32_t)read_uint(in);
-    code = load_open(place.nowhere ? NULL : &made, none ? NULL : &config);
-    answer_load(out, place, code, made);
+    code = load_open(place.nowhere ? NULL : &created,
+                     null_config ? NULL : &config);
+    answer_load(out, place, code, created);
 }
 
 /* load_due(load, now, *request, *connection)

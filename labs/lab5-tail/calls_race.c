@@ -10,10 +10,10 @@ THINGS(static, race)
 static void call_race_open(struct reader *in, struct writer *out)
 {
     struct place place = read_place(in);
-    struct race *made = NULL;
-    int code = race_open(&made, (uint32_t)read_uint(in));
+    struct race *created = NULL;
+    int code = race_open(&created, (uint32_t)read_uint(in));
 
-    answer_race(out, place, code, made);
+    answer_race(out, place, code, created);
 }
 
 enum {
@@ -34,39 +34,40 @@ enum {
 static void call_race_tell(struct reader *in, struct writer *out)
 {
     struct race *race = read_race(in);
-    uint64_t what = read_uint(in), now_us = read_uint(in), get = read_uint(in),
+    uint64_t event = read_uint(in), now_us = read_uint(in), get = read_uint(in),
              at_us = 0;
     size_t count;
     uint32_t *nodes = read_words(in, &count);
     static struct {
         uint64_t get;
         uint32_t node;
-    } asked[RACE_ASKED_MAX];
-    uint32_t asks = 0;
-    int code = DYN_OK, asks_code = DYN_OK;
+    } requests[RACE_ASKED_MAX];
+    uint32_t request_count = 0;
+    int code = DYN_OK, ask_code = DYN_OK;
 
-    if (what == RACE_GET_BEGINS)
+    if (event == RACE_GET_BEGINS)
         code = race_begin(race, now_us, get, nodes, count);
-    else if (what == RACE_NODE_ANSWERS)
+    else if (event == RACE_NODE_ANSWERS)
         code = race_answered(race, now_us, get, nodes[0]);
     free(nodes);
-    while (code == DYN_OK && asks < RACE_ASKED_MAX) {
+    while (code == DYN_OK && request_count < RACE_ASKED_MAX) {
         /* Invalid defaults, in case race_ask does not write its outputs. */
-        asked[asks].get = UINT64_MAX;
-        asked[asks].node = UINT32_MAX;
-        asks_code = race_ask(race, now_us, &asked[asks].get, &asked[asks].node);
-        if (asks_code != DYN_OK)
+        requests[request_count].get = UINT64_MAX;
+        requests[request_count].node = UINT32_MAX;
+        ask_code = race_ask(race, now_us, &requests[request_count].get,
+                            &requests[request_count].node);
+        if (ask_code != DYN_OK)
             break;
-        asks++;
+        request_count++;
     }
     write_array(out, 5);
     write_int(out, code);
-    write_array(out, 2 * asks);
-    for (uint32_t i = 0; i < asks; i++) {
-        write_uint(out, asked[i].get);
-        write_uint(out, asked[i].node);
+    write_array(out, 2 * request_count);
+    for (uint32_t i = 0; i < request_count; i++) {
+        write_uint(out, requests[i].get);
+        write_uint(out, requests[i].node);
     }
-    write_int(out, asks_code);
+    write_int(out, ask_code);
     write_int(out, code == DYN_OK ? race_next(race, &at_us) : code);
     write_uint(out, at_us);
 }

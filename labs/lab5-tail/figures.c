@@ -1,6 +1,6 @@
 /* figures.c: tail latency experiments that run on your lab 5 code.
  *
- *       figures [--pages=N] [--seed=K] [--only=NAME]
+ *     figures [--pages=N] [--seed=K] [--only=NAME]
  *
  * Prints the results as JSON on stdout. The experiments are:
  *
@@ -9,7 +9,7 @@
  *     ways    client-driven versus server-driven coordination (client.c)
  *     hedges  hedged requests to slow or overloaded replicas (hedge.c)
  *     writes  put latency with and without write buffering (buffer.c)
- *     repair  background repair with and without admission control (admission.c)
+ *     repair  repair work with and without admission control (admission.c)
  *     pages   predicted versus simulated latency under fan-out (fanout.c)
  *
  * Time is simulated. Results from your code are shown next to exact values that
@@ -29,10 +29,13 @@ static const struct figure {
      * histogram percentiles. */
     void (*compare)(const struct options *, struct error *);
 } all_figures[] = {
-    {"stall", .compare = figures_stall}, {"stores", .compare = figures_stores},
-    {"ways", .draw = figures_ways},      {"hedges", .draw = figures_hedges},
-    {"writes", .draw = figures_writes},  {"repair", .draw = figures_repair},
-    {"pages", .compare = figures_pages},
+    {"stall", .compare = figures_stall},
+    {"stores", .compare = figures_averages},
+    {"ways", .draw = figures_coordination},
+    {"hedges", .draw = figures_hedges},
+    {"writes", .draw = figures_writes},
+    {"repair", .draw = figures_repair},
+    {"pages", .compare = figures_fanout},
 };
 
 enum { FIGURES = sizeof all_figures / sizeof all_figures[0] };
@@ -99,7 +102,7 @@ int main(int argc, char **argv)
         else
             figure->compare(&options, &error);
     }
-    printf("\"error\":{\"most\":%.6f,\"compared\":%zu}}\n", error.most,
+    printf("\"error\":{\"most\":%.6f,\"compared\":%zu}}\n", error.max,
            error.compared);
     return ferror(stdout) || fflush(stdout) != 0;
 }

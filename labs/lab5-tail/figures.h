@@ -29,12 +29,12 @@ struct options {
  * The messages name functions rather than lab parts, since a course may omit a
  * part. */
 
-static inline _Noreturn void unfinished(const char *function, const char *what)
+static inline _Noreturn void fail(const char *function, const char *problem)
 {
     (void)fprintf(stderr,
                   "figures: %s %s, so a figure is skipped "
                   "(make test-lab5 shows what is missing).\n",
-                  function, what);
+                  function, problem);
     exit(1);
 }
 
@@ -44,9 +44,9 @@ static inline bool uses_histograms(const char *function)
            strstr(function, "buffer_") != function;
 }
 
-static inline void need(int rv, const char *function)
+static inline void check(int rv, const char *function)
 {
-    char what[160];
+    char problem[160];
 
     if (rv == DYN_OK)
         return;
@@ -54,22 +54,24 @@ static inline void need(int rv, const char *function)
         const char *stub = first_histogram_stub(true);
 
         if (stub != NULL)
-            unfinished(stub, "is not written yet");
+            fail(stub, "is not implemented yet");
     }
-    (void)snprintf(what, sizeof what, "returned %s (%s)", dyn_error_name(rv),
-                   dyn_error_text(rv));
-    unfinished(function, rv == DYN_ETODO ? "is not written yet" : what);
+    (void)snprintf(problem, sizeof problem, "returned %s (%s)",
+                   dyn_error_name(rv), dyn_error_text(rv));
+    fail(function, rv == DYN_ETODO ? "is not implemented yet" : problem);
 }
 
-static inline void *room_for(size_t count, size_t size)
+static inline void *allocate(size_t count, size_t size)
 {
-    void *room = calloc(count, size);
+    void *memory = calloc(count, size);
 
-    if (room == NULL) {
-        (void)fprintf(stderr, "figures: no memory for %zu times.\n", count);
+    if (memory == NULL) {
+        (void)fprintf(stderr,
+                      "figures: out of memory while allocating %zu elements.\n",
+                      count);
         exit(1);
     }
-    return room;
+    return memory;
 }
 
 /* ---- Raw latency samples ---- */
@@ -79,9 +81,9 @@ struct times {
     size_t count;
 };
 
-static inline struct times times_of(size_t capacity)
+static inline struct times allocate_times(size_t capacity)
 {
-    return (struct times){room_for(capacity, sizeof(uint64_t)), 0};
+    return (struct times){allocate(capacity, sizeof(uint64_t)), 0};
 }
 
 static inline int ascending(const void *left, const void *right)
@@ -98,7 +100,8 @@ static inline void sort(struct times *times)
 }
 
 /* Returns the exact percentile of sorted samples, as defined in histogram.h. */
-static inline uint64_t exact(const struct times *sorted, uint32_t per_million)
+static inline uint64_t exact_percentile(const struct times *sorted,
+                                        uint32_t per_million)
 {
     const uint64_t rank =
         ((uint64_t)sorted->count * per_million + MILLION - 1) / MILLION;
@@ -132,25 +135,26 @@ static inline uint64_t whole_us(double us)
 /* Returns the percentile to plot at `step`, in parts per million. The
  * percentiles run from p50 to p99.99 on a logarithmic scale, with 20 steps for
  * each factor of ten in the tail. */
-static inline uint32_t drawn_share(int step)
+static inline uint32_t plotted_percentile(int step)
 {
     return step == 0 ? MILLION / 2
                      : MILLION - (uint32_t)lround(MILLION *
                                                   pow(10, -(step + 6) / 20.0));
 }
 
-enum { SHARES = 75 };
+enum { PLOTTED_PERCENTILES = 75 };
 
 /* Prints "percentiles":[[per_million, value, ...], ...], with one value for
  * each series. Each series must be sorted. */
-static inline void print_percentiles(const struct times *const *of,
+static inline void print_percentiles(const struct times *const *series,
                                      size_t count)
 {
     printf("\"percentiles\":[");
-    for (int i = 0; i < SHARES; i++) {
-        printf("%s[%" PRIu32, i == 0 ? "" : ",", drawn_share(i));
+    for (int i = 0; i < PLOTTED_PERCENTILES; i++) {
+        printf("%s[%" PRIu32, i == 0 ? "" : ",", plotted_percentile(i));
         for (size_t j = 0; j < count; j++)
-            printf(",%" PRIu64, exact(of[j], drawn_share(i)));
+            printf(",%" PRIu64,
+                   exact_percentile(series[j], plotted_percentile(i)));
         printf("]");
     }
     printf("]");
@@ -159,17 +163,17 @@ static inline void print_percentiles(const struct times *const *of,
 /* The largest difference between a histogram's percentiles and the exact
  * values. */
 struct error {
-    double most; /* relative to the exact value */
+    double max; /* relative to the exact value */
     size_t compared;
 };
 
 /* ---- Experiments: each prints one member of the JSON object ---- */
 
 void figures_stall(const struct options *options, struct error *error);
-void figures_stores(const struct options *options, struct error *error);
-void figures_pages(const struct options *options, struct error *error);
+void figures_averages(const struct options *options, struct error *error);
+void figures_fanout(const struct options *options, struct error *error);
 
-void figures_ways(const struct options *options);
+void figures_coordination(const struct options *options);
 void figures_hedges(const struct options *options);
 void figures_writes(const struct options *options);
 void figures_repair(const struct options *options);

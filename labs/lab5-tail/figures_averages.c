@@ -1,12 +1,13 @@
-/* figures_averages.c: percentiles of ten nodes, their average, and the percentile of all
- * their times together. */
+/* figures_averages.c: shows why percentiles cannot be averaged. Compares the
+ * average of ten nodes' percentiles with the percentile of their merged
+ * histograms. */
 #include "figures_histogram.h"
 
-/* Of ten nodes the last is slow: a twentieth of what it is asked waits for a disk. */
+/* The last of the ten nodes is slow: 5% of its requests wait for a disk. */
 enum {
     NODES = 10,
-    NODE_REQUESTS = 100000, /* that each of the others is asked */
-    DRAWN = 999000,         /* the percentile */
+    NODE_REQUESTS = 100000, /* requests to each fast node */
+    PERCENTILE = 999000,    /* in parts per million */
 };
 
 static uint64_t node_us(struct prng *prng, bool slow)
@@ -16,31 +17,31 @@ static uint64_t node_us(struct prng *prng, bool slow)
     return whole_us(log_normal(prng, 2.0 * MS, 0.5));
 }
 
-/* The histogram as another node gets it. */
-static struct histogram *sent(const struct histogram *histogram)
+/* Encodes and decodes a histogram, as if it were sent to another node. */
+static struct histogram *round_trip(const struct histogram *histogram)
 {
-    struct histogram *got = NULL;
+    struct histogram *decoded = NULL;
     size_t length = 0;
     uint8_t *bytes;
     int rv = histogram_encode(histogram, NULL, 0, &length);
 
     if (rv != DYN_ERANGE)
-        need(rv, "histogram_encode");
-    bytes = room_for(length + 1, 1);
-    need(histogram_encode(histogram, bytes, length, &length),
-         "histogram_encode");
-    need(histogram_decode(&got, bytes, length), "histogram_decode");
-    if (got == NULL)
-        unfinished("histogram_decode", "returned DYN_OK without a histogram");
+        check(rv, "histogram_encode");
+    bytes = allocate(length + 1, 1);
+    check(histogram_encode(histogram, bytes, length, &length),
+          "histogram_encode");
+    check(histogram_decode(&decoded, bytes, length), "histogram_decode");
+    if (decoded == NULL)
+        fail("histogram_decode", "returned DYN_OK but no histogram");
     free(bytes);
-    return got;
+    return decoded;
 }
 
-/* The times of one node, which are also added to all. */
+/* Generates one node's latency samples, and also appends them to `all`. */
 static struct times node_times(struct prng *prng, bool slow, size_t requests,
                                struct times *all)
 {
-    struct times node = times_of(requests);
+    struct times node = allocate_times(requests);
 
     while (node.count < requests) {
         node.us[node.count] = node_us(prng, slow);
@@ -50,11 +51,11 @@ static struct times node_times(struct prng *prng, bool slow, size_t requests,
     return node;
 }
 
-static void store_of_nodes(const char *name, size_t slow_requests,
-                           uint64_t seed, struct error *error)
+static void run_cluster(const char *name, size_t slow_requests, uint64_t seed,
+                        struct error *error)
 {
     struct prng prng = prng_seeded(seed);
-    struct times all = times_of((size_t)NODES * NODE_REQUESTS);
+    struct times all = allocate_times((size_t)NODES * NODE_REQUESTS);
     struct histogram *sum = histogram_new();
     double average = 0;
 
@@ -64,30 +65,31 @@ static void store_of_nodes(const char *name, size_t slow_requests,
         struct times node =
             node_times(&prng, slow, slow ? slow_requests : NODE_REQUESTS, &all);
         struct histogram *own = histogram_of(&node);
-        struct histogram *got = sent(own);
+        struct histogram *decoded = round_trip(own);
 
-        need(histogram_merge(sum, got), "histogram_merge");
+        check(histogram_merge(sum, decoded), "histogram_merge");
         compare(error, own, &node);
-        average += (double)percentile(own, DRAWN) / NODES;
+        average += (double)percentile(own, PERCENTILE) / NODES;
         printf("%s\n{\"requests\":%zu,\"us\":%" PRIu64 "}", i == 0 ? "" : ",",
-               node.count, percentile(own, DRAWN));
-        histogram_close(got);
+               node.count, percentile(own, PERCENTILE));
+        histogram_close(decoded);
         histogram_close(own);
         free(node.us);
     }
     sort(&all);
     compare(error, sum, &all);
     printf("],\n\"average\":%.0f,\"merged\":%" PRIu64 ",\"exact\":%" PRIu64 "}",
-           average, percentile(sum, DRAWN), exact(&all, DRAWN));
+           average, percentile(sum, PERCENTILE),
+           exact_percentile(&all, PERCENTILE));
     histogram_close(sum);
     free(all.us);
 }
 
-void figures_stores(const struct options *options, struct error *error)
+void figures_averages(const struct options *options, struct error *error)
 {
     printf("\"stores\":[\n");
-    store_of_nodes("asked", NODE_REQUESTS, options->seed, error);
+    run_cluster("asked", NODE_REQUESTS, options->seed, error);
     printf(",\n");
-    store_of_nodes("avoided", NODE_REQUESTS / 50, options->seed, error);
+    run_cluster("avoided", NODE_REQUESTS / 50, options->seed, error);
     printf("],\n");
 }

@@ -26,11 +26,11 @@ struct writer {
     struct prng prng;
     uint64_t free_us;      /* unbuffered run: when the disk becomes idle */
     struct buffer *buffer; /* for the buffered run */
-    bool writes;
+    bool is_writing;
     uint64_t ends_us; /* when the write in progress completes */
 };
 
-static uint64_t write_takes(struct prng *prng)
+static uint64_t sample_write_us(struct prng *prng)
 {
     const bool stalls = prng_below(prng, 2000) == 0;
 
@@ -43,26 +43,26 @@ static void begin_write(struct writer *writer, uint64_t now_us)
     struct slice key, value;
     const int rv = buffer_next(writer->buffer, &key, &value);
 
-    writer->writes = rv == DYN_OK;
+    writer->is_writing = rv == DYN_OK;
     if (rv != DYN_ENOENT)
-        need(rv, "buffer_next");
-    if (writer->writes)
-        writer->ends_us = now_us + write_takes(&writer->prng);
+        check(rv, "buffer_next");
+    if (writer->is_writing)
+        writer->ends_us = now_us + sample_write_us(&writer->prng);
 }
 
 /* Completes all disk writes that end by now_us. Stores the latency of each
- * completed durable put i in took_us[i]. */
+ * completed durable put i in latency_us[i]. */
 static void write_until(struct writer *writer, uint64_t now_us,
-                        uint64_t *took_us)
+                        uint64_t *latency_us)
 {
-    while (writer->writes && writer->ends_us <= now_us) {
+    while (writer->is_writing && writer->ends_us <= now_us) {
         uint64_t put;
 
-        need(buffer_written(writer->buffer), "buffer_written");
+        check(buffer_written(writer->buffer), "buffer_written");
         while (buffer_answer(writer->buffer, &put) == DYN_OK) {
             if (put >= WRITES)
-                unfinished("buffer_answer", "names a put that never was");
-            took_us[put] = writer->ends_us - put * MS;
+                fail("buffer_answer", "returned an unknown put");
+            latency_us[put] = writer->ends_us - put * MS;
         }
         begin_write(writer, writer->ends_us);
     }
@@ -73,18 +73,18 @@ static void put_object(struct writer *writer, uint64_t i, uint64_t key,
 {
     uint64_t put = 0;
 
-    need(buffer_put(
-             writer->buffer, (struct slice){(const uint8_t *)&key, sizeof key},
-             (struct slice){(const uint8_t *)&i, sizeof i}, durable, &put),
-         "buffer_put");
+    check(buffer_put(
+              writer->buffer, (struct slice){(const uint8_t *)&key, sizeof key},
+              (struct slice){(const uint8_t *)&i, sizeof i}, durable, &put),
+          "buffer_put");
     if (put != i)
-        unfinished("buffer_put", "does not number puts from 0");
-    if (!writer->writes)
+        fail("buffer_put", "did not number the puts consecutively from 0");
+    if (!writer->is_writing)
         begin_write(writer, i * MS);
 }
 
 /* Returns the latency of a put, given the latency of each replica. */
-static uint64_t second_of(const uint64_t *us)
+static uint64_t quorum_us(const uint64_t *us)
 {
     struct times times = {.count = WRITE_REPLICAS};
     uint64_t sorted[WRITE_REPLICAS];
@@ -98,15 +98,16 @@ static uint64_t second_of(const uint64_t *us)
 void figures_writes(const struct options *options)
 {
     struct writer writers[WRITE_REPLICAS];
-    uint64_t *took_us[WRITE_REPLICAS], *network_us[WRITE_REPLICAS];
-    struct times with = times_of(WRITES), without = times_of(WRITES);
+    uint64_t *latency_us[WRITE_REPLICAS], *network_us[WRITE_REPLICAS];
+    struct times buffered = allocate_times(WRITES),
+                 unbuffered = allocate_times(WRITES);
     struct prng keys = prng_seeded(options->seed);
 
     for (uint64_t w = 0; w < WRITE_REPLICAS; w++) {
         writers[w] = (struct writer){.prng = prng_seeded(options->seed + w)};
-        took_us[w] = room_for(WRITES, sizeof(uint64_t));
-        network_us[w] = room_for(WRITES, sizeof(uint64_t));
-        need(buffer_open(&writers[w].buffer, OBJECTS), "buffer_open");
+        latency_us[w] = allocate(WRITES, sizeof(uint64_t));
+        network_us[w] = allocate(WRITES, sizeof(uint64_t));
+        check(buffer_open(&writers[w].buffer, OBJECTS), "buffer_open");
     }
     printf("\"writes\":{\"puts\":%d,\"objects\":%d,\"every_us\":%d,"
            "\"at_risk\":[",
@@ -122,44 +123,43 @@ void figures_writes(const struct options *options)
             network_us[w][i] = whole_us(log_normal(&keys, 0.5 * MS, 0.4));
             if (writer->free_us < i * MS)
                 writer->free_us = i * MS;
-            writer->free_us += write_takes(&writer->prng);
+            writer->free_us += sample_write_us(&writer->prng);
             waited_us[w] = writer->free_us - i * MS + network_us[w][i];
-            write_until(writer, i * MS, took_us[w]);
+            write_until(writer, i * MS, latency_us[w]);
             if (!durable)
-                took_us[w][i] = MEMORY_US;
+                latency_us[w][i] = MEMORY_US;
             put_object(writer, i, key, durable);
         }
-        without.us[without.count++] = second_of(waited_us);
+        unbuffered.us[unbuffered.count++] = quorum_us(waited_us);
         if (i % RISK_EVERY == 0)
             printf("%s%zu", i == 0 ? "" : ",",
                    buffer_at_risk(writers[0].buffer));
     }
     for (uint64_t w = 0; w < WRITE_REPLICAS; w++) {
-        write_until(&writers[w], UINT64_MAX / 2, took_us[w]);
+        write_until(&writers[w], UINT64_MAX / 2, latency_us[w]);
         buffer_close(writers[w].buffer);
     }
     for (uint64_t i = 0; i < WRITES; i++) {
         uint64_t us[WRITE_REPLICAS];
 
         for (uint64_t w = 0; w < WRITE_REPLICAS; w++) {
-            if (took_us[w][i] == 0)
-                unfinished("buffer_answer",
-                           "does not name each durable put in the end");
-            us[w] = took_us[w][i] + network_us[w][i];
+            if (latency_us[w][i] == 0)
+                fail("buffer_answer", "never returned one of the durable puts");
+            us[w] = latency_us[w][i] + network_us[w][i];
         }
-        with.us[with.count++] = second_of(us);
+        buffered.us[buffered.count++] = quorum_us(us);
     }
-    sort(&with);
-    sort(&without);
+    sort(&buffered);
+    sort(&unbuffered);
     printf("],\n");
-    print_percentiles((const struct times *const[]){&with, &without}, 2);
+    print_percentiles((const struct times *const[]){&buffered, &unbuffered}, 2);
     printf("},\n");
     for (uint64_t w = 0; w < WRITE_REPLICAS; w++) {
-        free(took_us[w]);
+        free(latency_us[w]);
         free(network_us[w]);
     }
-    free(with.us);
-    free(without.us);
+    free(buffered.us);
+    free(unbuffered.us);
 }
 
 /* ---- Admission control ---- */
@@ -177,7 +177,7 @@ enum {
     REPAIR_TASKS = 64,
     PERIOD_US = 100 * MS,
     PERIODS = DISK_SECONDS * MILLION / PERIOD_US,
-    PROMISE_US = 20 * MS,
+    SLA_US = 20 * MS,
 };
 
 struct disk {
@@ -186,18 +186,18 @@ struct disk {
     uint64_t busy_us[REPAIR_TASKS];
     /* repair slices started; when the last slice completes */
     uint64_t begun, done_us;
-    uint64_t *took_us, *ends_us; /* indexed by request */
-    uint64_t told; /* requests reported to admission control so far */
+    uint64_t *latency_us, *ends_us; /* indexed by request */
+    uint64_t reported; /* requests reported to admission control so far */
 };
 
-static void tell_ended(struct disk *disk, uint64_t now_us, uint64_t begun)
+static void report_completed(struct disk *disk, uint64_t now_us, uint64_t begun)
 {
-    while (disk->told < begun && disk->ends_us[disk->told] <= now_us) {
+    while (disk->reported < begun && disk->ends_us[disk->reported] <= now_us) {
         if (disk->admission != NULL)
-            need(admission_note(disk->admission, now_us,
-                                disk->took_us[disk->told]),
-                 "admission_note");
-        disk->told++;
+            check(admission_note(disk->admission, now_us,
+                                 disk->latency_us[disk->reported]),
+                  "admission_note");
+        disk->reported++;
     }
 }
 
@@ -213,7 +213,7 @@ static void begin_slices(struct disk *disk, uint64_t now_us)
             rv = admission_take(disk->admission, now_us);
         if (rv == DYN_ENOENT)
             break;
-        need(rv, "admission_take");
+        check(rv, "admission_take");
         disk->free_us =
             (disk->free_us > now_us ? disk->free_us : now_us) + REPAIR_SLICE_US;
         disk->busy_us[i] = disk->free_us;
@@ -226,33 +226,34 @@ static void begin_slices(struct disk *disk, uint64_t now_us)
  * of request latency for each period. */
 static void run_disk(struct disk *disk)
 {
-    const uint64_t each = DISK_REQUESTS / PERIODS;
+    const uint64_t per_period = DISK_REQUESTS / PERIODS;
 
-    disk->took_us = room_for(DISK_REQUESTS, sizeof(uint64_t));
-    disk->ends_us = room_for(DISK_REQUESTS, sizeof(uint64_t));
+    disk->latency_us = allocate(DISK_REQUESTS, sizeof(uint64_t));
+    disk->ends_us = allocate(DISK_REQUESTS, sizeof(uint64_t));
     printf("\"begun\":[");
     for (uint64_t i = 0; i < DISK_REQUESTS; i++) {
         const uint64_t now_us = i * MS;
 
-        tell_ended(disk, now_us, i);
+        report_completed(disk, now_us, i);
         begin_slices(disk, now_us);
         if (disk->free_us < now_us)
             disk->free_us = now_us;
         disk->free_us += DISK_REQUEST_US;
         disk->ends_us[i] = disk->free_us;
-        disk->took_us[i] = disk->free_us - now_us;
-        if ((i + 1) % each == 0)
-            printf("%s%" PRIu64, i + 1 == each ? "" : ",", disk->begun);
+        disk->latency_us[i] = disk->free_us - now_us;
+        if ((i + 1) % per_period == 0)
+            printf("%s%" PRIu64, i + 1 == per_period ? "" : ",", disk->begun);
     }
     printf("],\"us\":[");
     for (size_t i = 0; i < PERIODS; i++) {
-        struct times times = {disk->took_us + i * each, each};
+        struct times times = {disk->latency_us + i * per_period, per_period};
 
         sort(&times);
-        printf("%s%" PRIu64, i == 0 ? "" : ",", exact(&times, 990000));
+        printf("%s%" PRIu64, i == 0 ? "" : ",",
+               exact_percentile(&times, 990000));
     }
     printf("],\"done_us\":%" PRIu64 "}", disk->done_us);
-    free(disk->took_us);
+    free(disk->latency_us);
     free(disk->ends_us);
 }
 
@@ -261,18 +262,18 @@ void figures_repair(const struct options *options)
     const struct admission_config config = {.period_us = PERIOD_US,
                                             .window = 1,
                                             .per_million = 990000,
-                                            .threshold_us = PROMISE_US,
+                                            .threshold_us = SLA_US,
                                             .most = 20,
                                             .patience = 3};
     struct disk all = {0}, admitted = {0};
 
     (void)options;
-    need(admission_open(&admitted.admission, &config), "admission_open");
+    check(admission_open(&admitted.admission, &config), "admission_open");
     if (admitted.admission == NULL)
-        unfinished("admission_open", "returned DYN_OK without an admission");
+        fail("admission_open", "returned DYN_OK but no admission controller");
     printf("\"repair\":{\"slices\":%d,\"period_us\":%d,\"promise_us\":%d,"
            "\"from_us\":%d,\n\"all\":{",
-           REPAIR_SLICES, PERIOD_US, PROMISE_US, REPAIR_FROM_US);
+           REPAIR_SLICES, PERIOD_US, SLA_US, REPAIR_FROM_US);
     run_disk(&all);
     printf(",\n\"admitted\":{");
     run_disk(&admitted);

@@ -1,17 +1,19 @@
-/* figures_fanout.c: pages of many calls, predicted by your fanout.c and drawn at random. */
+/* figures_fanout.c: the latency of a page that waits for many parallel calls.
+ * Compares the predictions of your fanout.c with a Monte Carlo simulation. */
 #include "dynamo/fanout.h"
 #include "figures_histogram.h"
 
-/* One call in a thousand takes 320 ms or more, the others some milliseconds. */
+/* One call in a thousand takes at least 320 ms. The others take a few
+ * milliseconds. */
 enum {
-    CALLS = 1000000, /* that were measured, from which pages draw */
+    CALLS = 1000000, /* number of latency samples */
     LIMIT_US = 300 * MS,
-    CALLS_MOST = 1000, /* of a page */
-    CURVE = 181,       /* numbers of calls for which pages are predicted */
-    BUDGET = 10000,    /* of a million pages may exceed a limit */
+    CALLS_MAX = 1000, /* largest fan-out */
+    CURVE = 181,      /* points on the predicted curve */
+    BUDGET = 10000,   /* pages per million that may exceed the limit */
 };
 static const uint32_t page_calls[] = {1,  2,   5,   10,  20,
-                                      50, 100, 200, 500, CALLS_MOST};
+                                      50, 100, 200, 500, CALLS_MAX};
 static const uint32_t page_shares[] = {500000, 990000, 999000};
 enum {
     PAGE_CALLS = sizeof page_calls / sizeof *page_calls,
@@ -20,7 +22,7 @@ enum {
 
 static struct times measured_calls(struct prng *prng)
 {
-    struct times calls = times_of(CALLS);
+    struct times calls = allocate_times(CALLS);
 
     for (; calls.count < CALLS; calls.count++)
         calls.us[calls.count] =
@@ -34,14 +36,14 @@ static struct times measured_calls(struct prng *prng)
 static struct histogram *histogram_of_calls(const struct times *calls)
 {
     struct histogram *histogram = histogram_of(calls);
-    const uint64_t short_us = 100; /* in a bucket of its own */
+    const uint64_t short_us = 100; /* has a histogram bucket of its own */
     uint64_t over = 0;
 
     for (size_t i = 0; i < calls->count; i++)
         over += calls->us[i] > short_us;
     if (histogram_over(histogram, short_us) != over)
-        unfinished("histogram_over",
-                   "does not count the requests above 100 us");
+        fail("histogram_over",
+             "did not return the number of requests above 100 us");
     return histogram;
 }
 
@@ -49,11 +51,12 @@ static double share_over(const struct histogram *call, uint32_t calls)
 {
     double share = 0;
 
-    need(fanout_over(call, calls, LIMIT_US, &share), "fanout_over");
+    check(fanout_over(call, calls, LIMIT_US, &share), "fanout_over");
     return share;
 }
 
-/* What fanout.h says of pages of so many calls. */
+/* Prints the predictions of fanout.c for pages with the given number of
+ * calls. */
 static void predict(const struct histogram *call, uint32_t calls)
 {
     uint32_t budget = 0;
@@ -63,17 +66,19 @@ static void predict(const struct histogram *call, uint32_t calls)
     for (size_t i = 0; i < PAGE_SHARES; i++) {
         uint64_t us = 0;
 
-        need(fanout_percentile(call, calls, page_shares[i], &us),
-             "fanout_percentile");
+        check(fanout_percentile(call, calls, page_shares[i], &us),
+              "fanout_percentile");
         printf("%s%" PRIu64, i == 0 ? "" : ",", us);
     }
-    need(fanout_budget(calls, BUDGET, &budget), "fanout_budget");
+    check(fanout_budget(calls, BUDGET, &budget), "fanout_budget");
     printf("],\"budget\":%" PRIu32 "}", budget);
 }
 
-/* The page whose rank is so many deviations of chance from that of a percentile. */
-static uint64_t ranked(const struct times *sorted, uint32_t per_million,
-                       double deviations)
+/* Returns one bound of a percentile's confidence interval: the sample whose
+ * rank differs from the percentile's rank by `deviations` standard
+ * deviations. */
+static uint64_t confidence_bound(const struct times *sorted,
+                                 uint32_t per_million, double deviations)
 {
     const double share = per_million / 1e6, count = (double)sorted->count;
     const double rank =
@@ -82,21 +87,23 @@ static uint64_t ranked(const struct times *sorted, uint32_t per_million,
     return sorted->us[(size_t)fmin(fmax(rank, 1), count) - 1];
 }
 
-/* Pages of so many calls, each drawn from those that were measured. */
-static void draw_pages(struct prng *prng, const struct times *measured,
-                       uint32_t calls, uint32_t count)
+/* Simulates `count` pages, each of which makes `calls` randomly sampled calls,
+ * and prints their latency. */
+static void simulate_pages(struct prng *prng, const struct times *measured,
+                           uint32_t calls, uint32_t count)
 {
-    struct times pages = times_of(count);
+    struct times pages = allocate_times(count);
     size_t over = 0;
 
     for (; pages.count < count; pages.count++) {
         uint64_t slowest = 0;
 
         for (uint32_t i = 0; i < calls; i++) {
-            /* Sorted as they are, the slowest one is the one furthest back. */
-            const uint64_t drawn = prng_below(prng, measured->count);
+            /* The samples are sorted, so the highest index is the slowest
+             * call. */
+            const uint64_t index = prng_below(prng, measured->count);
 
-            slowest = drawn > slowest ? drawn : slowest;
+            slowest = index > slowest ? index : slowest;
         }
         pages.us[pages.count] = measured->us[slowest];
         over += pages.us[pages.count] > LIMIT_US;
@@ -106,19 +113,19 @@ static void draw_pages(struct prng *prng, const struct times *measured,
            (double)over / count);
     for (size_t i = 0; i < PAGE_SHARES; i++)
         printf("%s[%" PRIu64 ",%" PRIu64 ",%" PRIu64 "]", i == 0 ? "" : ",",
-               ranked(&pages, page_shares[i], -3),
-               exact(&pages, page_shares[i]),
-               ranked(&pages, page_shares[i], 3));
+               confidence_bound(&pages, page_shares[i], -3),
+               exact_percentile(&pages, page_shares[i]),
+               confidence_bound(&pages, page_shares[i], 3));
     printf("]}");
     free(pages.us);
 }
 
-void figures_pages(const struct options *options, struct error *error)
+void figures_fanout(const struct options *options, struct error *error)
 {
     struct prng prng = prng_seeded(options->seed);
     struct times measured = measured_calls(&prng);
     struct histogram *call = histogram_of_calls(&measured);
-    uint32_t before = 0;
+    uint32_t previous = 0;
 
     compare(error, call, &measured);
     printf("\"pages\":{\"limit\":%d,\"drawn\":%" PRIu32
@@ -128,20 +135,20 @@ void figures_pages(const struct options *options, struct error *error)
            page_shares[2]);
     for (int i = 0; i < CURVE; i++) {
         const uint32_t calls =
-            (uint32_t)lround(pow(CALLS_MOST, i / (CURVE - 1.0)));
+            (uint32_t)lround(pow(CALLS_MAX, i / (CURVE - 1.0)));
 
-        if (calls == before)
+        if (calls == previous)
             continue;
-        printf("%s\n", before == 0 ? "" : ",");
+        printf("%s\n", previous == 0 ? "" : ",");
         predict(call, calls);
-        before = calls;
+        previous = calls;
     }
     printf("],\n\"points\":[");
     for (size_t i = 0; i < PAGE_CALLS; i++) {
         printf("%s\n{\"predicted\":", i == 0 ? "" : ",");
         predict(call, page_calls[i]);
         printf(",\"met\":");
-        draw_pages(&prng, &measured, page_calls[i], options->pages);
+        simulate_pages(&prng, &measured, page_calls[i], options->pages);
         printf("}");
     }
     printf("]},\n");

@@ -31,8 +31,8 @@ struct replicas {
 };
 
 /* Returns the time at which a replica replies to a request that arrives now. */
-static uint64_t replica_answers(struct replicas *replicas, uint32_t replica,
-                                uint64_t now_us)
+static uint64_t reply_time_us(struct replicas *replicas, uint32_t replica,
+                              uint64_t now_us)
 {
     uint64_t *free_us = &replicas->free_us[replica];
     double mean = 1.5 * MS;
@@ -50,7 +50,7 @@ static uint64_t replica_answers(struct replicas *replicas, uint32_t replica,
 }
 
 /* A reply in flight. */
-struct coming {
+struct in_flight {
     uint64_t at_us, read;
     uint32_t replica;
 };
@@ -60,49 +60,49 @@ struct coming {
 struct hedged {
     struct hedge *hedge;
     struct replicas replicas;
-    struct coming *heap;
-    size_t coming;
-    uint64_t reads, begun, seconds;
-    uint64_t *took_us; /* indexed by read; 0 until the first reply */
+    struct in_flight *heap;
+    size_t in_flight;
+    uint64_t reads, begun, hedges;
+    uint64_t *latency_us; /* indexed by read; 0 until the first reply */
     uint64_t now_us;
 };
 
-static bool before(const struct coming *one, const struct coming *other)
+static bool before(const struct in_flight *one, const struct in_flight *other)
 {
     return one->at_us < other->at_us;
 }
 
-static void swap(struct coming *one, struct coming *other)
+static void swap(struct in_flight *one, struct in_flight *other)
 {
-    struct coming kept = *one;
+    struct in_flight saved = *one;
 
     *one = *other;
-    *other = kept;
+    *other = saved;
 }
 
-static void ask(struct hedged *run, uint64_t read, uint32_t replica)
+static void send_request(struct hedged *run, uint64_t read, uint32_t replica)
 {
-    struct coming *heap = run->heap;
-    size_t at = run->coming++;
+    struct in_flight *heap = run->heap;
+    size_t at = run->in_flight++;
 
-    heap[at] = (struct coming){
-        replica_answers(&run->replicas, replica, run->now_us), read, replica};
+    heap[at] = (struct in_flight){
+        reply_time_us(&run->replicas, replica, run->now_us), read, replica};
     for (; at > 0 && before(&heap[at], &heap[(at - 1) / 2]); at = (at - 1) / 2)
         swap(&heap[at], &heap[(at - 1) / 2]);
 }
 
-static struct coming take_next(struct hedged *run)
+static struct in_flight pop_reply(struct hedged *run)
 {
-    struct coming *heap = run->heap, top = heap[0];
+    struct in_flight *heap = run->heap, top = heap[0];
     size_t at = 0, first = 0;
 
-    heap[0] = heap[--run->coming];
+    heap[0] = heap[--run->in_flight];
     do {
         at = first;
-        for (size_t below = 2 * at + 1;
-             below <= 2 * at + 2 && below < run->coming; below++)
-            if (before(&heap[below], &heap[first]))
-                first = below;
+        for (size_t child = 2 * at + 1;
+             child <= 2 * at + 2 && child < run->in_flight; child++)
+            if (before(&heap[child], &heap[first]))
+                first = child;
         swap(&heap[at], &heap[first]);
     } while (first != at);
     return top;
@@ -115,74 +115,77 @@ static void begin_read(struct hedged *run)
                                      (first + 2) % REPLICAS};
     uint64_t read = UINT64_MAX;
 
-    need(hedge_begin(run->hedge, run->now_us, list, REPLICAS, &read),
-         "hedge_begin");
+    check(hedge_begin(run->hedge, run->now_us, list, REPLICAS, &read),
+          "hedge_begin");
     if (read != run->begun)
-        unfinished("hedge_begin", "does not number reads in their order");
-    ask(run, run->begun++, first);
+        fail("hedge_begin", "did not number the reads consecutively from 0");
+    send_request(run, run->begun++, first);
 }
 
-static void take_answer(struct hedged *run)
+static void deliver_reply(struct hedged *run)
 {
-    const struct coming answer = take_next(run);
+    const struct in_flight reply = pop_reply(run);
 
-    need(hedge_answered(run->hedge, answer.read, answer.replica, run->now_us),
-         "hedge_answered");
-    if (run->took_us[answer.read] == 0)
-        run->took_us[answer.read] = run->now_us - answer.read * READ_EVERY_US;
+    check(hedge_answered(run->hedge, reply.read, reply.replica, run->now_us),
+          "hedge_answered");
+    if (run->latency_us[reply.read] == 0)
+        run->latency_us[reply.read] = run->now_us - reply.read * READ_EVERY_US;
 }
 
 /* Sends the hedged requests that are due, and returns their number. */
-static size_t ask_seconds(struct hedged *run)
+static size_t send_hedges(struct hedged *run)
 {
     uint64_t read = 0;
     uint32_t replica = 0;
-    size_t asked = 0;
+    size_t sent = 0;
     int rv;
 
     while ((rv = hedge_due(run->hedge, run->now_us, &read, &replica)) ==
            DYN_OK) {
         if (read >= run->begun || replica >= REPLICAS ||
-            run->took_us[read] != 0 || run->seconds == run->reads)
-            unfinished("hedge_due",
-                       "names a read that has its answer, or one twice");
-        ask(run, read, replica);
-        run->seconds++;
-        asked++;
+            run->latency_us[read] != 0 || run->hedges == run->reads)
+            fail("hedge_due",
+                 "returned an invalid, completed or already hedged "
+                 "read, or an invalid replica");
+        send_request(run, read, replica);
+        run->hedges++;
+        sent++;
     }
     if (rv != DYN_ENOENT)
-        need(rv, "hedge_due");
-    return asked;
+        check(rv, "hedge_due");
+    return sent;
 }
 
 /* Processes the next event. Returns false if there are no more events. */
 static bool hedged_step(struct hedged *run)
 {
-    const uint64_t begins =
+    const uint64_t next_read_us =
         run->begun < run->reads ? run->begun * READ_EVERY_US : UINT64_MAX;
-    const uint64_t comes = run->coming > 0 ? run->heap[0].at_us : UINT64_MAX;
-    const uint64_t next = begins < comes ? begins : comes;
-    uint64_t second = UINT64_MAX;
-    const int rv = hedge_next(run->hedge, &second);
+    const uint64_t next_reply_us =
+        run->in_flight > 0 ? run->heap[0].at_us : UINT64_MAX;
+    const uint64_t next =
+        next_read_us < next_reply_us ? next_read_us : next_reply_us;
+    uint64_t next_hedge_us = UINT64_MAX;
+    const int rv = hedge_next(run->hedge, &next_hedge_us);
 
     if (next == UINT64_MAX)
         return false;
     if (rv != DYN_OK && rv != DYN_ENOENT)
-        need(rv, "hedge_next");
-    if (rv == DYN_OK && second < next) {
-        if (second > run->now_us)
-            run->now_us = second;
-        if (ask_seconds(run) == 0)
-            unfinished("hedge_due",
-                       "asks nobody when hedge_next says that it will");
+        check(rv, "hedge_next");
+    if (rv == DYN_OK && next_hedge_us < next) {
+        if (next_hedge_us > run->now_us)
+            run->now_us = next_hedge_us;
+        if (send_hedges(run) == 0)
+            fail("hedge_due", "returned no request at the time that hedge_next "
+                              "reported");
         return true;
     }
     run->now_us = next;
-    if (comes == next)
-        take_answer(run);
+    if (next_reply_us == next)
+        deliver_reply(run);
     else
         begin_read(run);
-    (void)ask_seconds(run);
+    (void)send_hedges(run);
     return true;
 }
 
@@ -193,25 +196,25 @@ static struct hedged run_hedge(const struct options *options, bool storm,
         .per_million = 950000, .first_us = 10 * MS, .budget = budget};
     struct hedged run = {
         .replicas = {.prng = prng_seeded(options->seed), .storm = storm},
-        .heap = room_for(2 * reads, sizeof(struct coming)),
+        .heap = allocate(2 * reads, sizeof(struct in_flight)),
         .reads = reads,
-        .took_us = room_for(reads, sizeof(uint64_t))};
+        .latency_us = allocate(reads, sizeof(uint64_t))};
 
-    need(hedge_open(&run.hedge, &config), "hedge_open");
+    check(hedge_open(&run.hedge, &config), "hedge_open");
     if (run.hedge == NULL)
-        unfinished("hedge_open", "returned DYN_OK without a hedge");
+        fail("hedge_open", "returned DYN_OK but no hedge");
     while (hedged_step(&run))
         continue;
     printf("{\"budget\":%" PRIu32 ",\"seconds\":%" PRIu64 ",", budget,
-           run.seconds);
+           run.hedges);
     return run;
 }
 
-static void end_hedge(struct hedged *run)
+static void free_run(struct hedged *run)
 {
     hedge_close(run->hedge);
     free(run->heap);
-    free(run->took_us);
+    free(run->latency_us);
 }
 
 /* Runs the experiment with occasionally slow replicas, and prints the
@@ -219,12 +222,12 @@ static void end_hedge(struct hedged *run)
 static void tail(const struct options *options, uint32_t budget)
 {
     struct hedged run = run_hedge(options, false, HEDGED_READS, budget);
-    struct times times = {run.took_us, run.reads};
+    struct times times = {run.latency_us, run.reads};
 
     sort(&times);
     print_percentiles((const struct times *const[]){&times}, 1);
     printf("}");
-    end_hedge(&run);
+    free_run(&run);
 }
 
 /* Runs the overload experiment, and prints the median latency of the reads that
@@ -232,17 +235,18 @@ static void tail(const struct options *options, uint32_t budget)
 static void storm(const struct options *options, uint32_t budget)
 {
     struct hedged run = run_hedge(options, true, STORM_READS, budget);
-    const size_t each = STORM_READS / STORM_SECONDS;
+    const size_t per_second = STORM_READS / STORM_SECONDS;
 
     printf("\"medians\":[");
     for (size_t i = 0; i < STORM_SECONDS; i++) {
-        struct times times = {run.took_us + i * each, each};
+        struct times times = {run.latency_us + i * per_second, per_second};
 
         sort(&times);
-        printf("%s%" PRIu64, i == 0 ? "" : ",", exact(&times, MILLION / 2));
+        printf("%s%" PRIu64, i == 0 ? "" : ",",
+               exact_percentile(&times, MILLION / 2));
     }
     printf("]}");
-    end_hedge(&run);
+    free_run(&run);
 }
 
 void figures_hedges(const struct options *options)

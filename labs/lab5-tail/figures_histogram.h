@@ -10,9 +10,9 @@ static inline struct histogram *histogram_new(void)
 {
     struct histogram *histogram = NULL;
 
-    need(histogram_open(&histogram), "histogram_open");
+    check(histogram_open(&histogram), "histogram_open");
     if (histogram == NULL)
-        unfinished("histogram_open", "returned DYN_OK without a histogram");
+        fail("histogram_open", "returned DYN_OK but no histogram");
     return histogram;
 }
 
@@ -21,10 +21,10 @@ static inline struct histogram *histogram_of(const struct times *times)
     struct histogram *histogram = histogram_new();
 
     for (size_t i = 0; i < times->count; i++)
-        need(histogram_record(histogram, times->us[i], 1), "histogram_record");
+        check(histogram_record(histogram, times->us[i], 1), "histogram_record");
     if (histogram_count(histogram) != times->count)
-        unfinished("histogram_count",
-                   "does not count the requests that were recorded");
+        fail("histogram_count",
+             "did not return the number of recorded requests");
     return histogram;
 }
 
@@ -33,8 +33,8 @@ static inline uint64_t percentile(const struct histogram *histogram,
 {
     uint64_t us = 0;
 
-    need(histogram_percentile(histogram, per_million, &us),
-         "histogram_percentile");
+    check(histogram_percentile(histogram, per_million, &us),
+          "histogram_percentile");
     return us;
 }
 
@@ -45,10 +45,10 @@ static inline void compare(struct error *error,
     enum { STEP = 500 };
 
     for (uint32_t share = 0; share <= MILLION; share += STEP) {
-        const double right = (double)exact(sorted, share);
-        const double seen = (double)percentile(histogram, share);
+        const double expected = (double)exact_percentile(sorted, share);
+        const double actual = (double)percentile(histogram, share);
 
-        error->most = fmax(error->most, fabs(seen - right) / right);
+        error->max = fmax(error->max, fabs(actual - expected) / expected);
         error->compared++;
     }
 }

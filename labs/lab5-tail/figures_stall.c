@@ -24,7 +24,7 @@ struct store {
     uint64_t work[REQUESTS];
 };
 
-static void store_make(struct store *store, uint64_t seed)
+static void store_init(struct store *store, uint64_t seed)
 {
     struct prng prng = prng_seeded(seed);
 
@@ -56,7 +56,7 @@ static uint64_t answer_us(const struct store *store, uint64_t at_us,
 
 /* Returns true if the time falls in the plotted window around the first
  * stall. */
-static bool is_drawn(const struct store *store, uint64_t at_us)
+static bool is_plotted(const struct store *store, uint64_t at_us)
 {
     return at_us + BEFORE_US >= store->stalls[0] &&
            at_us <= store->stalls[0] + AFTER_US;
@@ -72,13 +72,13 @@ static void dots_begin(const char *name)
 }
 
 static void dot(struct dots *dots, const struct store *store, uint64_t at_us,
-                uint64_t took_us)
+                uint64_t latency_us)
 {
-    if (!is_drawn(store, at_us))
+    if (!is_plotted(store, at_us))
         return;
     printf("%s[%.3f,%.3f]", dots->any ? "," : "",
            ((double)at_us - (double)store->stalls[0]) / MS,
-           (double)took_us / MS);
+           (double)latency_us / MS);
     dots->any = true;
 }
 
@@ -90,29 +90,30 @@ static void dots_end(void)
 /* Computes the latencies that real clients would experience. A new client
  * arrives at every interval, however long the other clients have been
  * waiting. */
-static struct times clients_met(const struct store *store)
+static struct times client_latencies(const struct store *store)
 {
-    struct times met = times_of(REQUESTS);
+    struct times experienced = allocate_times(REQUESTS);
     /* when each connection becomes idle */
     uint64_t free_us[CONNECTIONS] = {0};
     struct dots dots = {false};
 
     dots_begin("met_dots");
     for (uint64_t i = 0; i < REQUESTS; i++) {
-        const uint64_t came_us = i * INTERVAL_US;
+        const uint64_t arrival_us = i * INTERVAL_US;
         size_t first = 0;
 
         for (size_t j = 1; j < CONNECTIONS; j++)
             if (free_us[j] < free_us[first])
                 first = j;
         free_us[first] = answer_us(
-            store, came_us > free_us[first] ? came_us : free_us[first], i);
-        met.us[met.count++] = free_us[first] - came_us;
-        dot(&dots, store, came_us, free_us[first] - came_us);
+            store, arrival_us > free_us[first] ? arrival_us : free_us[first],
+            i);
+        experienced.us[experienced.count++] = free_us[first] - arrival_us;
+        dot(&dots, store, arrival_us, free_us[first] - arrival_us);
     }
     dots_end();
-    sort(&met);
-    return met;
+    sort(&experienced);
+    return experienced;
 }
 
 /* Computes the latencies that a closed-loop client measures. It sends its next
@@ -120,19 +121,19 @@ static struct times clients_met(const struct store *store)
  * passed. */
 static struct times closed_loop(const struct store *store)
 {
-    struct times measured = times_of(REQUESTS);
+    struct times measured = allocate_times(REQUESTS);
     uint64_t now_us = 0;
     struct dots dots = {false};
 
     dots_begin("closed_dots");
     while (measured.count < REQUESTS &&
            now_us < (uint64_t)REQUESTS * INTERVAL_US) {
-        const uint64_t took_us =
+        const uint64_t latency_us =
             answer_us(store, now_us, measured.count) - now_us;
 
-        measured.us[measured.count++] = took_us;
-        dot(&dots, store, now_us, took_us);
-        now_us += took_us > INTERVAL_US ? took_us : INTERVAL_US;
+        measured.us[measured.count++] = latency_us;
+        dot(&dots, store, now_us, latency_us);
+        now_us += latency_us > INTERVAL_US ? latency_us : INTERVAL_US;
     }
     dots_end();
     sort(&measured);
@@ -143,7 +144,7 @@ static struct times closed_loop(const struct store *store)
 struct run {
     struct load *load;
     const struct store *store;
-    uint64_t left; /* requests sent so far */
+    uint64_t sent; /* requests sent so far */
     bool busy[CONNECTIONS];
     uint64_t answer_us[CONNECTIONS];
     struct dots dots;
@@ -151,7 +152,7 @@ struct run {
 
 /* Returns the connection whose reply arrives first, or CONNECTIONS if no
  * request is in flight. */
-static uint32_t first_answer(const struct run *run)
+static uint32_t next_reply(const struct run *run)
 {
     uint32_t first = CONNECTIONS;
 
@@ -162,13 +163,12 @@ static uint32_t first_answer(const struct run *run)
     return first;
 }
 
-static void hear(struct run *run, uint64_t now_us)
+static void deliver_replies(struct run *run, uint64_t now_us)
 {
     uint32_t i;
 
-    while ((i = first_answer(run)) < CONNECTIONS &&
-           run->answer_us[i] <= now_us) {
-        need(load_answered(run->load, i, run->answer_us[i]), "load_answered");
+    while ((i = next_reply(run)) < CONNECTIONS && run->answer_us[i] <= now_us) {
+        check(load_answered(run->load, i, run->answer_us[i]), "load_answered");
         run->busy[i] = false;
     }
 }
@@ -181,36 +181,36 @@ static void send_due(struct run *run, uint64_t now_us)
 
     while ((rv = load_due(run->load, now_us, &request, &i)) == DYN_OK) {
         if (request >= REQUESTS || i >= CONNECTIONS || run->busy[i])
-            unfinished("load_due",
-                       "names a request that there is not, or a connection "
-                       "that is not free");
+            fail("load_due",
+                 "returned an invalid request, or a connection that is "
+                 "invalid or busy");
         run->busy[i] = true;
         run->answer_us[i] = answer_us(run->store, now_us, request);
-        run->left++;
+        run->sent++;
         dot(&run->dots, run->store, now_us, run->answer_us[i] - now_us);
     }
     if (rv != DYN_ENOENT)
-        need(rv, "load_due");
+        check(rv, "load_due");
 }
 
 /* Stores the time of the next reply or request in *at_us. Returns false if
  * there are no more events. */
 static bool next_us(const struct run *run, uint64_t now_us, uint64_t *at_us)
 {
-    const uint32_t i = first_answer(run);
+    const uint32_t i = next_reply(run);
     uint64_t due_us = 0;
     const int rv = load_next(run->load, &due_us);
 
     if (rv != DYN_OK && rv != DYN_ENOENT)
-        need(rv, "load_next");
+        check(rv, "load_next");
     if (rv == DYN_OK && due_us > now_us &&
         (i == CONNECTIONS || due_us < run->answer_us[i]))
         *at_us = due_us;
     else if (i < CONNECTIONS)
         *at_us = run->answer_us[i];
     else if (rv == DYN_OK)
-        unfinished("load_due",
-                   "sends nothing when load_next says that it will");
+        fail("load_due",
+             "returned no request at the time that load_next reported");
     else
         return false;
     return true;
@@ -226,61 +226,62 @@ static struct run run_load(const struct store *store)
     struct run run = {.store = store};
     uint64_t now_us = 0;
 
-    need(load_open(&run.load, &config), "load_open");
+    check(load_open(&run.load, &config), "load_open");
     if (run.load == NULL)
-        unfinished("load_open", "returned DYN_OK without a load");
+        fail("load_open", "returned DYN_OK but no load generator");
     dots_begin("service_dots");
     do {
-        hear(&run, now_us);
+        deliver_replies(&run, now_us);
         send_due(&run, now_us);
         if (now_us > (uint64_t)3 * REQUESTS * INTERVAL_US)
-            unfinished("load_next",
-                       "goes on long after the last request was to leave");
+            fail("load_next",
+                 "kept scheduling requests long after the last request "
+                 "was due");
     } while (next_us(&run, now_us, &now_us));
     dots_end();
     if (load_latency(run.load) == NULL || load_service(run.load) == NULL)
-        unfinished("load_latency or load_service", "returned NULL");
-    if (histogram_count(load_latency(run.load)) != run.left ||
-        histogram_count(load_service(run.load)) != run.left)
-        unfinished("load_answered",
-                   "does not record each request that was answered once");
+        fail("load_latency or load_service", "returned NULL");
+    if (histogram_count(load_latency(run.load)) != run.sent ||
+        histogram_count(load_service(run.load)) != run.sent)
+        fail("load_answered",
+             "did not record each completed request exactly once");
     return run;
 }
 
 void figures_stall(const struct options *options, struct error *error)
 {
-    struct store *store = room_for(1, sizeof *store);
-    struct times met, closed;
+    struct store *store = allocate(1, sizeof *store);
+    struct times experienced, closed;
     struct histogram *histogram;
     struct run run;
 
-    store_make(store, options->seed);
+    store_init(store, options->seed);
     printf("\"stall\":{\n");
-    met = clients_met(store);
+    experienced = client_latencies(store);
     closed = closed_loop(store);
-    histogram = histogram_of(&met);
-    compare(error, histogram, &met);
+    histogram = histogram_of(&experienced);
+    compare(error, histogram, &experienced);
     histogram_close(histogram);
     run = run_load(store);
     printf("\"stall_ms\":%d,\"seconds\":%d,\"requests\":%d,\"connections\":%d,"
            "\"stalls\":%d,\n\"left\":%" PRIu64 ",\"closed_requests\":%zu,\n",
-           STALL_US / MS, SECONDS, REQUESTS, CONNECTIONS, STALLS, run.left,
+           STALL_US / MS, SECONDS, REQUESTS, CONNECTIONS, STALLS, run.sent,
            closed.count);
     printf("\"percentiles\":[");
-    for (int i = 0; i < SHARES; i++) {
-        const uint32_t share = drawn_share(i);
+    for (int i = 0; i < PLOTTED_PERCENTILES; i++) {
+        const uint32_t share = plotted_percentile(i);
 
         printf("%s\n{\"per_million\":%" PRIu32 ",\"met\":%" PRIu64
                ",\"latency\":%" PRIu64 ",\"service\":%" PRIu64
                ",\"closed\":%" PRIu64 "}",
-               i == 0 ? "" : ",", share, exact(&met, share),
+               i == 0 ? "" : ",", share, exact_percentile(&experienced, share),
                percentile(load_latency(run.load), share),
                percentile(load_service(run.load), share),
-               exact(&closed, share));
+               exact_percentile(&closed, share));
     }
     printf("]},\n");
     load_close(run.load);
     free(closed.us);
-    free(met.us);
+    free(experienced.us);
     free(store);
 }

@@ -98,7 +98,7 @@ static void start(struct run *run, uint64_t id)
                                  &operation->read),
                      "hedge_begin");
         measure_expect(operation->read == run->hedged_reads, "hedge_begin",
-                       "does not number the reads from 0");
+                       "did not number the reads consecutively from 0");
         run->id_of_read[run->hedged_reads++] = id;
     }
     send_to(run, node, id);

@@ -28,10 +28,11 @@ static const struct experiment {
 static _Noreturn void usage(void)
 {
     measure_fail(EXIT_USAGE, "usage:",
-                 "lab5-measure fill|closed|open|server|client|routing|hedging "
-                 "[--rate=N] [--ms=N] [--warmup-ms=N] [--keys=N] "
-                 "[--connections=N] [--balancer=PORT] [PORT...]\n"
-                 "Without ports, it only checks for unwritten functions");
+                 "lab5-measure "
+                 "fill|closed|open|server|client|routing|hedging [--rate=N] "
+                 "[--ms=N] [--warmup-ms=N] [--keys=N] [--connections=N] "
+                 "[--balancer=PORT] [PORT...]\nWithout ports, it only checks "
+                 "for unimplemented functions");
 }
 
 static uint32_t number(const char *text, uint32_t max)
@@ -98,7 +99,7 @@ int main(int argc, char **argv)
     /* Keep debug output from student code out of the JSON result. */
     options.out = fdopen(dup(STDOUT_FILENO), "w");
     if (options.out == NULL || freopen("/dev/null", "w", stdout) == NULL)
-        measure_fail(EXIT_USAGE, "The standard output", "is not open");
+        measure_fail(EXIT_USAGE, "Standard output", "is not open");
     stub = first_histogram_stub(false);
     if (stub != NULL)
         measure_need(DYN_ETODO, stub);

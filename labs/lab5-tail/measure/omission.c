@@ -9,7 +9,8 @@
 #include <stdlib.h>
 
 struct sample {
-    uint64_t start_us, end_us; /* 0 if the request was never sent */
+    uint64_t start_us;
+    uint64_t end_us; /* 0 if the request was never sent */
 };
 
 /* Writes "samples": [[start, latency], ...]. The raw samples do not depend on

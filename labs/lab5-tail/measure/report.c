@@ -30,7 +30,7 @@ void measure_need(int code, const char *function)
     (void)snprintf(text, sizeof text, "returned %s (%s)", dyn_error_name(code),
                    dyn_error_text(code));
     measure_fail(EXIT_LAB_CODE, function,
-                 code == DYN_ETODO ? "is not written yet" : text);
+                 code == DYN_ETODO ? "is not implemented yet" : text);
 }
 
 bool measure_found(int code, const char *function)
