@@ -11,8 +11,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import PRODUCTS
 from grader.common.students import Student
 from grader.grades import identity
-from grader.grades.outcomes import Outcomes, outcomes
-from grader.results.reader import everything
+from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result
 from labs.course.lab import ROOT, Lab
 
@@ -53,9 +52,10 @@ class Entry:
     newer: Result | None = None
     others: tuple[Result, ...] = ()  # submissions of the same student that do not count
 
-    @cached_property
-    def outcomes(self) -> Outcomes | None:
-        return outcomes(self.result, self.lab) if self.result is not None else None
+    def with_tests(self) -> Entry:
+        """Returns a copy with all tests in memory."""
+        result = with_tests(self.result) if self.result is not None else None
+        return replace(self, result=result, others=tuple(map(with_tests, self.others)))
 
 
 @dataclass(frozen=True)
@@ -64,6 +64,10 @@ class Row:
 
     student: Student
     entries: tuple[Entry, ...]
+
+    def with_tests(self) -> Row:
+        """Returns a copy with all tests in memory."""
+        return Row(self.student, tuple(entry.with_tests() for entry in self.entries))
 
     @property
     def results(self) -> list[Result]:

@@ -10,13 +10,12 @@ from __future__ import annotations
 import re
 from collections import Counter
 from dataclasses import dataclass
-from functools import cache, lru_cache
-from typing import Callable, NamedTuple
+from functools import cache
+from typing import NamedTuple
 
 from grader.common.text import cut, number, visible
-from grader.grades.outcomes import Outcomes, Went, outcomes
-from grader.results.result import Need, Result
-from labs.course.lab import ROOT, Lab
+from grader.results.result import Need, Result, TestResult
+from labs.course.lab import ROOT, Lab, Test
 
 PASSED, FAILED, NOT_RUN = "passed", "failed", "not run"
 
@@ -37,7 +36,6 @@ class Shown(NamedTuple):
 @dataclass(frozen=True)
 class View:
     tests: list[Shown]
-    others: dict[int, Shown]  # by place: those that were not simply passed
     build_log: str
     note: str
     needs: list[Said]
@@ -52,60 +50,64 @@ class Said:
     log: str
 
 
+def _status(result: TestResult | None) -> str:
+    if result is None or result.verdict == "infra-error":
+        return NOT_RUN
+    return PASSED if result.passed else FAILED
+
+
+def _message(test: Test, result: TestResult | None) -> str:
+    """Returns the message that the student may see for a test, before redaction."""
+    if result is None or result.verdict == "infra-error":
+        return "Not graded yet: this is not your fault, it will be tried again."
+    if test.suite == "hidden":
+        if result.passed:
+            return ""
+        if result.kind == "build":
+            return "Not run, because your code did not build."
+        return f"Hint: {test.hint}"
+    if result.passed and result.measures:
+        lines = (f"{m.name}: {number(m.value)} {m.unit}" for m in result.measures)
+        return "\n".join(lines)
+    return result.message
+
+
 @cache
-def passed(lab: Lab) -> list[Shown]:
-    """What a student sees who has passed all tests."""
+def _labels(lab: Lab) -> list[tuple[str, str]]:
+    """Returns the name and the number that students see for each test of a lab."""
     counts: Counter[str] = Counter()
-    found: list[Shown] = []
+    labels = []
     for test in lab.tests:
         counts[test.part] += 1
-        about = lab.known_as(test), f"{test.part}.{counts[test.part]}", test.part
-        hidden, points = test.suite == "hidden", test.points
-        found.append(Shown(*about, hidden, PASSED, points, points, ""))
-    return found
+        labels.append((lab.known_as(test), f"{test.part}.{counts[test.part]}"))
+    return labels
 
 
-@cache
-def _look(lab: Lab) -> Callable[[int, Went | None], Shown]:
-    """How students see a test of the lab that they have not simply passed."""
+def _shown_tests(result: Result, lab: Lab) -> list[Shown]:
     strike = _striker(lab)
-
-    @lru_cache(10_000)  # of a large class, many went alike
-    def shown(place: int, got: Went | None) -> Shown:
-        test, status = lab.tests[place], NOT_RUN
-        if got is not None and got.verdict != "infra-error":
-            status = PASSED if got.verdict == "passed" else FAILED
-        message = got.message if got is not None else ""
-        if test.suite == "hidden":
-            message = ""
-            if status == FAILED:
-                message = f"Hint: {test.hint}"
-                if got is not None and got.kind == "build":
-                    message = "Not run, because your code did not build."
-        elif got is not None and status == PASSED and got.measures:
-            message = "\n".join(
-                f"{m.name}: {number(m.value)} {m.unit}" for m in got.measures
+    shown = []
+    for test, (name, label), stored in zip(
+        lab.tests, _labels(lab), result.tests_of(lab)
+    ):
+        message = _message(test, stored)
+        shown.append(
+            Shown(
+                name=name,
+                number=label,
+                part=test.part,
+                hidden=test.suite == "hidden",
+                status=_status(stored),
+                points=stored.points if stored is not None and stored.passed else 0,
+                max=test.points,
+                message=message and strike(cut(visible(message))),
             )
-        if status == NOT_RUN:
-            message = "Not graded yet: this is not your fault, it will be tried again."
-        return passed(lab)[place]._replace(
-            status=status,
-            points=got.points if got is not None and status == PASSED else 0,
-            message=strike(cut(visible(message))),
         )
-
     return shown
 
 
-def view(result: Result, lab: Lab, known: Outcomes | None = None) -> View:
-    """The outcomes of the tests are found here, unless they are known already."""
+def view(result: Result, lab: Lab) -> View:
+    """Returns the parts of a result that its student may see."""
     strike = _striker(lab)
-    known = known or outcomes(result, lab)
-    look = _look(lab)
-    others = {place: look(place, got) for place, got in known.others.items()}
-    tests = passed(lab).copy()
-    for place, test in others.items():
-        tests[place] = test
     log = result.build.log if result.build is not None else ""
     note = {
         "refused": "Your submission was not taken"
@@ -118,8 +120,7 @@ def view(result: Result, lab: Lab, known: Outcomes | None = None) -> View:
     if result.build is not None and result.build.status == "infra-error":
         log = ""
     return View(
-        tests,
-        others,
+        _shown_tests(result, lab),
         log and strike(cut(visible(log))),
         note and strike(cut(visible(note))),
         [

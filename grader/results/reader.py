@@ -1,13 +1,16 @@
-"""Stored results, whose tests are read only when they are asked for.
+"""Reads all results in a folder.
 
-Tests are most of a file, so the gradebook of thousands of students takes seconds.
+The tests of 5,000 students would take gigabytes of memory, and most commands need only
+the scores. The tests are therefore dropped after reading, and are loaded again on
+demand.
 """
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Iterator
+from copy import copy
+from functools import cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError, StoreError
@@ -19,81 +22,54 @@ from grader.results.result import (
     load,
     next_path,
     parse,
-    parse_test,
-    read_bytes,
+    read_json,
 )
 
-# A member of a result begins a line, indented by one space. No text has such a line:
-# JSON has no line breaks in texts.
-TESTS = b'\n "tests": ['
-AFTER_TESTS = b'\n "spent_ms": '
 
-
-class Stored(Result):
-    """A result whose tests are still in its file."""
+class LazyResult(Result):
+    """A stored result that loads its tests on first use."""
 
     path: Path
-    points: float | None = None  # their sum, if the file says so
+    stored_score: float | None = None  # None in a copy made by dataclasses.replace
 
-    def __getattr__(self, name: str) -> list[TestResult]:
-        """Called for what is not there yet."""
-        if name != "tests":
-            raise AttributeError(name)
-        self.tests = self.parsed()
-        return self.tests
+    @cached_property
+    def tests(self) -> list[TestResult]:  # type: ignore[override]
+        return self.load_tests()
 
-    def parsed(self) -> list[TestResult]:
-        """The tests. They are not kept: those of a large class fill the memory."""
-        try:
-            data = self.read()
-            begin, end = _tests(data)
-            tests = json.loads(data[begin:end].rstrip(b", \n"))
-            return [parse_test(table) for table in tests]
-        except (ValueError, TypeError, AttributeError, RecursionError):
-            whole = load(self.path)  # it says what is wrong, or reads another layout
-            if whole is None:
-                raise
-            return whole.tests
-
-    def read(self) -> bytes:
-        """The file, if it is still of this grading."""
-        data = read_bytes(self.path) or b""
-        graded_at = f'\n "graded_at": {json.dumps(self.graded_at)}'.encode()
-        if data.find(graded_at, _tests(data)[1]) < 0:
+    def load_tests(self) -> list[TestResult]:
+        """Reads the tests from the file without caching them."""
+        current = load(self.path)
+        if current is None or current.graded_at != self.graded_at:
             raise StoreError(f"{self.path} was changed while it was read; try again")
-        return data
+        return current.tests
 
     @property
     def score(self) -> float:
-        return super().score if self.points is None else self.points
+        return super().score if self.stored_score is None else self.stored_score
 
 
-def _tests(data: bytes) -> tuple[int, int]:
-    """Where the list of tests begins in a result's file, and what comes after it. Both
-    are 0 if it is not found."""
-    begin = data.find(TESTS)
-    end = data.rfind(AFTER_TESTS)
-    return (begin + len(TESTS) - 1, end) if 0 <= begin < end else (0, 0)
-
-
-def brief(path: Path) -> Result | None:
-    """The result stored at a path; None when there is none."""
-    data = read_bytes(path)
-    if data is None:
+def load_lazily(path: Path) -> Result | None:
+    """Returns the result stored at `path`, or None if the file does not exist."""
+    table = read_json(path)
+    if table is None:
         return None
-    begin, end = _tests(data)
-    if not end:
-        return load(path)
-    try:
-        table = json.loads((data[:begin] + b"[]," + data[end:]).decode())
-        points = float(table["score"])
-    except (ValueError, KeyError, TypeError, RecursionError):
-        return load(path)  # which says what is wrong
-    result = parse(table, path, Stored)
-    assert isinstance(result, Stored)
-    result.path, result.points = path, points
+    if not isinstance(table.get("score"), (int, float)):
+        return parse(table, path)
+    result = parse(table | {"tests": []}, path, LazyResult)
+    assert isinstance(result, LazyResult)
+    result.path, result.stored_score = path, float(table["score"])
     del result.tests
     return result
+
+
+def with_tests(result: Result) -> Result:
+    """Returns a result whose tests are in memory. A lazy result is copied, so that its
+    tests are freed together with the copy."""
+    if not isinstance(result, LazyResult) or "tests" in vars(result):
+        return result
+    loaded = copy(result)
+    loaded.tests = result.load_tests()
+    return loaded
 
 
 def _names(folder: Path) -> list[str]:
@@ -115,7 +91,7 @@ def grades_in(folder: Path) -> list[Path]:
 def results_in(out: Path) -> Iterator[Result]:
     """Students' results, read as they are asked for; none if there is no folder yet."""
     for path in grades_in(out / "results"):
-        if result := brief(path):
+        if result := load_lazily(path):
             yield result
 
 
@@ -130,7 +106,7 @@ def everything(out: Path) -> list[tuple[Result, Result | None]]:
     attempts = {n.removesuffix(ATTEMPT) for n in _names(folder) if n.endswith(ATTEMPT)}
     pairs: list[tuple[Result, Result | None]] = []
     for path in grades_in(folder):
-        if result := brief(path):
+        if result := load_lazily(path):
             has_newer = path.name.removesuffix(".json") in attempts
             pairs.append((result, load(next_path(path)) if has_newer else None))
     return pairs

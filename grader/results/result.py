@@ -12,9 +12,8 @@ from __future__ import annotations
 import json
 import os
 import re
-from dataclasses import asdict, dataclass, field, fields, replace
+from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
-from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -151,6 +150,12 @@ class Result:
     def test(self, name: str) -> TestResult | None:
         return next((test for test in self.tests if test.name == name), None)
 
+    def tests_of(self, lab: Lab) -> list[TestResult | None]:
+        """Returns one item per test of the lab, in the lab's order. The item is None
+        for a test that has not run."""
+        by_name = {test.name: test for test in self.tests}
+        return [by_name.get(test.name) for test in lab.tests]
+
     def add(self, test: TestResult, lab: Lab) -> None:
         order = {t.name: i for i, t in enumerate(lab.tests)}
         kept = [t for t in self.tests if t.name != test.name]
@@ -227,26 +232,18 @@ class Result:
         return {key: table[key] for key in order if key in table}
 
 
-_TEST = {field.name for field in fields(TestResult)}
-
-
-def parse_test(table: dict[str, Any]) -> TestResult:
+def _parse_test(table: dict[str, Any]) -> TestResult:
+    test = TestResult(**table)
     measures = table.get("measures")
-    table["measures"] = tuple(Measure(**m) for m in measures) if measures else ()
-    if table.keys() != _TEST:
-        return TestResult(**table)
-    test = object.__new__(TestResult)  # a class has hundreds of thousands of them
-    test.__dict__ = table
+    test.measures = tuple(Measure(**each) for each in measures) if measures else ()
     return test
 
 
-@lru_cache(100_000)
-def _student(*members: tuple[str, str]) -> Student:
-    """One object for a student's results of all labs, which compares quickly."""
-    for name, value in members:
+def _parse_student(table: dict[str, Any]) -> Student:
+    for name, value in table.items():
         if not isinstance(value, str):
             raise TypeError(f"the student's {name} is no text")
-    return Student(**dict(members))
+    return Student(**table)
 
 
 def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
@@ -268,7 +265,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             spent_ms=table["spent_ms"],
             graded_at=table["graded_at"],
             history=table["history"],
-            student=_student(*table["student"].items()),
+            student=_parse_student(table["student"]),
             level=table["sandbox"].get("level", ""),
             reason=table["sandbox"].get("reason", ""),
             build=Build(**table["build"]) if table["build"] else None,
@@ -277,7 +274,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             remarks=list(map(str, table.get("remarks", []))),
             folder=str(table.get("folder", "")),
             grading_seed=str(table.get("grading_seed", "")),
-            tests=list(map(parse_test, table["tests"])),
+            tests=list(map(_parse_test, table["tests"])),
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise GraderError(
@@ -285,26 +282,25 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
         ) from None
 
 
-def read_bytes(path: Path) -> bytes | None:
-    """A file of results; None when there is none."""
+def read_json(path: Path) -> dict[str, Any] | None:
+    """Returns the JSON object in a result file, or None if the file does not exist."""
     try:
-        with open(path, "rb", buffering=0) as file:
-            return file.readall()
+        table = json.loads(path.read_bytes())
     except FileNotFoundError:
         return None
     except OSError as error:
         raise StoreError(f"cannot read {path}: {error.strerror}") from None
+    except (ValueError, RecursionError):
+        raise GraderError(f"{path} is not JSON; move it away and grade again") from None
+    if not isinstance(table, dict):
+        raise GraderError(f"{path} is not a result; move it away and grade again")
+    return table
 
 
 def load(path: Path) -> Result | None:
-    """The result stored at a path; None when there is none."""
-    data = read_bytes(path)
-    if data is None:
-        return None
-    try:
-        return parse(json.loads(data), path)
-    except (ValueError, RecursionError):
-        raise GraderError(f"{path} is not JSON; move it away and grade again") from None
+    """Returns the result stored at `path`, or None if the file does not exist."""
+    table = read_json(path)
+    return None if table is None else parse(table, path)
 
 
 def write_whole(path: Path, data: bytes, last: bool = True, wait: bool = True) -> None:

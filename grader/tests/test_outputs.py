@@ -585,9 +585,8 @@ def test_tests_are_read_late_but_never_of_another_grading(course: Course) -> Non
     with pytest.raises(StoreError, match="was changed while it was read"):
         later.tests
     path.write_text(path.read_text().replace('"verdict":', '"verdict"'))
-    ((damaged, _),) = everything(course.out)
     with pytest.raises(GraderError, match="is not JSON; move it away"):
-        damaged.tests
+        everything(course.out)
 
 
 def test_several_processes_write_the_pages_that_one_writes(

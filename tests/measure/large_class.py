@@ -18,7 +18,6 @@ import random
 import subprocess
 import sys
 import tempfile
-import time
 import zipfile
 from functools import cache
 from pathlib import Path
@@ -166,12 +165,16 @@ def export(out: Path, number: int, lab: Lab) -> Path:
     return path
 
 
-def timed(out: Path, *words: str) -> float:
+def timed(out: Path, *words: str) -> str:
+    """Runs a grader command and returns its wall time and CPU time as text."""
     command = [sys.executable, "-m", "grader", *words, "--out", str(out)]
-    os.sync()  # or it waits for the disk, which still takes what was written before
-    start = time.monotonic()
+    os.sync()  # otherwise the command would wait for earlier writes to reach the disk
+    start = os.times()
     subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
-    return time.monotonic() - start
+    end = os.times()
+    cpu_s = end.children_user - start.children_user
+    cpu_s += end.children_system - start.children_system
+    return f"{end.elapsed - start.elapsed:.1f} s ({cpu_s:.1f} s of CPU time)"
 
 
 def main() -> None:
@@ -197,7 +200,7 @@ def main() -> None:
 
 def print_times(what: str, out: Path, *words: str) -> None:
     times = [timed(out, *words) for _ in range(2)]
-    print(f"  {what}: {times[0]:.1f} s, then {times[1]:.1f} s", flush=True)
+    print(f"  {what}: {times[0]}, then {times[1]}", flush=True)
 
 
 if __name__ == "__main__":

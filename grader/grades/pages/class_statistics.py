@@ -6,15 +6,14 @@ from __future__ import annotations
 import os
 from collections import Counter
 from dataclasses import dataclass, field
-from itertools import compress
 from pathlib import Path
 from typing import Iterable, Sequence
 
 from markupsafe import Markup
 
 from grader.grades.class_results import Book, Entry, Row
-from grader.grades.outcomes import Outcomes, Went, outcomes
 from grader.grades.pages.templating import render
+from grader.results.result import Result, TestResult
 from labs.course.lab import Lab
 
 
@@ -27,52 +26,34 @@ class Count:
     kinds: Counter[str] = field(default_factory=Counter)
     ms: list[int] = field(default_factory=list)  # of those that ran to their end
 
-    def add(self, got: Went | None, times: int) -> None:
-        if got is None:
-            return
-        if got.verdict == "passed":
-            self.passed += times
-        elif got.kind:
-            self.kinds[got.kind] += times
-        if got.verdict != "infra-error":
-            self.judged += times
+    def add(self, test: TestResult) -> None:
+        if test.passed:
+            self.passed += 1
+        elif test.kind:
+            self.kinds[test.kind] += 1
+        if test.verdict != "infra-error":
+            self.judged += 1
+            if test.kind not in ("build", "time"):
+                self.ms.append(test.ms)
 
 
-def _ended(got: Went | None) -> bool:
-    if got is None or got.verdict == "infra-error":
-        return False
-    return got.kind not in ("build", "time")
-
-
-def _counts(lab: Lab, several: list[Outcomes]) -> dict[str, Count]:
-    """How each test of a lab went, over these submissions."""
-    others: list[dict[int, Went | None]] = [{} for _ in lab.tests]
-    for submission, known in enumerate(several):
-        for place, got in known.others.items():
-            others[place][submission] = got
-    found = {}
-    for test, odd, ms in zip(lab.tests, others, zip(*(known.ms for known in several))):
-        passed = len(several) - len(odd)
-        count = found[test.name] = Count(passed, passed)
-        alike = Counter(odd.values())
-        for got, times in alike.items():
-            count.add(got, times)
-        if all(map(_ended, alike)):
-            count.ms = sorted(ms)
-        else:
-            ended = (i not in odd or _ended(odd[i]) for i in range(len(several)))
-            count.ms = sorted(compress(ms, ended))
-    return found
+def _counts(lab: Lab, results: list[Result]) -> dict[str, Count]:
+    """Returns the statistics of each test of a lab, by test name."""
+    counts = {test.name: Count() for test in lab.tests}
+    for result in results:
+        for test in filter(None, result.tests_of(lab)):
+            counts[test.name].add(test)
+    return counts
 
 
 def attention(entry: Entry) -> list[str]:
     """Why an instructor should look at a submission that has a grade."""
-    result, known, why = entry.result, entry.outcomes, []
-    if result is None or known is None:
+    result, why = entry.result, []
+    if result is None:
         return []
     if result.status == "refused":
         why.append(f"refused, and counts as 0: {result.note}")
-    kinds = Counter([got.kind for got in known.others.values() if got])
+    kinds = Counter(test.kind for test in result.tests_of(entry.lab) if test)
     for kind, words in (
         ("hang", "hangs or is far too slow"),
         ("time", "ran out of its total time"),
@@ -141,14 +122,13 @@ class Facts:
 
 def facts(students: Sequence[Row], table: Table) -> Facts:
     found = Facts(rows=render("submissions.html", rows=students, table=table))
-    graded: dict[Lab, list[Outcomes]] = {}
+    graded: dict[Lab, list[Result]] = {}
     for row in students:
         for entry in row.entries:
-            if entry.result is None or entry.outcomes is None:
+            if entry.result is None:
                 continue
-            of_lab = graded.setdefault(entry.lab, [])
-            of_lab += [entry.outcomes] if entry.result.counts else []
-            of_lab += [outcomes(r, entry.lab) for r in entry.others if r.counts]
+            results = [r for r in (entry.result, *entry.others) if r.counts]
+            graded.setdefault(entry.lab, []).extend(results)
             if why := attention(entry):
                 found.odd[entry.lab.id, row.student.file] = why
     for lab, several in graded.items():

@@ -21,7 +21,7 @@ from grader.grades.pages.overview import overview_page
 from grader.grades.pages.student_page import student_page
 from grader.results.result import write_whole
 
-SHARE = 250  # students, whose pages one process writes at a time
+SHARE = 50  # students, whose pages one process writes at a time
 
 
 def _write(row: Row, folder: Path) -> None:
@@ -41,13 +41,10 @@ def _begin(students: Sequence[Row], folder: Path, table: Table) -> None:
 
 def _write_share(begin: int) -> Facts:
     students, folder, table = _given
-    share = students[begin : begin + SHARE]
+    share = [row.with_tests() for row in students[begin : begin + SHARE]]
     for row in share:
         _write(row, folder)
-    found = facts(share, table)
-    for entry in (entry for row in share for entry in row.entries):
-        vars(entry).pop("outcomes", None)  # those of a large class fill the memory
-    return found
+    return facts(share, table)
 
 
 def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) -> Path:

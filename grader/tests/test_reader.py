@@ -1,4 +1,4 @@
-"""How tests went is the same, whether a stored result is compared or parsed."""
+"""Stored results read the same way, whatever their JSON layout."""
 
 import json
 from collections import Counter
@@ -10,15 +10,14 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.grades.class_results import row
-from grader.grades.outcomes import MS, outcomes
 from grader.grades.pages.class_statistics import facts, table
 from grader.grades.visibility import view
-from grader.results.reader import Stored, everything
+from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result, TestResult, load
 from grader.tests.conftest import Course
 from labs.course.lab import Lab
 
-MESSAGES = ("", "wrong", "é\n   \U0001f600", "x" * 3000, MS.decode() + "1,\n  }\n  {")
+MESSAGES = ("", "wrong", "é\n   \U0001f600", "x" * 3000, ',\n   "ms": 1\n  }')
 VERDICTS = ("passed", "passed", "passed", "failed", "infra-error")
 
 
@@ -71,24 +70,16 @@ def test_results_say_the_same_however_they_were_written(
     for late, _ in everything(course.out):
         whole = load(course.out / f"results/{late.student.file}.json")
         assert whole is not None
-        known = outcomes(late, lab)
-        assert known == outcomes(whole, lab)
-        assert view(late, lab) == view(whole, lab, known)
+        assert (late.score, late.tests) == (whole.score, whole.tests)
+        assert view(late, lab) == view(whole, lab)
 
 
-def test_only_tests_that_were_not_passed_are_parsed(
-    course: Course, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    chance = Random(2)
-    store(course, [result(course.lab, chance, f"s{i}") for i in range(20)])
-
-    def parsed(result: Stored) -> list[TestResult]:
-        raise AssertionError("all tests were parsed")
-
-    monkeypatch.setattr(Stored, "parsed", parsed)
-    found = [outcomes(late, course.lab) for late, _ in everything(course.out)]
-    others = [test for known in found for test in known.others.values()]
-    assert 0 < len(others) < 20 * len(course.lab.tests)
+def test_a_loaded_copy_leaves_the_original_without_tests(course: Course) -> None:
+    made = result(course.lab, Random(2), "ada")
+    store(course, [made])
+    ((lazy, _),) = everything(course.out)
+    assert with_tests(lazy).tests == made.tests
+    assert "tests" not in vars(lazy)
 
 
 def test_a_result_with_the_line_ends_of_windows_is_read(course: Course) -> None:
@@ -97,7 +88,6 @@ def test_a_result_with_the_line_ends_of_windows_is_read(course: Course) -> None:
     path = course.out / "results/ada.json"
     path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))  # as git does there
     ((late, _),) = everything(course.out)
-    assert outcomes(late, course.lab) == outcomes(made, course.lab)
     assert late.tests == made.tests
 
 
@@ -113,9 +103,16 @@ def test_a_damaged_test_is_told(course: Course) -> None:
     store(course, [result(course.lab, Random(3), "ada")])
     path = course.out / "results/ada.json"
     path.write_text(path.read_text().replace('"verdict": ', '"verdict" '))
-    ((damaged, _),) = everything(course.out)
     with pytest.raises(GraderError, match="is not JSON; move it away"):
-        outcomes(damaged, course.lab)
+        everything(course.out)
+
+
+@pytest.mark.parametrize("text", ["null", "[]", "{}", '{"score": 1}'])
+def test_other_json_is_rejected(course: Course, text: str) -> None:
+    store(course, [])
+    (course.out / "results/ada.json").write_text(text)
+    with pytest.raises(GraderError, match="is not a result.*move it away"):
+        everything(course.out)
 
 
 def test_the_class_is_counted_test_by_test(course: Course) -> None:
@@ -135,4 +132,4 @@ def test_the_class_is_counted_test_by_test(course: Course) -> None:
         assert count.passed == sum(got.passed for got in judged)
         assert count.kinds == Counter(g.kind for g in went if g.kind and not g.passed)
         ran = [got.ms for got in judged if got.kind not in ("build", "time")]
-        assert count.ms == sorted(ran)
+        assert sorted(count.ms) == sorted(ran)
