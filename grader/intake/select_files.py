@@ -13,6 +13,8 @@ import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
+from hashlib import sha256
+from pathlib import Path
 
 from grader.intake import split_files
 from grader.intake.file_names import known, meant
@@ -50,6 +52,12 @@ def _handed_out(lab: Lab, name: str) -> tuple[frozenset[bytes], ...]:
     return tuple(frozenset(definitions(text)) for text in starters)
 
 
+@cache
+def _released_starters() -> frozenset[str]:
+    table = Path(__file__).with_name("released_starters.txt")
+    return frozenset(table.read_text("ascii").splitlines())
+
+
 def _content(lab: Lab, file: str, text: bytes) -> bytes:
     """What files are compared by. Starters of other courses, and of older kits, which
     have fewer functions or other headers, are equal to today's: all that they define is
@@ -57,6 +65,8 @@ def _content(lab: Lab, file: str, text: bytes) -> bytes:
     mine, starter = essence(text), _starter(file)
     if starter is not None and mine:
         if _starter_definitions(file).issuperset(definitions(mine)):
+            return starter
+        if f"{file} {sha256(mine).hexdigest()[:16]}" in _released_starters():
             return starter
         # Work that is done has no stub left: then the others need not be made.
         if b"DYN_ETODO" in mine and any(

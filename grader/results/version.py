@@ -64,7 +64,7 @@ def grading_code(folder: Path) -> list[tuple[str, Path]]:
     return [
         (name, path)
         for path in sorted(folder.rglob("*"))
-        if path.suffix in (".py", ".c", ".h")
+        if path.suffix in (".py", ".c", ".h", ".txt")
         and not (name := path.relative_to(folder).as_posix()).startswith(_NOT_HASHED)
     ]
 

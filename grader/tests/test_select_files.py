@@ -96,6 +96,16 @@ def test_work_is_preferred_to_the_starter(course: Course, roomy: Lab) -> None:
         assert taken.untouched and not taken.refusal
 
 
+def test_a_core_starter_of_an_earlier_release_is_known(course: Course) -> None:
+    """Its provided code has private names that the reference no longer uses."""
+    lab = load_lab(find_lab("lab3"))
+    released = (Path(__file__).parent / "golden/released-vclock.c.txt").read_bytes()
+    work = released.replace(b"return DYN_ETODO;", b"return DYN_OK;", 1)
+    files = {name: (STARTER / name).read_bytes() for name in lab.files}
+    assert handed_in(course, files | {"vclock.c": released}, lab).untouched
+    assert not handed_in(course, files | {"vclock.c": work}, lab).untouched
+
+
 @pytest.mark.parametrize("track, parts", [("core", ""), ("core", "A"), ("full", "A")])
 def test_starters_of_other_courses_are_known(
     course: Course, track: str, parts: str
