@@ -29,8 +29,8 @@ struct rebalance {
     /* True if this node has stored a key that it does not own since the last
      * scan started. */
     bool needs_scan;
-    size_t cursor_size; /* 0 at the start of a phase */
-    uint8_t cursor[HINT_HEADER_SIZE + KEY_SIZE_MAX]; /* last key visited */
+    size_t cursor_size;            /* 0 at the start of a phase */
+    uint8_t cursor[STORE_KEY_MAX]; /* last key visited */
 };
 
 /* Returns DYN_OK or DYN_ENOMEM. The other arguments must outlive `rebalance`.

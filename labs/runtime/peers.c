@@ -54,7 +54,6 @@ struct connection {
 struct peer {
     struct peers *peers;
     node_id id;
-    bool located;
     struct sockaddr_in address;
     enum peer_state state;
     struct connection *connection; /* NULL in PEER_DOWN */

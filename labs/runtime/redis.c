@@ -426,7 +426,11 @@ void redis_reply(struct buffer *response, enum response_form form, bool resp3,
         break;
     case RESPONSE_HELD:
     case RESPONSE_STATUS:
-        resp_bulk(response, reply->values[0]);
+        /* Student code can reply to any request ID, with or without a value. */
+        if (reply->count == 0)
+            resp_nil(response, resp3);
+        else
+            resp_bulk(response, reply->values[0]);
         break;
     case RESPONSE_VALUE:
         if (reply->count == 0)
