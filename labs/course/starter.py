@@ -132,6 +132,8 @@ def _whole(text: str, folder: Path) -> str:
 def code_lines(text: str) -> int:
     """Lines of C that are neither blank nor comments."""
     text = re.sub(r"/\*.*?\*/", "", text, flags=re.DOTALL)
+    # Students do not have to write the reference's assertions.
+    text = re.sub(r"(?m)^ *(#include <assert\.h>|(static_)?assert\([^;]*;)", "", text)
     return sum(
         bool(line.strip()) for line in re.sub(r"//[^\n]*", "", text).splitlines()
     )
