@@ -45,6 +45,11 @@ OLDER = {
     "conformance4": "conformance-lab4",
     "figures-lent": "figures",
 }
+# The grader's tests that are slow or need system services. `make test` omits them.
+GRADER_SYSTEM_TESTS = [
+    f"grader/tests/test_{name}.py"
+    for name in ("attacks", "plugin", "sandbox", "scheduler", "setup", "slurm")
+]
 LOGS = ROOT / "build/prove"
 PYTHON = "/usr/bin/python3"
 
@@ -130,14 +135,14 @@ def skip_summary(log: Path) -> list[str]:
     ]
 
 
-def pytest(name: str, folder: str, jobs: int, cores: int | None = None) -> Step:
-    """A folder of pytest tests, spread over the cores; those that share what takes
-    long to make say so (xdist_group)."""
+def pytest(name: str, paths: str, jobs: int, cores: int | None = None) -> Step:
+    """Runs pytest on space-separated paths with `jobs` workers. Tests that share an
+    expensive fixture stay on one worker by declaring an xdist_group."""
     spread = ["-n", str(jobs), "--dist=loadgroup"] if jobs > 1 else []
     return Step(
         name,
         [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", *spread]
-        + [f"--junitxml={LOGS / name}.xml", folder],
+        + [f"--junitxml={LOGS / name}.xml", *paths.split()],
         by_junit,
         jobs if cores is None else cores,
     )
@@ -197,8 +202,11 @@ def mechanical(jobs: int) -> Step:
 def steps(jobs: int) -> list[Step]:
     """Everything, with `jobs` workers for each step that can use several. Quick steps
     come first, then the longest, and short ones fill the cores at the end."""
+    system = " ".join(GRADER_SYSTEM_TESTS)
+    without_system = " ".join(f"--ignore={path}" for path in GRADER_SYSTEM_TESTS)
     return [
         *map(reference, LABS),
+        pytest("grader-basic", f"grader/tests {without_system}", jobs),
         Step("points", [PYTHON, "-m", "grader", "check"], by_status),
         gtest("harness", ["build/judge/harness-test"]),
         gtest("world", ["build/judge/world-test"]),
@@ -208,8 +216,8 @@ def steps(jobs: int) -> list[Step]:
         pytest("load", "tests/kit/load", jobs, cores=0),
         pytest("judge", "tests/kit/harness", jobs, cores=0),
         pytest("project", "tests/kit/project", 1),
-        # Some attacks hang: the others fill that time.
-        pytest("grader", "grader/tests", max(2, jobs), cores=0 if THOROUGH else jobs),
+        # Some attacks hang until their timeout, so this needs a second worker.
+        pytest("grader-system", system, max(2, jobs), cores=0 if THOROUGH else jobs),
         pytest("traces", "tests/kit/conformance", jobs),
         pytest("mutants", "tests/solutions/mutants", jobs),
         Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
@@ -303,26 +311,36 @@ def run_all(chosen: list[Step], jobs: int) -> list[Counts]:
         return [each.result() for each in running]
 
 
+def named(all_steps: list[Step], names: str) -> list[Step]:
+    """Returns the steps with these comma-separated names. A prefix such as `figures`
+    selects the whole group. Raises ValueError for an unknown name."""
+    wanted = {OLDER.get(name, name) for name in names.split(",")}
+    aliases = {step.name: {step.name, step.name.split("-")[0]} for step in all_steps}
+    if unknown := wanted.difference(*aliases.values()):
+        known = ", ".join(aliases)
+        raise ValueError(f"no step {', '.join(sorted(unknown))}; there are {known}")
+    return [step for step in all_steps if wanted & aliases[step.name]]
+
+
 def main() -> int:
-    """Runs the chosen steps; 0 if nothing failed."""
-    parser = argparse.ArgumentParser(description="Prove everything.")
+    """Runs the selected steps. Returns 0 if nothing failed."""
+    parser = argparse.ArgumentParser(description="Run the checks of the kit.")
     parser.add_argument("--jobs", type=int, default=2)
-    parser.add_argument("--steps", help="only these, with commas; figures: all figures")
+    parser.add_argument("--steps", help="run only these comma-separated steps")
+    parser.add_argument("--skip", help="omit these comma-separated steps")
     options = parser.parse_args()
     # Each worker prepares its own fixtures. So a complete run is quicker with two steps
     # at a time, each on half of the cores.
-    chosen = steps(options.jobs if options.steps else max(1, options.jobs // 2))
-    if options.steps:
-        wanted = MORE if options.steps == "more" else options.steps
-        names = {OLDER.get(name, name) for name in wanted.split(",")}
-        called = {step.name: {step.name, step.name.split("-")[0]} for step in chosen}
-        unknown = names.difference(*called.values())
-        if unknown:
-            known = ", ".join(step.name for step in chosen)
-            parser.error(f"no step {', '.join(sorted(unknown))}; there are {known}")
-        chosen = [step for step in chosen if names & called[step.name]]
-    else:
-        chosen = [step for step in chosen if not step.asked_for]
+    every = steps(options.jobs if options.steps else max(1, options.jobs // 2))
+    try:
+        if options.steps:
+            chosen = named(every, MORE if options.steps == "more" else options.steps)
+        else:
+            chosen = [step for step in every if not step.asked_for]
+        skipped = named(every, options.skip) if options.skip else []
+    except ValueError as error:
+        parser.error(str(error))
+    chosen = [step for step in chosen if step not in skipped]
     LOGS.mkdir(parents=True, exist_ok=True)
     counts = run_all(chosen, max(1, options.jobs))
     passed, failed = (sum(each) for each in zip(*counts))

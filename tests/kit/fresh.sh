@@ -4,7 +4,7 @@
 #     sh tests/kit/fresh.sh [FOLDER]      (as root; about 3 GB; build/fresh otherwise)
 #
 # Makes a minimal Debian by debootstrap with git and make added, clones this
-# repository into it, and runs `make grade` and `make test` there: as root, then
+# repository into it, and runs `make grade` and `make test-all` there: as root, then
 # in another clone as a user with sudo. The target `installs` is installs.sh beside
 # this file, for root only. `pivot` in MODES enters the folder with a root of its own
 # (so that namespaces work, as on a real machine), `chroot` by chroot (where they do
@@ -20,8 +20,8 @@ set -eu
 suite=${SUITE:-bookworm}
 folder=build/fresh-$suite
 case $suite in
-bookworm) folder=build/fresh users='root student' targets='grade test installs' ;;
-trixie) users='student root' targets='packages grade test installs' ;;
+bookworm) folder=build/fresh users='root student' targets='grade test-all installs' ;;
+trixie) users='student root' targets='packages grade test-all installs' ;;
 *) users=student targets=packages ;;
 esac
 folder=$(realpath -m "${1:-$folder}")
