@@ -1,352 +1,247 @@
-#!/usr/bin/python3
-"""Draws space-time diagrams of lab 2's handout from traces of real runs.
+"""Draws lab 2's space-time diagrams from the recorded traces in this folder.
 
-    lab2_runs.py [OUT]      writes NAME.svg for each NAME.jsonl that is named below
-
-How the traces are made:
+The traces were recorded with these commands:
 
     lab2-stale-get          build/hosts/solution/lab2-figures --run=stale-get
     lab2-no-write-back      make trace-lab2 T=Register.WritesBackWhatItReads SEED=0x1
-                            with the edit of the mutant lab2/register-no-write-back
+                            with the mutant lab2/register-no-write-back applied
 """
 
 from __future__ import annotations
 
 import json
-import sys
-from collections.abc import Iterable
-from dataclasses import dataclass, field
-from html import escape
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-HERE = Path(__file__).resolve().parent
+from handouts.diagrams import svg
+from handouts.diagrams.sequence import BORDER, Delivery, Diagram
+from handouts.diagrams.svg import BLACK, DARK_GREY, GREY, RED, WHITE
 
 Event = dict[str, Any]
 
-ROW, TOP, FIRST, APART, BAR = 19, 34, 290, 150, 92
-COLOURS = {"store": "#b04a00", "stored": "#00805a", "read?": "#0060a8"}
-COLOURS |= {"value": "#94267f", "version?": "#4646b8", "version": "#6b5e00"}
-STYLE = (
-    "text{font-family:'DejaVu Sans',sans-serif;font-size:11px;fill:#222}"
-    ".small{font-size:9.5px;fill:#666}.node{font-weight:bold}"
-    ".halo{stroke:#fff;stroke-width:3px;stroke-linejoin:round}"
-)
-
-
-def svg(
-    width: float, height: float, title: str, style: str, marks: Iterable[str]
-) -> str:
-    """A picture of these marks."""
-    body = "\n".join(marks)
-    return (
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width:g} {height:g}" '
-        f'width="{width:g}" height="{height:g}" role="img">\n'
-        f"<title>{escape(title)}</title>\n<style>{style}</style>\n{body}\n</svg>\n"
-    )
+TOP, ROW_HEIGHT = 34, 19
+FIRST_NODE_X, NODE_SPACING = 290, 150
+BAR_X, BAR_WIDTH = 78, 92  # the bars that represent client operations
+SMALL_FONT = 9.5
+# Only these kinds of messages are drawn.
+COLOURS = {
+    "store": svg.ORANGE,
+    "stored": svg.GREEN,
+    "read?": svg.BLUE,
+    "value": "#94267f",
+}
 
 
 @dataclass(frozen=True)
-class Picture:
-    """What of a trace is drawn: events from and up to these numbers."""
+class Excerpt:
+    """The part of a trace to draw."""
 
-    name: str
+    name: str  # of both the trace and the figure
     title: str
-    spans: list[tuple[int, int]]
-    messages: frozenset[str] = frozenset({"store", "stored", "read?", "value"})
-    # By the number of an operation: what its bar says beneath its answer.
-    remarks: dict[int, str] = field(default_factory=dict)
+    spans: list[tuple[int, int]]  # inclusive ranges of event numbers
+    remarks: dict[int, str]  # text to print after an operation's result, by its number
 
 
-PICTURES = [
-    Picture(
+EXCERPTS = [
+    Excerpt(
         "lab2-stale-get",
-        "A get that misses the put before it, with R = W = 1",
+        "A get that misses the preceding put, with R = W = 1",
         [(53, 110)],
-        remarks={2: "stale!"},
+        {2: "stale!"},
     ),
-    Picture(
+    Excerpt(
         "lab2-no-write-back",
-        "Two gets, one after the other; the second returns the older value",
+        "Two consecutive gets, the second of which returns the older value",
         [(104, 120), (127, 144), (161, 178)],
-        remarks={3: "older!"},
+        {3: "older!"},
     ),
 ]
 
 
-class Run:
-    """A trace, and where each shown event stands."""
-
-    def __init__(self, picture: Picture, lines: Iterable[str]) -> None:
-        head, *events = [json.loads(line) for line in lines]
-        self.picture = picture
-        self.nodes: list[int] = head["nodes"]
-        self.events: list[Event] = events
-        self.sent = {e["m"]: e for e in events if e["e"] == "send"}
-        self.lost = {e["m"]: e for e in events if e["e"] == "lose"}
-        self.rows: dict[int, float] = {}
-        self.breaks: list[tuple[float, Event]] = []  # where a new time begins
-        self.gaps: list[float] = []  # where events are left out
-        self._place()
-
-    def _shown(self, event: Event) -> bool:
-        if event["e"] in ("invoke", "return"):
-            return True
-        if event["e"] in ("send", "recv", "lose"):
-            return self.sent[event["m"]]["kind"] in self.picture.messages
-        return False
-
-    def _place(self) -> None:
-        y = float(TOP + 2 * ROW)
-        time = -1
-        for number, (first, last) in enumerate(self.picture.spans):
-            if number:
-                self.gaps.append(y - ROW / 2)
-                y += ROW
-            for event in self.events[first : last + 1]:
-                if not self._shown(event):
-                    continue
-                if event["t"] != time:
-                    y += ROW / 2 if time >= 0 else 0
-                    self.breaks.append((y, event))
-                    time = event["t"]
-                self.rows[event["i"]] = y
-                y += ROW
-        self.end = y
-
-    def x(self, node: int) -> float:
-        return FIRST + APART * self.nodes.index(node)
-
-    def stores(self, event: Event) -> bool:
-        """The handler of this receipt puts something in the node's store."""
-        for later in self.events[event["i"] + 1 :]:
-            if later["e"] == "put" and later["n"] == event["n"]:
-                return True
-            if later["e"] not in ("put", "sync", "send"):
-                return False
-        return False
-
-
-def line(
-    x1: float, y1: float, x2: float, y2: float, colour: str, more: str = ""
-) -> str:
-    return (
-        f'<path d="M{x1:g},{y1:g}L{x2:g},{y2:g}" stroke="{colour}" '
-        f'fill="none" {more}/>'
-    )
-
-
-def words(
-    x: float, y: float, text: str, anchor: str = "start", more: str = ""
-) -> list[str]:
-    """A text with a white rim, so that lines behind it do not cross it out."""
-    place = f'x="{x:g}" y="{y:g}" text-anchor="{anchor}"'
-    rim = f'<text {place} class="halo" {more}>{escape(text)}</text>'
-    return [rim, f"<text {place} {more}>{escape(text)}</text>"]
-
-
-def arrow_head(x: float, y: float, dx: float, dy: float, colour: str) -> str:
-    length = (dx * dx + dy * dy) ** 0.5
-    ux, uy = dx / length, dy / length
-    left = f"{x - 8 * ux + 3.5 * uy:.1f},{y - 8 * uy - 3.5 * ux:.1f}"
-    right = f"{x - 8 * ux - 3.5 * uy:.1f},{y - 8 * uy + 3.5 * ux:.1f}"
-    return f'<path d="M{x:g},{y:g}L{left}L{right}Z" fill="{colour}"/>'
+def lifeline(node: int) -> str:
+    return f"node {node}"
 
 
 def label_of(message: Event) -> str:
-    value = f' "{message["value"]}"' if "value" in message else ""
     version = f" {message['version']}" if "version" in message else ""
+    value = f' "{message["value"]}"' if "value" in message else ""
     return f"{message['kind']}{version}{value}"
 
 
-def is_repeated(run: Run, message: Event) -> bool:
-    """The node sends the same to another node just before, and that has a label."""
-    earlier = run.sent.get(message["m"] - 1)
-    if earlier is None or earlier["i"] not in run.rows:
+class TraceDiagram(Diagram):
+    """A sequence diagram with one row for each visible event of a trace."""
+
+    def __init__(self, excerpt: Excerpt) -> None:
+        trace = Path(__file__).with_name(f"{excerpt.name}.jsonl").read_text("utf-8")
+        header, *events = map(json.loads, trace.splitlines())
+        lifelines = {
+            lifeline(node): FIRST_NODE_X + NODE_SPACING * i
+            for i, node in enumerate(header["nodes"])
+        }
+        width = max(lifelines.values()) + 110
+        super().__init__(excerpt.title, width, lifelines, font_size=11, stroke_width=1)
+        self.excerpt = excerpt
+        self.events: list[Event] = events
+        self.sends = {send["m"]: send for send in self.find("send")}
+        self.rows: dict[int, float] = {}  # y coordinates, by event number
+        self.bottom = float(TOP + 2 * ROW_HEIGHT)
+
+    def find(self, event_type: str, **fields: int) -> list[Event]:
+        wanted = {"e": event_type, **fields}.items()
+        return [e for e in self.events if all(e.get(k) == v for k, v in wanted)]
+
+    def row_of(self, event_type: str, **fields: int) -> float | None:
+        """Returns the y coordinate of the first visible event that matches."""
+        numbers = (event["i"] for event in self.find(event_type, **fields))
+        return next((self.rows[i] for i in numbers if i in self.rows), None)
+
+    def is_visible(self, event: Event) -> bool:
+        if event["e"] in ("send", "recv", "lose"):
+            return self.sends[event["m"]]["kind"] in COLOURS
+        return event["e"] in ("invoke", "return")
+
+    def draw(self) -> str:
+        self.lay_out_rows()
+        for invoke in self.find("invoke"):
+            self.draw_operation(invoke)
+        for send in self.sends.values():
+            if send["i"] in self.rows:
+                self.draw_message(send)
+        self.draw_stored_values()
+        return self.render(self.bottom + 8)
+
+    def lay_out_rows(self) -> None:
+        """Assigns a row to each visible event. Draws a rule wherever the time
+        advances, and an ellipsis wherever events are omitted."""
+        self.draw_time(16, "ms")
+        self.labels.append(svg.text(BAR_X + BAR_WIDTH / 2, 16, "clients"))
+        time = None
+        for index, (first, last) in enumerate(self.excerpt.spans):
+            if index > 0:
+                y = self.bottom - ROW_HEIGHT / 2
+                self.shapes.append(svg.rect(70, y - 3, self.width - 70, 12, WHITE))
+                self.label(self.width / 2, y + 7, "⋮")
+                self.bottom += ROW_HEIGHT
+            for event in filter(self.is_visible, self.events[first : last + 1]):
+                if event["t"] != time:
+                    self.bottom += 0 if time is None else ROW_HEIGHT / 2
+                    time, y = event["t"], self.bottom - 9
+                    self.background.append(svg.line((0, y), (self.width, y), "#e4e4e0"))
+                    self.draw_time(y + 13, f"{time / 1000:.1f}")
+                self.rows[event["i"]] = self.bottom
+                self.bottom += ROW_HEIGHT
+
+    def draw_time(self, y: float, text: str) -> None:
+        self.labels.append(
+            svg.text(44, y, text, "end", font_size=SMALL_FONT, fill=DARK_GREY)
+        )
+
+    def draw_operation(self, invoke: Event) -> None:
+        """Draws a client operation as a bar, if it overlaps the excerpt."""
+        response = next(iter(self.find("return", op=invoke["op"])), None)
+        first, last = self.excerpt.spans[0][0], self.excerpt.spans[-1][1]
+        if invoke["i"] > last or (response and response["i"] < first):
+            return
+        returned = self.row_of("return", op=invoke["op"])
+        top = self.rows.get(invoke["i"], TOP + ROW_HEIGHT)
+        bottom = returned or self.bottom
+        is_put = invoke["do"] == "put"
+        left = BAR_X if is_put else BAR_X + 20
+        right, node = left + BAR_WIDTH, self.x[lifeline(invoke["n"])]
+        remark = self.excerpt.remarks.get(invoke["op"])
+        name = f"put {invoke['value']}" if is_put else "get"
+        result = "no response"
+        self.shapes.append(
+            svg.rect(
+                left,
+                top,
+                BAR_WIDTH,
+                bottom - top,
+                "#dbe7fa" if is_put else "#e2f3e0",
+                rx=3 if is_put else 8,
+                stroke=RED if remark else BORDER,
+                stroke_width=2 if remark else 1,
+            )
+        )
+        if invoke["i"] in self.rows:
+            self.draw_client_arrow(right, node - 4, top + 4)
+        if response and returned:
+            self.draw_client_arrow(node, right + 1, bottom - 4)
+            result = "→ " + ("ok" if is_put else ", ".join(response["values"]))
+        self.shapes.append(svg.text(left + 7, top + 14, name, "start", bold=True))
+        self.shapes.append(svg.text(left + 7, bottom - 5, result, "start"))
+        if remark:
+            self.shapes.append(
+                svg.text(right - 7, bottom - 5, remark, "end", bold=True, fill=RED)
+            )
+
+    def draw_client_arrow(self, start: float, end: float, y: float) -> None:
+        self.shapes.append(
+            svg.arrow((start, y), (end, y), GREY, stroke_dasharray="2 2")
+        )
+
+    def draw_message(self, send: Event) -> None:
+        sender, receiver = lifeline(send["n"]), lifeline(send["to"])
+        x, sent, colour = self.x[sender], self.rows[send["i"]], COLOURS[send["kind"]]
+        rightwards = self.x[receiver] > x
+        offset, anchor = (8, "start") if rightwards else (-8, "end")
+        visible = 0.6
+        if lost := self.row_of("lose", m=send["m"]):
+            # Extend the line so that its visible part ends in the row of the loss.
+            delivery, end = Delivery.LOST, sent + (lost - sent) / visible
+        elif received := self.row_of("recv", m=send["m"]):
+            delivery, end = Delivery.DELIVERED, received
+            self.shapes.append(svg.circle((self.x[receiver], received), 3, BLACK))
+        else:
+            delivery, end = Delivery.IN_FLIGHT, sent + (self.bottom - sent) / visible
+        _, tip = self.message(
+            sender, sent, receiver, end, colour, delivery, visible=visible, gap=4
+        )
+        self.shapes.append(svg.circle((x, sent), 3, WHITE, stroke=colour))
+        if lost:
+            reason = self.find("lose", m=send["m"])[0]["why"]
+            self.label(tip[0] + offset, lost + 4, reason, anchor, colour=RED)
+        if not self.repeats_previous_row(send):
+            y = sent + 4 if sender == receiver else sent - 3
+            self.label(x + offset, y, label_of(send), anchor, colour=colour)
+
+    def repeats_previous_row(self, send: Event) -> bool:
+        """Returns whether the same node sent the same message in the row above."""
+        previous = self.sends.get(send["m"] - 1)
+        return (
+            previous is not None
+            and previous["i"] in self.rows
+            and self.rows[send["i"]] - self.rows[previous["i"]] <= ROW_HEIGHT
+            and (previous["n"], label_of(previous)) == (send["n"], label_of(send))
+        )
+
+    def writes_to_disk(self, receipt: Event) -> bool:
+        """Returns whether the receiver wrote to its store while handling a message."""
+        for event in self.events[receipt["i"] + 1 :]:
+            if event["e"] == "put" and event["n"] == receipt["n"]:
+                return True
+            if event["e"] not in ("put", "sync", "send"):
+                break
         return False
-    is_next = run.rows[message["i"]] - run.rows[earlier["i"]] <= ROW
-    same = earlier["n"] == message["n"] and label_of(earlier) == label_of(message)
-    return is_next and same
+
+    def draw_stored_values(self) -> None:
+        """Draws each node's value at the start of the excerpt and after each change."""
+        badges: dict[tuple[int, float], str] = {}
+        for receipt in self.find("recv"):
+            send = self.sends[receipt["m"]]
+            if send["kind"] == "store" and self.writes_to_disk(receipt):
+                is_earlier = receipt["i"] < self.excerpt.spans[0][0]
+                if row := TOP + 8 if is_earlier else self.rows.get(receipt["i"]):
+                    text = f"holds {send['value']} {send['version']}"
+                    badges[receipt["n"], row] = text
+        for (node, y), text in badges.items():
+            x, width = self.x[lifeline(node)], 6.3 * len(text) + 8
+            self.labels += [
+                svg.rect(x + 9, y - 8, width, 16, "#fff3c4", rx=3, stroke="#c9a400"),
+                svg.text(x + 13, y + 4, text, "start", font_size=SMALL_FONT),
+            ]
 
 
-def message_marks(run: Run, message: Event) -> tuple[list[str], list[str]]:
-    """A message from where it is sent to where it ends, as far as that is shown, and
-    its words, which are drawn above all lines."""
-    start = run.rows.get(message["i"])
-    if start is None:
-        return [], []
-    colour = COLOURS[message["kind"]]
-    x1, x2 = run.x(message["n"]), run.x(message["to"])
-    side = 1 if x2 >= x1 else -1
-    ink = f'fill="{colour}" style="fill:{colour}"'
-    anchor = "start" if side > 0 else "end"
-    text = "" if is_repeated(run, message) else label_of(message)
-    label = words(x1 + 7 * side, start - 3, text, anchor, ink) if text else []
-    dot = f'<circle cx="{x1:g}" cy="{start:g}" r="3" fill="#fff" stroke="{colour}"/>'
-    lost = run.lost.get(message["m"])
-    if lost is not None:
-        y = run.rows[lost["i"]]
-        x = x1 + (x2 - x1) * 0.6
-        cross = (
-            f'<path d="M{x - 4:g},{y - 4:g}l8,8m0,-8l-8,8" stroke="#b00020" '
-            'stroke-width="2"/>'
-        )
-        why = words(x + 8 * side, y + 4, lost["why"], anchor, 'style="fill:#b00020"')
-        return [line(x1, start, x, y, colour), dot, cross], [*label, *why]
-    end = next(
-        (
-            run.rows[e["i"]]
-            for e in run.events
-            if e["e"] == "recv" and e["m"] == message["m"] and e["i"] in run.rows
-        ),
-        None,
-    )
-    if end is None:  # it arrives after what is shown
-        y = run.end
-        x = x1 + (x2 - x1) * 0.5
-        dashes = 'stroke-dasharray="4 3"'
-        return [line(x1, start, x, y, colour, dashes), dot], label
-    received = f'<circle cx="{x2:g}" cy="{end:g}" r="3" fill="#222"/>'
-    if x1 == x2:
-        loop = (
-            f'<path d="M{x1:g},{start:g}C{x1 + 26:g},{start:g} {x1 + 26:g},{end:g} '
-            f'{x1 + 5:g},{end:g}" stroke="{colour}" fill="none"/>'
-        )
-        label = words(x1 - 7, start + 4, text, "end", ink) if text else []
-        return [loop, arrow_head(x1 + 4, end, -1, 0, colour), dot, received], label
-    dx, dy = x2 - x1, end - start
-    shorter = 5 / (dx * dx + dy * dy) ** 0.5
-    tip = x2 - dx * shorter, end - dy * shorter
-    arrow = [line(x1, start, *tip, colour), arrow_head(*tip, dx, dy, colour)]
-    return [*arrow, dot, received], label
-
-
-def holding(run: Run, event: Event) -> str:
-    """What a node holds from a receipt on; nothing if it stores nothing then."""
-    if event["e"] != "recv" or run.sent[event["m"]]["kind"] != "store":
-        return ""
-    message = run.sent[event["m"]]
-    return f"holds {message['value']} {message['version']}" if run.stores(event) else ""
-
-
-def badge(x: float, y: float, text: str) -> list[str]:
-    return [
-        f'<rect x="{x + 9:g}" y="{y - 8:g}" width="{6.3 * len(text) + 8:g}" '
-        'height="16" rx="3" fill="#fff3c4" stroke="#c9a400"/>',
-        f'<text x="{x + 13:g}" y="{y + 4:g}" class="small" '
-        f'style="fill:#222">{text}</text>',
-    ]
-
-
-def holding_marks(run: Run) -> list[str]:
-    """What each node holds before the first shown event, and from then on."""
-    first = run.picture.spans[0][0]
-    before: dict[int, str] = {}
-    marks = []
-    for event in run.events:
-        text = holding(run, event)
-        if text and event["i"] < first:
-            before[event["n"]] = text
-        elif text and event["i"] in run.rows:
-            marks += badge(run.x(event["n"]), run.rows[event["i"]], text)
-    for node, text in before.items():
-        marks += badge(run.x(node), TOP + 8, text)
-    return marks
-
-
-def operation_marks(run: Run, invoke: Event) -> list[str]:
-    """A client's operation: a bar from where it begins to where it ends."""
-    answer = next(
-        (e for e in run.events if e["e"] == "return" and e["op"] == invoke["op"]), None
-    )
-    start = run.rows.get(invoke["i"], TOP + ROW)
-    begins = invoke["i"] in run.rows
-    ends = answer is not None and answer["i"] in run.rows
-    end = run.rows[answer["i"]] if answer and ends else run.end
-    node = run.x(invoke["n"])
-    put = invoke["do"] == "put"
-    fill = "#dbe7fa" if put else "#e2f3e0"
-    remark = run.picture.remarks.get(invoke["op"], "")
-    edge = "#b00020" if remark else "#8a94a3"
-    what = f"put {invoke['value']}" if put else "get"
-    left = 78 if put else 98
-    marks = [
-        f'<rect x="{left}" y="{start:g}" width="{BAR}" height="{end - start:g}" '
-        f'rx="{3 if put else 8}" fill="{fill}" stroke="{edge}" '
-        f'stroke-width="{2 if remark else 1}"/>',
-    ]
-    text = f'x="{left + 7}" class="node"'
-    marks.append(f'<text {text} y="{start + 14:g}">{what}</text>')
-    if begins:
-        marks.append(line(left + BAR, start + 4, node - 5, start + 4, "#888", DOTTED))
-        marks.append(arrow_head(node - 4, start + 4, 1, 0, "#888"))
-    if answer and ends:
-        said = ", ".join(answer["values"]) if not put else "ok"
-        marks.append(
-            f'<text x="{left + 7}" y="{end - 5:g}">→ {escape(said)}'
-            f'<tspan style="fill:#b00020" font-weight="bold"> {remark}</tspan></text>'
-        )
-        marks.append(line(left + BAR + 5, end - 4, node, end - 4, "#888", DOTTED))
-        marks.append(arrow_head(left + BAR + 1, end - 4, -1, 0, "#888"))
-    elif not ends:
-        marks.append(f'<text x="{left + 7}" y="{end - 5:g}">no answer</text>')
-    return marks
-
-
-DOTTED = 'stroke-dasharray="2 2"'
-
-
-def drawn(picture: Picture, lines: Iterable[str]) -> str:
-    run = Run(picture, lines)
-    width = FIRST + APART * (len(run.nodes) - 1) + 110
-    height = run.end + 8
-    marks = ['<text x="44" y="18" class="small" text-anchor="end">ms</text>']
-    marks.append(
-        f'<text x="{78 + BAR / 2:g}" y="18" text-anchor="middle">clients</text>'
-    )
-    for y, event in run.breaks:
-        marks.append(line(0, y - 9, width, y - 9, "#e4e4e0"))
-        marks.append(
-            f'<text x="44" y="{y + 4:g}" class="small" text-anchor="end">'
-            f"{event['t'] / 1000:.1f}</text>"
-        )
-    for node in run.nodes:
-        x = run.x(node)
-        marks.append(line(x, TOP - 8, x, run.end, "#999", 'stroke-width="1.5"'))
-        marks.append(
-            f'<text x="{x:g}" y="18" class="node" text-anchor="middle">'
-            f"node {node}</text>"
-        )
-    for y in run.gaps:
-        marks.append(
-            f'<rect x="70" y="{y - 3:g}" width="{width - 70}" height="12" fill="#fff"/>'
-        )
-        marks += words(width / 2, y + 7, "⋮", "middle")
-    top = [e for e in run.events if e["e"] == "invoke"]
-    low, high = picture.spans[0][0], picture.spans[-1][1]
-    for event in top:
-        over = [
-            e["i"] for e in run.events if e["e"] == "return" and e["op"] == event["op"]
-        ]
-        if event["i"] <= high and (not over or over[0] >= low):
-            marks += operation_marks(run, event)
-    labels = []
-    for message in run.sent.values():
-        lines, label = message_marks(run, message)
-        marks += lines
-        labels += label
-    marks += labels
-    marks += holding_marks(run)
-    return svg(width, height, picture.title, STYLE, marks)
-
-
-def main() -> None:
-    out = Path(sys.argv[1]) if len(sys.argv) > 1 else HERE
-    for picture in PICTURES:
-        trace = (HERE / f"{picture.name}.jsonl").read_text(encoding="utf-8")
-        svg = drawn(picture, trace.splitlines())
-        (out / f"{picture.name}.svg").write_text(svg, encoding="utf-8")
-
-
-if __name__ == "__main__":
-    main()
+def figures() -> dict[str, str]:
+    return {excerpt.name: TraceDiagram(excerpt).draw() for excerpt in EXCERPTS}

@@ -1,30 +1,29 @@
-#!/usr/bin/python3
-"""Draws lab 5's two drawings of requests on a time line: lab5-omission.svg and
-lab5-hedge.svg. Their widths and letters are chosen for a telephone's screen."""
+"""Draws lab 5's timelines: coordinated omission, and a hedged read."""
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Sequence
-from pathlib import Path
 
-WIDTH = 450
-LEFT, RIGHT = 26, 366  # where the time line begins and ends
-ROW = 22
-BLUE, PALE, SILVER, BAND = "#0072b2", "#f0b27a", "#cccccc", "#e6e6e2"
-DARK, GREY = "#222222", "#595959"
-BOLD, MUTED = ' font-weight="bold"', f' fill="{GREY}"'
+from handouts.diagrams import svg
+from handouts.diagrams.svg import DARK_GREY
 
-# When the example's requests are due, sent and answered, in µs (lab5.md, part B).
+WIDTH = 450  # narrow enough to be legible on a phone
+LEFT, RIGHT = 26, 366  # the ends of the time axis
+ROW_HEIGHT = 22
+IN_FLIGHT, WAITING, UNUSED, STALLED = "#0072b2", "#f0b27a", "#cccccc", "#e6e6e2"
+
+# The example in part B of lab5.md. A request is the times at which it is due, sent and
+# answered, in µs.
+Request = tuple[int, int, int]
 STALL = (200, 600)
-CLOSED = (
+CLOSED_LOOP = [
     (0, 0, 10),
     (100, 100, 110),
     (200, 200, 610),
     (610, 610, 620),
     (710, 710, 720),
-)
-OPEN = (
+]
+OPEN_LOOP = [
     (0, 0, 10),
     (100, 100, 110),
     (200, 200, 610),
@@ -33,126 +32,104 @@ OPEN = (
     (500, 630, 640),
     (600, 640, 650),
     (700, 700, 710),
-)
+]
 
 
-class Drawing:
-    """An SVG file, from top to bottom."""
+class Timeline:
+    """Bars on a horizontal time axis, built from top to bottom."""
 
-    def __init__(self, title: str, span_us: int) -> None:
-        self.title = title
+    def __init__(self, span_us: int) -> None:
         self.scale = (RIGHT - LEFT) / span_us
-        self.y = 0.0
-        self.parts: list[str] = []
+        self.y = 0.0  # the top of the next row
+        self.elements: list[str] = []
 
     def x(self, us: float) -> float:
         return LEFT + us * self.scale
 
-    def text(
-        self, x: float, y: float, text: str, anchor: str = "start", style: str = ""
-    ) -> None:
-        self.parts.append(
-            f'<text x="{x:g}" y="{y:g}" text-anchor="{anchor}"{style}>{text}</text>'
-        )
+    def add(self, *elements: str) -> None:
+        self.elements += elements
 
-    def bar(
-        self, begin: float, end: float, colour: str, y: float, height: int = 14
-    ) -> None:
-        self.parts.append(
-            f'<rect x="{self.x(begin):g}" y="{y:g}" height="{height}" '
-            f'width="{(end - begin) * self.scale:g}" fill="{colour}"/>'
-        )
+    def bar(self, start: int, end: int, colour: str, y: float, height: float) -> None:
+        self.add(svg.rect(self.x(start), y, (end - start) * self.scale, height, colour))
 
     def axis(self, ticks: Sequence[int]) -> None:
-        self.parts.append(f'<path d="M{LEFT} {self.y:g} H{RIGHT}" stroke="{GREY}"/>')
+        self.add(svg.line((LEFT, self.y), (RIGHT, self.y), DARK_GREY))
+        y = self.y + 17
         for tick in ticks:
-            self.text(self.x(tick), self.y + 17, str(tick), "middle", MUTED)
-        self.text(self.x(ticks[-1]) + 18, self.y + 17, "µs", style=MUTED)
+            self.add(svg.text(self.x(tick), y, str(tick), fill=DARK_GREY))
+        self.add(svg.text(self.x(ticks[-1]) + 18, y, "µs", "start", fill=DARK_GREY))
         self.y += 26
 
-    def save(self, path: Path) -> None:
-        body = "\n".join("  " + part for part in self.parts)
-        path.write_text(
-            '<svg xmlns="http://www.w3.org/2000/svg" '
-            f'viewBox="0 0 {WIDTH} {self.y:g}"\n'
-            f'     width="{WIDTH}" height="{self.y:g}" font-size="15" fill="{DARK}"\n'
-            '     font-family="DejaVu Sans, Verdana, sans-serif">\n'
-            f"  <title>{self.title}</title>\n{body}\n</svg>\n",
-            encoding="utf-8",
-        )
+    def render(self, title: str) -> str:
+        return svg.document(title, WIDTH, self.y, 15, self.elements)
 
 
-def requests(
-    drawing: Drawing, title: str, rows: Sequence[tuple[int, int, int]], note: str = ""
+def add_panel(
+    timeline: Timeline, title: str, requests: Sequence[Request], note: str = ""
 ) -> None:
-    """One panel: a row for each request, and what the generator records of it."""
-    drawing.text(0, drawing.y + 16, title, style=BOLD)
-    drawing.text(WIDTH, drawing.y + 16, "recorded", "end", MUTED)
-    top = drawing.y + 24
-    bottom = top + ROW * len(rows)
-    begin, end = (drawing.x(us) for us in STALL)
-    drawing.parts.append(
-        f'<rect x="{begin:g}" y="{top:g}" width="{end - begin:g}" '
-        f'height="{bottom - top:g}" fill="{BAND}"/>'
+    """Adds one row per request, with the latency that the generator records for it."""
+    top, height = timeline.y + 24, ROW_HEIGHT * len(requests)
+    middle = timeline.x(sum(STALL) / 2)
+    timeline.bar(*STALL, STALLED, top, height)
+    timeline.add(
+        svg.text(0, top - 8, title, "start", bold=True),
+        svg.text(WIDTH, top - 8, "recorded latency", "end", fill=DARK_GREY),
+        svg.text(middle, top + 16, "the store stalls"),
     )
-    drawing.text((begin + end) / 2, top + 16, "the store stalls", "middle")
-    for number, (due, sent, answered) in enumerate(rows):
-        y = top + ROW * number + 4
-        drawing.text(0, y + 12, str(number), style=MUTED)
-        drawing.bar(due, sent, PALE, y)
-        drawing.bar(sent, answered, BLUE, y)
-        slow = BOLD if answered - due > 10 else ""
-        drawing.text(WIDTH, y + 12, f"{answered - due} µs", "end", slow)
-    if note:
-        drawing.text((begin + end) / 2, bottom - ROW + 4, note, "middle")
-    drawing.y = bottom
-
-
-def omission() -> Drawing:
-    drawing = Drawing("A stall, seen by a closed loop and by an open loop", 800)
-    requests(drawing, "Closed loop", CLOSED, "no request is sent")
-    drawing.axis(range(0, 801, 200))
-    drawing.y += 8
-    requests(drawing, "Open loop", OPEN)
-    drawing.axis(range(0, 801, 200))
-    for colour, what in [(PALE, "due, not sent yet"), (BLUE, "sent, not answered yet")]:
-        x = LEFT if colour == PALE else LEFT + 180
-        drawing.parts.append(
-            f'<rect x="{x}" y="{drawing.y + 6:g}" width="14" height="14" '
-            f'fill="{colour}"/>'
+    for number, (due, sent, answered) in enumerate(requests):
+        y, latency = top + ROW_HEIGHT * number + 4, answered - due
+        timeline.bar(due, sent, WAITING, y, 14)
+        timeline.bar(sent, answered, IN_FLIGHT, y, 14)
+        timeline.add(
+            svg.text(0, y + 12, str(number), "start", fill=DARK_GREY),
+            svg.text(WIDTH, y + 12, f"{latency} µs", "end", bold=latency > 10),
         )
-        drawing.text(x + 20, drawing.y + 18, what)
-    drawing.y += 28
-    return drawing
+    timeline.y = top + height
+    if note:
+        timeline.add(svg.text(middle, timeline.y - ROW_HEIGHT + 4, note))
+    timeline.axis(range(0, 801, 200))
 
 
-def hedge() -> Drawing:
-    """Replica 1 takes 200 µs. Replica 2 is asked 50 µs later, and takes 20."""
-    drawing = Drawing("A read that asks a second replica after a delay", 220)
-    rows = [
-        ("Replica 1 is slow", [(0, 200, SILVER)], "its answer comes too late"),
-        ("Replica 2 is asked after the delay", [(0, 50, PALE), (50, 70, BLUE)], ""),
-        ("The read takes the first answer", [(0, 70, BLUE)], ""),
-    ]
-    for title, bars, note in rows:
-        drawing.text(LEFT, drawing.y + 16, title)
-        for begin, end, colour in bars:
-            drawing.bar(begin, end, colour, drawing.y + 23, 20)
-        drawing.text(drawing.x(100), drawing.y + 38, note, "middle")
-        drawing.y += 52
-    delay, read = drawing.y - 66, drawing.y - 14
-    drawing.text(drawing.x(25), delay, "delay", "middle")
-    drawing.text(drawing.x(70) + 8, delay, "answers after 20 µs")
-    drawing.text(drawing.x(70) + 8, read, "70 µs in all", style=BOLD)
-    drawing.axis(range(0, 201, 50))
-    return drawing
+def coordinated_omission() -> str:
+    timeline = Timeline(800)
+    add_panel(timeline, "Closed loop", CLOSED_LOOP, "no request is sent")
+    timeline.y += 8
+    add_panel(timeline, "Open loop", OPEN_LOOP)
+    for x, colour, text in [
+        (LEFT, WAITING, "waiting to be sent"),
+        (LEFT + 180, IN_FLIGHT, "waiting for the reply"),
+    ]:
+        timeline.add(
+            svg.rect(x, timeline.y + 6, 14, 14, colour),
+            svg.text(x + 20, timeline.y + 18, text, "start"),
+        )
+    timeline.y += 28
+    return timeline.render("A stall, as measured by a closed loop and by an open loop")
 
 
-def main() -> None:
-    out = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(__file__).parent
-    omission().save(out / "lab5-omission.svg")
-    hedge().save(out / "lab5-hedge.svg")
+def hedged_read() -> str:
+    timeline = Timeline(220)
+
+    def add_row(title: str, *bars: tuple[int, int, str]) -> float:
+        """Adds a row, and returns the baseline for text on its bars."""
+        timeline.add(svg.text(LEFT, timeline.y + 16, title, "start"))
+        for start, end, colour in bars:
+            timeline.bar(start, end, colour, timeline.y + 23, 20)
+        timeline.y += 52
+        return timeline.y - 14
+
+    y = add_row("Replica 1 is slow", (0, 200, UNUSED))
+    timeline.add(svg.text(timeline.x(100), y, "its reply arrives too late"))
+    y = add_row(
+        "A hedged request goes to replica 2", (0, 50, WAITING), (50, 70, IN_FLIGHT)
+    )
+    timeline.add(svg.text(timeline.x(25), y, "delay"))
+    timeline.add(svg.text(timeline.x(70) + 8, y, "replies in 20 µs", "start"))
+    y = add_row("The read uses the first reply", (0, 70, IN_FLIGHT))
+    timeline.add(svg.text(timeline.x(70) + 8, y, "70 µs in total", "start", bold=True))
+    timeline.axis(range(0, 201, 50))
+    return timeline.render("A read that is sent to a second replica after a delay")
 
 
-if __name__ == "__main__":
-    main()
+def figures() -> dict[str, str]:
+    return {"lab5-omission": coordinated_omission(), "lab5-hedge": hedged_read()}

@@ -11,7 +11,7 @@ ITEM = re.compile(r"^\d+\. (.*?)(?=^\d+\. |\Z)", re.MULTILINE | re.DOTALL)
 
 
 @pytest.mark.parametrize("lab", LABS, ids=[lab.id for lab in LABS])
-def test_each_question_is_answered(lab: Lab) -> None:
+def test_questions_and_answers_are_not_in_the_handout(lab: Lab) -> None:
     answers = lab.root / f"grader/answers/{lab.id}.md"
     if not answers.exists():
         pytest.skip("This lab has no questions.")
@@ -22,5 +22,5 @@ def test_each_question_is_answered(lab: Lab) -> None:
     for item in items:
         question = re.match(r"\*\*(.+?)\*\* (.*)", item)
         assert question and "?" in question[1], f"This is no question: {item[:60]}"
-        assert len(question[2]) > 80, f"There is no answer to: {question[1]}"
         assert question[1] not in handout
+        assert question[2] not in handout

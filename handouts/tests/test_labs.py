@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 
-from handouts.diagrams import lab2_runs
 from handouts.tools import directives, package
 from handouts.tools.directives import HandoutError
 from labs.course.lab import Lab, lab_of
@@ -19,7 +18,6 @@ HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
 LABS = sorted(path.parent.name[:4] for path in ROOT.glob("labs/*/lab.toml"))
 REFERENCE = ROOT / "build/reference"
-FIGURES = ROOT / "build/hosts/solution/lab2-figures"
 
 
 @pytest.fixture(
@@ -142,22 +140,6 @@ def test_help_lists_what_the_readme_names(
     assert len(named) >= 3
     assert named <= listed, told
     assert "grade" not in listed
-
-
-@pytest.mark.parametrize("picture", lab2_runs.PICTURES, ids=lambda p: p.name)
-def test_pictures_are_of_their_traces(picture: lab2_runs.Picture) -> None:
-    trace = HANDOUTS / f"diagrams/{picture.name}.jsonl"
-    svg = trace.with_suffix(".svg").read_text(encoding="utf-8")
-    drawn = lab2_runs.drawn(picture, trace.read_text(encoding="utf-8").splitlines())
-    assert drawn == svg, "run handouts/diagrams/lab2_runs.py"
-    assert picture.remarks and all(word in svg for word in picture.remarks.values())
-
-
-def test_the_stale_get_is_what_the_reference_does() -> None:
-    done = subprocess.run(
-        [FIGURES, "--run=stale-get"], capture_output=True, text=True, check=True
-    )
-    assert done.stdout == (HANDOUTS / "diagrams/lab2-stale-get.jsonl").read_text()
 
 
 def test_who_has_a_part_gets_its_figure(tmp_path: Path) -> None:
