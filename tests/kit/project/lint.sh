@@ -1,5 +1,5 @@
 #!/bin/sh
-# lint.sh: format and style of everything. `check` reports, `format` corrects the format.
+# lint.sh: `check` reports formatting, style and type problems; `format` fixes the formatting.
 set -u
 mode=${1:-check}
 c_files=$(git ls-files -co --exclude-standard '*.c' '*.h' '*.cc' | grep -v '^tests/solutions/attacks/')
@@ -39,8 +39,8 @@ mypy || status=1
 for file in $(git ls-files -co --exclude-standard '*.sh' .ci/run); do
     sh -n "$file" || status=1
 done
-# The C of students' side, by clang's analyzer and checks. The analyzer gets 10,000 steps
-# for each function, which reach 94 % of all blocks. `make test-more` gives it 225,000.
+# Run clang-tidy on the C code. The static analyzer is limited to 10,000 steps per function, which
+# covers 94 % of all basic blocks. `make test-more` uses the default of 225,000.
 shallow='-Xclang -analyzer-config -Xclang mode=shallow,max-inlinable-size=100,max-nodes=10000'
 [ "${THOROUGH:-}" = 1 ] && shallow=
 git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/sandbox/confine/*.c' |
@@ -48,9 +48,9 @@ git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/sandbox/co
         -Ilabs/include -Ilabs/host -Ilabs '"$shallow"' 2>/dev/null' tidy || status=1
 for file in solution/*.c; do
     name=$(basename "$file")
-    case $name in *_*) continue ;; esac # a part of another
+    case $name in *_*) continue ;; esac # split from another file
     /usr/bin/python3 -m labs.course.starter "$file" | cmp -s - "starter/$name" || {
-        echo "starter/$name is not what solution/$name makes; run: make starter" >&2
+        echo "starter/$name is out of date with solution/$name; run: make starter" >&2
         status=1
     }
 done
