@@ -1,4 +1,5 @@
-# For editors and hosted workspaces. PCs and Arm machines each build it for their own kind.
+# Development container for editors and hosted workspaces. It builds natively on x86-64
+# and Arm.
 FROM debian:12
 COPY labs/packages.txt labs/scripts/install-packages.sh /opt/labs/
 RUN apt-get update -qq \

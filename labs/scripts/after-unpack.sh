@@ -1,10 +1,12 @@
 #!/bin/sh
-# after-unpack.sh: readies a package that was just unpacked, perhaps over an older one.
+# after-unpack.sh: sets up a newly unpacked package, which may have overwritten an older
+# version.
 #
-#     sh labs/scripts/after-unpack.sh BUILD
+#       sh labs/scripts/after-unpack.sh BUILD
 #
-# The package has the starter's files in labs/starter, since starter/ is the student's:
-# only files that are missing there are copied. In the project there is nothing to do.
+# A package ships its starter files in labs/starter so that unpacking never overwrites
+# the student's work in starter/. This script copies only the files that starter/ lacks.
+# It does nothing in the full repository.
 set -u
 build=$1
 [ -f labs/packed ] || exit 0
@@ -17,13 +19,16 @@ for file in labs/starter/*; do
 done
 cmp -s labs/packed "$build/packed" && exit
 
-# Every file of a package has the same date, so make would not build anything again.
+# All files in a package have the same fixed timestamp, so make cannot detect changes.
+# Delete the build outputs to force a rebuild.
 [ ! -d "$build" ] || find "$build" -mindepth 1 -maxdepth 1 ! -name grades -exec rm -rf {} +
-# Sources that only the older package had would be compiled too.
+# Move sources left over from the older package out of the way, or make would compile
+# them.
 find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf labs/packed |
     while IFS= read -r file; do
         [ -d older-package ] || echo 'Files that only the older package had are in older-package/ now.'
         mkdir -p "older-package/${file%/*}" && mv "$file" "older-package/$file"
     done
-# Git ignores this folder, and a student's own .gitignore is not overwritten.
+# Put a .gitignore inside the build directory, which avoids overwriting the student's
+# own .gitignore.
 mkdir -p "$build" && echo '*' >"$build/.gitignore" && cp labs/packed "$build/packed"

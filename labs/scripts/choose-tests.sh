@@ -1,9 +1,10 @@
 #!/bin/sh
-# choose-tests.sh: which tests PART= and T= mean, as a filter for the judges.
+# choose-tests.sh: converts PART= or T= into a GoogleTest filter for the judges.
 #
-#     sh choose-tests.sh PART TESTS LAB_TOML...
+#       sh choose-tests.sh PART TESTS LAB_TOML...
 #
-# Prints "there FILTER", or a sentence if there is no such part or test.
+# Prints "there FILTER" on success, or an error message if the part or test does not
+# exist.
 set -u
 part=$1 tests=$2
 shift 2
@@ -18,7 +19,8 @@ if [ -n "$part" ]; then
     case $found in There*) echo "$found" ;; *) echo "there $found" ;; esac
     exit
 fi
-# A filter with a minus leaves tests out: the judges say what is wrong with it.
+# A filter that contains a minus sign excludes tests. The judges validate such filters
+# themselves.
 pattern=$(printf '%s' "$tests" | sed 's/[.]/[.]/g; s/[*]/.*/g; s/?/./g; s/:/|/g')
 case $tests in *-*) found=yes ;; *)
     found=$(awk -F'"' -v names="^($pattern)\$" '/^name/ && $2 ~ names { print "yes"; exit }' "$@")

@@ -1,10 +1,11 @@
 #!/bin/sh
-# Compiles C files without sanitizers, and prints the names of the objects.
+# Compiles C files without sanitizers and prints the paths of the object files.
 #
-#     sh labs/scripts/compile-unsanitized.sh FOLDER FLAG... -- FILE.c...
+#       sh labs/scripts/compile-unsanitized.sh FOLDER FLAG... -- FILE.c...
 #
-# An object in the folder serves as long as its source and all headers are what they were.
-# So several programs of one store, built at the same time, compile its files once.
+# An object file in FOLDER is reused if the flags, its source and the headers are
+# unchanged. Programs that share source files therefore compile them only once, even
+# when they are built in parallel.
 
 folder=$1
 shift
@@ -24,12 +25,12 @@ object() { # of a source, without .o
 compile() { # SOURCE OBJECT
     now=$flags$headers$(cat "$1" "${1%/*}"/*.h 2>/dev/null | cksum)
     if [ ! -e "$2.o" ] || [ "$now" != "$(cat "$2.from" 2>/dev/null)" ]; then
-        # shellcheck disable=SC2086 # flags are words
+        # shellcheck disable=SC2086 # $flags must be split into words
         gcc $flags -c -o "$2.o" "$1" && printf '%s\n' "$now" >"$2.from"
     fi
 }
 
-# Files that another program's build compiles at this moment are waited for at the end.
+# Skip files that another build is currently compiling, and wait for them at the end.
 busy=
 for source; do
     name=$(object "$source")

@@ -1,9 +1,9 @@
 #!/bin/sh
-# debug.sh: replays the saved calls of a failed test in the host, under gdb.
+# debug.sh: replays the recorded calls of a failed test in a host process under gdb.
 #
-#     sh debug.sh LAB TEST SRC SEED CASE HOSTS
+#       sh debug.sh LAB TEST SRC SEED CASE HOSTS
 #
-# Stops in the student's function at the call that went wrong.
+# gdb stops in the student's function at the failing call.
 set -u
 lab=$1 test=$2 src=$3 seed=$4 case=$5 hosts=$6
 script=$hosts/failures/$test
@@ -18,7 +18,7 @@ command -v gdb >/dev/null || {
     echo "gdb is missing: apt-get install gdb" >&2
     exit 1
 }
-# Run the test again where its failure is not on file, or a case is named.
+# Rerun the test if there is no recorded failure, or if a seed or case was specified.
 if [ -n "$seed$case" ] || [ ! -f "$script.gdb" ]; then
     rm -f "$script.gdb" "$script.html"
     MAKEFLAGS= make --no-print-directory "test-$lab" SRC="$src" T="$test" SEED="$seed" CASE="$case" ||

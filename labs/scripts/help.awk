@@ -1,10 +1,13 @@
-# help.awk: what `make help` lists: of each makefile the lines `target: ... ## text`.
+# help.awk: implements `make help` by listing the makefile lines of the form `target:
+# ... ## text`.
 #
-#     awk -v labs='lab1 lab2' -v nodes=lab2 -v hunts= -v drawn=lab1 -f labs/scripts/help.awk Makefile
+#       awk -v labs='lab1 lab2' -v nodes=lab2 -v hunts= -v drawn=lab1 \
+#           -f labs/scripts/help.awk Makefile
 #
-# A text may begin with its group in brackets: [course] [store] [check] [change] [measure].
-# The others are commands for labs, which students have too. The last three groups are listed
-# with -v all=1. Targets of several labs, $(nodes:%=trace-%), are listed as that of the first.
+# A description may start with a group name in brackets: [course], [store], [check],
+# [change] or [measure]. Targets without a group are the lab commands, which students
+# also have. The last three groups are listed only with -v all=1. A per-lab target such
+# as $(nodes:%=trace-%) is listed once, under the name of the first lab.
 BEGIN {
     list["labs"] = labs
     list["nodes"] = nodes
@@ -22,7 +25,8 @@ BEGIN {
         groups = 3
 }
 !/^[$a-z][^=]*:.*## / && !/^\$\([a-z]*:%=[a-z]*-%\):.*## / { next }
-# A package's own target, which the project has too.
+# Skip the student package's `test` target in the full repository, which defines its
+# own.
 project && FILENAME == "Makefile" && /^test:/ { next }
 {
     target = $0
@@ -69,7 +73,8 @@ END {
     if (project && !all)
         print "\nmake help ALL=1 lists also the commands that check, change and measure the kit."
 }
-# A line of up to 100 characters, and what is left in the lines below it.
+# Appends `text` to `line`, wrapping at 100 columns and indenting the continuation
+# lines.
 function wrapped(line, text,    count, word, i, made) {
     count = split(text, word, " ")
     line = line word[1]

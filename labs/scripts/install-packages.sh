@@ -1,12 +1,16 @@
 #!/bin/sh
-# install-packages.sh: installs the Debian packages of some sections of
-# packages.txt that are missing.
+# install-packages.sh: installs any missing Debian packages from the given sections of
+# packages.txt.
 #
-#     sh labs/scripts/install-packages.sh [--check|--list] student|debug|figures|judges|instructor|maintainer|routing|fresh ...
+#       sh labs/scripts/install-packages.sh [--check|--list] SECTION...
 #
-# Does nothing when all are there. Where it cannot install (not Debian, neither
-# root nor sudo), it names what is missing and ends with status 1. --check never
-# installs, and --list prints what the sections have.
+# The sections are student, debug, figures, judges, instructor, maintainer, routing and
+# fresh.
+#
+# Does nothing if all packages are installed. If it cannot install them (the system is
+# not Debian, or the user has neither root nor sudo), it lists the missing packages and
+# exits with status 1. --check reports missing packages without installing them. --list
+# prints the packages in the sections.
 set -u
 mode=install
 case ${1:-} in --*)
@@ -44,8 +48,8 @@ if ! command -v dpkg-query >/dev/null; then
     exit 1
 fi
 
-# make -j may ask for two groups at once; they take turns. Another program that
-# holds apt's lock is waited for, five minutes.
+# make -j may run this script twice in parallel, so serialize the runs with a lock. If
+# another program holds apt's lock, apt-get waits for up to five minutes.
 exec 9<"$list"
 [ "$mode" = install ] && command -v flock >/dev/null && flock 9
 there=$(dpkg-query -W -f '${Package}=${db:Status-Status} ' $wanted 2>/dev/null)
@@ -68,7 +72,8 @@ if ! (may_install) >/dev/null 2>&1; then
 fi
 echo "Installing:$missing"
 export DEBIAN_FRONTEND=noninteractive
-# The lists may never have been fetched, or be too old: then fetch and retry.
+# The package lists may be missing or stale. If the installation fails, update them and
+# retry.
 install() {
     $sudo env DEBIAN_FRONTEND=noninteractive \
         apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends $missing >"$log" 2>&1

@@ -1,8 +1,8 @@
-# lab-variables.awk: writes for make what the labs' lab.toml files say, see the Makefile.
+# lab-variables.awk: generates the Makefile's per-lab variables from the lab.toml files.
 #
-#     awk -f labs/scripts/lab-variables.awk labs/lab1-ring/lab.toml ...
+#       awk -f labs/scripts/lab-variables.awk labs/lab1-ring/lab.toml ...
 #
-# The lists `files`, `needs` and `store_files` may take several lines.
+# The lists `files`, `needs` and `store_files` may span multiple lines.
 FNR == 1 {
     split(FILENAME, path, "/")
     lab = path[2]

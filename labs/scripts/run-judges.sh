@@ -1,10 +1,10 @@
 #!/bin/sh
-# run-judges.sh: runs one judge after another and adds up how they end.
+# run-judges.sh: runs several judges in sequence and combines their exit statuses.
 #
-#     sh run-judges.sh TEST JUDGE... -- FLAG...
+#       sh run-judges.sh TEST JUDGE... -- FLAG...
 #
-# With a TEST only the judges that have it are run. Exit status: the worst of
-# the judges'.
+# If TEST is not empty, only the judges that contain a matching test are run. Exits with
+# the highest exit status of any judge.
 set -u
 test=$1
 shift

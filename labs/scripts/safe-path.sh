@@ -1,10 +1,11 @@
 #!/bin/sh
-# safe-path.sh: a name of a folder that make's rules can have.
+# safe-path.sh: prints a path to FOLDER that is safe to use in make rules.
 #
-#     sh safe-path.sh LINKS FOLDER
+#       sh safe-path.sh LINKS FOLDER
 #
-# Blanks, and what means something to make or the shell, would take a rule apart. A folder
-# with such a name gets a link in LINKS, and the link's name is printed.
+# White space and make or shell metacharacters in a path would break a rule. If FOLDER
+# contains any, the script creates a symbolic link to it in LINKS and prints the path of
+# the link.
 set -u
 folder=${2%/}
 folder=${folder#./}

@@ -1,17 +1,19 @@
 #!/bin/sh
-# watch.sh: tests a lab again whenever a file of its sources is saved.
+# watch.sh: reruns a lab's tests whenever one of its source files is saved.
 #
-#     sh watch.sh MAKE LAB FOLDER
+#       sh watch.sh MAKE LAB FOLDER
 #
-# The first run shows all tests, each later one what has changed. It looks at the files
-# instead of waiting for events, which shared folders and containers do not have.
+# The first run shows all results, and later runs show only the results that changed.
+# The script polls the files because change notifications are unreliable in shared
+# folders and containers.
 set -u
 make=$1 lab=$2 folder=$3
 state() {
     find -L "$folder" -maxdepth 1 -name '*.[ch]' -printf '%p %s %T@\n' | sort
 }
 trap 'echo; exit 0' INT TERM
-# What was typed goes on to each run, but not the jobs of the make that called.
+# Pass the user's options on to each run, but drop the parent make's -j and jobserver
+# flags.
 MAKEFLAGS=$(printf %s "$MAKEFLAGS" | sed 's/ -j[0-9]*//; s/ --jobserver-[a-z]*=[^ ]*//g')
 changes=no
 while :; do

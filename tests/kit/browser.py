@@ -1,4 +1,4 @@
-"""Chromium without a window, for tests that look at pages."""
+"""Headless Chromium for tests that inspect HTML pages."""
 
 from __future__ import annotations
 
@@ -13,13 +13,14 @@ from selenium.webdriver.chrome.options import Options
 from selenium.webdriver.chrome.service import Service
 
 DRIVER = Path("/usr/bin/chromedriver")
-# Not the script in /usr/bin: the driver would end only that, not the browser.
+# Use the binary rather than the wrapper script in /usr/bin. The driver would kill only
+# the script and leave the browser running.
 BROWSER = Path("/usr/lib/chromium/chromium-headless-shell")
 
 
 @contextmanager
 def headless_chromium() -> Iterator[webdriver.Chrome]:
-    """Starts a browser that keeps its console's messages, and ends it."""
+    """Yields a browser that records its console messages, and quits it on exit."""
     if not (DRIVER.exists() and BROWSER.exists()):
         pytest.fail("apt-get install chromium-headless-shell chromium-driver")
     options = Options()
@@ -28,7 +29,7 @@ def headless_chromium() -> Iterator[webdriver.Chrome]:
     options.add_argument("--disable-gpu")
     options.add_argument("--disable-dev-shm-usage")
     if os.geteuid() == 0:
-        options.add_argument("--no-sandbox")  # Chromium has no sandbox for root
+        options.add_argument("--no-sandbox")  # Chromium cannot sandbox as root
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     with webdriver.Chrome(service=Service(str(DRIVER)), options=options) as browser:
         browser.set_script_timeout(300)

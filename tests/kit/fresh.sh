@@ -1,21 +1,27 @@
 #!/bin/sh
-# fresh.sh: proves that a fresh minimal Debian needs only git and make.
+# fresh.sh: checks that the kit works on a minimal Debian system with only git and make
+# installed.
 #
-#     sh tests/kit/fresh.sh [FOLDER]      (as root; about 3 GB; build/fresh otherwise)
+#       sh tests/kit/fresh.sh [FOLDER]      (as root; needs about 3 GB; default: build/fresh)
 #
-# Makes a minimal Debian by debootstrap with git and make added, clones this
-# repository into it, and runs `make grade` and `make test-all` there: as root, then
-# in another clone as a user with sudo. The target `installs` is installs.sh beside
-# this file, for root only. `pivot` in MODES enters the folder with a root of its own
-# (so that namespaces work, as on a real machine), `chroot` by chroot (where they do
-# not: the sandbox's reduced level). Neither mode mounts a cgroup file system.
+# Creates a minimal Debian system with debootstrap, adds git and make, clones this
+# repository into it, and runs `make grade` and `make test-all`: first as root, then in a
+# second clone as a user with sudo. The `installs` target runs tests/kit/installs.sh, as
+# root only.
 #
-# Without MODES, everything runs in pivot mode. Then root repeats the make targets in a
-# chroot, with the clone in a /root of mode 700, as a newcomer in a container would.
+# MODES selects how the system is entered. `pivot` uses pivot_root, so namespaces work
+# as they do on a real machine. `chroot` uses chroot, where namespaces are unavailable
+# and the sandbox falls back to its reduced level. Neither mode mounts a cgroup file
+# system.
 #
-# SUITE=bullseye or trixie takes another Debian. There the first target is packages.sh
-# beside this file: it tests the students' packages that `make handout` made. Only trixie
-# has the other targets too, since the whole kit needs Debian 12 or 13.
+# If MODES is unset, everything runs in pivot mode. Root then repeats the make targets
+# in a chroot, with the clone under a /root of mode 700, which mimics a new user working
+# in a container.
+#
+# SUITE=bullseye or SUITE=trixie selects another Debian release. The first target is
+# then tests/kit/packages.sh, which tests the student packages built by `make handout`.
+# Only trixie also runs the other targets, because the full kit requires Debian 12 or
+# 13.
 set -eu
 suite=${SUITE:-bookworm}
 folder=build/fresh-$suite
@@ -41,7 +47,7 @@ if [ ! -f "$folder/ready" ]; then
         /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | head -1)
     debootstrap --variant=minbase --include=git,make,ca-certificates,sudo \
         "$suite" "$folder" "${mirror:-http://deb.debian.org/debian}"
-    # The machine's own way to its packages.
+    # Reuse this machine's apt configuration.
     [ "$suite" != bookworm ] || cp -a /etc/apt/sources.list* "$folder/etc/apt/" 2>/dev/null || true
     cp -a /etc/apt/apt.conf.d /etc/apt/trusted.gpg.d "$folder/etc/apt/" 2>/dev/null || true
     mkdir -p "$folder/usr/local/share/ca-certificates" "$folder/etc/ssl/certs"
@@ -53,7 +59,8 @@ fi
 cp /etc/resolv.conf /etc/hosts "$folder/etc/"
 chmod 700 "$folder/root"
 
-# Runs a command in the folder. PATH, HOME and nothing else of ours.
+# Runs a command inside the new system with a clean environment (only PATH, HOME and
+# LANG).
 enter() {
     mode=$1
     shift
@@ -73,7 +80,7 @@ enter() {
             pivot_root . .old
             cd /
             umount -l /.old
-            # The first process reaps what others leave, as a real init does.
+            # Keep a shell as PID 1 to reap orphaned processes, as init would.
             exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 \
                 sh -c "\"\$@\" & wait \$!" sh "$@"
         fi

@@ -1,10 +1,10 @@
 #!/bin/sh
-# installs.sh: proves that the command dynamo-labs works however it is installed.
+# installs.sh: checks that the dynamo-labs command works with each installation method.
 #
-#     sh tests/kit/installs.sh USER      (as root; fresh.sh runs it in a Debian of its own)
+#       sh tests/kit/installs.sh USER      (as root; fresh.sh runs it in a disposable Debian system)
 #
-# USER then grades with it. What the kit needs is removed first, since the Debian package
-# must bring it.
+# After each installation, USER grades a submission. The kit's dependencies are
+# uninstalled first, to verify that the Debian package pulls them in.
 set -eu
 user=$1
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 TIMEOUT_S = 120.0  # far more than a slow machine needs
-LISTENING = "0A"  # the state in /proc/net/tcp
+LISTENING = "0A"  # TCP_LISTEN in /proc/net/tcp
 
 
 def wait_for(what: str, holds: Callable[[], object]) -> None:
@@ -23,10 +23,10 @@ def wait_for(what: str, holds: Callable[[], object]) -> None:
 
 
 def processes_with(tmpdir: Path) -> dict[int, bytes]:
-    """The command lines of the live processes that inherited this TMPDIR, by PID."""
+    """Maps the PID of each live process that has this TMPDIR to its command line."""
     found = {}
     for entry in Path("/proc").iterdir():
-        with suppress(OSError, ValueError):  # not a process, gone, or not ours
+        with suppress(OSError, ValueError):  # not a PID, exited, or another user's
             if f"TMPDIR={tmpdir}".encode() in (entry / "environ").read_bytes().split(
                 b"\0"
             ):
@@ -41,13 +41,13 @@ def nodes_with(tmpdir: Path) -> list[int]:
 
 
 def listening() -> set[str]:
-    """The inodes of all listening sockets on this machine."""
+    """Returns the inodes of all listening TCP sockets on this machine."""
     lines = Path("/proc/net/tcp").read_text(encoding="ascii").splitlines()[1:]
     return {fields[9] for fields in map(str.split, lines) if fields[3] == LISTENING}
 
 
 def sockets_of(tmpdir: Path) -> set[str]:
-    """The inodes of the listening sockets of those processes."""
+    """Returns the inodes of the listening sockets of the processes with this TMPDIR."""
     held = set()
     for pid in processes_with(tmpdir):
         with suppress(OSError):
@@ -56,7 +56,7 @@ def sockets_of(tmpdir: Path) -> set[str]:
 
 
 def peak_children(process: subprocess.Popen[bytes]) -> int:
-    """Waits for the process. Returns the most children that it had at one time."""
+    """Waits for the process to exit and returns its peak number of children."""
     children = Path(f"/proc/{process.pid}/task/{process.pid}/children")
     if not children.exists():
         process.kill()

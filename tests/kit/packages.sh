@@ -1,10 +1,11 @@
 #!/bin/sh
-# packages.sh: proves that students' packages work on this system.
+# packages.sh: checks that the student packages work on this system.
 #
-#     sh tests/kit/packages.sh      (after make handout; fresh.sh runs it in other Debians)
+#       sh tests/kit/packages.sh      (after make handout; fresh.sh runs it on other Debian releases)
 #
-# With the starter, tests say what is not written yet. With the reference's files all pass,
-# and the prompt of `make cluster` prints what the handout shows.
+# With the starter files, the tests must report unimplemented functions. With the
+# reference solution, all tests must pass, and the `make cluster` prompt must print the
+# output shown in the handout.
 set -eu
 cd "$(dirname "$0")/../.."
 solution=$PWD/solution
@@ -31,7 +32,7 @@ for package in build/handout/dynamo-*.tar.gz; do
         echo "$name: starter $(grep ' passed, ' starter.log); reference $(grep ' passed, ' reference.log)"
     ) || { echo "$name: FAILED" && status=1; }
 done
-# Python is installed only now, since the tests above must work without it.
+# Install Python only at this point, because the tests above must work without it.
 command -v python3 >/dev/null || sh labs/scripts/install-packages.sh figures
 for folder in "$work"/dynamo-*; do
     python3 -B handouts/tests/sessions.py "$folder" || { echo "${folder##*/}: FAILED" && status=1; }

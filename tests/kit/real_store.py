@@ -1,4 +1,4 @@
-"""A real store for tests and measurements: `make cluster`, at ports that are free."""
+"""Starts a real cluster on free ports for tests and benchmarks, like `make cluster`."""
 
 from __future__ import annotations
 
@@ -18,12 +18,15 @@ PATIENCE_S = 120.0
 
 
 class Trouble(Exception):
-    """One sentence, for whoever has typed the command."""
+    """An error with a one-sentence message for the user who ran the command."""
 
 
 def free_ports(count: int) -> int:
-    """The first of so many in a row, as far as can be known. None is one that
-    the system gives to who connects, nor one that another worker tries."""
+    """Returns the first of `count` consecutive ports that are currently free.
+
+    The search stays below the ephemeral port range. Its starting point depends on the
+    PID, so parallel workers are unlikely to collide.
+    """
     for first in range(10000 + os.getpid() * 7 % 20000, 32000, count):
         try:
             for port in range(first, first + count):
@@ -35,7 +38,7 @@ def free_ports(count: int) -> int:
 
 
 class Store:
-    """It begins nodes again that have ended. What it keeps is in `folder`."""
+    """A cluster that restarts nodes when they exit. Data and log are in `folder`."""
 
     def __init__(
         self, folder: Path, *flags: str, nodes: int = 5, wrapper: tuple[str, ...] = ()
@@ -63,7 +66,8 @@ class Store:
             time.sleep(0.02)
 
     def kill(self, node: int) -> None:
-        """One that is up. It is up again when this was said once more."""
+        """Kills a running node. Wait for the log to report its restart before killing
+        the same node again."""
         found = re.findall(rf"node {node} .*process (\d+)", self.said())
         os.kill(int(found[-1]), signal.SIGKILL)
 
@@ -73,4 +77,4 @@ class Store:
         try:
             self.process.wait(PATIENCE_S)
         finally:
-            self.process.kill()  # and its nodes with it
+            self.process.kill()  # this also kills the nodes

@@ -1,9 +1,12 @@
-"""Measures what the kit promises: from save to verdict, from save to the first
-failure, how soon exploring finds a mistake, the time that a submission takes.
+"""Measures the latency of the edit-test cycle and of grading.
 
-    python3 -m tests.measure.bench [--lab lab1] [--runs 11] [--submissions 50]
+Reports the time from saving a file to the test results, the time from saving a bug to
+the first failure report, the time that the explorer needs to find that bug, and the
+time to grade a submission.
 
-What is edited, and the mistake that is to be found, stand in the lab's [proof].
+      python3 -m tests.measure.bench [--lab lab1] [--runs 11] [--submissions 50]
+
+The [proof] table of the lab's lab.toml specifies the file to edit and the bug.
 """
 
 from __future__ import annotations
@@ -36,7 +39,7 @@ def spread(times: list[float]) -> str:
 
 
 def source_of(lab: str, name: str, edits: dict[str, str]) -> Path:
-    """A folder with the reference's files of a lab, and these instead of some."""
+    """Creates a directory with a lab's reference files, overridden by `edits`."""
     source = WORK / name
     source.mkdir(parents=True, exist_ok=True)
     for file in lab_of(lab).sources:
@@ -46,21 +49,22 @@ def source_of(lab: str, name: str, edits: dict[str, str]) -> Path:
 
 
 def made(lab: str, source: Path) -> list[str]:
-    """The command that builds a source's host and runs the public suite on it."""
+    """Returns the command that builds `source` and runs the public suite on it."""
     return ["make", "-s", f"test-{lab}", f"SRC={source.relative_to(ROOT)}"] + [
         "suites=public"
     ]
 
 
 def saved(lab: str, source: Path, run: int) -> None:
-    """Saves the file that a student edits, with something new in it."""
+    """Simulates a student's edit by changing a comment at the end of the file."""
     path = source / lab_of(lab).proof.file
     text = path.read_text().partition("\n/* saved ")[0]
     path.write_text(f"{text}\n/* saved {run} */\n")
 
 
 def save_to_verdict(lab: str, runs: int) -> list[float]:
-    """Seconds from saving a file to the end of the public suite."""
+    """Returns, for each run, the seconds from saving a file to the end of the public
+    suite."""
     source = source_of(lab, f"{lab}-save", {})
     times = []
     for run in range(runs + 1):
@@ -70,15 +74,16 @@ def save_to_verdict(lab: str, runs: int) -> list[float]:
             made(lab, source), cwd=ROOT, capture_output=True, text=True, check=False
         )
         times.append(time.monotonic() - began)
-        if done.returncode != 0:  # the reference passes: whoever looks wants to know
+        if done.returncode != 0:  # unexpected, so show the output
             sys.exit(
                 f"{done.stdout[-4000:]}{done.stderr[-4000:]}{lab}: run {run} failed"
             )
-    return times[1:]  # the first one may have built a judge
+    return times[1:]  # the first run may include building a judge
 
 
 def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
-    """Seconds from saving a mistake to the end of the first failure's report."""
+    """Returns, for each run, the seconds from saving a buggy file to the end of the
+    first failure report."""
     times = []
     for run in range(runs + 1):
         saved(lab, source, run)
@@ -87,7 +92,7 @@ def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
             made(lab, source),
             cwd=ROOT,
             stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,  # make says that it was ended
+            stderr=subprocess.DEVNULL,  # hides make's message about being killed
             text=True,
             start_new_session=True,
         ) as judge:
@@ -96,13 +101,14 @@ def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
                 if line.startswith("  Again"):
                     times.append(time.monotonic() - began)
                     break
-            # All of them: what went on would slow the next run down.
+            # Kill the whole process group. Survivors would slow down the next run.
             os.killpg(judge.pid, signal.SIGKILL)
     return times[1:]
 
 
 def exploring(lab: str, source: Path, test: str, runs: int) -> list[float]:
-    """Seconds until the explorer has found the mistake, from seeds of its own."""
+    """Returns, for each run, the seconds that the explorer takes to find the bug from a
+    random seed."""
     program = ROOT / "build/hosts" / str(source.relative_to(ROOT)).replace("/", "_")
     command = [f"{program}/{lab}-direct", "--explore", f"--gtest_filter={test}"]
     command += [f"--lab={lab_of(lab).path}", "--host=none", "--cases=4000"]
@@ -124,7 +130,8 @@ def exploring(lab: str, source: Path, test: str, runs: int) -> list[float]:
 
 
 def grade(lab: str, count: int, jobs: int) -> tuple[float, list[float]]:
-    """Grades copies of the reference; all in all, and each student's."""
+    """Grades copies of the reference solution. Returns the total time and the time for
+    each submission, in seconds."""
     folder = WORK / "submissions"
     out = WORK / "grades"
     for old in (folder, out):
@@ -156,7 +163,6 @@ def grade(lab: str, count: int, jobs: int) -> tuple[float, list[float]]:
 
 
 def main() -> int:
-    """Prints the measures."""
     parser = argparse.ArgumentParser(description="Measure the kit.")
     parser.add_argument("--lab", choices=[lab.id for lab in all_labs()], default="lab1")
     parser.add_argument("--runs", type=int, default=11)

@@ -1,19 +1,21 @@
-"""make bench-peers: our store beside redis-server, in one run on this machine.
+"""make bench-peers: compares the store with redis-server on the same machine.
 
-Plain redis-server, one process without persistence, is the yardstick; beside it three
-nodes of the store (N=3, R=W=2), in memory and on LMDB. Each is loaded by dynamo-load
-in a closed loop, with values of 100 bytes and as many gets as puts, one after the other
-and all of it REPEATS times, so that a machine that becomes slower does so for all.
-What is told are medians, and how much of redis-server's throughput that is, and how
-many times its 99.9th percentile; and where the time goes: what a request takes of the
-processors, how long servers that could go on wait for one, and how long for a disk.
+The baseline is a single redis-server process without persistence. It is compared with
+three-node clusters (N=3, R=W=2) that keep their data in memory and in LMDB. dynamo-load
+drives each one in a closed loop, with 100-byte values and equal numbers of gets and
+puts. The runs are interleaved and repeated REPEATS times, so that a change in machine
+speed affects all stores equally.
 
-A machine that stands still for a moment delays as many requests as there are
-connections, and of fewer requests a second these are a greater share. So redis-server
-is loaded once more, only as often as the nodes in memory have answered: how much of
-their 99.9th percentile is this machine's, whatever the store.
+The report shows the median throughput and 99.9th percentile latency, both absolute and
+relative to redis-server. It also shows CPU time and run queue wait per request, and the
+time spent waiting for the disk.
 
-    python3 -m tests.measure.bench_peers --repeats 5 --seconds 3
+A brief stall of the machine delays one request per connection, which is a larger
+fraction of the requests when throughput is lower. To show how much of the in-memory
+cluster's tail latency is due to the machine, redis-server is measured once more with
+its request rate limited to that cluster's throughput.
+
+      python3 -m tests.measure.bench_peers --repeats 5 --seconds 3
 """
 
 from __future__ import annotations
@@ -41,28 +43,27 @@ LOAD = ROOT / "build/dynamo-load"
 SAID = re.compile(r"node \d+ peer (\d+) client (\d+)\n")
 STARTS_WITHIN_S = 20.0
 NODES = 3
-# Of each number of connections: how much of redis-server's throughput is to be
-# reached, and how many times its 99.9th percentile may be taken.
+# Maps the number of connections to the minimum throughput and the maximum 99.9th
+# percentile latency, both relative to redis-server.
 GOALS = {50: (0.5, 2.0), 8: (0.25, 6.0)}
-ALLOCATOR = "libjemalloc.so.2"  # Debian's redis-server needs it, so it is there
-LMDB_GOAL = 0.7  # of the throughput in memory
+ALLOCATOR = "libjemalloc.so.2"  # installed as a dependency of redis-server
+LMDB_GOAL = 0.7  # minimum throughput relative to the in-memory cluster
 REDIS, MEMORY, LMDB = "redis-server", "3 nodes, memory", "3 nodes, LMDB"
-PACED = "redis, as often"  # as the nodes in memory answer
+PACED = "redis, as often"  # limited to the in-memory cluster's throughput
 
 
 @dataclass(frozen=True)
 class Measure:
-    """What one load met."""
+    """The results of one load run."""
 
     ops_s: float
     mean_us: float
     p999_us: float
     errors: int
-    # Of a node, on the average: how often it waited for its disk, and which share of
-    # the time.
+    # Disk syncs per second and fraction of time spent in them, averaged over the nodes.
     syncs_s: float
     waiting: float
-    # Of all servers together, a request.
+    # Time per request, summed over all server processes.
     busy_us: float
     kernel_us: float
     queued_us: float
@@ -70,7 +71,7 @@ class Measure:
 
 @dataclass(frozen=True)
 class Servers:
-    """Processes that are one store, and where clients reach them."""
+    """The client ports and process IDs of one store."""
 
     ports: list[int]
     pids: list[int]
@@ -85,7 +86,7 @@ def ended(process: subprocess.Popen[str]) -> None:
 
 
 def wait_for(name: str, process: subprocess.Popen[str], port: int) -> None:
-    """Until it takes connections there."""
+    """Waits until the process accepts connections on `port`."""
     until = time.monotonic() + STARTS_WITHIN_S
     while True:
         try:
@@ -99,7 +100,7 @@ def wait_for(name: str, process: subprocess.Popen[str], port: int) -> None:
 
 @contextmanager
 def redis_server() -> Iterator[Servers]:
-    """On a port of its own, keeping nothing."""
+    """Runs redis-server on a free port, without persistence."""
     if shutil.which("redis-server") is None:
         raise Trouble("redis-server is missing: make ready installs it")
     port = free_ports(1)
@@ -117,7 +118,7 @@ def redis_server() -> Iterator[Servers]:
 
 
 def reported(process: subprocess.Popen[str]) -> tuple[int, int]:
-    """The ports of a node that begins."""
+    """Returns the peer port and client port that a node prints at startup."""
     assert process.stdout is not None
     ready, _, _ = select.select([process.stdout], [], [], STARTS_WITHIN_S)
     said = SAID.fullmatch(process.stdout.readline() if ready else "")
@@ -128,8 +129,11 @@ def reported(process: subprocess.Popen[str]) -> tuple[int, int]:
 
 @contextmanager
 def nodes(store: Path | None, program: str, preload: str = "") -> Iterator[Servers]:
-    """Three that know each other; `store`: where LMDB puts its files; `preload`: a
-    library, as LD_PRELOAD of ld.so(8)."""
+    """Runs a cluster of three nodes.
+
+    `store` is the directory for the LMDB files, or None to keep the data in memory.
+    `preload` is the value of LD_PRELOAD for the nodes.
+    """
     with ExitStack() as stack:
         started = []
         members = ",".join(str(number + 1) for number in range(NODES))
@@ -162,7 +166,7 @@ def nodes(store: Path | None, program: str, preload: str = "") -> Iterator[Serve
 
 
 def waited(ports: list[int]) -> tuple[int, int]:
-    """How often these nodes have waited for their disks, and for how many us."""
+    """Returns the nodes' total number of disk syncs and their total duration in us."""
     found = {"syncs": 0, "sync_us": 0}
     for port in ports:
         with socket.create_connection(("127.0.0.1", port), 5) as connection:
@@ -170,14 +174,15 @@ def waited(ports: list[int]) -> tuple[int, int]:
             text = connection.makefile("rb").read().decode()
         for name in found:
             said = re.search(rf"^{name}:(\d+)", text, re.M)
-            found[name] += int(said[1]) if said else 0  # redis-server says neither
+            found[name] += int(said[1]) if said else 0  # not reported by redis-server
     return found["syncs"], found["sync_us"]
 
 
 def scheduled(pids: list[int]) -> tuple[float, float, float]:
-    """For how many us these processes had a processor, were in the kernel, and could
-    have gone on but waited for a processor: see proc(5), `stat`, and the kernel's
-    Documentation/scheduler/sched-stats.rst."""
+    """Returns the processes' total CPU time, kernel time and run queue wait, in us.
+
+    See `stat` in proc(5) and Documentation/scheduler/sched-stats.rst in the kernel.
+    """
     busy = kernel = queued = 0.0
     for pid in pids:
         for thread in Path(f"/proc/{pid}/task").iterdir():
@@ -192,8 +197,10 @@ def scheduled(pids: list[int]) -> tuple[float, float, float]:
 def load(
     servers: Servers, connections: int, options: argparse.Namespace, rate: float = 0
 ) -> Measure:
-    """One load: `rate` requests a second, or as many as are answered. Errors are
-    counted: a get of a key with siblings is one."""
+    """Runs dynamo-load at `rate` requests per second, or in a closed loop if it is 0.
+
+    Error replies are counted. A get of a key that has siblings counts as an error.
+    """
     ports, pids = servers.ports, servers.pids
     before, began, spent = waited(ports), time.monotonic(), scheduled(pids)
     targets = ",".join(f"127.0.0.1:{port}" for port in ports)
@@ -214,7 +221,8 @@ def load(
                 f"{done.stderr.strip()}"
             )
         told = json.loads(Path(result.name).read_text("utf-8"))
-    # From when a request was sent: at a rate as in the closed loops.
+    # Service time is measured from when a request is sent, so paced and closed-loop
+    # runs are comparable.
     latency = told["service_us"]["all"]
     took_s = time.monotonic() - began
     node_s, requests = took_s * len(ports), took_s * told["throughput"]
@@ -234,7 +242,7 @@ def load(
 
 
 def measured(options: argparse.Namespace) -> dict[tuple[str, int], list[Measure]]:
-    """All stores are there all the time; one of them is loaded."""
+    """Starts all stores and keeps them running, but applies load to one at a time."""
     found: dict[tuple[str, int], list[Measure]] = {}
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
@@ -261,7 +269,7 @@ def median(measures: list[Measure], of: str) -> float:
 
 
 def tell(found: dict[tuple[str, int], list[Measure]], repeats: int) -> bool:
-    """The table; whether all goals are reached."""
+    """Prints the results and returns whether all goals were met."""
     reached = True
     print(f"Medians of {repeats}; half gets, values of 100 bytes, N=3, R=W=2.")
     print("The nodes allocate with jemalloc, as redis-server does.")
@@ -317,7 +325,7 @@ def tell(found: dict[tuple[str, int], list[Measure]], repeats: int) -> bool:
 
 
 def main() -> int:
-    """Measures and tells. 0, whatever was measured; 1: it could not be."""
+    """Returns 0 if the benchmark ran, even if it missed its goals, and 1 otherwise."""
     parser = argparse.ArgumentParser(description="Our store beside redis-server.")
     parser.add_argument("--repeats", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=3.0, help="of each load")

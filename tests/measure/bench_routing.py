@@ -1,12 +1,14 @@
-"""make bench-routing: the same requests to a real store, on two ways, as in Table 2.
+"""make bench-routing: compares server-driven and client-driven coordination on a real
+cluster, as in Table 2 of the paper.
 
-Three nodes on this machine (N=3, R=W=2). In half of the runs a load balancer, haproxy,
-has each user's requests coordinated by one of the nodes; in the others lab 5's client.c
-coordinates gets itself and chooses who coordinates puts. They take turns, so that a
-machine that becomes slower does so for both. As in real stores, nodes pause: one after
-the other stands still for 30 ms, one of them each two seconds.
+Three nodes run on this machine (N=3, R=W=2). In server-driven runs, a load balancer
+(haproxy) assigns each user's connection to a node, which coordinates the requests. In
+client-driven runs, lab 5's client.c coordinates gets itself and chooses the coordinator
+for puts. The two kinds of run alternate, so that a change in machine speed affects both
+equally. To mimic the stalls of production systems, one node is paused for 30 ms every
+two seconds, in round-robin order.
 
-    python3 -m tests.measure.bench_routing --repeats 5 --seconds 8 --rate 2000
+      python3 -m tests.measure.bench_routing --repeats 5 --seconds 8 --rate 2000
 """
 
 from __future__ import annotations
@@ -30,7 +32,7 @@ from tests.measure.bench_peers import ended, nodes, wait_for
 
 PROGRAM = ROOT / "build/routing"
 SERVER, CLIENT = "server", "client"
-# Table 2, in ms: by servers and by clients. The mean, and the 99.9th percentile.
+# Latencies from Table 2 of the paper in ms, as (server-driven, client-driven).
 PAPER = {
     "get": {"mean": (3.9, 1.55), "p99.9": (68.9, 30.4)},
     "put": {"mean": (4.02, 1.9), "p99.9": (68.5, 30.4)},
@@ -52,7 +54,7 @@ listen store
 
 @contextmanager
 def pauses(pids: list[int]) -> Iterator[None]:
-    """Of these processes, until the end."""
+    """Pauses the processes one at a time in the background until the context exits."""
     over = threading.Event()
 
     def pause() -> None:
@@ -74,14 +76,14 @@ def pauses(pids: list[int]) -> Iterator[None]:
 
 @contextmanager
 def balancer(ports: list[int]) -> Iterator[int]:
-    """Its port: each connection to that is one to the next of the nodes."""
+    """Runs haproxy, which distributes connections round-robin, and yields its port."""
     port = free_ports(1)
     text = BALANCER.format(port=port)
     text += "".join(f"    server node-{to} 127.0.0.1:{to}\n" for to in ports)
     with tempfile.NamedTemporaryFile("w", suffix=".cfg") as settings:
         settings.write(text)
         settings.flush()
-        # Debian has it where only root looks for programs.
+        # /usr/sbin is not on the PATH of ordinary users on Debian.
         command = ["/usr/sbin/haproxy", "-q", "-db", "-f", settings.name]
         process = subprocess.Popen(command, text=True)
         try:

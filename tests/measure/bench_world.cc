@@ -1,12 +1,15 @@
-// bench_world.cc: how many events a second a simulated world runs.
+// bench_world.cc: measures the simulator's throughput in events per second.
 //
-//     bench_world --lab=labs/lab2-quorum/lab.toml --host=HOST [--seed=N]
+//       bench_world --lab=labs/lab2-quorum/lab.toml --host=HOST [--seed=N]
 //
-// The load: the register on 5 nodes, N 3, R 2, W 2; 4 clients that put and get
-// 8 keys through random nodes, half of each; a network that loses, copies and
-// delays a few messages. An event is one run of a handler, or of open. Linked
-// with isolated nodes it measures lockstep over pipes, with direct ones
-// the simulator and the student's code in one process.
+// The workload runs the register on 5 nodes (N=3, R=W=2). Four clients send
+// equal numbers of puts and gets for 8 keys to random nodes, over a network
+// that drops, duplicates and delays a few messages. An event is one call to a
+// handler or to open.
+//
+// When linked with isolated nodes, the benchmark includes the cost of the pipes
+// to the host processes. When linked with direct nodes, the simulator and the
+// student's code run in one process.
 #include "harness/api/graded_test.h"
 #include "harness/base/options.h"
 #include "harness/host/host_pool.h"
@@ -24,10 +27,10 @@ namespace
 
 using namespace judge;
 
-constexpr double kSeconds = 2; // of each measure
+constexpr double kSeconds = 2; // duration of each measurement
 constexpr int kMeasures = 5;
 
-// One run, on a trial of its own.
+// Runs the workload once.
 void RunWorld(Trial &t)
 {
     Setup setup;
@@ -75,7 +78,7 @@ double CpuSeconds()
            of(children.ru_stime);
 }
 
-// The kinds of events of one run, as its trace tells them.
+// Returns the percentage of each kind of event in the trace of one run.
 std::string Mix(uint64_t seed)
 {
     static const std::map<std::string, const char *> kinds = {

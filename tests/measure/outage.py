@@ -1,14 +1,15 @@
-"""What clients meet while a node of a real store is killed and comes back.
+"""Measures client latency and errors while a real node is killed and restarted.
 
-Five nodes on LMDB, with sloppy quorums, hinted handoff and anti-entropy. dynamo-load
-asks them at a steady rate, whatever they answer. Meanwhile another client writes keys
-of its own, each once. A third of the way through, one node is killed; some seconds
-later it begins again, and the others bring it what it has missed. In the end every
-write that was acknowledged must be there, at every node.
+Five nodes run on LMDB with sloppy quorums, hinted handoff and anti-entropy. dynamo-load
+sends open-loop requests at a fixed average rate, while a second client writes a
+separate set of keys, each exactly once. One node is killed a third of the way through
+the run. It restarts after --down seconds and receives the writes that it missed from
+the other nodes. At the end, every acknowledged write must be readable through every
+node.
 
-Writes sla.svg, second by second, and load.json beside it.
+Writes a per-second plot to sla.svg and the raw results to load.json.
 
-    python3 -m tests.measure.outage --seconds 60 --rate 1000 --out build/figures/sla
+      python3 -m tests.measure.outage --seconds 60 --rate 1000 --out build/figures/sla
 """
 
 from __future__ import annotations
@@ -29,15 +30,15 @@ import redis
 from tests.kit.real_store import ROOT, Store, Trouble
 
 LOAD = ROOT / "build/dynamo-load"
-PROMISE_MS = 300  # to 99.9 % of requests: section 2.2 of the paper
+PROMISE_MS = 300  # for 99.9% of requests; see section 2.2 of the paper
 NODES, VICTIM = 5, 3
 WARMUP_S = 3
-PAUSE_S = 0.005  # between two writes of the second client
+PAUSE_S = 0.005  # delay between the second client's writes
 
 
 @dataclass
 class Writer:
-    """Writes keys one after another, and notes which were acknowledged."""
+    """Writes keys sequentially and records which writes were acknowledged."""
 
     ports: list[int]
     acknowledged: list[str] = field(default_factory=list)
@@ -55,7 +56,7 @@ class Writer:
                 nodes[turn % len(nodes)].set(key, f"value of {key}")
                 self.acknowledged.append(key)
             except redis.RedisError:
-                # Nobody knows what became of this one.
+                # The write may or may not have taken effect.
                 self.refused += 1
                 turn += 1
             time.sleep(PAUSE_S)
@@ -69,14 +70,14 @@ def is_there(node: redis.Redis, key: str) -> bool:
 
 
 def missing(port: int, keys: list[str]) -> list[str]:
-    """Those that a node does not find, or finds to be something else."""
+    """Returns the keys that are missing or wrong when read through the given node."""
     node = redis.Redis(port=port)
     return [key for key in keys if not is_there(node, key)]
 
 
 @dataclass(frozen=True)
 class Found:
-    rows: list[dict[str, int]]  # a second each
+    rows: list[dict[str, int]]  # one row per second
     killed_s: float
     back_s: float
     acknowledged: int
@@ -188,7 +189,7 @@ def draw(found: Found, out: Path) -> None:
 
 
 def share(row: dict[str, int]) -> float:
-    """Of a second's requests, those that ended in an error."""
+    """Returns the fraction of requests that failed during one second."""
     return row["errors"] / max(1, row["ops"] + row["errors"])
 
 
@@ -204,7 +205,7 @@ def tell(found: Found, out: Path) -> None:
         worst = max(row["p99.9"] for row in rows) / 1000
         kept = sum(
             row["ops"] > 0
-            and share(row) <= 0.001  # an error is no answer in time
+            and share(row) <= 0.001  # errors count against the SLA
             and row["p99.9"] <= 1000 * PROMISE_MS
             for row in rows
         )

@@ -1,12 +1,12 @@
-"""Repeats a lab's suites on the reference, several at once on every core.
+"""Looks for flaky tests by repeatedly running a lab's suites on the reference solution.
 
-A test that fails once in a thousand runs is broken. A round runs every suite once,
-with a seed of its own; of a lab with nodes, real clusters are suites too. A failure
-prints its seed and its whole text. An interrupted run says how far it came, and --start
-continues from there.
+A test that fails once in a thousand runs is broken. Each round runs every suite once
+with a new seed, and several suites run concurrently on each core. For labs with nodes,
+the tests of real clusters are included. Each failure is printed with its seed and full
+output. An interrupted run prints the --start value at which to resume.
 
-    python3 -m tests.measure.repeat [--lab lab1] [--repeats 1000] [--start 0]
-                                    [--suites public,hidden]
+      python3 -m tests.measure.repeat [--lab lab1] [--repeats 1000] [--start 0]
+                                      [--suites public,hidden]
 """
 
 from __future__ import annotations
@@ -29,25 +29,25 @@ ROUNDS_A_LINE = 5
 
 @dataclass(frozen=True)
 class Suite:
-    """A program of tests, as it is run with a seed."""
+    """A test program. `command` returns its command line for a given seed."""
 
     name: str
     command: Callable[[int], list[str]]
 
 
 def judged(lab: Lab, suite: str, source: str) -> Suite:
-    """A suite of the judge's."""
+    """Returns one of the lab's graded suites."""
     command = [f"build/judge/{lab.id}-{suite}", f"--lab={lab.path}"]
     command += [f"--host=build/hosts/{source}/{lab.id}/host", "--steps=build/repeat"]
     return Suite(suite, lambda seed: command + [f"--seed={seed:#x}"])
 
 
-# Tests with processes of dynamo-node; GoogleTest shows failures alone.
+# Flags for tests that start dynamo-node processes. Only failures are printed.
 NODE = ["--node=build/dynamo-node", "--gtest_brief=1"]
 
 
 def conformance(lab: Lab, source: str) -> Suite:
-    """The scripts of a lab's programs in every world."""
+    """Returns the suite that runs a lab's conformance scripts on each cluster type."""
     hosts = f"build/hosts/{source}"
     command = ["build/judge/conformance-test", f"--gtest_filter={lab.id}/*"] + NODE
     command += [f"--direct={hosts}/{lab.id}-conformance"]
@@ -56,7 +56,7 @@ def conformance(lab: Lab, source: str) -> Suite:
 
 
 def suites(lab: Lab, source: str) -> list[Suite]:
-    """What is repeated: simulated worlds and, of nodes, real ones."""
+    """Returns the graded suites, plus the real-cluster suites if the lab has nodes."""
     chosen = [judged(lab, suite, source) for suite in SUITES]
     if lab.has_nodes:
         runtime = ["build/judge/runtime-test"] + NODE
@@ -69,7 +69,7 @@ def suites(lab: Lab, source: str) -> list[Suite]:
 
 
 def run_suite(suite: Suite, seed: int) -> str:
-    """Runs one suite once; returns its output when anything failed."""
+    """Runs a suite once. Returns its output if it failed, or an empty string."""
     done = subprocess.run(
         suite.command(seed), cwd=ROOT, capture_output=True, check=False
     )
@@ -81,7 +81,10 @@ def run_suite(suite: Suite, seed: int) -> str:
 
 
 def repeat(chosen: list[Suite], start: int, total: int, at_once: int) -> int:
-    """Runs all rounds from `start` on, so many suites at once; 0 if nothing failed."""
+    """Runs the rounds from `start` to `total`, with `at_once` suites in parallel.
+
+    Returns the exit status, which is 0 if every suite passed.
+    """
     began = time.monotonic()
     passed = failed = 0
     done = start
@@ -115,7 +118,6 @@ def repeat(chosen: list[Suite], start: int, total: int, at_once: int) -> int:
 
 
 def main() -> int:
-    """Repeats, and counts the failures."""
     parser = argparse.ArgumentParser(description="Look for tests that flake.")
     parser.add_argument("--lab", choices=[lab.id for lab in all_labs()])
     parser.add_argument("--repeats", type=int, help="rounds; default: the lab.toml's")
@@ -146,7 +148,8 @@ def main() -> int:
     ]
     if missing:
         parser.error(f"{', '.join(missing)} is missing; make repeat-{lab.id}")
-    # What shares a core is load for each other. Real processes mostly wait.
+    # Oversubscribe the cores so that the suites run under load. Real nodes are mostly
+    # idle, so it takes more of them to produce load.
     waits = any(suite.name in ("runtime", "conformance") for suite in chosen)
     at_once = (6 if waits else 2) * (os.cpu_count() or 1)
     total = options.repeats or lab.proof.repeats

@@ -1,4 +1,4 @@
-"""`make format` with other versions of the formatters leaves unchanged files alone."""
+"""Tests that `make format` skips unchanged files if the formatter versions differ."""
 
 import os
 import shutil

@@ -1,5 +1,4 @@
-"""What make says of itself. `make help` begins with what most people need, and has the
-rest with ALL=1."""
+"""Tests `make help`, which lists the common targets by default and all with ALL=1."""
 
 import os
 import re
@@ -10,7 +9,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 
 def help_of(*options: str) -> dict[str, list[str]]:
-    """The targets under each heading."""
+    """Runs `make help` and returns the targets listed under each heading."""
     command = ["make", "-s", "help", *options]
     said = subprocess.run(
         command, cwd=ROOT, capture_output=True, text=True, check=True

@@ -1,4 +1,4 @@
-"""The command dynamo-labs, whose installed files nobody may write to."""
+"""Tests the dynamo-labs command in a read-only installation."""
 
 from __future__ import annotations
 
@@ -43,14 +43,14 @@ def prefix(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 def lend(copy: Path) -> None:
-    """Gives a user's copy what is built here, so that the test does not wait for it."""
+    """Copies this checkout's build outputs to a user's cache to avoid a rebuild."""
     build = ROOT / "build"
     judges = [build / "judge/lab1-public", build / "judge/lab1-hidden"]
     for path in [build / "kit", build / "confine", *judges, *build.glob("deps-*")]:
         target = copy / path.relative_to(ROOT)
         target.parent.mkdir(parents=True, exist_ok=True)
         (shutil.copytree if path.is_dir() else shutil.copy)(path, target)
-    now = (copy.stat().st_mtime + 1,) * 2  # later than all sources
+    now = (copy.stat().st_mtime + 1,) * 2  # newer than every source file
     for path in (copy / "build").rglob("*"):
         os.utime(path, now)
 

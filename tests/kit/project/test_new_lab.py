@@ -1,5 +1,7 @@
-"""A sixth lab consists of files of its own: it is added to a copy of the project, and
-there it builds, tests, grades, packs, and catches its wrong solutions.
+"""Tests that a new lab can be added without changing any existing file.
+
+The tests add a sixth lab to a copy of the project, and check that it can be built,
+tested, graded and packaged, and that its mutants are caught.
 """
 
 from __future__ import annotations
@@ -13,13 +15,13 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-# What is built of the project, and not of a lab.
+# Build outputs that are shared by all labs.
 BUILT = ["kit", "confine", "judge/harness", "judge/check", "judge/c"]
 PYTHON = ["/usr/bin/python3", "-m"]
 
 
 def files_of(project: Path) -> dict[str, str]:
-    """The digest of each file that is not built."""
+    """Returns the MD5 digest of every file outside build/."""
     return {
         path.relative_to(project).as_posix(): hashlib.md5(path.read_bytes()).hexdigest()
         for path in project.rglob("*")
@@ -29,7 +31,7 @@ def files_of(project: Path) -> dict[str, str]:
 
 @pytest.fixture(scope="module")
 def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A copy of the project, as it is built, with a sixth lab."""
+    """Returns a copy of the project and its build outputs, with a sixth lab added."""
     copy = tmp_path_factory.mktemp("sixth") / "project"
     listed = ["git", "ls-files", "-co", "--exclude-standard", "-z"]
     names = subprocess.run(listed, cwd=ROOT, capture_output=True, text=True, check=True)

@@ -1,4 +1,4 @@
-"""What the pages show is true: commands exist and take these options, and examples are
+"""Checks that the documented commands and options exist and that the examples match
 real output."""
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ SOURCES = {"load": "labs/load/*.[ch]", "node": "labs/runtime/*.[ch]"}
 
 
 def commands(page: Path) -> Iterator[str]:
-    """All that a page has as code: in lines, and in blocks for the shell."""
+    """Yields a page's inline code spans and the lines of its shell code blocks."""
     text = page.read_text("utf-8")
     for block in re.findall(r"^```sh\n(.*?)^```$", text, re.M | re.S):
         yield from (line.partition(" #")[0] for line in block.splitlines())
@@ -47,7 +47,7 @@ def test_make_takes_the_variables() -> None:
     known = set(
         re.findall(r"\$\((\w+)\)", "".join(f.read_text("utf-8") for f in files))
     )
-    # These are for programs that make starts.
+    # These variables are read by scripts that make runs, not by the makefiles.
     known |= {"MODES", "TARGETS", "SUITE", "USERS"}
     unknown = {
         f"{page.relative_to(ROOT)}: {name}="
@@ -87,7 +87,8 @@ def test_programs_take_the_options() -> None:
 
 
 def test_the_readme_shows_a_real_failure() -> None:
-    """The one of lab 1's handout, with ... for what is left out."""
+    """The README excerpts the failure report from lab 1's handout, with ... marking
+    omissions."""
     readme = (ROOT / "README.md").read_text("utf-8")
     blocks = re.findall(r"^```text\n(.*?)^```$", readme, re.M | re.S)
     # handouts/tests/test_sessions.py replays the session at the prompt.

@@ -1,4 +1,4 @@
-"""Names that were released, and are called something else now, still do their work."""
+"""Checks that released targets, variables and options still work, even if renamed."""
 
 import re
 import subprocess
@@ -17,7 +17,7 @@ lint format swarm-lab3 swarm-lab4 fuzz fuzzers fresh kit judges reference find-l
 trace-lab2 trace-lab3 trace-lab4 build/dynamo-load""".split()
 OF_ALL_LABS = ("test", "debug", "figures", "flakes", "bench")
 
-# What is typed, and what must be in the commands that it runs.
+# Maps make arguments to strings that must appear in the commands that make runs.
 TYPED = {
     "chaos CYCLES=3 NODES=5 SEED=7 PROGRAM=failure": "failure cycles=3 nodes=5 seed=7",
     "soak MINUTES=2 SEED=3": "minutes=2 seed=3",

@@ -1,4 +1,4 @@
-"""tidy.py finds what it is for, in a project of its own."""
+"""Checks that tidy.py reports each kind of problem in a small sample project."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed after `make` reaches the programs unchanged."""
+"""Checks that the values of make variables reach the programs unchanged."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-# All that means something to make, to the shell, or where a program reads its options.
+# Contains the characters that are special to make, the shell or an option parser.
 ODD = """-O'Neil's "1 2" $a$(b)${c} `d` #e %f *?[g]~ \\h; i & j | <k> \\"""
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
 
@@ -53,7 +53,8 @@ def test_a_variable(target: str, name: str, option: str, by: str) -> None:
 
 
 def test_the_program_is_told_the_same(tmp_path: Path) -> None:
-    """make starts simple commands without a shell."""
+    """Checks the arguments that a program actually receives, because make runs simple
+    commands without a shell."""
     program = tmp_path / "program"
     program.write_text(
         "#!/usr/bin/python3\nimport json, sys\nprint(json.dumps(sys.argv[1:]))\n"
@@ -82,6 +83,6 @@ def test_the_folder_of_the_tested_files(tmp_path: Path) -> None:
             link.unlink()
             shutil.rmtree(ROOT / f"build/hosts/build_linked_{link.name}")
     assert "0 passed, 1 failed" in done.stdout, done.stdout + done.stderr
-    # The command that it prints tests the same files.
+    # The printed command for rerunning the test must use the same source directory.
     again = re.search(r"Again +(make .*)", done.stdout)
     assert again and f"SRC={folder}" in shlex.split(again[1])

@@ -1,11 +1,11 @@
-"""Reports sentences that most readers have to read twice, with a better word.
+"""Flags hard-to-read wording in the documentation and suggests alternatives.
 
     tests/kit/project/wording.py                     check, as `make lint` does
-    tests/kit/project/wording.py --report [FILE...]  show also the files of LATER
+    tests/kit/project/wording.py --report [FILE...]  also print a count per file
 
-It reads the pages (*.md), the comments in labs/include/dynamo/*.h and the hints in
-labs/*/lab.toml. To add a habit, add a row to RULES. Code is never reported, nor are
-words in double quotes, such as the title of a paper.
+Checks the Markdown files, the comments in labs/include/dynamo/*.h and the hints in
+labs/*/lab.toml. To flag another pattern, add an entry to RULES. Code and text in double
+quotes, such as the title of a paper, are ignored.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 
-MOST_WORDS = 40  # of one sentence
-SAME_WORDS = 12  # from so many on, a sentence may be on one page only
+MOST_WORDS = 40  # per sentence
+SAME_WORDS = 12  # a sentence this long may appear on only one page
 
-# A pattern, and a better word. Patterns with ^ look at the beginning of all sentences
-# that are no questions.
+# Maps each pattern to a suggested replacement. Patterns that start with ^ are matched
+# against the start of every complete sentence that is not a question.
 RULES = {
     r"^Who\b": "a noun: 'A student who ...', 'A node that ...'",
     r"^What\b|^That which\b": "a noun: 'The value that ...', 'The tests that ...'",
@@ -47,17 +47,17 @@ LATER: tuple[str, ...] = ()
 
 @dataclass(frozen=True)
 class Sentence:
-    """A sentence, or a part of one in a heading or a table."""
+    """A sentence, or a fragment such as a heading or a table cell."""
 
     file: str
     line: int
     text: str
-    prose: str  # the same without code and quotations
-    quoted: bool = False  # in a block of Markdown that begins with >
+    prose: str  # `text` with code and quotations masked
+    quoted: bool = False  # inside a Markdown block quote
 
     @property
     def ends(self) -> bool:
-        """It is a whole sentence, and no question."""
+        """Whether this is a complete sentence and not a question."""
         return self.prose.rstrip("\"')*_] ").endswith((".", ":", "!"))
 
 
@@ -72,19 +72,19 @@ class Complaint:
         return f"{self.file}:{self.line}: {self.text}"
 
 
-# ---- What is prose ----
+# ---- Extracting prose ----
 
 
 def blank(pattern: str, text: str, by: str = " ") -> str:
-    """Replaces each character of what matches, so that all lines keep their numbers."""
+    """Masks every match of `pattern`, preserving newlines and thus line numbers."""
     return re.sub(
         pattern, lambda found: re.sub(r"[^\n]", by, found[0]), text, flags=re.M | re.S
     )
 
 
 def blocks(text: str) -> Iterator[tuple[int, str]]:
-    """The paragraphs, items, headings and cells of a Markdown text, without code, each
-    with the number of its first line."""
+    """Yields (first line number, text) for each paragraph, list item, heading and table
+    cell of a Markdown document. Code blocks are skipped."""
     text = blank(r"\A---\n.*?^---$", text)
     text = blank(r"^ *```.*?^ *```", text)
     text = blank(r"<!--.*?-->", text)
@@ -105,31 +105,32 @@ def blocks(text: str) -> Iterator[tuple[int, str]]:
 
 
 def comments(text: str) -> Iterator[tuple[int, str]]:
-    """The same of a C header's comments."""
+    """Like blocks(), but for the comments of a C header."""
     for found in re.finditer(r"/\*(.*?)\*/|//([^\n]*)", text, re.S):
         first = text.count("\n", 0, found.start())
-        text_of = re.sub(r"\n *\* {3,}[^\n]*", "\n", found[1] or found[2])  # no layouts
+        # Drop indented lines, which hold tables and examples.
+        text_of = re.sub(r"\n *\* {3,}[^\n]*", "\n", found[1] or found[2])
         inside = re.sub(r"\n *\* ?|\n +", "\n", text_of)
         for line, block in blocks(inside):
             yield first + line, block
 
 
 def hints(text: str) -> Iterator[tuple[int, str]]:
-    """The hints of a lab.toml."""
+    """Yields (line number, text) for each hint in a lab.toml."""
     for number, line in enumerate(text.split("\n"), 1):
         if found := re.match(r'hint = "(.*)"', line):
             yield number, found[1]
 
 
 def sentences(file: str, text: str) -> Iterator[Sentence]:
-    """All sentences of a file."""
+    """Yields the sentences of a file."""
     read = {".h": comments, ".toml": hints}.get(Path(file).suffix, blocks)
     for line, block in read(text):
         quoted = block.lstrip().startswith(">")
         block = blank(r"\A\s*([-*+]|\d+\.) |^ *> ?", block)
         prose = blank(r"\]\([^)]*\)", blank(r"`[^`]+`", block, "X"))
         prose = blank(r'"[^"]{1,80}"', prose, "X")
-        # The next sentence begins with a capital letter or a name such as ring_join.
+        # A sentence starts with a capital letter or an identifier such as ring_join.
         ends = re.finditer(r"[.?!][\"')*_\]]*\s+(?=[\"'(*\[`]*([A-Z]|\w+_\w))", prose)
         begin = 0
         for end in [found.end() for found in ends] + [len(block)]:
@@ -140,11 +141,11 @@ def sentences(file: str, text: str) -> Iterator[Sentence]:
             begin = end
 
 
-# ---- What is wrong with it ----
+# ---- Checking prose ----
 
 
 def complaints(texts: dict[str, str]) -> Iterator[Complaint]:
-    """All that is wrong with these files, by their names."""
+    """Yields all complaints about `texts`, which maps file names to contents."""
     seen: dict[str, Sentence] = {}
     for sentence in (s for file, text in texts.items() for s in sentences(file, text)):
         file, line = sentence.file, sentence.line
@@ -165,7 +166,7 @@ def complaints(texts: dict[str, str]) -> Iterator[Complaint]:
 
 
 def texts() -> dict[str, str]:
-    """The files that readers read."""
+    """Returns the contents of all files to check, keyed by file name."""
     command = ["git", "ls-files", "-co", "--exclude-standard"]
     command += ["*.md", "labs/include/dynamo/*.h", "labs/*/lab.toml"]
     listed = subprocess.run(
@@ -176,7 +177,7 @@ def texts() -> dict[str, str]:
 
 
 def report(wanted: list[str]) -> None:
-    """Everything, also in files of LATER, and a count for each file."""
+    """Prints the complaints and a count for each file in `wanted` (default: all)."""
     read = texts()
     found = [c for c in complaints(read) if not wanted or c.file in wanted]
     counts = Counter(complaint.file for complaint in found)

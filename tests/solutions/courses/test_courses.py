@@ -1,9 +1,9 @@
-"""What courses have of the labs: their starters, their points and their parts.
+"""Tests the starter code, points and parts of each recommended course configuration.
 
-A course gives students a part of the solution (labs/course/syllabus.py). What they are
-given
-must build, and earn nothing. What they write must be judged by tests that notice
-mistakes. And no part may need another one that it does not name in lab.toml (`after`).
+A course gives students part of the solution (see labs/course/syllabus.py). The provided
+code must build and must score zero. The graded tests must catch bugs in the code that
+students write. A part may depend only on the parts listed in its `after` key in
+lab.toml.
 """
 
 from __future__ import annotations
@@ -25,7 +25,8 @@ ROOT = Path(__file__).resolve().parents[3]
 WORK = ROOT / "build/courses"
 LABS = all_labs()
 MOST_LINES, MOST_LINES_OF_A_LAB, HOURS = 3500, 900, (60, 80)
-# What it recommends are commands: make handout LAB=lab2 TRACK=full PARTS=A,B
+# The guide gives its recommendations as commands, for example: make handout LAB=lab2
+# TRACK=full PARTS=A,B
 GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
 RECOMMENDED = re.findall(
     r"^make handout LAB=(\S+) TRACK=(\w+) PARTS=(\S+)", GUIDE, re.MULTILINE
@@ -43,7 +44,7 @@ for name, track, letters in RECOMMENDED:
 
 
 def built(lab: Lab, texts: dict[str, str], name: str) -> Path:
-    """A host of these files, and of the reference's others."""
+    """Builds a host from `texts`, using the reference solution for all other files."""
     whole = lab_of(lab.id)
     workbench.must_be_made(whole)
     source = WORK / name / "source"
@@ -56,7 +57,7 @@ def built(lab: Lab, texts: dict[str, str], name: str) -> Path:
     return source.parent
 
 
-# `make test` has no time for the starters of the other recommended choices.
+# To keep `make test` fast, it checks only the starters of the core track.
 @pytest.mark.parametrize(
     "name", [name for name in CHOICES if THOROUGH or name.endswith("-core")]
 )
@@ -107,7 +108,8 @@ def test_the_end_of_a_run_names_functions_that_students_write(name: str) -> None
     function, file = todos[0]
     assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", said)
 
-    # The handout starts with the function that the judge names, and warns of failures.
+    # The handout must start with the function that the judge suggests first, or warn
+    # about the first failure if the starter has any.
     beginning = handout.expand(lab).partition("{#first}")[2].partition("\n# ")[0]
     failures = re.findall(r"(?m)^  FAIL .* (\S+)$", said)
     if failures:
@@ -134,7 +136,7 @@ def test_hours_are_honest() -> None:
 
 
 def test_the_guide_names_the_hours_of_today() -> None:
-    """After its commands it says how long their parts take together."""
+    """Checks the total time that the guide states after each block of commands."""
     sections = re.findall(
         r"```sh\n((?:make handout[^\n]*\n)+)```\n\n.*?\b(\d+ to \d+ hours)",
         GUIDE,
@@ -179,7 +181,7 @@ def test_the_readme_names_them_too() -> None:
 
 @cache
 def builds_on(lab: Lab, part: str) -> frozenset[str]:
-    """A part, and all that it needs to be written before."""
+    """Returns a part together with its transitive prerequisites."""
     (after,) = [each.after for each in lab.parts if each.id == part]
     return frozenset({part}).union(*(builds_on(lab, each) for each in after))
 
@@ -189,8 +191,8 @@ PARTS = [(lab, part.id) for lab in LABS for part in lab.parts]
 
 @pytest.mark.parametrize("lab, part", PARTS, ids=[f"{lab.id}-{p}" for lab, p in PARTS])
 def test_a_part_needs_only_what_it_names(lab: Lab, part: str) -> None:
-    """A student who has written no other parts gets all points of this one. Only
-    `make test-more` has time for the hidden tests."""
+    """Checks that implementing only a part and its prerequisites earns all of the
+    part's points. The hidden tests run only under `make test-more`, to save time."""
     written = builds_on(lab, part)
     texts = {}
     for file in lab.files:
@@ -209,11 +211,11 @@ def test_a_part_needs_only_what_it_names(lab: Lab, part: str) -> None:
     )
 
 
-# ---- Mistakes ----
+# ---- Mutants ----
 
 
 def written_text(lab: Lab, file: str) -> str:
-    """What students write of a file, without the marks."""
+    """Returns the code of a file that students must write, without the markers."""
     return "".join(syllabus.to_write(lab, file).values())
 
 
@@ -223,7 +225,7 @@ def plain(text: str) -> str:
 
 @pytest.mark.parametrize("name", CHOICES)
 def test_mistakes_cost_points(name: str) -> None:
-    """Wrong solutions that differ in what students write fail a test that counts."""
+    """Checks that every mutant of student-written code fails a test worth points."""
     lab = CHOICES[name]
     texts = {file: plain(written_text(lab, file)) for file in lab.files}
     missed, seen = [], 0

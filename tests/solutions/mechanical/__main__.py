@@ -1,13 +1,13 @@
-"""Changes the reference solutions in one small place at a time, and tells which changes
-no graded test notices.
+"""Mutation testing for the graded tests: makes one small change at a time to the
+reference solutions and reports the changes that no test catches.
 
-    python3 tests/solutions/mechanical --labs lab1,lab2   hundreds of mutants of each
-    python3 tests/solutions/mechanical NAME ...           only these, by their names
+    python3 tests/solutions/mechanical --labs lab1,lab2   test a sample for each lab
+    python3 tests/solutions/mechanical NAME ...           test only these mutants
 
-A mutant that builds without a warning and whose optimised code differs from the
-reference's must fail a test, unless reviewed/LAB.toml says why not. A lab fails when
-fewer than 95 % of its mutants do. Each survivor is shown with the command that judges
-it again.
+A mutant that builds without warnings and whose optimised code differs from the
+reference's must fail a test, unless reviewed/LAB.toml explains why it should not. A lab
+fails if fewer than 95% of its mutants are caught. Each surviving mutant is printed with
+the command that reruns it.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3]))  # run by its path
+sys.path.insert(0, str(Path(__file__).resolve().parents[3]))  # run as a script
 
 from tests.solutions.mechanical.bench import ROOT, Bench, lab_of, workbench
 from tests.solutions.mechanical.changes import KINDS, Change
@@ -29,11 +29,11 @@ from tests.solutions.mechanical.reviewed import edit_of, reviewed, stale
 from tests.solutions.mechanical.score import Score
 
 COUNT = 200
-PROGRESS_S = 30  # between two lines of progress in a file
+PROGRESS_S = 30  # interval between progress lines when stdout is not a terminal
 
 
 class Progress:
-    """Tells a terminal at once, and a file now and then."""
+    """Shows progress continuously on a terminal, and periodically otherwise."""
 
     def __init__(self, lab_id: str) -> None:
         self.lab_id, self.told = lab_id, time.monotonic()
@@ -51,7 +51,7 @@ class Progress:
 
 
 def shown(bench: Bench, change: Change) -> str:
-    """The change as a small diff, how to judge it again, and how reviewed/ names it."""
+    """Formats a change as a diff, the command to rerun it, and a reviewed/ entry."""
     text = bench.texts[change.file]
     file = str(workbench.reference(change.file).relative_to(ROOT))
     diff = difflib.unified_diff(
@@ -70,7 +70,7 @@ def shown(bench: Bench, change: Change) -> str:
 
 
 def run_lab(lab_id: str, options: argparse.Namespace) -> bool:
-    """Judges a lab's mutants; whether enough are caught."""
+    """Tests a lab's mutants and returns whether the lab passes."""
     progress = Progress(lab_id)
     bench = Bench(lab_id, options.jobs, progress)
     known = reviewed(lab_id)
@@ -91,7 +91,7 @@ def run_lab(lab_id: str, options: argparse.Namespace) -> bool:
 
 
 def run_named(names: list[str], options: argparse.Namespace) -> bool:
-    """Judges single mutants and says what catches each."""
+    """Tests the named mutants and prints the test that catches each of them."""
     files = {name.split(":")[0] for name in names}
     benches = [
         Bench(lab_id, options.jobs, Progress(lab_id))
@@ -170,4 +170,4 @@ if __name__ == "__main__":
     except (FileNotFoundError, RuntimeError, ValueError) as error:
         sys.exit(str(error))
     except KeyboardInterrupt:
-        sys.exit(130)  # what was found out is kept
+        sys.exit(130)  # results so far are already saved

@@ -1,8 +1,8 @@
-"""Builds mechanical mutants of one lab and has the lab's judges look at them.
+"""Builds the mechanical mutants of one lab and runs the lab's judges on them.
 
-What became of each is kept in build/mechanical/LAB.json, with the test that caught it.
-The next run begins with that test, also for mutants near it. Nothing is judged again
-while all that it depends on stays.
+The outcome of each mutant, including the test that caught it, is cached in
+build/mechanical/. A mutant is not tested again until one of its inputs changes. When it
+is, the tests that caught it or nearby mutants are tried first.
 """
 
 from __future__ import annotations
@@ -41,14 +41,14 @@ __all__ = ["Bench", "lab_of", "workbench"]
 
 WORK = ROOT / "build" / "mechanical"
 OPTIMISED = ["gcc", "-std=c11", "-D_DEFAULT_SOURCE=", "-O2", "-fno-ident", "-w"]
-QUICK_MS = 10  # tests that take less are run before a mutant is compiled once more
-SLOWER_MS = (50, 500)  # tests that take longer are run after those that do not
-# Some of what a file does has a use only in a later lab, whose tests then must see it:
-# the coordinator's hints, lost disks and changes of membership.
+QUICK_MS = 10  # faster tests run before the check for identical machine code
+SLOWER_MS = (50, 500)  # duration thresholds for ordering the remaining tests
+# Files with code that only a later lab exercises, so that lab's tests must also run.
+# For the coordinator this covers hints, disk loss and membership changes.
 LATER = {"coordinator.c": "lab4"}
-# Functions that bring no points, so that no graded test calls them.
+# Optional functions, which are worth no points and which no graded test calls.
 VOLUNTARY = {"ring_list_across_places", "in_place"}
-NEAR = 4  # so many tests that caught neighbours are run before all others
+NEAR = 4  # number of tests to try first because they caught nearby mutants
 
 
 def digest(*parts: str | bytes) -> str:
@@ -60,7 +60,7 @@ def digest(*parts: str | bytes) -> str:
 
 
 class Bench:
-    """One lab's mutants."""
+    """Builds and tests the mutants of one lab."""
 
     def __init__(self, lab_id: str, jobs: int, say: Callable[[str], None]) -> None:
         self.lab: Lab = lab_of(lab_id)
@@ -74,12 +74,13 @@ class Bench:
             kept = json.loads(self.store.read_text())
             self.fates = {name: Fate(**each) for name, each in kept.items()}
         self.saving = threading.Lock()
-        self.others: dict[str, Bench] = {}  # later labs
+        self.others: dict[str, Bench] = {}  # runs for later labs
         self.texts = {
             file: workbench.reference(file).read_text() for file in self.lab.sources
         }
         self.codes: dict[str, bytes] = {}
-        # What compilers see, and what judges and hosts are made of.
+        # Cache keys: `compiled` covers the kit's headers and build script, and `judges`
+        # covers the judges, the hosts and the reference solution.
         kit = [path for path in workbench.KIT.glob("include/*/*")]
         kit += [workbench.KIT / "build-host.sh"]
         self.compiled = digest(*(path.read_bytes() for path in sorted(kit)))
@@ -90,7 +91,8 @@ class Bench:
             for change in changes(workbench.reference(file), workbench.KIT / "include")
             if change.function not in VOLUNTARY
         }
-        # How long each test took on the reference, in ms, and with which judges.
+        # Duration of each test on the reference in ms, and the `judges` key at the time
+        # of the measurement.
         self.measured = self.out / "measured.json"
         self.times: dict[str, int] = {}
         self.times_of = ""
@@ -109,20 +111,22 @@ class Bench:
         return change.applied(self.texts[change.file])
 
     def optimised(self, text: str, out: Path) -> bytes:
-        """The machine code of a file, without its names and lines."""
+        """Compiles `text` with optimisation and without debug information, and returns
+        the object file."""
         command = [*OPTIMISED, f"-I{workbench.KIT}/include", "-x", "c", "-c", "-"]
         made = out / "optimised.o"
         subprocess.run([*command, "-o", made], input=text.encode(), check=True)
         return made.read_bytes()
 
     def reference_code(self, file: str, out: Path) -> bytes:
-        """The same of the reference's file, which is compiled once."""
+        """Returns the optimised object code of a reference file, compiling it once."""
         if file not in self.codes:
             self.codes[file] = self.optimised(self.texts[file], out)
         return self.codes[file]
 
     def run(self, out: Path, groups: list[list[str]]) -> str:
-        """The first test that fails, or nothing."""
+        """Runs the groups in order. Returns the first failing test, or "" if none
+        fails."""
         for tests, suite in product(groups, SUITES):
             names = [each for each in tests if self.lab.suites[each] == suite]
             if not names:
@@ -144,7 +148,7 @@ class Bench:
         return ""
 
     def measure(self) -> None:
-        """How long each test takes on the reference, which must pass them all."""
+        """Times each test on the reference solution, which must pass all of them."""
         if self.times_of == self.judges:
             return
         self.say("the reference is judged")
@@ -166,7 +170,7 @@ class Bench:
         self.measured.write_text(json.dumps([self.times_of, self.times]))
 
     def likely(self, change: Change) -> list[str]:
-        """The tests that caught it before, or its neighbours."""
+        """Returns the tests that previously caught this mutant or nearby mutants."""
         function, file = f"{change.file}:{change.function}:", f"{change.file}:"
         near: Counter[str] = Counter()
         far: Counter[str] = Counter()
@@ -181,14 +185,17 @@ class Bench:
         return list(dict.fromkeys(found))
 
     def in_turn(self, change: Change) -> tuple[list[list[str]], list[list[str]]]:
-        """All tests, in groups that are run one after the other: the likely ones and
-        those that take no time, and the rest, the slow ones last."""
+        """Returns all tests as two lists of groups, in the order in which to run them.
+
+        The first list has the new, likely and fast tests. The second has all other
+        tests, with the slowest last.
+        """
         likely = [
             test
             for number, test in enumerate(self.likely(change))
             if number == 0 or self.times.get(test, 0) < SLOWER_MS[-1]
         ]
-        # Whoever writes a test for a mutant wants to know whether it catches it.
+        # Run new tests first, since they were probably written to catch a survivor.
         added = [test for test in self.lab.suites if test not in self.times]
         added = [test for test in added if self.times and test not in likely]
         others = [test for test in self.lab.suites if test not in likely + added]
@@ -202,7 +209,7 @@ class Bench:
         return [added, likely[:1], likely[1:] + quick], slower
 
     def later(self, change: Change) -> Bench | None:
-        """The lab that has a say after this one."""
+        """Returns the run for the later lab that also tests this file, if any."""
         lab_id = LATER.get(change.file, self.lab.id)
         if lab_id == self.lab.id:
             return None
@@ -212,7 +219,7 @@ class Bench:
         return self.others[lab_id]
 
     def is_fresh(self, fate: Fate, change: Change) -> bool:
-        """Whether nothing has changed that it depends on."""
+        """Returns whether a cached outcome is still valid."""
         text = self.text(change)
         if fate.what in NEITHER:
             return fate.key == digest(self.compiled, text)
@@ -222,7 +229,7 @@ class Bench:
         return fate.later == (later.judges if later else "")
 
     def judge(self, change: Change, out: Path) -> Fate:
-        """What becomes of a mutant."""
+        """Returns the outcome of a mutant, from the cache if possible."""
         fate = self.fates.get(change.name)
         if fate and self.is_fresh(fate, change):
             return fate
@@ -234,7 +241,7 @@ class Bench:
         return replace(after, key=fate.key, later=later.judges)
 
     def judge_here(self, change: Change, out: Path) -> Fate:
-        """What this lab's tests make of it."""
+        """Builds a mutant and runs only this lab's tests on it."""
         text = self.text(change)
         key = digest(self.judges, text)
         source = out / "source"
@@ -250,7 +257,8 @@ class Bench:
         try:
             caught_by = self.run(out, first)
             if not caught_by:
-                # Few get as far as here: most need not be compiled once more.
+                # Most mutants are caught before this point, which saves the extra
+                # compilation.
                 if self.optimised(text, out) == self.reference_code(change.file, out):
                     return Fate(digest(self.compiled, text), SAME)
                 caught_by = self.run(out, rest)
@@ -261,8 +269,10 @@ class Bench:
     def judge_all(
         self, some: Iterable[Change], count: int, spared: Collection[str] = ()
     ) -> dict[str, Fate]:
-        """What becomes of the first so many that are mutants; those that are spared
-        count, but are not judged."""
+        """Returns the outcomes of the first `count` changes that are valid mutants.
+
+        Changes in `spared` count toward the total but are not tested.
+        """
         workbench.reference_objects(self.lab.id)
         places: SimpleQueue[Path] = SimpleQueue()
         for number in range(self.jobs):
@@ -285,7 +295,8 @@ class Bench:
         with workbench.only_one(self.out / "lock"):
             with ThreadPoolExecutor(self.jobs) as pool:
                 while len(found) < count:
-                    # Never more than are missing: the same ones with any --jobs.
+                    # Never take more changes than are still needed, so that the sample
+                    # does not depend on --jobs.
                     block = list(islice(order, min(4 * self.jobs, count - len(found))))
                     if not block:
                         break

@@ -1,11 +1,11 @@
-"""Finds every small change that can be made to a C file: one edit each.
+"""Enumerates the single-edit mutations of a C file.
 
-The places come from clang's syntax tree, so that an edit replaces exactly an operator,
-a constant, a condition or a statement. What a macro expands to is left alone.
+Edit locations come from clang's syntax tree, so each edit replaces exactly one
+operator, constant, condition or statement. Macro expansions are not mutated.
 
-A change is called FILE:FUNCTION:KIND:NUMBER, such as ring.c:ring_join:relation:2, the
-second of its kind in that function. So a name stays the same while other functions
-change.
+A change is named FILE:FUNCTION:KIND:NUMBER. For example, ring.c:ring_join:relation:2 is
+the second change of its kind in ring_join. Names therefore stay stable when other
+functions are edited.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ OPERATORS = {
     | {"&=": "|=", "|=": "&=", "^=": "|=", "<<=": ">>=", ">>=": "<<="},
 }
 OPERATIONS = (CursorKind.BINARY_OPERATOR, CursorKind.COMPOUND_ASSIGNMENT_OPERATOR)
-# What leaves a loop, a switch or the function.
+# Statements that jump out of a loop, a switch or the function.
 LEAVING = (
     CursorKind.RETURN_STMT,
     CursorKind.BREAK_STMT,
@@ -50,15 +50,15 @@ LEAVING = (
     CursorKind.GOTO_STMT,
 )
 NUMBER = re.compile(r"(0[xX][0-9a-fA-F]+|\d+)([uUlL]*)$")
-NOTHING = "{}"  # also where a single statement is needed, and without a warning
+NOTHING = "{}"  # replaces any statement without causing a warning
 
 
 @dataclass(frozen=True, order=True)
 class Change:
-    """One edit of one file."""
+    """A single edit to one file."""
 
     name: str
-    start: int  # in characters
+    start: int  # offset in characters
     end: int
     now: str
 
@@ -78,11 +78,11 @@ class Change:
         return text[: self.start] + self.now + text[self.end :]
 
 
-Edit = tuple[str, int, int, str]  # kind, start, end, what stands there now
+Edit = tuple[str, int, int, str]  # kind, start, end, replacement
 
 
 class Source:
-    """A C file as clang reads it, by its places in the text."""
+    """A C file parsed by clang, with positions given as character offsets."""
 
     def __init__(self, path: Path, include: Path) -> None:
         flags = ["-std=c11", "-D_DEFAULT_SOURCE=", f"-I{include}"]
@@ -100,7 +100,7 @@ class Source:
         }
 
     def place(self, location: SourceLocation) -> int:
-        """Clang counts bytes."""
+        """Converts clang's byte offset to a character offset."""
         if len(self.bytes) == len(self.text):
             return int(location.offset)
         return len(self.bytes[: location.offset].decode())
@@ -113,8 +113,11 @@ class Source:
         return self.text[start:end]
 
     def only_token(self, start: int, end: int) -> tuple[int, str] | None:
-        """Where one token stands between two places; None if there are more, or what
-        stands there is a macro's."""
+        """Returns the offset and spelling of the only token in a range.
+
+        Returns None if the range does not contain exactly one token, as happens inside
+        macro expansions.
+        """
         found = [at for at in range(start, end) if at in self.tokens]
         return (found[0], self.tokens[found[0]]) if len(found) == 1 else None
 
@@ -161,7 +164,11 @@ def of_unary(source: Source, cursor: Cursor) -> Iterator[Edit]:
 
 
 def of_condition(source: Source, cursor: Cursor) -> Iterator[Edit]:
-    """Of an `if` or a `?:`. To make != of == and to leave out a ! is the same."""
+    """Negates the condition of an `if` or `?:`.
+
+    Conditions that use ==, != or ! are skipped, because other edits already negate
+    them.
+    """
     start, end = source.span(cursor)
     said = source.text[start:end]
     found = None
@@ -174,7 +181,7 @@ def of_condition(source: Source, cursor: Cursor) -> Iterator[Edit]:
 
 
 def leaves(statement: Cursor) -> bool:
-    """Whether it ends by leaving."""
+    """Returns whether a statement ends with a jump."""
     if statement.kind == CursorKind.COMPOUND_STMT:
         inner = list(statement.get_children())
         return bool(inner) and inner[-1].kind in LEAVING
@@ -190,7 +197,7 @@ def of_if(source: Source, cursor: Cursor) -> Iterator[Edit]:
 
 
 def whole(source: Source, statement: Cursor) -> tuple[int, int]:
-    """With its semicolon."""
+    """Returns the span of a statement, including its semicolon."""
     start, end = source.span(statement)
     after = re.compile(r"\s*;").match(source.text, end)
     return start, after.end() if after and source.text[end - 1] not in ";}" else end
@@ -199,11 +206,11 @@ def whole(source: Source, statement: Cursor) -> tuple[int, int]:
 def of_number(source: Source, cursor: Cursor, parent: Cursor) -> Iterator[Edit]:
     start, end = source.span(cursor)
     number = NUMBER.match(source.text[start:end])
-    if number is None:  # of a macro
+    if number is None:  # inside a macro expansion
         return
     value = int(number[1], 0) if number[1] != "0" else 0
     written = hex if number[1][:2].lower() == "0x" else str
-    # A larger array is none that anybody notices.
+    # Do not enlarge arrays, because that has no observable effect.
     if parent.kind not in (CursorKind.VAR_DECL, CursorKind.FIELD_DECL) or not (
         parent.type.get_array_size() == value
     ):
@@ -227,7 +234,7 @@ def of_call(source: Source, cursor: Cursor) -> Iterator[Edit]:
     called = cursor.referenced
     if called is None or called.kind != CursorKind.FUNCTION_DECL:
         return
-    if called.spelling == "calloc":  # which multiplies them
+    if called.spelling == "calloc":  # the order of its arguments is irrelevant
         return
     types = [each.type.get_canonical().spelling for each in called.get_arguments()]
     arguments = list(zip(types, cursor.get_arguments()))
@@ -240,7 +247,7 @@ def of_call(source: Source, cursor: Cursor) -> Iterator[Edit]:
 
 
 def is_statement(parent: Cursor, number: int) -> bool:
-    """Whether an expression that is the parent's so many-th child is a statement."""
+    """Returns whether child `number` of `parent` is in statement position."""
     children = len(list(parent.get_children()))
     if parent.kind == CursorKind.IF_STMT:
         return number > 0
@@ -256,7 +263,7 @@ def is_statement(parent: Cursor, number: int) -> bool:
 
 def of_statement(source: Source, cursor: Cursor) -> Iterator[Edit]:
     start, end = whole(source, cursor)
-    if source.text[end - 1] != ";":  # of a macro
+    if source.text[end - 1] != ";":  # inside a macro expansion
         return
     if cursor.kind in (CursorKind.BREAK_STMT, CursorKind.CONTINUE_STMT):
         yield "jump", start, end, NOTHING
@@ -267,7 +274,7 @@ def of_statement(source: Source, cursor: Cursor) -> Iterator[Edit]:
 
 
 def edits_below(source: Source, parent: Cursor) -> Iterator[Edit]:
-    """The edits of all that is below a cursor, in the order of the text."""
+    """Yields the edits for all descendants of a cursor, in source order."""
     for number, cursor in enumerate(parent.get_children()):
         kind = cursor.kind
         if is_statement(parent, number):
@@ -290,7 +297,7 @@ def edits_below(source: Source, parent: Cursor) -> Iterator[Edit]:
 
 
 def of_truths(source: Source, function: Cursor) -> Iterator[Edit]:
-    """`true` and `false` are macros, which the tree does not show."""
+    """Swaps `true` and `false`, which are macros and do not appear in the tree."""
     others = {"true": "false", "false": "true"}
     start, end = source.span(function)
     for at, spelled in source.tokens.items():
@@ -306,7 +313,7 @@ def assertions(source: Source) -> Iterator[range]:
 
 
 def changes(path: Path, include: Path) -> list[Change]:
-    """All changes of a file that clang finds; not all of them build."""
+    """Returns all changes to a file. Some of them may not compile."""
     source = Source(path, include)
     found = []
     # Assertions are not part of the behavior that the graded tests check.

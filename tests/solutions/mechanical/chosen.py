@@ -1,4 +1,4 @@
-"""Chooses among thousands of changes: a few of each function and of each kind."""
+"""Samples changes so that every function and every kind of change is represented."""
 
 from __future__ import annotations
 
@@ -10,13 +10,15 @@ from tests.solutions.mechanical.changes import Change
 
 
 def drawn(seed: int, name: str) -> str:
-    """A random number that depends on nothing but the seed and the name: a change that
-    is chosen today is chosen when other functions have changed."""
+    """Returns a pseudorandom sort key that depends only on the seed and the name.
+
+    This keeps the sample stable when other functions change.
+    """
     return hashlib.sha256(f"{seed} {name}".encode()).hexdigest()
 
 
 def spread(changes: Iterable[Change], seed: int) -> Iterator[Change]:
-    """All of them, those first whose function and kind have had the fewest."""
+    """Yields all changes, preferring the least-sampled functions and kinds."""
     waiting: dict[tuple[str, str], list[tuple[str, Change]]] = defaultdict(list)
     for number, change in sorted((drawn(seed, each.name), each) for each in changes):
         function = f"{change.file}:{change.function}"
@@ -26,7 +28,8 @@ def spread(changes: Iterable[Change], seed: int) -> Iterator[Change]:
         cell = min(
             waiting,
             key=lambda each: (
-                had[each[0]] + had[each[1]] / 8,  # there are more functions than kinds
+                # Kinds weigh less because there are fewer kinds than functions.
+                had[each[0]] + had[each[1]] / 8,
                 waiting[each][0][0],
             ),
         )

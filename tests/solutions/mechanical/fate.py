@@ -1,4 +1,4 @@
-"""What can become of a mutant."""
+"""The possible outcomes of testing a mutant."""
 
 from __future__ import annotations
 
@@ -7,18 +7,18 @@ from dataclasses import dataclass
 CAUGHT = "caught"
 SURVIVES = "survives"
 BREAKS = "breaks the judge"
-REFUSED = "refused by the compiler"  # or warned of, which students see as well
+REFUSED = "refused by the compiler"  # includes warnings, which students see too
 SAME = "the same code as the reference's"
 SPARED = "spared"
-NEITHER = (REFUSED, SAME)  # is a mutant
+NEITHER = (REFUSED, SAME)  # outcomes of changes that do not count as mutants
 
 
 @dataclass(frozen=True)
 class Fate:
-    """What became of one mutant."""
+    """The outcome of testing one mutant."""
 
-    key: str  # of all that it depends on
+    key: str  # digest of all inputs, for cache validation
     what: str
     caught_by: str = ""
-    said: str = ""  # by a judge that broke
-    later: str = ""  # the judges of a later lab, if they had a say
+    said: str = ""  # error message if the judge itself failed
+    later: str = ""  # digest of a later lab's judges, if they also ran

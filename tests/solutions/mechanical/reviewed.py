@@ -1,14 +1,14 @@
-"""Mutants that no test is to catch, as reviewed/LAB.toml lists them.
+"""Reads reviewed/LAB.toml, the list of mutants that no test should catch.
 
     [[mutant]]
     name      FILE:FUNCTION:KIND:NUMBER
-    edit      its lines, "before => after": so it shows when a name has come to mean
-              another change
-    is        "equivalent": nobody can see a difference
-              "legal": the contract allows what it does, too
-    why       the reason
+    edit      the affected lines as "before => after", used to detect that the name
+              now refers to a different change
+    is        "equivalent": the change has no observable effect
+              "legal": the contract also allows the changed behavior
+    why       the justification
 
-The labels were made by a model, which read the contracts.
+The entries were labelled by a model that had read the contracts.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class Reviewed:
 
 
 def edit_of(change: Change, text: str) -> str:
-    """What stands on the lines that it changes, before and after."""
+    """Returns the lines that a change affects, formatted as "before => after"."""
     begin = text.rfind("\n", 0, change.start) + 1
     rest = text[change.end :].split("\n", 1)[0]
     before = text[begin : change.end] + rest
@@ -41,7 +41,7 @@ def edit_of(change: Change, text: str) -> str:
 
 
 def reviewed(lab_id: str) -> dict[str, Reviewed]:
-    """The lab's list, by name."""
+    """Returns the lab's reviewed mutants, keyed by name."""
     path = FOLDER / f"{lab_id}.toml"
     if not path.exists():
         return {}
@@ -62,7 +62,7 @@ def reviewed(lab_id: str) -> dict[str, Reviewed]:
 def stale(
     entries: dict[str, Reviewed], changes: dict[str, Change], texts: dict[str, str]
 ) -> list[str]:
-    """A sentence for each entry whose change is no longer there."""
+    """Returns an error message for each entry that no longer matches its change."""
     said = []
     edits = {name: edit_of(each, texts[each.file]) for name, each in changes.items()}
     for entry in entries.values():

@@ -1,4 +1,4 @@
-"""How good a lab's tests are, by what became of its mutants."""
+"""Computes the mutation score of a lab's tests."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ ENOUGH = 0.95
 
 
 class Score:
-    """Of the mutants that are to be caught."""
+    """The fraction of mutants caught, excluding the reviewed ones."""
 
     def __init__(
         self, fates: Mapping[str, Fate], known: Mapping[str, Reviewed]
@@ -20,7 +20,7 @@ class Score:
         self.count = len(counted)
         self.spared = len(fates) - len(counted)
         self.missed = [name for name, fate in counted.items() if fate.what != CAUGHT]
-        # What is wrong with the list of those that no test is to catch.
+        # Reviewed mutants that a test caught, although no test should.
         self.wrong = [
             f"{name} is called {known[name].verdict}, but {fate.caught_by} catches it. "
             "Either the entry or the test is wrong."

@@ -1,6 +1,7 @@
-"""The tool finds the right changes, and a sample of them is caught.
+"""Tests the mutation tool and checks that a small sample of mutants is caught.
 
-`python3 tests/solutions/mechanical` judges hundreds, which `make test-more` does.
+`make test-more` runs `python3 tests/solutions/mechanical`, which tests hundreds of
+mutants.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ from tests.solutions.mechanical.score import Score
 INCLUDE = ROOT / "labs/include"
 LABS = sorted(path.parent.name.split("-")[0] for path in ROOT.glob("labs/*/lab.toml"))
 
-# Changes of each lab's reference, and a quick test that catches each.
+# Sample mutants from each lab, with a fast test that catches each one.
 SAMPLE = {
     "ring.c:compare_positions:branch:2": (
         "lab1",
@@ -129,7 +130,7 @@ def test_every_kind_of_change_is_found(small: Path) -> None:
         "BLUE => RED",
         "a, 7 => 7, a",
     }
-    # A larger array does the same, and its size is no other number.
+    # Arrays are shrunk but never enlarged, which would have no observable effect.
     assert "4 => 5" not in second
     assert "4 => 3" in second
 
@@ -169,7 +170,8 @@ def test_the_score_is_of_those_that_are_to_be_caught() -> None:
     entry = Reviewed("f.c:g:name:6", "", "legal", "as it says")
     assert Score(fates, {entry.name: entry}).is_enough
     assert Score(fates, {entry.name: entry}).wrong == []
-    # What was called legal is caught: a test asks for too much, or the list is wrong.
+    # A mutant listed as legal is caught, so the test is too strict or the entry is
+    # wrong.
     fates[entry.name] = caught
     assert "A.Test catches it" in Score(fates, {entry.name: entry}).wrong[0]
     assert not Score({**fates, "f.c:h:name:1": Fate("", BREAKS)}, {}).is_enough
@@ -208,7 +210,7 @@ def test_a_sample_is_caught(name: str, tmp_path: Path) -> None:
     bench = Bench(lab_id, 1, print)
     assert name in bench.changes, f"{name} is gone; take another for this sample."
     assert test in bench.lab.suites, f"{test} is gone; name another that catches it."
-    bench.fates = {name: Fate("", CAUGHT, test)}  # so it is tried first
+    bench.fates = {name: Fate("", CAUGHT, test)}  # run this test first
     fate = bench.judge(bench.changes[name], tmp_path)
     assert (fate.what, fate.caught_by) == (CAUGHT, test)
 

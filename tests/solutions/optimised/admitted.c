@@ -1,5 +1,5 @@
-/* admitted.c: hints and comparisons of trees that wait while clients do (admission.h,
- * part F of lab 5). */
+/* admitted.c: applies admission control to hinted handoff and anti-entropy,
+ * deferring them while client requests are slow (admission.h, lab 5 part F). */
 #include "layer.h"
 
 #include "dynamo/admission.h"
@@ -9,7 +9,7 @@
 enum { REQUESTS = 4096, PERIOD_MS = 10 };
 
 static struct admission *admission;
-static uint64_t asked_us[REQUESTS]; /* by the request's number */
+static uint64_t asked_us[REQUESTS]; /* arrival times, indexed by request ID */
 
 void layer_close(void)
 {
@@ -19,7 +19,7 @@ void layer_close(void)
 void layer_open(const struct program *program, const struct config *config,
                 struct env *env)
 {
-    /* So that work is put off often. */
+    /* Use tight limits so that background work is deferred often. */
     const struct admission_config tight = {.begin_us = layer_now_us(env),
                                            .period_us = PERIOD_MS * US_IN_MS,
                                            .window = 10,
@@ -49,7 +49,8 @@ void layer_reply(struct env *env, request_id request, const struct reply *reply)
     env_reply(env, request, reply);
 }
 
-/* The program takes its timer for one that has not run yet, and sets no other. */
+/* Defers a background timer by setting it again. The program still considers
+ * the timer pending, so it does not set a second one. */
 bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
 {
     if ((kind != TIMER_HANDOFF && kind != TIMER_SYNC) ||

@@ -1,6 +1,9 @@
-/* buffered.c: replicas that answer when they have a value in memory, and write it in the
- * background (buffer.h, part E of lab 5). The coordinator's own write is the durable one
- * of the N. So no node may crash here: what that takes is the subject of part E. */
+/* buffered.c: write buffering (buffer.h, lab 5 part E). Replicas acknowledge a
+ * write once it is in memory and flush it to disk in the background. Of the N
+ * writes, only the coordinator's own is durable immediately.
+ *
+ * Tests that crash nodes do not apply to this layer. Part E covers the data
+ * that a crash can lose. */
 #include "layer.h"
 
 #include "dynamo/buffer.h"
@@ -13,9 +16,9 @@ enum { OBJECTS = 1000, WRITE_MS = 2, READ_MAX = 64 };
 
 static node_id self;
 static struct buffer *buffer;
-static bool in_memory; /* what the handler stores */
+static bool in_memory; /* whether the current handler's writes are buffered */
 static timer_id timer;
-static void *lent[READ_MAX]; /* for the handler that runs */
+static void *lent[READ_MAX]; /* freed when the current handler returns */
 static size_t lent_count;
 
 void layer_close(void)
@@ -54,7 +57,8 @@ int layer_put(struct env *env, struct slice key, struct slice value)
     return DYN_OK;
 }
 
-/* What the buffer lends is good until the next put, and a handler may keep it longer. */
+/* Returns a copy of a buffered value. The buffer's own pointer is valid only
+ * until the next put, and a handler may keep the value for longer. */
 int layer_get(struct env *env, struct slice key, struct slice *value)
 {
     struct slice held;
@@ -71,7 +75,7 @@ int layer_get(struct env *env, struct slice key, struct slice *value)
     return DYN_OK;
 }
 
-/* Writes one object. */
+/* Flushes one buffered object to disk. */
 bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
 {
     struct slice key, value;

@@ -1,7 +1,9 @@
-/* driven.c: gets that the client coordinates itself (client.h, part C of lab 5). The
- * client stands at the node that it would ask: it asks all replicas of the key, merges
- * what the first R hold, and sends that to those who hold something else. When too few
- * answer in time, the node coordinates the get after all. For sets with dots. */
+/* driven.c: client-driven coordination of gets (client.h, lab 5 part C). The
+ * client runs inside the node that received the request. It queries all
+ * replicas of the key, merges the first R replies, and sends the result to any
+ * stale replica. If too few replicas reply in time, it falls back to
+ * coordination by the node. Only programs that use dotted version vectors are
+ * supported. */
 #include "layer.h"
 
 #include "dynamo/bytes.h"
@@ -16,7 +18,8 @@
 
 enum { NUMBERS_BITS = 62, POLL_US = 10000000, WAIT_US = 1000000 };
 
-/* A client for each key, which knows one partition: that of the key. */
+/* Each key has its own client, whose view contains only that key's
+ * partition. */
 struct known {
     struct known *next;
     struct slice key;
@@ -26,7 +29,7 @@ struct known {
 struct answer {
     node_id node;
     bool here;
-    struct slice set; /* what it holds, as far as is known */
+    struct slice set; /* the replica's last known version set */
 };
 
 struct reading {
@@ -36,11 +39,11 @@ struct reading {
     struct known *of;
     struct answer answers[CLIENT_REPLICAS_MAX];
     size_t count;
-    struct dvv *set; /* of all answers, merged */
+    struct dvv *set; /* the merge of all replies */
     bool answered;
 };
 
-static bool works; /* for this program and this configuration */
+static bool works; /* whether the program and configuration are supported */
 static struct ring *ring;
 static struct config setup;
 static node_id seeds[CLIENT_NODES_MAX];
@@ -82,7 +85,8 @@ void layer_open(const struct program *program, const struct config *config,
         works = ring_join(ring, seeds[i], 1) == DYN_OK;
     }
     setup = *config;
-    /* What was sent to an earlier life of the node must not count in this one. */
+    /* Start at a random operation number so that replies to requests sent
+     * before a restart are ignored. */
     operations = (UINT64_C(1) << NUMBERS_BITS) +
                  env_random(env, UINT64_C(1) << (NUMBERS_BITS - 1));
 }
@@ -165,7 +169,8 @@ bool layer_takes_request(struct env *env, request_id request,
     return true;
 }
 
-/* A context as coordinator.h lays it down. The caller frees it. */
+/* Builds a context in the format specified by coordinator.h. The caller frees
+ * it. */
 static struct slice context_of(struct slice key, const struct dvv *set)
 {
     struct vclock *clock;
@@ -204,7 +209,7 @@ static void answer(struct env *env, struct reading *reading)
     free((void *)(uintptr_t)reply.context.data);
 }
 
-/* Read repair. */
+/* Performs read repair on the replicas that have replied. */
 static void repair(struct env *env, struct reading *reading)
 {
     struct slice merged;
@@ -236,7 +241,8 @@ static void repair(struct env *env, struct reading *reading)
     free(bytes);
 }
 
-/* False: it has answered before, was not asked, or tells what is no set. */
+/* Merges a replica's reply into the result. Returns false if the reply is a
+ * duplicate, unsolicited or malformed. */
 static bool take_set(struct reading *reading, node_id from, struct slice bytes)
 {
     struct dvv *set = NULL;
@@ -271,7 +277,8 @@ bool layer_takes_message(struct env *env, node_id from,
         reading = reading->next;
     if (reading == NULL || !take_set(reading, from, message->versions))
         return true;
-    /* A get that is over or given up takes no more answers, but repair does. */
+    /* The client rejects replies to a finished or abandoned get, but read
+     * repair still uses them. */
     (void)client_answered(reading->of->client, reading->get, from, &over);
     if (over)
         answer(env, reading);
@@ -280,7 +287,8 @@ bool layer_takes_message(struct env *env, node_id from,
     return true;
 }
 
-/* The program answers a get that it has taken over, unless it is too late. */
+/* Forwards the program's reply, unless this layer has already replied to the
+ * request. */
 void layer_reply(struct env *env, request_id request, const struct reply *reply)
 {
     struct reading *reading = readings;

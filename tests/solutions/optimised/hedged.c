@@ -1,6 +1,7 @@
-/* hedged.c: reads that ask R replicas, and another one when that takes long (hedge.h,
- * part D of lab 5). The rest is asked a little later, when most clients have their answer:
- * for read repair, for which nobody waits. */
+/* hedged.c: hedged reads (hedge.h, lab 5 part D). A read goes to R replicas,
+ * and to one more if they are slow to reply. The remaining replicas are queried
+ * a little later for read repair, by which time most clients have their
+ * reply. */
 #include "layer.h"
 
 #include "dynamo/err.h"
@@ -11,30 +12,30 @@
 
 enum { LATER_MS = 10 };
 
-/* So low that second questions are common: it is they that are tried here. */
+/* The thresholds are low so that the tests exercise many hedged requests. */
 static const struct hedge_config often = {
     .per_million = 500000, .first_us = 2000, .budget = 1000};
 
-/* One question of a coordinator to its replicas. */
+/* One read that a coordinator sends to its replicas. */
 struct reading {
     struct reading *next;
     enum message_kind kind;
     uint64_t operation;
     uint8_t key[KEY_SIZE_MAX];
     size_t key_size;
-    bool begins; /* the handler that asks for the first time has not returned */
+    bool begins; /* true until the handler that started the read returns */
     uint32_t asked;
-    node_id first; /* the last other node that was asked at once */
-    node_id later[HEDGE_REPLICAS_MAX]; /* who was not asked yet */
+    node_id first; /* the last remote node that was queried without delay */
+    node_id later[HEDGE_REPLICAS_MAX]; /* replicas not yet queried */
     size_t later_count;
     bool hedged;
-    uint64_t read; /* the hedge's number of it */
+    uint64_t read; /* the ID assigned by hedge_begin */
 };
 
 static node_id self;
 static uint32_t needed;
 static struct hedge *hedge;
-static struct reading *readings; /* all, the latest first */
+static struct reading *readings; /* all reads, newest first */
 static timer_id timer;
 static uint64_t timer_us;
 
@@ -93,7 +94,7 @@ static struct reading *begin(const struct message *message)
     return reading;
 }
 
-/* It is asked now, and no more later. */
+/* Removes `node` from the list of replicas to query later. */
 static void strike_out(struct reading *reading, node_id node)
 {
     size_t kept = 0;

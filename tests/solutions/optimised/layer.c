@@ -1,4 +1,6 @@
-/* layer.c: see layer.h. It is compiled with LAYER_PROGRAMS, the names of the lab's. */
+/* layer.c: wraps each of a lab's programs so that an optimisation can intercept
+ * its events. The macro LAYER_PROGRAMS, defined on the command line, lists the
+ * programs. */
 #include "layer.h"
 
 #include "dynamo/err.h"
@@ -38,7 +40,7 @@ void *layer_room(size_t size)
     return room;
 }
 
-/* ---- Without an optimisation ---- */
+/* ---- Defaults for hooks that an optimisation does not define ---- */
 
 #define OR_ELSE __attribute__((weak))
 
@@ -107,7 +109,7 @@ OR_ELSE int layer_put(struct env *env, struct slice key, struct slice value)
     return env_put(env, key, value);
 }
 
-/* ---- The program around the program ---- */
+/* ---- The wrapper program ---- */
 
 static int open_layered(const struct program *of, struct node **node,
                         const struct config *config, struct env *env)

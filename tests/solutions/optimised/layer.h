@@ -1,12 +1,15 @@
-/* layer.h: an optimisation of lab 5 between a node's program and its world.
+/* layer.h: inserts a lab 5 optimisation between a node's program and its
+ * environment.
  *
- * The programs of labs 2 to 4 stay as they are. In their objects env_send, env_reply,
- * env_get and env_put are renamed to what stands here (test_optimised.py), and layer.c
- * calls the optimisation before their handlers. So it may ask later, store later, put
- * background work off, or answer a client itself. A file defines what it needs; the rest
- * is as if there were no layer.
+ * The programs of labs 2 to 4 are used unmodified. test_optimised.py redirects
+ * their calls to env_send, env_reply, env_get and env_put to the functions
+ * declared here, and layer.c calls the optimisation before each of their
+ * handlers. An optimisation can therefore delay requests, buffer writes, defer
+ * background work or reply to a client itself. It defines only the hooks that
+ * it needs, and the others default to passing everything through.
  *
- * There is one node a process, so an optimisation keeps its state in variables. */
+ * Each process runs one node, so an optimisation can keep its state in static
+ * variables. */
 #ifndef OPTIMISED_LAYER_H
 #define OPTIMISED_LAYER_H
 
@@ -16,29 +19,31 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Timers of these kinds are the optimisation's. */
+/* These timer kinds are reserved for the optimisation. */
 enum { TIMER_LAYER = 5000, TIMER_LAYER_LATER, US_IN_MS = 1000 };
 
 /* ---- Called by layer.c ---- */
 
-/* The node is about to open. */
+/* Called before the node is opened. */
 void layer_open(const struct program *program, const struct config *config,
                 struct env *env);
 
-/* Whether the optimisation takes what the program's handler would get. */
+/* Each returns true if the optimisation has consumed the event, in which case
+ * the program's handler is not called. */
 bool layer_takes_request(struct env *env, request_id request,
                          const struct request *asked);
 bool layer_takes_message(struct env *env, node_id from,
                          const struct message *message);
 bool layer_takes_timer(struct env *env, int kind, uint64_t arg);
 
-/* A handler has returned. */
+/* Called after each handler returns. */
 void layer_settle(struct env *env);
 
-/* The node was closed: nothing that is allocated may be left. */
+/* Called after the node is closed. Must free all of the optimisation's
+ * memory. */
 void layer_close(void);
 
-/* ---- Called by the program in place of env's ---- */
+/* ---- Called by the program instead of the env_ functions ---- */
 
 void layer_send(struct env *env, node_id to, const struct message *message);
 void layer_reply(struct env *env, request_id request,
@@ -48,17 +53,19 @@ int layer_put(struct env *env, struct slice key, struct slice value);
 
 /* ---- Called by the optimisation ---- */
 
-/* Has the program coordinate a request after all. */
+/* Passes an intercepted request on to the program. */
 void layer_pass_on(struct env *env, request_id request,
                    const struct request *asked);
 
-/* The node's clock, as lab 5's functions want it. */
+/* Returns the node's clock in microseconds, the unit used in lab 5. */
 uint64_t layer_now_us(const struct env *env);
 
-/* Zeroed, for the caller to free. Ends the host if there is none. */
+/* Allocates zeroed memory, which the caller frees. Aborts if allocation
+ * fails. */
 void *layer_room(size_t size);
 
-/* Ends the host if a code is not DYN_OK: lab 5's functions are right here. */
+/* Aborts unless `code` is DYN_OK. Layers use the reference solution of lab 5,
+ * so errors are unexpected. */
 void layer_need(int code);
 
 #endif

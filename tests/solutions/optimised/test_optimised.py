@@ -1,8 +1,8 @@
-"""No optimisation of lab 5 may cost what labs 2 to 4 promise: their clusters are judged
-again with each of them switched on.
+"""Checks that lab 5's optimisations preserve the guarantees of labs 2 to 4.
 
-An optimisation is a layer between the reference's nodes and their world (layer.h),
-built from the reference's lab 5.
+The cluster tests of those labs are rerun with each optimisation enabled. An
+optimisation is a layer between the reference nodes and their environment (see layer.h),
+built on the reference solution of lab 5.
 """
 
 from __future__ import annotations
@@ -26,33 +26,35 @@ PROGRAMS = {
     "lab3": ("vclock", "dvv"),
     "lab4": ("failure",),
 }
-# What a program asks of its world, it asks of the layer.
+# The env_ functions that are redirected to the layer.
 RENAMED = ("send", "reply", "get", "put")
-# Layers abort if they get no memory (layer_need), so tests that refuse it are left out.
+# Layers abort when an allocation fails (see layer_need), so tests that inject
+# allocation failures are skipped.
 REFUSES_MEMORY = "ExpectStoreBearsNoMemory"
 
 
 @dataclass(frozen=True)
 class Layer:
-    name: str  # of its file
+    name: str  # name of the C file, without .c
     labs: tuple[str, ...]
-    files: tuple[str, ...]  # of lab 5
-    spared: str = r"$^"  # tests that say this are not for it
+    files: tuple[str, ...]  # lab 5 files that it uses
+    spared: str = r"$^"  # tests whose source matches this pattern are skipped
 
 
 LAYERS = (
-    # That test has no clock, and so nobody who is asked later.
+    # The skipped test does not advance the clock, so deferred requests are never sent.
     Layer(
         "hedged",
         ("lab2", "lab3", "lab4"),
         ("hedge.c", "histogram.c"),
         spared="RefuseWhatAReplyCannotCarry",
     ),
-    # That test has a detector choose who is asked: here the client does.
+    # The skipped test expects the failure detector to choose the replicas, but with
+    # this layer the client chooses them.
     Layer("driven", ("lab3", "lab4"), ("client.c",), spared="IsRepairedByAHint"),
     Layer("admitted", ("lab4",), ("admission.c", "histogram.c")),
-    # What a crash takes of a buffer is what part E is about: these let a node crash, or
-    # look at its disk.
+    # The skipped tests crash a node or inspect its disk. Losing buffered writes in a
+    # crash is expected, and is covered by part E.
     Layer(
         "buffered",
         ("lab2", "lab3"),
@@ -61,7 +63,8 @@ LAYERS = (
         "|GivesLiarsNoSayInCounters|KillAndRestart",
     ),
 )
-# `make test` has the last lab of each, whose stores promise the most.
+# `make test` checks each layer only on its last lab, which has the strongest
+# guarantees.
 CASES = [
     (layer, lab)
     for layer in LAYERS
@@ -71,7 +74,7 @@ CASES = [
 
 @dataclass(frozen=True)
 class Mistake:
-    """Of a layer: what a test must find."""
+    """A bug injected into a layer, and the test that must catch it."""
 
     layer: str
     lab: str
@@ -81,7 +84,7 @@ class Mistake:
 
 
 MISTAKES = (
-    # Nobody is asked but the first R, not even for read repair.
+    # Queries only the first R replicas, even for read repair.
     Mistake(
         "hedged",
         "lab3",
@@ -89,7 +92,7 @@ MISTAKES = (
         "while (false)",
         "ReadRepair.ReachesStaleReplicas",
     ),
-    # One answer is enough.
+    # Completes a get after a single reply.
     Mistake(
         "driven",
         "lab3",
@@ -97,7 +100,7 @@ MISTAKES = (
         ".r = 1",
         "DottedStore.LosesNothingWhileNodesCrash",
     ),
-    # What is put off is forgotten.
+    # Drops deferred work instead of rescheduling it.
     Mistake(
         "admitted",
         "lab4",
@@ -105,7 +108,7 @@ MISTAKES = (
         "(void)arg;",
         "SloppyStore.LosesNothingWhateverFails",
     ),
-    # Reads what is on the disk, where it is not yet.
+    # Bypasses the buffer and reads stale data from the disk.
     Mistake(
         "buffered",
         "lab2",
@@ -117,7 +120,7 @@ MISTAKES = (
 
 
 def kit_with(text: str, lab: str, kit: Path) -> None:
-    """The kit, with the layer of that text around the lab's programs."""
+    """Copies the kit, wrapping the lab's programs in the layer with source `text`."""
     shutil.rmtree(kit, ignore_errors=True)
     shutil.copytree(workbench.KIT, kit)
     with (kit / "heap.syms").open("a") as names:
@@ -137,8 +140,11 @@ def kit_with(text: str, lab: str, kit: Path) -> None:
 
 
 def build(layer: Layer, lab: str, text: str, name: str) -> Path:
-    """A host of the reference in that layer; the folder where it is. What a lab's hosts
-    have in common is compiled once, in a place that is one worker's at a time."""
+    """Builds a host from the reference solution and a layer, and returns its folder.
+
+    All hosts of a lab share one build directory so that common files are compiled only
+    once. A lock protects that directory from other workers.
+    """
     common = ROOT / "build" / "optimised" / lab
     files = lab_of(lab).sources + tuple(
         file for file in layer.files if file not in lab_of(lab).sources
