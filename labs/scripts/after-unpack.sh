@@ -14,7 +14,7 @@ build=$1
 for file in labs/starter/*; do
     own=starter/${file##*/}.c
     if [ ! -e "$own" ] && [ ! -L "$own" ]; then
-        mkdir -p starter && cp "$file" "$own" && echo "$own is new: you write it." || exit
+        mkdir -p starter && cp "$file" "$own" && echo "$own is new. Write your code there." || exit
     fi
 done
 cmp -s labs/packed "$build/packed" && exit
@@ -26,7 +26,7 @@ cmp -s labs/packed "$build/packed" && exit
 # them.
 find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf labs/packed |
     while IFS= read -r file; do
-        [ -d older-package ] || echo 'Files that only the older package had are in older-package/ now.'
+        [ -d older-package ] || echo 'Moved files left over from the older package to older-package/.'
         mkdir -p "older-package/${file%/*}" && mv "$file" "older-package/$file"
     done
 # Put a .gitignore inside the build directory, which avoids overwriting the student's

@@ -29,6 +29,7 @@ esac
 if [ -n "$found" ]; then
     echo "there $tests"
 else
-    echo "There is no test '$tests'. Their names stand in $*;" \
-        "* stands for any text, ? for a character, : is between two names. PART=A has those of a part"
+    echo "There is no test '$tests'. Test names are listed in $*." \
+        "Use * to match any string, ? to match one character and : to separate names," \
+        "or use PART=A to run all tests of a part"
 fi

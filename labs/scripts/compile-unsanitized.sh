@@ -18,7 +18,7 @@ shift
 mkdir -p "$folder" || exit 1
 headers=$(cat labs/include/*/*.h | cksum)
 
-object() { # of a source, without .o
+object() { # SOURCE; prints the path of its object file, without the .o
     printf '%s/%s' "$folder" "$(printf %s "${1%.c}" | tr / _)"
 }
 

@@ -9,13 +9,13 @@ lab=$1 test=$2 src=$3 seed=$4 case=$5 hosts=$6
 script=$hosts/failures/$test
 
 if [ -z "$test" ]; then
-    echo "Which test? make debug-$lab T=Suite.Test" >&2
+    echo "No test specified. Usage: make debug-$lab T=Suite.Test" >&2
     echo "Tests that can be replayed:" >&2
     ls "$hosts/failures" 2>/dev/null | sed -n 's/\.gdb$//p' | sed 's/^/  /' >&2
     exit 1
 fi
 command -v gdb >/dev/null || {
-    echo "gdb is missing: apt-get install gdb" >&2
+    echo "gdb is not installed. Install it with: apt-get install gdb" >&2
     exit 1
 }
 # Rerun the test if there is no recorded failure, or if a seed or case was specified.
@@ -25,12 +25,12 @@ if [ -n "$seed$case" ] || [ ! -f "$script.gdb" ]; then
         failed=1
 fi
 if [ ! -f "$script.gdb" ] && [ -f "$script.html" ]; then
-    echo "$test runs a cluster, which one host alone cannot replay: look at its picture," >&2
+    echo "$test runs a cluster and cannot be replayed in one process. Open its trace instead:" >&2
     echo "file://$(realpath "$script.html")" >&2
     exit 1
 fi
 if [ ! -f "$script.gdb" ] && [ -n "${failed-}" ]; then
-    echo "There is nothing to replay; it says why above. T= needs the whole name of one test." >&2
+    echo "There is nothing to replay; see the error above. T= must be the full name of one test." >&2
     exit 1
 fi
 if [ ! -f "$script.gdb" ]; then

@@ -71,7 +71,7 @@ END {
     if (!project && "SHOWN" in ENVIRON)
         options()
     if (project && !all)
-        print "\nmake help ALL=1 lists also the commands that check, change and measure the kit."
+        print "\nmake help ALL=1 also lists the commands for checking, changing and measuring the kit."
 }
 # Appends `text` to `line`, wrapping at 100 columns and indenting the continuation
 # lines.
@@ -89,10 +89,11 @@ function wrapped(line, text,    count, word, i, made) {
 }
 function options() {
     print ""
-    print "  T=Suite.Test SEED=0x1 CASE=7   run one test, with one seed, as one case"
+    print "  T=Suite.Test SEED=0x1 CASE=7   run a single test, with the given seed and case"
     print "  PART=A                         run the tests of one part"
-    print "  SRC=folder                     test the files in this folder (now: " ENVIRON["SHOWN"] ")"
-    print "  JOBS=1                         use this many cores instead of all"
+    print "  SRC=folder                     test the files in this folder (currently " \
+        ENVIRON["SHOWN"] ")"
+    print "  JOBS=1                         limit the number of cores used"
     if (nodes != "")
-        print "  NEMESIS=file                   run a script of faults in the cluster (tests/nemesis)"
+        print "  NEMESIS=file                   apply a fault script to the cluster (see tests/nemesis)"
 }

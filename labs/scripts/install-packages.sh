@@ -41,7 +41,7 @@ if ! command -v dpkg-query >/dev/null; then
         command -v "$tool" >/dev/null || missing="$missing $tool"
     done
     [ "$mode$missing" != check ] || exit 0
-    echo "This is not Debian, so nothing is installed for you. Needed are the" \
+    echo "Packages can only be installed automatically on Debian. Install the" \
         "equivalents of these Debian packages:" $wanted >&2
     [ -z "$missing" ] && exit 0
     echo "Missing programs:$missing" >&2
@@ -84,7 +84,7 @@ if ! install; then
     $sudo apt-get update -qq >>"$log" 2>&1
     if ! install; then
         cat "$log" >&2
-        echo "apt-get could not install:$missing (its words are above)." >&2
+        echo "apt-get could not install:$missing (see its output above)." >&2
         exit 1
     fi
 fi

@@ -25,7 +25,7 @@ for judge in $judges; do
     [ $status -gt $worst ] && worst=$status
 done
 if [ $ran -eq 0 ]; then
-    echo "There is no test '$test'. Their names are:" >&2
+    echo "There is no test '$test'. The available tests are:" >&2
     for judge in $judges; do
         "$judge" --gtest_list_tests
     done | awk '/^[^ ]/ { suite = $1 } /^  / { print "  " suite $1 }' >&2

@@ -20,7 +20,7 @@ while :; do
     seen=$(state)
     "$make" --no-print-directory "test-$lab" "CHANGES=$changes"
     changes=yes
-    printf '\n%s  Waiting for a change in %s. Ctrl+C ends.\n' "$(date +%T)" "$folder"
+    printf '\n%s  Waiting for a change in %s. Press Ctrl+C to stop.\n' "$(date +%T)" "$folder"
     while [ "$(state)" = "$seen" ]; do
         sleep 0.2
     done

@@ -15,10 +15,10 @@ TIMEOUT_S = 120.0  # far more than a slow machine needs
 LISTENING = "0A"  # TCP_LISTEN in /proc/net/tcp
 
 
-def wait_for(what: str, holds: Callable[[], object]) -> None:
-    end = time.monotonic() + TIMEOUT_S
-    while not holds():
-        assert time.monotonic() < end, f"timed out waiting until {what}"
+def wait_for(what: str, condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + TIMEOUT_S
+    while not condition():
+        assert time.monotonic() < deadline, f"timed out waiting until {what}"
         time.sleep(0.01)
 
 

@@ -17,7 +17,7 @@ NODE = ROOT / "build/dynamo-node"
 PATIENCE_S = 120.0
 
 
-class Trouble(Exception):
+class StoreError(Exception):
     """An error with a one-sentence message for the user who ran the command."""
 
 
@@ -34,7 +34,7 @@ def free_ports(count: int) -> int:
         except OSError:
             continue
         return first
-    raise Trouble(f"there are no {count} free ports in a row")
+    raise StoreError(f"cannot find {count} consecutive free ports")
 
 
 class Store:
@@ -53,16 +53,18 @@ class Store:
             self.process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT
             )
-        self.wait("it runs", lambda: "Ctrl-C" in self.said())
+        self.wait("the cluster is running", lambda: "Ctrl-C" in self.said())
 
     def said(self) -> str:
         return self.log.read_text("utf-8")
 
-    def wait(self, what: str, holds: Callable[[], bool]) -> None:
-        end = time.monotonic() + PATIENCE_S
-        while not holds():
-            if self.process.poll() is not None or time.monotonic() > end:
-                raise Trouble(f"waited in vain: {what}\n{self.said()}")
+    def wait(self, what: str, condition: Callable[[], bool]) -> None:
+        deadline = time.monotonic() + PATIENCE_S
+        while not condition():
+            if self.process.poll() is not None or time.monotonic() > deadline:
+                raise StoreError(
+                    f"timed out or exited while waiting until {what}\n{self.said()}"
+                )
             time.sleep(0.02)
 
     def kill(self, node: int) -> None:

@@ -31,9 +31,9 @@ ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/bench"
 
 
-def spread(times: list[float]) -> str:
+def summarize(times: list[float]) -> str:
     return (
-        f"median {statistics.median(times):.2f} s of {len(times)}, "
+        f"median {statistics.median(times):.2f} s over {len(times)} runs, range "
         f"{min(times):.2f} to {max(times):.2f} s"
     )
 
@@ -48,14 +48,14 @@ def source_of(lab: str, name: str, edits: dict[str, str]) -> Path:
     return source
 
 
-def made(lab: str, source: Path) -> list[str]:
+def public_suite_command(lab: str, source: Path) -> list[str]:
     """Returns the command that builds `source` and runs the public suite on it."""
     return ["make", "-s", f"test-{lab}", f"SRC={source.relative_to(ROOT)}"] + [
         "suites=public"
     ]
 
 
-def saved(lab: str, source: Path, run: int) -> None:
+def save_edit(lab: str, source: Path, run: int) -> None:
     """Simulates a student's edit by changing a comment at the end of the file."""
     path = source / lab_of(lab).proof.file
     text = path.read_text().partition("\n/* saved ")[0]
@@ -68,15 +68,19 @@ def save_to_verdict(lab: str, runs: int) -> list[float]:
     source = source_of(lab, f"{lab}-save", {})
     times = []
     for run in range(runs + 1):
-        saved(lab, source, run)
-        began = time.monotonic()
-        done = subprocess.run(
-            made(lab, source), cwd=ROOT, capture_output=True, text=True, check=False
+        save_edit(lab, source, run)
+        start = time.monotonic()
+        result = subprocess.run(
+            public_suite_command(lab, source),
+            cwd=ROOT,
+            capture_output=True,
+            text=True,
+            check=False,
         )
-        times.append(time.monotonic() - began)
-        if done.returncode != 0:  # unexpected, so show the output
+        times.append(time.monotonic() - start)
+        if result.returncode != 0:  # unexpected, so show the output
             sys.exit(
-                f"{done.stdout[-4000:]}{done.stderr[-4000:]}{lab}: run {run} failed"
+                f"{result.stdout[-4000:]}{result.stderr[-4000:]}{lab}: run {run} failed"
             )
     return times[1:]  # the first run may include building a judge
 
@@ -86,10 +90,10 @@ def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
     first failure report."""
     times = []
     for run in range(runs + 1):
-        saved(lab, source, run)
-        began = time.monotonic()
+        save_edit(lab, source, run)
+        start = time.monotonic()
         with subprocess.Popen(
-            made(lab, source),
+            public_suite_command(lab, source),
             cwd=ROOT,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,  # hides make's message about being killed
@@ -99,14 +103,14 @@ def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
             assert judge.stdout is not None
             for line in judge.stdout:
                 if line.startswith("  Again"):
-                    times.append(time.monotonic() - began)
+                    times.append(time.monotonic() - start)
                     break
             # Kill the whole process group. Survivors would slow down the next run.
             os.killpg(judge.pid, signal.SIGKILL)
     return times[1:]
 
 
-def exploring(lab: str, source: Path, test: str, runs: int) -> list[float]:
+def time_to_find(lab: str, source: Path, test: str, runs: int) -> list[float]:
     """Returns, for each run, the seconds that the explorer takes to find the bug from a
     random seed."""
     program = ROOT / "build/hosts" / str(source.relative_to(ROOT)).replace("/", "_")
@@ -115,7 +119,7 @@ def exploring(lab: str, source: Path, test: str, runs: int) -> list[float]:
     times = []
     for _ in range(runs):
         with tempfile.TemporaryFile() as report:
-            began = time.monotonic()
+            start = time.monotonic()
             subprocess.run(
                 ["sh", "-c", 'exec "$@" 3>&0 0</dev/null', "sh", *command],
                 cwd=ROOT,
@@ -123,9 +127,9 @@ def exploring(lab: str, source: Path, test: str, runs: int) -> list[float]:
                 stdout=subprocess.DEVNULL,
                 check=False,
             )
-            times.append(time.monotonic() - began)
+            times.append(time.monotonic() - start)
             report.seek(0)
-            assert b"\nfound " in report.read(), f"{test} did not find it"
+            assert b"\nfound " in report.read(), f"{test} did not find the bug"
     return times
 
 
@@ -143,7 +147,7 @@ def grade(lab: str, count: int, jobs: int) -> tuple[float, list[float]]:
             text = whole(file)
             (student / file).write_text(f"{text}\n/* {number} */\n")
     cores = f"0-{min(jobs, os.cpu_count() or 1) - 1}"
-    began = time.monotonic()
+    start = time.monotonic()
     subprocess.run(
         ["taskset", "-c", cores, "/usr/bin/python3", "-m", "grader", "grade"]
         + [str(folder), "--lab", lab, "--out", str(out), "--jobs", str(jobs)]
@@ -152,40 +156,40 @@ def grade(lab: str, count: int, jobs: int) -> tuple[float, list[float]]:
         check=True,
         stdout=subprocess.DEVNULL,
     )
-    total = time.monotonic() - began
-    each: dict[str, float] = {}
+    total = time.monotonic() - start
+    per_submission: dict[str, float] = {}
     for path in out.glob("**/*.json"):
         result = json.loads(path.read_text())
         if isinstance(result, dict) and "spent_ms" in result:
-            each.setdefault(path.stem, 0)
-            each[path.stem] += result["spent_ms"] / 1000
-    return total, list(each.values())
+            per_submission.setdefault(path.stem, 0)
+            per_submission[path.stem] += result["spent_ms"] / 1000
+    return total, list(per_submission.values())
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="Measure the kit.")
+    parser = argparse.ArgumentParser(description="Measure test and grading times.")
     parser.add_argument("--lab", choices=[lab.id for lab in all_labs()], default="lab1")
     parser.add_argument("--runs", type=int, default=11)
     parser.add_argument("--submissions", type=int, help="lab1: 50, others: 5")
     options = parser.parse_args()
     lab = options.lab
     times = save_to_verdict(lab, options.runs)
-    print(f"from save to verdict, public suite: {spread(times)}", flush=True)
+    print(f"save to results, public suite: {summarize(times)}", flush=True)
     proof = lab_of(lab).proof
     if proof.mistake:
         mistake = mutants.load(proof.mistake)
         source = source_of(lab, f"{lab}-mistake", mutants.edited(mistake))
         times = save_to_failure(lab, source, options.runs)
-        print(f"from save to the first failure's report: {spread(times)}", flush=True)
+        print(f"save to first failure report: {summarize(times)}", flush=True)
         for test in proof.explored:
-            times = exploring(lab, source, test, options.runs)
-            print(f"exploring, {test}: found after {spread(times)}", flush=True)
+            times = time_to_find(lab, source, test, options.runs)
+            print(f"explorer finds the bug with {test}: {summarize(times)}", flush=True)
     jobs = (os.cpu_count() or 1) if lab == "lab1" else 1
     count = options.submissions or (50 if lab == "lab1" else 5)
-    total, each = grade(lab, count, jobs)
-    print(f"grading {count} submissions of {lab}, {jobs} jobs: {total:.1f} s in all")
-    if each:
-        print(f"of each: {spread(each)}")
+    total, per_submission = grade(lab, count, jobs)
+    print(f"grading {count} submissions of {lab}, {jobs} jobs: {total:.1f} s total")
+    if per_submission:
+        print(f"per submission: {summarize(per_submission)}")
     return 0
 
 

@@ -37,11 +37,11 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.kit.real_store import NODE, ROOT, Trouble, free_ports
+from tests.kit.real_store import NODE, ROOT, StoreError, free_ports
 
 LOAD = ROOT / "build/dynamo-load"
-SAID = re.compile(r"node \d+ peer (\d+) client (\d+)\n")
-STARTS_WITHIN_S = 20.0
+STARTUP_LINE = re.compile(r"node \d+ peer (\d+) client (\d+)\n")
+STARTUP_TIMEOUT_S = 20.0
 NODES = 3
 # Maps the number of connections to the minimum throughput and the maximum 99.9th
 # percentile latency, both relative to redis-server.
@@ -49,11 +49,11 @@ GOALS = {50: (0.5, 2.0), 8: (0.25, 6.0)}
 ALLOCATOR = "libjemalloc.so.2"  # installed as a dependency of redis-server
 LMDB_GOAL = 0.7  # minimum throughput relative to the in-memory cluster
 REDIS, MEMORY, LMDB = "redis-server", "3 nodes, memory", "3 nodes, LMDB"
-PACED = "redis, as often"  # limited to the in-memory cluster's throughput
+PACED = "redis, paced"  # limited to the in-memory cluster's throughput
 
 
 @dataclass(frozen=True)
-class Measure:
+class Measurement:
     """The results of one load run."""
 
     ops_s: float
@@ -77,7 +77,7 @@ class Servers:
     pids: list[int]
 
 
-def ended(process: subprocess.Popen[str]) -> None:
+def kill_process(process: subprocess.Popen[str]) -> None:
     process.kill()
     process.wait()
     for pipe in (process.stdin, process.stdout):
@@ -87,14 +87,16 @@ def ended(process: subprocess.Popen[str]) -> None:
 
 def wait_for(name: str, process: subprocess.Popen[str], port: int) -> None:
     """Waits until the process accepts connections on `port`."""
-    until = time.monotonic() + STARTS_WITHIN_S
+    deadline = time.monotonic() + STARTUP_TIMEOUT_S
     while True:
         try:
             socket.create_connection(("127.0.0.1", port), 1).close()
             return
         except OSError as error:
-            if time.monotonic() > until or process.poll() is not None:
-                raise Trouble(f"{name} does not answer: {error}") from error
+            if time.monotonic() > deadline or process.poll() is not None:
+                raise StoreError(
+                    f"{name} does not accept connections: {error}"
+                ) from error
             time.sleep(0.05)
 
 
@@ -102,7 +104,7 @@ def wait_for(name: str, process: subprocess.Popen[str], port: int) -> None:
 def redis_server() -> Iterator[Servers]:
     """Runs redis-server on a free port, without persistence."""
     if shutil.which("redis-server") is None:
-        raise Trouble("redis-server is missing: make ready installs it")
+        raise StoreError("redis-server is not installed; run make ready to install it")
     port = free_ports(1)
     process = subprocess.Popen(
         ["redis-server", "--port", str(port), "--bind", "127.0.0.1"]
@@ -114,17 +116,17 @@ def redis_server() -> Iterator[Servers]:
         wait_for("redis-server", process, port)
         yield Servers([port], [process.pid])
     finally:
-        ended(process)
+        kill_process(process)
 
 
-def reported(process: subprocess.Popen[str]) -> tuple[int, int]:
+def read_ports(process: subprocess.Popen[str]) -> tuple[int, int]:
     """Returns the peer port and client port that a node prints at startup."""
     assert process.stdout is not None
-    ready, _, _ = select.select([process.stdout], [], [], STARTS_WITHIN_S)
-    said = SAID.fullmatch(process.stdout.readline() if ready else "")
-    if said is None:
-        raise Trouble("a node did not start; above it says why")
-    return int(said[1]), int(said[2])
+    ready, _, _ = select.select([process.stdout], [], [], STARTUP_TIMEOUT_S)
+    match = STARTUP_LINE.fullmatch(process.stdout.readline() if ready else "")
+    if match is None:
+        raise StoreError("a node failed to start; see the error above")
+    return int(match[1]), int(match[2])
 
 
 @contextmanager
@@ -151,13 +153,13 @@ def nodes(store: Path | None, program: str, preload: str = "") -> Iterator[Serve
                 text=True,
                 env=os.environ | {"LD_PRELOAD": preload},
             )
-            stack.callback(ended, process)
+            stack.callback(kill_process, process)
             started.append(process)
-        ports = [reported(process) for process in started]
-        for self, process in enumerate(started):
+        ports = [read_ports(process) for process in started]
+        for index, process in enumerate(started):
             assert process.stdin is not None
             for other, (peer, _) in enumerate(ports):
-                if other != self:
+                if other != index:
                     process.stdin.write(f"peer {other + 1} 127.0.0.1 {peer}\n")
             process.stdin.flush()
         yield Servers(
@@ -165,7 +167,7 @@ def nodes(store: Path | None, program: str, preload: str = "") -> Iterator[Serve
         )
 
 
-def waited(ports: list[int]) -> tuple[int, int]:
+def sync_totals(ports: list[int]) -> tuple[int, int]:
     """Returns the nodes' total number of disk syncs and their total duration in us."""
     found = {"syncs": 0, "sync_us": 0}
     for port in ports:
@@ -173,12 +175,12 @@ def waited(ports: list[int]) -> tuple[int, int]:
             connection.sendall(b"*1\r\n$4\r\nINFO\r\n*1\r\n$4\r\nQUIT\r\n")
             text = connection.makefile("rb").read().decode()
         for name in found:
-            said = re.search(rf"^{name}:(\d+)", text, re.M)
-            found[name] += int(said[1]) if said else 0  # not reported by redis-server
+            match = re.search(rf"^{name}:(\d+)", text, re.M)
+            found[name] += int(match[1]) if match else 0  # not reported by redis-server
     return found["syncs"], found["sync_us"]
 
 
-def scheduled(pids: list[int]) -> tuple[float, float, float]:
+def scheduler_times(pids: list[int]) -> tuple[float, float, float]:
     """Returns the processes' total CPU time, kernel time and run queue wait, in us.
 
     See `stat` in proc(5) and Documentation/scheduler/sched-stats.rst in the kernel.
@@ -196,43 +198,45 @@ def scheduled(pids: list[int]) -> tuple[float, float, float]:
 
 def load(
     servers: Servers, connections: int, options: argparse.Namespace, rate: float = 0
-) -> Measure:
+) -> Measurement:
     """Runs dynamo-load at `rate` requests per second, or in a closed loop if it is 0.
 
     Error replies are counted. A get of a key that has siblings counts as an error.
     """
     ports, pids = servers.ports, servers.pids
-    before, began, spent = waited(ports), time.monotonic(), scheduled(pids)
+    before, start, spent = sync_totals(ports), time.monotonic(), scheduler_times(pids)
     targets = ",".join(f"127.0.0.1:{port}" for port in ports)
-    with tempfile.NamedTemporaryFile() as result:
-        done = subprocess.run(
+    with tempfile.NamedTemporaryFile() as json_file:
+        result = subprocess.run(
             [str(LOAD), f"--target={targets}", f"--connections={connections}"]
             + [f"--keys={options.keys}", "--reads=0.5", "--size=100"]
             + [f"--warmup={options.warmup}", f"--seconds={options.seconds}"]
-            + [f"--json={result.name}"]
+            + [f"--json={json_file.name}"]
             + ([f"--rate={rate:.0f}"] if rate else []),
             capture_output=True,
             text=True,
             check=False,
         )
-        if done.returncode != 0:
-            raise Trouble(
-                f"dynamo-load ended with status {done.returncode}: "
-                f"{done.stderr.strip()}"
+        if result.returncode != 0:
+            raise StoreError(
+                f"dynamo-load exited with status {result.returncode}: "
+                f"{result.stderr.strip()}"
             )
-        told = json.loads(Path(result.name).read_text("utf-8"))
+        report = json.loads(Path(json_file.name).read_text("utf-8"))
     # Service time is measured from when a request is sent, so paced and closed-loop
     # runs are comparable.
-    latency = told["service_us"]["all"]
-    took_s = time.monotonic() - began
-    node_s, requests = took_s * len(ports), took_s * told["throughput"]
-    busy, kernel, queued = (now - then for now, then in zip(scheduled(pids), spent))
-    syncs, sync_us = (now - then for now, then in zip(waited(ports), before))
-    return Measure(
-        told["throughput"],
+    latency = report["service_us"]["all"]
+    took_s = time.monotonic() - start
+    node_s, requests = took_s * len(ports), took_s * report["throughput"]
+    busy, kernel, queued = (
+        now - then for now, then in zip(scheduler_times(pids), spent)
+    )
+    syncs, sync_us = (now - then for now, then in zip(sync_totals(ports), before))
+    return Measurement(
+        report["throughput"],
         latency["mean"],
         latency["p99.9"],
-        told["counts"]["errors"],
+        report["counts"]["errors"],
         syncs / node_s,
         sync_us / 1e6 / node_s,
         busy / requests,
@@ -241,9 +245,11 @@ def load(
     )
 
 
-def measured(options: argparse.Namespace) -> dict[tuple[str, int], list[Measure]]:
+def run_benchmark(
+    options: argparse.Namespace,
+) -> dict[tuple[str, int], list[Measurement]]:
     """Starts all stores and keeps them running, but applies load to one at a time."""
-    found: dict[tuple[str, int], list[Measure]] = {}
+    found: dict[tuple[str, int], list[Measurement]] = {}
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         stores = {
@@ -256,33 +262,33 @@ def measured(options: argparse.Namespace) -> dict[tuple[str, int], list[Measure]
                 for name, servers in stores.items():
                     measure = load(servers, connections, options)
                     found.setdefault((name, connections), []).append(measure)
-                as_often = found[MEMORY, connections][-1].ops_s
-                measure = load(stores[REDIS], connections, options, as_often)
+                memory_rate = found[MEMORY, connections][-1].ops_s
+                measure = load(stores[REDIS], connections, options, memory_rate)
                 found.setdefault((PACED, connections), []).append(measure)
             if sys.stderr.isatty():
                 print(f"{repeat + 1} of {options.repeats}", file=sys.stderr)
     return found
 
 
-def median(measures: list[Measure], of: str) -> float:
+def median(measures: list[Measurement], of: str) -> float:
     return float(statistics.median(getattr(measure, of) for measure in measures))
 
 
-def tell(found: dict[tuple[str, int], list[Measure]], repeats: int) -> bool:
+def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) -> bool:
     """Prints the results and returns whether all goals were met."""
     reached = True
-    print(f"Medians of {repeats}; half gets, values of 100 bytes, N=3, R=W=2.")
+    print(f"Medians of {repeats} runs; 50% gets, 100-byte values, N=3, R=W=2.")
     print("The nodes allocate with jemalloc, as redis-server does.")
     print(
-        f"{'':18}{'connections':>12}{'ops/s':>10}{'of redis':>10}{'mean us':>10}"
-        f"{'99.9 % us':>11}{'of redis':>10}{'errors':>8}"
+        f"{'':18}{'connections':>12}{'ops/s':>10}{'vs redis':>10}{'mean us':>10}"
+        f"{'p99.9 us':>11}{'vs redis':>10}{'errors':>8}"
     )
-    for connections, (least, most) in GOALS.items():
-        of_redis = found[REDIS, connections]
+    for connections, (min_speed, max_tail) in GOALS.items():
+        baseline = found[REDIS, connections]
         for name in (REDIS, MEMORY, LMDB):
             measures = found[name, connections]
-            speed = median(measures, "ops_s") / median(of_redis, "ops_s")
-            tail = median(measures, "p999_us") / median(of_redis, "p999_us")
+            speed = median(measures, "ops_s") / median(baseline, "ops_s")
+            tail = median(measures, "p999_us") / median(baseline, "p999_us")
             print(
                 f"{name:18}{connections:12}{median(measures, 'ops_s'):10.0f}"
                 f"{speed:10.3f}{median(measures, 'mean_us'):10.0f}"
@@ -290,23 +296,23 @@ def tell(found: dict[tuple[str, int], list[Measure]], repeats: int) -> bool:
                 f"{sum(measure.errors for measure in measures):8}"
             )
             if name == MEMORY:
-                reached &= speed >= least and tail <= most
+                reached &= speed >= min_speed and tail <= max_tail
         share = median(found[LMDB, connections], "ops_s")
         share /= median(found[MEMORY, connections], "ops_s")
         reached &= share >= LMDB_GOAL
         measures = found[LMDB, connections]
         print(
-            f"  on LMDB {share:.2f} of the throughput in memory: a node waits for its "
-            f"disk {median(measures, 'syncs_s'):.0f} times a second, "
-            f"{100 * median(measures, 'waiting'):.0f} % of the time"
+            f"  LMDB reaches {share:.2f} of the in-memory throughput; each node "
+            f"syncs {median(measures, 'syncs_s'):.0f} times per second, which takes "
+            f"{100 * median(measures, 'waiting'):.0f}% of its time"
         )
         print(
-            "  redis-server, asked only as often as the nodes in memory answer: 99.9 % "
-            f"within {median(found[PACED, connections], 'p999_us'):.0f} us"
+            "  redis-server, limited to the in-memory cluster's throughput: p99.9 "
+            f"{median(found[PACED, connections], 'p999_us'):.0f} us"
         )
-    print("Where the time goes, in us a request, of all servers of a store together:")
-    print(f"{'':18}{'connections':>12}{'processor':>11}{'of it kernel':>14}", end="")
-    print(f"{'waits for a processor':>23}")
+    print("Time per request in us, summed over all processes of a store:")
+    print(f"{'':18}{'connections':>12}{'total CPU':>11}{'kernel CPU':>14}", end="")
+    print(f"{'run queue wait':>23}")
     for (name, connections), measures in found.items():
         print(
             f"{name:18}{connections:12}{median(measures, 'busy_us'):11.1f}"
@@ -314,33 +320,33 @@ def tell(found: dict[tuple[str, int], list[Measure]], repeats: int) -> bool:
             f"{median(measures, 'queued_us'):23.1f}"
         )
     goals = "; ".join(
-        f"{count} connections: at least {least} of its throughput, at most {most:g} "
-        "times its 99.9th percentile"
-        for count, (least, most) in GOALS.items()
+        f"with {count} connections, at least {min_speed} of its throughput and at "
+        f"most {max_tail:g} times its 99.9th percentile"
+        for count, (min_speed, max_tail) in GOALS.items()
     )
-    print(f"What memory is to reach of redis-server's: {goals}.")
-    print(f"LMDB: at least {LMDB_GOAL} of memory's throughput.")
-    print("All of it is reached." if reached else "Not all of it is reached.")
+    print(f"Goals for the in-memory cluster, relative to redis-server: {goals}.")
+    print(f"Goal for LMDB: at least {LMDB_GOAL} of the in-memory throughput.")
+    print("All goals were met." if reached else "Some goals were not met.")
     return reached
 
 
 def main() -> int:
     """Returns 0 if the benchmark ran, even if it missed its goals, and 1 otherwise."""
-    parser = argparse.ArgumentParser(description="Our store beside redis-server.")
+    parser = argparse.ArgumentParser(description="Compare with redis-server.")
     parser.add_argument("--repeats", type=int, default=5)
-    parser.add_argument("--seconds", type=float, default=3.0, help="of each load")
+    parser.add_argument("--seconds", type=float, default=3.0, help="length of a run")
     parser.add_argument("--warmup", type=float, default=0.5)
     parser.add_argument("--keys", type=int, default=10000)
-    parser.add_argument("--program", default="dvv", help="what the nodes run")
+    parser.add_argument("--program", default="dvv", help="node program to run")
     options = parser.parse_args()
     for program in (NODE, LOAD):
         if not program.exists():
             print(f"bench-peers: {program} is missing", file=sys.stderr)
             return 1
     try:
-        tell(measured(options), options.repeats)
-    except Trouble as trouble:
-        print(f"bench-peers: {trouble}", file=sys.stderr)
+        print_report(run_benchmark(options), options.repeats)
+    except StoreError as error:
+        print(f"bench-peers: {error}", file=sys.stderr)
         return 1
     return 0
 

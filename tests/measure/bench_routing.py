@@ -27,8 +27,8 @@ import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
-from tests.kit.real_store import ROOT, Trouble, free_ports
-from tests.measure.bench_peers import ended, nodes, wait_for
+from tests.kit.real_store import ROOT, StoreError, free_ports
+from tests.measure.bench_peers import kill_process, nodes, wait_for
 
 PROGRAM = ROOT / "build/routing"
 SERVER, CLIENT = "server", "client"
@@ -39,7 +39,7 @@ PAPER = {
 }
 KEYS = 10_000
 PAUSE_S, EVERY_S = 0.03, 2.0
-Told = dict[str, dict[str, float]]
+Latencies = dict[str, dict[str, float]]
 BALANCER = """
 defaults
     mode tcp
@@ -55,14 +55,14 @@ listen store
 @contextmanager
 def pauses(pids: list[int]) -> Iterator[None]:
     """Pauses the processes one at a time in the background until the context exits."""
-    over = threading.Event()
+    stop = threading.Event()
 
     def pause() -> None:
         for pid in itertools.cycle(pids):
             os.kill(pid, signal.SIGSTOP)
             time.sleep(PAUSE_S)
             os.kill(pid, signal.SIGCONT)
-            if over.wait(EVERY_S - PAUSE_S):
+            if stop.wait(EVERY_S - PAUSE_S):
                 return
 
     thread = threading.Thread(target=pause)
@@ -70,7 +70,7 @@ def pauses(pids: list[int]) -> Iterator[None]:
     try:
         yield
     finally:
-        over.set()
+        stop.set()
         thread.join()
 
 
@@ -90,41 +90,45 @@ def balancer(ports: list[int]) -> Iterator[int]:
             wait_for("haproxy", process, port)
             yield port
         finally:
-            ended(process)
+            kill_process(process)
 
 
-def load(way: str, ports: list[int], port: int, options: argparse.Namespace) -> Told:
+def load(
+    mode: str, ports: list[int], port: int, options: argparse.Namespace
+) -> Latencies:
     """Runs labs/lab5-tail/measure. `port` is the load balancer's port."""
-    command = [str(PROGRAM), way, f"--rate={options.rate:.0f}", f"--keys={KEYS}"]
+    command = [str(PROGRAM), mode, f"--rate={options.rate:.0f}", f"--keys={KEYS}"]
     command += [f"--ms={1000 * options.seconds:.0f}", "--warmup-ms=1000"]
     command += [f"--connections={options.users}", *map(str, ports)]
-    if way == SERVER:
+    if mode == SERVER:
         command.append(f"--balancer={port}")
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise Trouble(done.stderr.strip())
-    result = json.loads(done.stdout)
-    histograms = {kind: result[f"{way}_{kind}"] for kind in PAPER}
+    process = subprocess.run(command, capture_output=True, text=True, check=False)
+    if process.returncode != 0:
+        raise StoreError(process.stderr.strip())
+    result = json.loads(process.stdout)
+    histograms = {kind: result[f"{mode}_{kind}"] for kind in PAPER}
     return {
         kind: {"mean": found["mean"], "p99.9": dict(found["percentiles"])[999_000]}
         for kind, found in histograms.items()
     }
 
 
-def tell(found: dict[str, list[Told]], options: argparse.Namespace) -> None:
+def print_report(
+    found: dict[str, list[Latencies]], options: argparse.Namespace
+) -> None:
     print(
-        f"Medians of {options.repeats}; {options.rate:g} requests a second, half gets, "
-        f"3 nodes, one of which pauses for {1000 * PAUSE_S:g} ms each {EVERY_S:g} s, "
-        "N=3, R=W=2; in us."
+        f"Median latencies in us over {options.repeats} runs; {options.rate:g} "
+        "requests per second, 50% gets, 3 nodes, N=3, R=W=2; one node pauses for "
+        f"{1000 * PAUSE_S:g} ms every {EVERY_S:g} s."
     )
-    print(f"{'':20}{'by servers':>12}{'by clients':>12}{'ratio':>8}{'paper':>8}")
+    print(f"{'':20}{'server':>12}{'client':>12}{'ratio':>8}{'paper':>8}")
     for kind, measures in PAPER.items():
         for measure, (server_ms, client_ms) in measures.items():
             server, client = (
-                statistics.median(told[kind][measure] for told in found[way])
-                for way in (SERVER, CLIENT)
+                statistics.median(latencies[kind][measure] for latencies in found[mode])
+                for mode in (SERVER, CLIENT)
             )
-            name = {"mean": "mean", "p99.9": "99.9 %"}[measure]
+            name = {"mean": "mean", "p99.9": "p99.9"}[measure]
             print(
                 f"{kind + 's, ' + name:20}{server:12.0f}{client:12.0f}"
                 f"{server / client:8.2f}{server_ms / client_ms:8.2f}"
@@ -132,25 +136,29 @@ def tell(found: dict[str, list[Told]], options: argparse.Namespace) -> None:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="Two ways to a real store.")
+    parser = argparse.ArgumentParser(
+        description="Compare server-driven and client-driven coordination."
+    )
     parser.add_argument("--repeats", type=int, default=5)
-    parser.add_argument("--seconds", type=float, default=8.0, help="of each load")
-    parser.add_argument("--rate", type=float, default=2000.0, help="requests a second")
-    parser.add_argument("--users", type=int, default=50, help="connections to a port")
+    parser.add_argument("--seconds", type=float, default=8.0, help="length of a run")
+    parser.add_argument(
+        "--rate", type=float, default=2000.0, help="requests per second"
+    )
+    parser.add_argument("--users", type=int, default=50, help="connections per port")
     options = parser.parse_args()
-    found: dict[str, list[Told]] = {SERVER: [], CLIENT: []}
+    found: dict[str, list[Latencies]] = {SERVER: [], CLIENT: []}
     try:
         with ExitStack() as stack:
             store = stack.enter_context(nodes(None, "dvv"))
             port = stack.enter_context(balancer(store.ports))
             stack.enter_context(pauses(store.pids))
             for _ in range(options.repeats):
-                for way in found:
-                    found[way].append(load(way, store.ports, port, options))
-    except (Trouble, OSError) as trouble:
-        print(f"bench-routing: {trouble}", file=sys.stderr)
+                for mode in found:
+                    found[mode].append(load(mode, store.ports, port, options))
+    except (StoreError, OSError) as error:
+        print(f"bench-routing: {error}", file=sys.stderr)
         return 1
-    tell(found, options)
+    print_report(found, options)
     return 0
 
 

@@ -28,7 +28,7 @@ namespace
 using namespace judge;
 
 constexpr double kSeconds = 2; // duration of each measurement
-constexpr int kMeasures = 5;
+constexpr int kMeasurements = 5;
 
 // Runs the workload once.
 void RunWorld(Trial &t)
@@ -71,11 +71,11 @@ double CpuSeconds()
 
     getrusage(RUSAGE_SELF, &own);
     getrusage(RUSAGE_CHILDREN, &children);
-    const auto of = [](const timeval &time) {
+    const auto to_seconds = [](const timeval &time) {
         return double(time.tv_sec) + double(time.tv_usec) / 1e6;
     };
-    return of(own.ru_utime) + of(own.ru_stime) + of(children.ru_utime) +
-           of(children.ru_stime);
+    return to_seconds(own.ru_utime) + to_seconds(own.ru_stime) +
+           to_seconds(children.ru_utime) + to_seconds(children.ru_stime);
 }
 
 // Returns the percentage of each kind of event in the trace of one run.
@@ -85,7 +85,7 @@ std::string Mix(uint64_t seed)
         {"recv", "messages"}, {"fire", "timers"}, {"request", "requests"}};
     std::map<std::string, int> count;
     Trial t(nullptr, Choices(seed));
-    double all = 0;
+    double total = 0;
     std::string text;
 
     t.Trace("");
@@ -98,10 +98,10 @@ std::string Mix(uint64_t seed)
             count[name]++;
     }
     for (const auto &[name, number] : count)
-        all += number;
+        total += number;
     for (const auto &[name, number] : count)
         text += (text.empty() ? "" : ", ") +
-                std::to_string(int(100 * number / all + 0.5)) + " % " + name;
+                std::to_string(int(100 * number / total + 0.5)) + " % " + name;
     return text;
 }
 
@@ -111,31 +111,31 @@ int main(int argc, char **argv)
 {
     using Clock = std::chrono::steady_clock;
     std::vector<double> rates;
-    uint64_t seed = 1, all = 0;
+    uint64_t seed = 1, total = 0;
 
     judge::ParseOptions(&argc, argv);
     judge::StayOnOneCore();
     std::printf("%s: %s\n", NodeKind(), Mix(seed).c_str());
     const double cpu = CpuSeconds();
-    for (int measure = 0; measure < kMeasures; measure++) {
-        const auto begun = Clock::now();
+    for (int measure = 0; measure < kMeasurements; measure++) {
+        const auto start = Clock::now();
         double seconds = 0;
         uint64_t events = 0;
 
         while (seconds < kSeconds) {
             events += EventsOf(seed++);
             seconds =
-                std::chrono::duration<double>(Clock::now() - begun).count();
+                std::chrono::duration<double>(Clock::now() - start).count();
         }
         rates.push_back(double(events) / seconds);
-        all += events;
+        total += events;
     }
     judge::EndHosts();
     std::sort(rates.begin(), rates.end());
-    std::printf("%s: %.0f events/s at the median of %d times %.0f s (%.0f to "
-                "%.0f), %.1f us of processor time each\n",
-                NodeKind(), rates[kMeasures / 2], kMeasures, kSeconds,
+    std::printf("%s: %.0f events/s (median of %d runs of %.0f s, range %.0f to "
+                "%.0f), %.1f us of CPU time per event\n",
+                NodeKind(), rates[kMeasurements / 2], kMeasurements, kSeconds,
                 rates.front(), rates.back(),
-                (CpuSeconds() - cpu) * 1e6 / double(all));
+                (CpuSeconds() - cpu) * 1e6 / double(total));
     return 0;
 }

@@ -27,10 +27,10 @@ from pathlib import Path
 
 import redis
 
-from tests.kit.real_store import ROOT, Store, Trouble
+from tests.kit.real_store import ROOT, Store, StoreError
 
 LOAD = ROOT / "build/dynamo-load"
-PROMISE_MS = 300  # for 99.9% of requests; see section 2.2 of the paper
+SLA_MS = 300  # for 99.9% of requests; see section 2.2 of the paper
 NODES, VICTIM = 5, 3
 WARMUP_S = 3
 PAUSE_S = 0.005  # delay between the second client's writes
@@ -62,7 +62,7 @@ class Writer:
             time.sleep(PAUSE_S)
 
 
-def is_there(node: redis.Redis, key: str) -> bool:
+def has_value(node: redis.Redis, key: str) -> bool:
     try:
         return node.get(key) == f"value of {key}".encode()
     except redis.ResponseError:
@@ -72,11 +72,11 @@ def is_there(node: redis.Redis, key: str) -> bool:
 def missing(port: int, keys: list[str]) -> list[str]:
     """Returns the keys that are missing or wrong when read through the given node."""
     node = redis.Redis(port=port)
-    return [key for key in keys if not is_there(node, key)]
+    return [key for key in keys if not has_value(node, key)]
 
 
 @dataclass(frozen=True)
-class Found:
+class Results:
     rows: list[dict[str, int]]  # one row per second
     killed_s: float
     back_s: float
@@ -85,7 +85,7 @@ class Found:
     lost: list[str]
 
 
-def experiment(options: argparse.Namespace) -> Found:
+def experiment(options: argparse.Namespace) -> Results:
     out: Path = options.out
     out.mkdir(parents=True, exist_ok=True)
     result = out / "load.json"
@@ -107,17 +107,19 @@ def experiment(options: argparse.Namespace) -> Found:
                 stderr=subprocess.PIPE,
                 text=True,
             )
-            began = time.monotonic() + WARMUP_S
+            start = time.monotonic() + WARMUP_S
             time.sleep(WARMUP_S + options.seconds / 3)
             store.kill(VICTIM)
-            killed_s = time.monotonic() - began
+            killed_s = time.monotonic() - start
             back = f"node {VICTIM} is up again"
             time.sleep(options.down)
             store.wait(back, lambda: back in store.said())
-            back_s = time.monotonic() - began
-            _, said = load.communicate()
+            back_s = time.monotonic() - start
+            _, stderr = load.communicate()
             if load.returncode != 0:
-                raise Trouble(f"dynamo-load ended with {load.returncode}: {said}")
+                raise StoreError(
+                    f"dynamo-load exited with status {load.returncode}: {stderr}"
+                )
             writer.stopped = True
             thread.join()
             lost = [
@@ -132,10 +134,12 @@ def experiment(options: argparse.Namespace) -> Found:
                 load.wait()
             store.end()
     rows = json.loads(result.read_text("utf-8"))["seconds"][: options.seconds]
-    return Found(rows, killed_s, back_s, len(writer.acknowledged), writer.refused, lost)
+    return Results(
+        rows, killed_s, back_s, len(writer.acknowledged), writer.refused, lost
+    )
 
 
-def draw(found: Found, out: Path) -> None:
+def draw(results: Results, out: Path) -> None:
     import matplotlib
 
     matplotlib.use("Agg")
@@ -150,103 +154,112 @@ def draw(found: Found, out: Path) -> None:
         sharex=True,
         height_ratios=(3, 1.3),
     )
-    middle = [row["second"] + 0.5 for row in found.rows]
+    middle = [row["second"] + 0.5 for row in results.rows]
     for name, title, colour in (
         ("p99.9", "99.9th percentile", "#d55e00"),
         ("p50", "median", "#0072b2"),
     ):
         times.plot(
             middle,
-            [max(row[name], 1) / 1000 if row["ops"] else None for row in found.rows],
+            [max(row[name], 1) / 1000 if row["ops"] else None for row in results.rows],
             color=colour,
             marker=".",
             label=title,
         )
-    times.axhline(PROMISE_MS, color="#444444", linestyle=":", linewidth=1)
+    times.axhline(SLA_MS, color="#444444", linestyle=":", linewidth=1)
     times.annotate(
-        f"the promise: {PROMISE_MS} ms",
-        (0, PROMISE_MS),
+        f"SLA: {SLA_MS} ms",
+        (0, SLA_MS),
         xytext=(4, 4),
         textcoords="offset points",
         color="#444444",
     )
     times.set_yscale("log")
     times.yaxis.set_major_formatter(lambda ms, _: f"{ms:g}")
-    times.set_ylabel("latency of each second, ms")
+    times.set_ylabel("latency (ms)")
     times.legend(frameon=False, loc="upper right")
-    errors.bar(middle, [100 * share(row) for row in found.rows], color="#cc79a7")
-    errors.set_ylabel("errors, %")
-    errors.set_ylim(bottom=0, top=max(1.0, 110 * max(map(share, found.rows))))
+    errors.bar(middle, [100 * error_rate(row) for row in results.rows], color="#cc79a7")
+    errors.set_ylabel("errors (%)")
+    errors.set_ylim(bottom=0, top=max(1.0, 110 * max(map(error_rate, results.rows))))
     errors.set_xlabel("seconds")
-    errors.set_xlim(0, len(found.rows))
+    errors.set_xlim(0, len(results.rows))
     for axes in (times, errors):
-        axes.axvspan(found.killed_s, found.back_s, color="#eeeeee", zorder=0)
+        axes.axvspan(results.killed_s, results.back_s, color="#eeeeee", zorder=0)
         axes.grid(color="#dddddd", linewidth=0.6)
         axes.set_axisbelow(True)
         axes.spines[["top", "right"]].set_visible(False)
-    times.set_title(f"One of {NODES} nodes is down while it is grey", loc="left")
+    times.set_title(
+        f"One of {NODES} nodes is down during the shaded interval", loc="left"
+    )
     figure.savefig(out / "sla.svg", metadata={"Date": None})
 
 
-def share(row: dict[str, int]) -> float:
+def error_rate(row: dict[str, int]) -> float:
     """Returns the fraction of requests that failed during one second."""
     return row["errors"] / max(1, row["ops"] + row["errors"])
 
 
-def tell(found: Found, out: Path) -> None:
+def print_report(results: Results, out: Path) -> None:
     def line(title: str, first: float, last: float) -> None:
         rows = [
-            r for r in found.rows if first <= r["second"] and r["second"] + 1 <= last
+            r for r in results.rows if first <= r["second"] and r["second"] + 1 <= last
         ]
         if not rows:
             return
         errors = sum(row["errors"] for row in rows)
-        all_of = sum(row["ops"] for row in rows) + errors
+        total = sum(row["ops"] for row in rows) + errors
         worst = max(row["p99.9"] for row in rows) / 1000
         kept = sum(
             row["ops"] > 0
-            and share(row) <= 0.001  # errors count against the SLA
-            and row["p99.9"] <= 1000 * PROMISE_MS
+            and error_rate(row) <= 0.001  # errors count against the SLA
+            and row["p99.9"] <= 1000 * SLA_MS
             for row in rows
         )
         print(
-            f"  {title:<12} {len(rows):3} s   worst 99.9th {worst:8.1f} ms   "
-            f"promise kept in {kept:3} s   errors {errors:5} of {all_of}"
+            f"  {title:<12} {len(rows):3} s   worst p99.9 {worst:8.1f} ms   SLA met "
+            f"for {kept:3} s   errors {errors:5} of {total}"
         )
 
-    killed, back = f"{found.killed_s:.1f}", f"{found.back_s:.1f}"
-    print(f"A node is killed after {killed} s, and up after {back}.")
-    line("before", 0, found.killed_s)
-    line("down", int(found.killed_s), found.back_s + 1)
-    line("back", int(found.back_s) + 1, len(found.rows))
+    killed, back = f"{results.killed_s:.1f}", f"{results.back_s:.1f}"
+    print(f"A node was killed at {killed} s and was running again at {back} s.")
+    line("before", 0, results.killed_s)
+    line("down", int(results.killed_s), results.back_s + 1)
+    line("back", int(results.back_s) + 1, len(results.rows))
     print(
-        f"{found.acknowledged} writes acknowledged, {found.refused} not; lost in the "
-        f"end, over all nodes: {len(found.lost)}"
+        f"{results.acknowledged} writes acknowledged, {results.refused} failed; "
+        f"acknowledged writes lost, summed over all nodes: {len(results.lost)}"
     )
-    for each in found.lost[:10]:
+    for each in results.lost[:10]:
         print(f"  {each}")
-    print(f"Drawn: {out / 'sla.svg'}")
+    print(f"Plot: {out / 'sla.svg'}")
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=(__doc__ or "").split("\n")[0])
     parser.add_argument("--seconds", type=int, default=60)
     parser.add_argument("--down", type=float, default=15.0, help="seconds")
-    parser.add_argument("--rate", type=float, default=1000.0, help="requests a second")
+    parser.add_argument(
+        "--rate", type=float, default=1000.0, help="requests per second"
+    )
     parser.add_argument("--out", type=Path, default=ROOT / "build/figures/sla")
     options = parser.parse_args()
     try:
         if options.seconds < 9:
-            raise Trouble("--seconds must be at least 9, to have a before and an after")
+            raise StoreError(
+                "--seconds must be at least 9, to leave time before and after the "
+                "outage"
+            )
         if options.down + 5 > options.seconds * 2 / 3:
-            raise Trouble("--down is too long: the node is to come back before the end")
-        found = experiment(options)
-    except (Trouble, OSError, redis.RedisError) as trouble:
-        print(f"bench-outage: {trouble}.", file=sys.stderr)
+            raise StoreError(
+                "--down is too long: the node must restart before the run ends"
+            )
+        results = experiment(options)
+    except (StoreError, OSError, redis.RedisError) as error:
+        print(f"bench-outage: {error}.", file=sys.stderr)
         return 1
-    draw(found, options.out)
-    tell(found, options.out)
-    return 1 if found.lost else 0
+    draw(results, options.out)
+    print_report(results, options.out)
+    return 1 if results.lost else 0
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ from pathlib import Path
 from labs.course.lab import SUITES, Lab, all_labs, lab_of
 
 ROOT = Path(__file__).resolve().parents[2]
-ROUNDS_A_LINE = 5
+ROUNDS_PER_PROGRESS_LINE = 5
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,7 @@ class Suite:
     command: Callable[[int], list[str]]
 
 
-def judged(lab: Lab, suite: str, source: str) -> Suite:
+def graded_suite(lab: Lab, suite: str, source: str) -> Suite:
     """Returns one of the lab's graded suites."""
     command = [f"build/judge/{lab.id}-{suite}", f"--lab={lab.path}"]
     command += [f"--host=build/hosts/{source}/{lab.id}/host", "--steps=build/repeat"]
@@ -57,7 +57,7 @@ def conformance(lab: Lab, source: str) -> Suite:
 
 def suites(lab: Lab, source: str) -> list[Suite]:
     """Returns the graded suites, plus the real-cluster suites if the lab has nodes."""
-    chosen = [judged(lab, suite, source) for suite in SUITES]
+    chosen = [graded_suite(lab, suite, source) for suite in SUITES]
     if lab.has_nodes:
         runtime = ["build/judge/runtime-test"] + NODE
         chosen = [
@@ -85,7 +85,7 @@ def repeat(chosen: list[Suite], start: int, total: int, at_once: int) -> int:
 
     Returns the exit status, which is 0 if every suite passed.
     """
-    began = time.monotonic()
+    start_time = time.monotonic()
     passed = failed = 0
     done = start
     pool = ThreadPoolExecutor(at_once)
@@ -96,20 +96,20 @@ def repeat(chosen: list[Suite], start: int, total: int, at_once: int) -> int:
     try:
         for jobs in rounds:
             for job in jobs:
-                story = job.result()
-                passed += not story
-                failed += bool(story)
-                if story:
-                    print(story, flush=True)
+                failure = job.result()
+                passed += not failure
+                failed += bool(failure)
+                if failure:
+                    print(failure, flush=True)
             done += 1
-            if done % ROUNDS_A_LINE == 0 or done == total:
+            if done % ROUNDS_PER_PROGRESS_LINE == 0 or done == total:
                 print(
                     f"{done} of {total} rounds, {passed} suites passed, {failed} "
-                    f"failed, {time.monotonic() - began:.0f} s",
+                    f"failed, {time.monotonic() - start_time:.0f} s",
                     flush=True,
                 )
     except KeyboardInterrupt:
-        print(f"Interrupted; go on with --start {done}", flush=True)
+        print(f"Interrupted; resume with --start {done}", flush=True)
         return 130
     finally:
         pool.shutdown(cancel_futures=True)
@@ -118,26 +118,27 @@ def repeat(chosen: list[Suite], start: int, total: int, at_once: int) -> int:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="Look for tests that flake.")
+    parser = argparse.ArgumentParser(description="Look for flaky tests.")
     parser.add_argument("--lab", choices=[lab.id for lab in all_labs()])
-    parser.add_argument("--repeats", type=int, help="rounds; default: the lab.toml's")
-    parser.add_argument("--start", type=int, default=0, help="this many are done")
-    parser.add_argument("--suites", help="only these, between commas; default all")
+    parser.add_argument("--repeats", type=int, help="rounds (default: from lab.toml)")
+    parser.add_argument("--start", type=int, default=0, help="number of rounds to skip")
+    parser.add_argument("--suites", help="comma-separated suites to run (default: all)")
     parser.add_argument(
         "--at-once",
         type=int,
-        help="suites; default: 6 a core if some have real processes, else 2",
+        help="suites to run in parallel (default: 6 per core if any suite starts real "
+        "nodes, otherwise 2 per core)",
     )
     parser.add_argument("--source", default="solution")
     options = parser.parse_args()
     lab = lab_of(options.lab or "lab1")
     known = suites(lab, options.source)
     wanted = options.suites.split(",") if options.suites else [s.name for s in known]
-    strange = set(wanted) - {suite.name for suite in known}
-    if strange:
+    unknown = set(wanted) - {suite.name for suite in known}
+    if unknown:
         parser.error(
-            f"{lab.id} has no suite {', '.join(sorted(strange))}; "
-            f"it has {', '.join(suite.name for suite in known)}"
+            f"{lab.id} has no suite {', '.join(sorted(unknown))}; choose from "
+            f"{', '.join(suite.name for suite in known)}"
         )
     chosen = [suite for suite in known if suite.name in wanted]
     missing = [
@@ -147,11 +148,11 @@ def main() -> int:
         if not (ROOT / program).exists()
     ]
     if missing:
-        parser.error(f"{', '.join(missing)} is missing; make repeat-{lab.id}")
+        parser.error(f"{', '.join(missing)} is missing; run make repeat-{lab.id}")
     # Oversubscribe the cores so that the suites run under load. Real nodes are mostly
     # idle, so it takes more of them to produce load.
-    waits = any(suite.name in ("runtime", "conformance") for suite in chosen)
-    at_once = (6 if waits else 2) * (os.cpu_count() or 1)
+    has_real_nodes = any(suite.name in ("runtime", "conformance") for suite in chosen)
+    at_once = (6 if has_real_nodes else 2) * (os.cpu_count() or 1)
     total = options.repeats or lab.proof.repeats
     return repeat(chosen, options.start, total, options.at_once or at_once)
 

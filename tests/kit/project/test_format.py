@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 LINT = Path(__file__).with_name("lint.sh")
-UNTIDY = {".c": "int   x;\n", ".py": "x   = 1\n"}
+UNFORMATTED = {".c": "int   x;\n", ".py": "x   = 1\n"}
 CHANGED = {"edited.c", "edited.py", "new.c", "new.py"}
 
 
@@ -34,24 +34,24 @@ def test_files_that_are_formatted(tmp_path, clang_format, black, formatted):
         )
         script.chmod(0o755)
     labs = tmp_path / "labs"
-    for suffix, text in UNTIDY.items():
+    for suffix, text in UNFORMATTED.items():
         (labs / f"old{suffix}").write_text(text)
         (labs / f"edited{suffix}").write_text("")
         (labs / f"deleted{suffix}").write_text("")
     git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.org"]
-    for words in (
+    for arguments in (
         ["init"],
         ["add", "."],
         ["commit", "-m", "old"],
         ["rm", "*/deleted*"],
     ):
-        subprocess.run(git + words, cwd=tmp_path, check=True, capture_output=True)
+        subprocess.run(git + arguments, cwd=tmp_path, check=True, capture_output=True)
     for name in CHANGED:
-        (labs / name).write_text(UNTIDY[Path(name).suffix])
+        (labs / name).write_text(UNFORMATTED[Path(name).suffix])
 
     path = f"{tmp_path / 'bin'}:{os.environ['PATH']}"
     environment = os.environ | {"PATH": path}
     subprocess.run(["sh", LINT, "format"], cwd=tmp_path, env=environment, check=True)
 
-    tidy = {f.name for f in labs.iterdir() if f.read_text() != UNTIDY[f.suffix]}
-    assert tidy == formatted
+    changed = {f.name for f in labs.iterdir() if f.read_text() != UNFORMATTED[f.suffix]}
+    assert changed == formatted

@@ -11,11 +11,11 @@ ROOT = Path(__file__).resolve().parents[3]
 def help_of(*options: str) -> dict[str, list[str]]:
     """Runs `make help` and returns the targets listed under each heading."""
     command = ["make", "-s", "help", *options]
-    said = subprocess.run(
+    output = subprocess.run(
         command, cwd=ROOT, capture_output=True, text=True, check=True
     ).stdout
     found: dict[str, list[str]] = {}
-    for line in said.splitlines():
+    for line in output.splitlines():
         assert len(line) <= 100, line
         if re.match(r"[A-Z]", line):
             heading = line.partition(":")[0]
@@ -25,7 +25,7 @@ def help_of(*options: str) -> dict[str, list[str]]:
     return found
 
 
-def test_it_begins_with_labs_a_course_and_the_store() -> None:
+def test_default_groups_are_labs_course_and_store() -> None:
     groups = help_of()
     assert list(groups) == ["Labs", "Course", "The store"]
     assert "test-lab1" in groups["Labs"]
@@ -38,18 +38,20 @@ def test_it_begins_with_labs_a_course_and_the_store() -> None:
     ]
 
 
-def test_with_all_it_has_every_target_that_has_a_text() -> None:
+def test_all_lists_every_documented_target() -> None:
     listed = [target for group in help_of("ALL=1").values() for target in group]
     makefiles = [ROOT / "Makefile", *ROOT.glob("*/project.mk"), *ROOT.glob("*/*/*.mk")]
     text = "\n".join(path.read_text("utf-8") for path in makefiles)
-    named = re.findall(r"^([a-z][a-z-]*):.* ## ", text, re.MULTILINE)
-    assert len(named) > 20
-    assert set(named) <= set(listed)
+    documented = re.findall(r"^([a-z][a-z-]*):.* ## ", text, re.MULTILINE)
+    assert len(documented) > 20
+    assert set(documented) <= set(listed)
     assert len(listed) == len(set(listed))
 
 
-def test_a_first_grading_says_once_how_long_it_takes(tmp_path: Path) -> None:
+def test_first_grading_prints_its_duration_notice_once(tmp_path: Path) -> None:
     empty = f"B={os.path.relpath(tmp_path, ROOT)}"
     command = ["make", "-n", "grade", empty]
-    said = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True)
-    assert said.stdout.count("Example submissions are graded.") == 1
+    output = subprocess.run(
+        command, cwd=ROOT, capture_output=True, text=True, check=True
+    )
+    assert output.stdout.count("Example submissions are graded.") == 1

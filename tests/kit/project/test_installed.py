@@ -21,9 +21,16 @@ ROOT = Path(__file__).resolve().parents[3]
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
 
 
-def run(*command: str | Path, cwd: Path, **more: str) -> subprocess.CompletedProcess:
+def run(
+    *command: str | Path, cwd: Path, **variables: str
+) -> subprocess.CompletedProcess:
     return subprocess.run(
-        command, cwd=cwd, env=CLEAN | more, capture_output=True, text=True, check=False
+        command,
+        cwd=cwd,
+        env=CLEAN | variables,
+        capture_output=True,
+        text=True,
+        check=False,
     )
 
 
@@ -35,14 +42,14 @@ def content(folder: Path) -> dict[str, bytes]:
 @pytest.fixture(scope="module")
 def prefix(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     stage = tmp_path_factory.mktemp("root of 'Ada'")
-    done = run("make", "install", f"DESTDIR={stage}", "PREFIX=/usr", cwd=ROOT)
-    assert done.returncode == 0, done.stderr
+    result = run("make", "install", f"DESTDIR={stage}", "PREFIX=/usr", cwd=ROOT)
+    assert result.returncode == 0, result.stderr
     subprocess.run(["chmod", "-R", "a-w", stage], check=True)
     yield stage / "usr"
     subprocess.run(["chmod", "-R", "u+w", stage], check=True)
 
 
-def lend(copy: Path) -> None:
+def copy_build_outputs(copy: Path) -> None:
     """Copies this checkout's build outputs to a user's cache to avoid a rebuild."""
     build = ROOT / "build"
     judges = [build / "judge/lab1-public", build / "judge/lab1-hidden"]
@@ -55,9 +62,7 @@ def lend(copy: Path) -> None:
         os.utime(path, now)
 
 
-def test_it_grades_a_class_in_the_folder_of_its_user(
-    prefix: Path, tmp_path: Path
-) -> None:
+def test_grades_a_class_in_the_working_directory(prefix: Path, tmp_path: Path) -> None:
     before = content(prefix)
     program, cache = prefix / "bin/dynamo-labs", tmp_path / "cache of 'Ada'"
     course = tmp_path / "Ada's course"
@@ -68,44 +73,46 @@ def test_it_grades_a_class_in_the_folder_of_its_user(
     version = run(program, "--version", cwd=course, XDG_CACHE_HOME=str(cache))
     assert version.stdout.startswith("dynamo-labs "), version.stderr
     (copy,) = (cache / "dynamo-labs").iterdir()
-    lend(copy)
+    copy_build_outputs(copy)
 
     command = [program, "grade", "lab 1's class", "--lab=lab1"]
-    done = run(*command, cwd=course, XDG_CACHE_HOME=str(cache))
+    result = run(*command, cwd=course, XDG_CACHE_HOME=str(cache))
 
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert result.returncode == 0, result.stdout + result.stderr
     assert {path.name for path in course.iterdir()} == {"lab 1's class", "grades"}
     with open(course / "grades/lab1/gradebook.csv", encoding="utf-8-sig") as file:
         rows = [row for row in csv.reader(file) if "o'neil" in row]
     assert len(rows) == 1 and "100" in rows[0], rows
-    assert "run dynamo-labs collect --lab lab1 --roster" in done.stdout
+    assert "run dynamo-labs collect --lab lab1 --roster" in result.stdout
     assert content(prefix) == before
 
 
-def test_it_says_what_is_in_the_way(prefix: Path, tmp_path: Path) -> None:
+def test_reports_unwritable_cache_and_missing_packages(
+    prefix: Path, tmp_path: Path
+) -> None:
     program = prefix / "bin/dynamo-labs"
-    done = run(program, "check", cwd=tmp_path, XDG_CACHE_HOME="/dev/null/none")
-    assert (done.returncode, done.stdout) == (2, "")
-    assert "cannot write to /dev/null/none" in done.stderr
+    result = run(program, "check", cwd=tmp_path, XDG_CACHE_HOME="/dev/null/none")
+    assert (result.returncode, result.stdout) == (2, "")
+    assert "cannot write to /dev/null/none" in result.stderr
 
     packages = run(program, "--packages", cwd=tmp_path).stdout.split()
-    none_there = tmp_path / "dpkg-query"
-    none_there.write_text("#!/bin/sh\nexit 1\n")
-    none_there.chmod(0o755)
+    failing_query = tmp_path / "dpkg-query"
+    failing_query.write_text("#!/bin/sh\nexit 1\n")
+    failing_query.chmod(0o755)
     path = f"{tmp_path}:{CLEAN['PATH']}"
-    done = run(program, "check", cwd=tmp_path, PATH=path)
-    assert (done.returncode, done.stdout) == (2, "")
-    assert f"apt-get install {' '.join(packages)}\n" in done.stderr
+    result = run(program, "check", cwd=tmp_path, PATH=path)
+    assert (result.returncode, result.stdout) == (2, "")
+    assert f"apt-get install {' '.join(packages)}\n" in result.stderr
 
 
-def test_it_knows_all_packages_that_make_installs(prefix: Path, tmp_path: Path) -> None:
+def test_lists_all_packages_that_make_installs(prefix: Path, tmp_path: Path) -> None:
     copy = tmp_path / "copy"
     shutil.copytree(prefix / "share/dynamo-labs", copy)
     subprocess.run(["chmod", "-R", "u+w", copy], check=True)
     targets = ["grading", "handout", "build/dynamo-node"]
-    told = run("make", "-n", *targets, cwd=copy).stdout
-    sections = set(re.findall(r"install-packages.sh (.+)", told))
-    assert "instructor" in sections, told
+    output = run("make", "-n", *targets, cwd=copy).stdout
+    sections = set(re.findall(r"install-packages.sh (.+)", output))
+    assert "instructor" in sections, output
     needed = run(
         "sh", "labs/scripts/install-packages.sh", "--list", *sections, cwd=copy
     )
@@ -113,21 +120,25 @@ def test_it_knows_all_packages_that_make_installs(prefix: Path, tmp_path: Path) 
     assert set(needed.stdout.split()) <= set(known.stdout.split())
 
 
-def test_students_packages_can_be_made_of_it(prefix: Path) -> None:
-    here, there = all_labs(), all_labs(prefix / "share/dynamo-labs")
-    assert list(map(package.selected, there)) == list(map(package.selected, here))
+def test_contains_all_files_of_the_student_packages(prefix: Path) -> None:
+    in_checkout, installed = all_labs(), all_labs(prefix / "share/dynamo-labs")
+    assert list(map(package.selected, installed)) == list(
+        map(package.selected, in_checkout)
+    )
 
 
 def test_a_debian_package_has_the_same_files(prefix: Path, tmp_path: Path) -> None:
-    made = run("sh", ROOT / "grader/packaging/deb.sh", tmp_path / "work", cwd=tmp_path)
-    assert made.returncode == 0, made.stderr
+    result = run(
+        "sh", ROOT / "grader/packaging/deb.sh", tmp_path / "work", cwd=tmp_path
+    )
+    assert result.returncode == 0, result.stderr
     (file,) = tmp_path.glob("dynamo-labs_*_all.deb")
     subprocess.run(["dpkg-deb", "-x", file, tmp_path / "root"], check=True)
     shutil.rmtree(tmp_path / "root/usr/share/doc")
     assert content(tmp_path / "root/usr") == content(prefix)
 
 
-def test_pip_gets_the_same_files(prefix: Path, tmp_path: Path) -> None:
+def test_the_wheel_has_the_same_files(prefix: Path, tmp_path: Path) -> None:
     name = wheel_of_kit.build_wheel(str(tmp_path))
     with zipfile.ZipFile(tmp_path / name) as wheel:
         wheel.extractall(tmp_path)

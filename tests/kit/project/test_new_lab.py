@@ -39,8 +39,8 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
         if name and (ROOT / name).is_file():
             (copy / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(ROOT / name, copy / name)
-    for place in BUILT + [path.name for path in ROOT.glob("build/deps-*")]:
-        source, target = ROOT / "build" / place, copy / "build" / place
+    for output_path in BUILT + [path.name for path in ROOT.glob("build/deps-*")]:
+        source, target = ROOT / "build" / output_path, copy / "build" / output_path
         target.parent.mkdir(parents=True, exist_ok=True)
         if source.is_dir():
             shutil.copytree(source, target)
@@ -49,32 +49,32 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     before = files_of(copy)
     run(copy, "make", "new-lab", "NAME=leases")
     after = files_of(copy)
-    assert {name: after[name] for name in before} == before, "a file has changed"
+    assert {name: after[name] for name in before} == before, "an existing file changed"
     assert 15 <= len(after) - len(before) <= 20
     run(copy, "make", "-j2", "build/judge/lab6-public", "build/judge/lab6-hidden")
     return copy
 
 
 def run(project: Path, *command: str | Path, status: int = 0) -> str:
-    done = subprocess.run(
+    result = subprocess.run(
         command,
         cwd=project,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
     )
-    assert done.returncode == status, done.stdout[-4000:]
-    return done.stdout
+    assert result.returncode == status, result.stdout[-4000:]
+    return result.stdout
 
 
-def test_it_is_tested(project: Path) -> None:
+def test_new_lab_can_be_tested(project: Path) -> None:
     assert run(project, "make", "test-lab6").count("1 passed, 0 failed") == 2
     starter = run(project, "make", "test-lab6", "SRC=starter", status=2)
     assert starter.count("0 of 1 points") == 2
     run(project, *PYTHON, "grader", "check", "--lab", "lab6")
 
 
-def test_it_is_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_new_lab_can_be_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     # As root, the grader refuses a TMPDIR that its sandbox users cannot enter.
     monkeypatch.delenv("TMPDIR", raising=False)
     for student in ("starter", "solution"):
@@ -87,17 +87,17 @@ def test_it_is_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert scores == {"starter": 0, "solution": 2}
 
 
-def test_its_wrong_solutions_are_caught(project: Path) -> None:
+def test_mutants_of_new_lab_are_caught(project: Path) -> None:
     mutants = "tests/solutions/mutants"
     pytest_ = [*PYTHON, "pytest", "-q", "-p", "no:cacheprovider", "-k", "lab6"]
-    said = run(project, *pytest_, f"{mutants}/test_mutants.py")
-    assert "passed" in said
+    output = run(project, *pytest_, f"{mutants}/test_mutants.py")
+    assert "passed" in output
     run(project, "env", "ANEW=1", *pytest_, f"{mutants}/test_examples.py")
     failure = (project / "handouts/examples/lab6-failure.txt").read_text()
     assert "Expected  2\n" in failure
 
 
-def test_it_is_packed(project: Path) -> None:
+def test_new_lab_can_be_packaged(project: Path) -> None:
     build = ["handouts/build.py", "tarball", "--lab", "lab6", "--out", "build/handout"]
     run(project, "/usr/bin/python3", *build)
     run(project, "tar", "-xf", "build/handout/dynamo-lab6.tar.gz")

@@ -37,7 +37,7 @@ def commands(page: Path) -> Iterator[str]:
     yield from re.findall(r"`([^`\n]+)`", re.sub(r"(?ms)^ *```.*?^ *```$", "", text))
 
 
-def test_make_takes_the_variables() -> None:
+def test_documented_make_variables_exist() -> None:
     files = [
         ROOT / "Makefile",
         *ROOT.glob("labs/**/*.mk"),
@@ -60,7 +60,7 @@ def test_make_takes_the_variables() -> None:
     assert not unknown
 
 
-def test_the_grader_takes_the_options(capsys: pytest.CaptureFixture[str]) -> None:
+def test_documented_grader_options_exist(capsys: pytest.CaptureFixture[str]) -> None:
     count = 0
     for page in PAGES:
         for command in commands(page):
@@ -70,13 +70,13 @@ def test_the_grader_takes_the_options(capsys: pytest.CaptureFixture[str]) -> Non
             try:
                 parser.parser().parse_args(words)
             except SystemExit:
-                said = capsys.readouterr().err
-                pytest.fail(f"{page.relative_to(ROOT)}: {command}\n{said}")
+                error = capsys.readouterr().err
+                pytest.fail(f"{page.relative_to(ROOT)}: {command}\n{error}")
             count += 1
     assert count > 15
 
 
-def test_programs_take_the_options() -> None:
+def test_documented_program_options_exist() -> None:
     for page in PAGES:
         for command in commands(page):
             if found := PROGRAM.match(command):
@@ -96,14 +96,14 @@ def test_the_readme_shows_a_real_failure() -> None:
     real = (ROOT / "handouts/examples/lab1-failure.txt").read_text("utf-8").splitlines()
     assert len(shown) == 1
     for line in shown[0].splitlines():
-        begin, cut, _ = line.partition("...")
+        start, cut, _ = line.partition("...")
         assert any(
-            each == line or cut and each.startswith(begin) for each in real
-        ), f"README.md shows a line that lab 1's failure does not have: {line}"
+            each == line or cut and each.startswith(start) for each in real
+        ), f"README.md shows a line that is not in lab 1's failure report: {line}"
 
 
 def test_the_readme_counts_wrong_solutions() -> None:
     readme = (ROOT / "README.md").read_text("utf-8")
-    said = re.search(r"wrong solutions .* more than (\d+) ", readme)
-    assert said
-    assert len(list(ROOT.glob("tests/solutions/mutants/lab*/*.toml"))) > int(said[1])
+    claim = re.search(r"wrong solutions .* more than (\d+) ", readme)
+    assert claim
+    assert len(list(ROOT.glob("tests/solutions/mutants/lab*/*.toml"))) > int(claim[1])

@@ -15,10 +15,10 @@ TARGETS = """help deps test ready starter bench bench-peers bench-ways sla clust
 test-cluster handoff-lab4 chaos soak test-conformance grade leaderboard handout thorough
 lint format swarm-lab3 swarm-lab4 fuzz fuzzers fresh kit judges reference find-lab3
 trace-lab2 trace-lab3 trace-lab4 build/dynamo-load""".split()
-OF_ALL_LABS = ("test", "debug", "figures", "flakes", "bench")
+PER_LAB_TARGETS = ("test", "debug", "figures", "flakes", "bench")
 
 # Maps make arguments to strings that must appear in the commands that make runs.
-TYPED = {
+INVOCATIONS = {
     "chaos CYCLES=3 NODES=5 SEED=7 PROGRAM=failure": "failure cycles=3 nodes=5 seed=7",
     "soak MINUTES=2 SEED=3": "minutes=2 seed=3",
     "soak": "program=dynamo minutes=60",
@@ -49,27 +49,27 @@ FLAGS = {
 
 
 def commands(*words: str) -> str:
-    done = subprocess.run(
+    result = subprocess.run(
         ["make", "-n", *words], cwd=ROOT, capture_output=True, text=True
     )
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
 def test_every_target_has_a_rule() -> None:
-    commands(*TARGETS, *(f"{name}-{lab}" for name in OF_ALL_LABS for lab in LABS))
+    commands(*TARGETS, *(f"{name}-{lab}" for name in PER_LAB_TARGETS for lab in LABS))
 
 
-@pytest.mark.parametrize("typed", TYPED)
-def test_variables_reach_the_programs(typed: str) -> None:
-    told = commands(*typed.split()).replace("'", "")
-    assert [word for word in TYPED[typed].split() if word not in told] == []
+@pytest.mark.parametrize("arguments", INVOCATIONS)
+def test_variables_reach_the_programs(arguments: str) -> None:
+    output = commands(*arguments.split()).replace("'", "")
+    assert [word for word in INVOCATIONS[arguments].split() if word not in output] == []
 
 
 @pytest.mark.parametrize("command", FLAGS)
 def test_the_grader_has_every_flag(command: str, capsys: pytest.CaptureFixture) -> None:
-    with pytest.raises(SystemExit) as ended:
+    with pytest.raises(SystemExit) as exit_info:
         main([command, "--help"])
-    assert ended.value.code == 0
+    assert exit_info.value.code == 0
     known = set(re.findall(r"--([a-z-]+)", capsys.readouterr().out))
     assert set(FLAGS[command].split()) <= known

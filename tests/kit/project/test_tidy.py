@@ -32,7 +32,7 @@ FILES = {
         ("A.md", "Run `make hepl`.", "names make hepl"),
     ],
 )
-def test_each_fault_is_named(
+def test_each_problem_is_reported(
     name: str,
     text: str,
     complaint: str,

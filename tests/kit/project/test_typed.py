@@ -14,7 +14,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
 # Contains the characters that are special to make, the shell or an option parser.
-ODD = """-O'Neil's "1 2" $a$(b)${c} `d` #e %f *?[g]~ \\h; i & j | <k> \\"""
+SPECIAL = """-O'Neil's "1 2" $a$(b)${c} `d` #e %f *?[g]~ \\h; i & j | <k> \\"""
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
 
 OPTIONS = [
@@ -40,19 +40,19 @@ OPTIONS = [
 @pytest.mark.parametrize("by", ["command", "environment"])
 @pytest.mark.parametrize(("target", "name", "option"), OPTIONS)
 def test_a_variable(target: str, name: str, option: str, by: str) -> None:
-    given = [f"{name}={ODD}"] if by == "command" else []
-    told = subprocess.run(
+    given = [f"{name}={SPECIAL}"] if by == "command" else []
+    output = subprocess.run(
         ["make", "-n", *target.split(), *given],
         cwd=ROOT,
-        env=CLEAN if given else CLEAN | {name: ODD},
+        env=CLEAN if given else CLEAN | {name: SPECIAL},
         capture_output=True,
         text=True,
         check=True,
     ).stdout
-    assert option.format(ODD) in shlex.split(told, comments=False)
+    assert option.format(SPECIAL) in shlex.split(output, comments=False)
 
 
-def test_the_program_is_told_the_same(tmp_path: Path) -> None:
+def test_the_program_receives_the_value_unchanged(tmp_path: Path) -> None:
     """Checks the arguments that a program actually receives, because make runs simple
     commands without a shell."""
     program = tmp_path / "program"
@@ -60,29 +60,29 @@ def test_the_program_is_told_the_same(tmp_path: Path) -> None:
         "#!/usr/bin/python3\nimport json, sys\nprint(json.dumps(sys.argv[1:]))\n"
     )
     program.chmod(0o755)
-    command = ["make", "new-lab", f"PY={program}", f"NAME={ODD}"]
-    told = subprocess.run(
+    command = ["make", "new-lab", f"PY={program}", f"NAME={SPECIAL}"]
+    output = subprocess.run(
         command, cwd=ROOT, env=CLEAN, capture_output=True, text=True, check=True
     )
-    assert json.loads(told.stdout) == ["labs/course/new_lab.py", ODD]
+    assert json.loads(output.stdout) == ["labs/course/new_lab.py", SPECIAL]
 
 
-def test_the_folder_of_the_tested_files(tmp_path: Path) -> None:
-    folder = tmp_path / ODD
+def test_src_may_contain_special_characters(tmp_path: Path) -> None:
+    folder = tmp_path / SPECIAL
     folder.mkdir()
     wrong = (ROOT / "starter/ring.c").read_text().replace("DYN_ETODO", "DYN_EINVAL")
     (folder / "ring.c").write_text(wrong)
     command = ["make", "test-lab1", f"SRC={folder}", "T=Placement.KeepsRingsApart"]
     linked = set(ROOT.glob("build/linked/*"))
     try:
-        done = subprocess.run(
+        result = subprocess.run(
             command, cwd=ROOT, env=CLEAN, capture_output=True, text=True, check=False
         )
     finally:
         for link in set(ROOT.glob("build/linked/*")) - linked:
             link.unlink()
             shutil.rmtree(ROOT / f"build/hosts/build_linked_{link.name}")
-    assert "0 passed, 1 failed" in done.stdout, done.stdout + done.stderr
+    assert "0 passed, 1 failed" in result.stdout, result.stdout + result.stderr
     # The printed command for rerunning the test must use the same source directory.
-    again = re.search(r"Again +(make .*)", done.stdout)
+    again = re.search(r"Again +(make .*)", result.stdout)
     assert again and f"SRC={folder}" in shlex.split(again[1])

@@ -20,15 +20,15 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 
-MOST_WORDS = 40  # per sentence
-SAME_WORDS = 12  # a sentence this long may appear on only one page
+MAX_WORDS = 40  # per sentence
+DUPLICATE_MIN_WORDS = 12  # a sentence this long may appear on only one page
 
 # Maps each pattern to a suggested replacement. Patterns that start with ^ are matched
 # against the start of every complete sentence that is not a question.
 RULES = {
     r"^Who\b": "a noun: 'A student who ...', 'A node that ...'",
     r"^What\b|^That which\b": "a noun: 'The value that ...', 'The tests that ...'",
-    r"\b(he|she|him|her|his|hers|himself|herself)\b": "it, its; of people: they, their",
+    r"\b(he|she|him|her|his|hers|himself|herself)\b": "it or its; for people, they or their",
     r"\bmend(s|ed|ing)?\b": "fix, repair or correct",
     r"\banew\b": "again",
     r"\bbefalls?\b|\bbefell\b": "happens to",
@@ -156,9 +156,13 @@ def complaints(texts: dict[str, str]) -> Iterator[Complaint]:
             if found:
                 yield Complaint(file, line, f"'{found[0]}'; better: {better}")
         words = len(re.findall(r"\w\S*", sentence.prose))
-        if words > MOST_WORDS:
-            yield Complaint(file, line, f"a sentence of {words} words; make it two")
-        if words >= SAME_WORDS and file.endswith(".md") and not sentence.quoted:
+        if words > MAX_WORDS:
+            yield Complaint(file, line, f"sentence has {words} words; split it")
+        if (
+            words >= DUPLICATE_MIN_WORDS
+            and file.endswith(".md")
+            and not sentence.quoted
+        ):
             same = seen.setdefault(" ".join(sentence.text.split()), sentence)
             if same.file != file:
                 text = f"the same sentence is in {same.file}:{same.line}; link to it"

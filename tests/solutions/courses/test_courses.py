@@ -24,7 +24,7 @@ from tests.solutions.mutants.workbench import THOROUGH
 ROOT = Path(__file__).resolve().parents[3]
 WORK = ROOT / "build/courses"
 LABS = all_labs()
-MOST_LINES, MOST_LINES_OF_A_LAB, HOURS = 3500, 900, (60, 80)
+MAX_LINES, MAX_LINES_PER_LAB, HOURS = 3500, 900, (60, 80)
 # The guide gives its recommendations as commands, for example: make handout LAB=lab2
 # TRACK=full PARTS=A,B
 GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
@@ -43,7 +43,7 @@ for name, track, letters in RECOMMENDED:
     CHOICES[key] = course(name, track, letters)
 
 
-def built(lab: Lab, texts: dict[str, str], name: str) -> Path:
+def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:
     """Builds a host from `texts`, using the reference solution for all other files."""
     whole = lab_of(lab.id)
     workbench.must_be_made(whole)
@@ -51,9 +51,9 @@ def built(lab: Lab, texts: dict[str, str], name: str) -> Path:
     source.mkdir(parents=True, exist_ok=True)
     for file, text in texts.items():
         (source / file).write_text(text)
-    code, said = workbench.build(whole, source, source.parent)
-    assert code == 0, said
-    assert not said, f"It builds with warnings:\n{said}"
+    code, output = workbench.build(whole, source, source.parent)
+    assert code == 0, output
+    assert not output, f"The build produced warnings:\n{output}"
     return source.parent
 
 
@@ -61,16 +61,16 @@ def built(lab: Lab, texts: dict[str, str], name: str) -> Path:
 @pytest.mark.parametrize(
     "name", [name for name in CHOICES if THOROUGH or name.endswith("-core")]
 )
-def test_what_is_given_earns_nothing(name: str) -> None:
+def test_the_starter_scores_zero(name: str) -> None:
     lab = CHOICES[name]
     given = {file: syllabus.starter_of(lab, file) for file in lab.files}
-    out = built(lab, given, name)
+    out = build_host(lab, given, name)
     results = workbench.judge(lab_of(lab.id), out, [test.name for test in lab.tests])
     earned = sorted(test for test, r in results.items() if r.verdict == "passed")
     assert not earned, (
-        "The starter passes these tests. In lab.toml give them core = 0, or core = "
-        "false to their part, if students write nothing that they look at: "
-        + ", ".join(earned)
+        "The starter passes the following tests. If they do not exercise any code "
+        "that students write, set core = 0 on the tests or core = false on their "
+        "part in lab.toml: " + ", ".join(earned)
     )
     crashed = [
         r
@@ -87,31 +87,31 @@ STARTERS = {name: lab for name, lab in CHOICES.items() if name.endswith("-core")
 
 
 @pytest.mark.parametrize("name", STARTERS)
-def test_the_end_of_a_run_names_functions_that_students_write(name: str) -> None:
+def test_the_todo_list_names_functions_that_students_write(name: str) -> None:
     lab = STARTERS[name]
     given = {file: syllabus.starter_of(lab, file) for file in lab.files}
-    out = built(lab, given, name)
+    out = build_host(lab, given, name)
     tests = ":".join(test.name for test in lab.of("public"))
     command = [str(workbench.judge_of(lab, "public")), f"--host={out}/host"]
     command += [f"--lab={lab_of(lab.id).path}", f"--gtest_filter={tests}", "--seed=1"]
-    said = subprocess.run(
+    output = subprocess.run(
         [*command, f"--steps={out}/steps", "--shrink-s=0"],
         capture_output=True,
         text=True,
         check=False,
     ).stdout
-    todos = re.findall(r"(?m)^  todo  (\w+) \((\w+\.c)\): \S", said)
-    assert len(todos) == said.count("\n  todo  ") > 0, said
+    todos = re.findall(r"(?m)^  todo  (\w+) \((\w+\.c)\): \S", output)
+    assert len(todos) == output.count("\n  todo  ") > 0, output
     for function, file in todos:
         body = re.search(rf"(?ms)^\w[^\n]*[ *]{function}\([^;]*?^{{.*?^}}", given[file])
         assert body and "DYN_ETODO" in body[0], f"{file} has no stub {function}"
     function, file = todos[0]
-    assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", said)
+    assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", output)
 
     # The handout must start with the function that the judge suggests first, or warn
     # about the first failure if the starter has any.
     beginning = handout.expand(lab).partition("{#first}")[2].partition("\n# ")[0]
-    failures = re.findall(r"(?m)^  FAIL .* (\S+)$", said)
+    failures = re.findall(r"(?m)^  FAIL .* (\S+)$", output)
     if failures:
         assert re.findall(r"FAIL .* (\S+)", beginning)[:1] == failures[:1]
     else:
@@ -123,19 +123,19 @@ def test_points_of_the_core_course(lab: Lab) -> None:
     assert course(lab.id, "core").points == min(100, lab.points)
 
 
-def test_hours_are_honest() -> None:
+def test_the_core_track_fits_its_time_budget() -> None:
     sizes = {
         lab.id: sum(syllabus.effort(course(lab.id, "core")).values()) for lab in LABS
     }
-    assert max(sizes.values()) <= MOST_LINES_OF_A_LAB, sizes
-    every = sum(sizes.values())
-    assert every <= MOST_LINES, sizes
+    assert max(sizes.values()) <= MAX_LINES_PER_LAB, sizes
+    total = sum(sizes.values())
+    assert total <= MAX_LINES, sizes
     assert (
-        HOURS[0] <= every / syllabus.QUICK and every / syllabus.SLOW <= HOURS[1]
-    ), every
+        HOURS[0] <= total / syllabus.QUICK and total / syllabus.SLOW <= HOURS[1]
+    ), total
 
 
-def test_the_guide_names_the_hours_of_today() -> None:
+def test_the_hours_in_the_guide_are_current() -> None:
     """Checks the total time that the guide states after each block of commands."""
     sections = re.findall(
         r"```sh\n((?:make handout[^\n]*\n)+)```\n\n.*?\b(\d+ to \d+ hours)",
@@ -143,17 +143,17 @@ def test_the_guide_names_the_hours_of_today() -> None:
         re.DOTALL,
     )
     assert len(sections) >= 4
-    for commands, said in sections:
+    for commands, stated in sections:
         lines = 0
         for words in commands.splitlines():
             given = dict(word.split("=") for word in words.split()[2:])
             for lab in [lab_of(given["LAB"])] if "LAB" in given else LABS:
                 choice = given.get("TRACK", "full"), given.get("PARTS", "")
                 lines += sum(syllabus.effort(course(lab.id, *choice)).values())
-        assert syllabus.hours(lines) == said, commands
+        assert syllabus.hours(lines) == stated, commands
 
 
-def test_the_readme_names_them_too() -> None:
+def test_the_hours_in_the_readme_are_current() -> None:
     rows = re.findall(
         r"^\| (\d) .*\| ([^|]+) \| ([^|]+) \|$",
         (ROOT / "README.md").read_text("utf-8"),
@@ -180,20 +180,20 @@ def test_the_readme_names_them_too() -> None:
 
 
 @cache
-def builds_on(lab: Lab, part: str) -> frozenset[str]:
+def prerequisites(lab: Lab, part: str) -> frozenset[str]:
     """Returns a part together with its transitive prerequisites."""
     (after,) = [each.after for each in lab.parts if each.id == part]
-    return frozenset({part}).union(*(builds_on(lab, each) for each in after))
+    return frozenset({part}).union(*(prerequisites(lab, each) for each in after))
 
 
 PARTS = [(lab, part.id) for lab in LABS for part in lab.parts]
 
 
 @pytest.mark.parametrize("lab, part", PARTS, ids=[f"{lab.id}-{p}" for lab, p in PARTS])
-def test_a_part_needs_only_what_it_names(lab: Lab, part: str) -> None:
+def test_a_part_needs_only_its_declared_prerequisites(lab: Lab, part: str) -> None:
     """Checks that implementing only a part and its prerequisites earns all of the
     part's points. The hidden tests run only under `make test-more`, to save time."""
-    written = builds_on(lab, part)
+    written = prerequisites(lab, part)
     texts = {}
     for file in lab.files:
         folder = lab.root / "solution"
@@ -201,7 +201,7 @@ def test_a_part_needs_only_what_it_names(lab: Lab, part: str) -> None:
         texts[file] = starter.starter(
             found, lambda piece: syllabus.part_of(lab, piece) not in written, folder
         )
-    out = built(lab, texts, f"{lab.id}-only-{part}")
+    out = build_host(lab, texts, f"{lab.id}-only-{part}")
     tests = lab.of(None if THOROUGH else "public", part)
     results = workbench.judge(lab, out, [test.name for test in tests])
     failed = [r for r in results.values() if r.verdict != "passed"]
@@ -219,25 +219,28 @@ def written_text(lab: Lab, file: str) -> str:
     return "".join(syllabus.to_write(lab, file).values())
 
 
-def plain(text: str) -> str:
+def normalize_space(text: str) -> str:
     return re.sub(r"\s+", " ", text).strip()
 
 
 @pytest.mark.parametrize("name", CHOICES)
-def test_mistakes_cost_points(name: str) -> None:
+def test_mutants_lose_points(name: str) -> None:
     """Checks that every mutant of student-written code fails a test worth points."""
     lab = CHOICES[name]
-    texts = {file: plain(written_text(lab, file)) for file in lab.files}
+    texts = {file: normalize_space(written_text(lab, file)) for file in lab.files}
     missed, seen = [], 0
     for each in mutant.NAMES:
         wrong = mutant.load(each)
         edits = wrong.edits
         if wrong.lab.id != lab.id or not all(
-            plain(edit["find"]) in texts.get(edit["file"], "") for edit in edits
+            normalize_space(edit["find"]) in texts.get(edit["file"], "")
+            for edit in edits
         ):
             continue
         seen += 1
         if not wrong.refused and not set(wrong.caught_by) & set(lab.by_name):
             missed.append(wrong.name)
-    assert seen, "No wrong solution has its mistake in what students write."
-    assert not missed, "No test that counts fails these: " + ", ".join(missed)
+    assert seen, "No mutant changes the code that students write."
+    assert (
+        not missed
+    ), "No test that is worth points catches these mutants: " + ", ".join(missed)

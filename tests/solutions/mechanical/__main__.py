@@ -36,21 +36,21 @@ class Progress:
     """Shows progress continuously on a terminal, and periodically otherwise."""
 
     def __init__(self, lab_id: str) -> None:
-        self.lab_id, self.told = lab_id, time.monotonic()
+        self.lab_id, self.last_printed = lab_id, time.monotonic()
 
     def __call__(self, text: str) -> None:
         if sys.stdout.isatty():
             print(f"\r{self.lab_id}: {text}\x1b[K", end="", flush=True)
-        elif time.monotonic() - self.told > PROGRESS_S:
+        elif time.monotonic() - self.last_printed > PROGRESS_S:
             print(f"{self.lab_id}: {text}", flush=True)
-            self.told = time.monotonic()
+            self.last_printed = time.monotonic()
 
     def end(self) -> None:
         if sys.stdout.isatty():
             print("\r\x1b[K", end="")
 
 
-def shown(bench: Bench, change: Change) -> str:
+def describe(bench: Bench, change: Change) -> str:
     """Formats a change as a diff, the command to rerun it, and a reviewed/ entry."""
     text = bench.texts[change.file]
     file = str(workbench.reference(change.file).relative_to(ROOT))
@@ -61,7 +61,7 @@ def shown(bench: Bench, change: Change) -> str:
         [
             "",
             *diff,
-            f"again: /usr/bin/python3 -B tests/solutions/mechanical {change.name}",
+            f"rerun: /usr/bin/python3 -B tests/solutions/mechanical {change.name}",
             f"name = {json.dumps(change.name)}",
             f"edit = {json.dumps(edit_of(change, text), ensure_ascii=False)}",
             "",
@@ -82,12 +82,12 @@ def run_lab(lab_id: str, options: argparse.Namespace) -> bool:
 
     score = Score(fates, known)
     for name in score.missed:
-        print(shown(bench, bench.changes[name]) + fates[name].said)
-    wrong = stale(known, bench.changes, bench.texts) + score.wrong
-    for sentence in wrong:
-        print(f"tests/solutions/mechanical/reviewed/{lab_id}.toml: {sentence}")
+        print(describe(bench, bench.changes[name]) + fates[name].said)
+    problems = stale(known, bench.changes, bench.texts) + score.contradictions
+    for problem in problems:
+        print(f"tests/solutions/mechanical/reviewed/{lab_id}.toml: {problem}")
     print(f"{lab_id}: {score} (seed {options.seed:#x})", flush=True)
-    return score.is_enough and not wrong
+    return score.is_enough and not problems
 
 
 def run_named(names: list[str], options: argparse.Namespace) -> bool:
@@ -102,11 +102,16 @@ def run_named(names: list[str], options: argparse.Namespace) -> bool:
     for name in names:
         bench = next((each for each in benches if name in each.changes), None)
         if bench is None:
-            sys.exit(f"There is no change '{name}'; --list shows all.")
+            sys.exit(f"There is no mutant '{name}'. Use --list to see all names.")
         change = bench.changes[name]
         bench.judge_all([change], 1)
         fate = bench.fates[name]
-        print(shown(bench, change) + f"{name}: {fate.what} {fate.caught_by}{fate.said}")
+        print(
+            describe(bench, change)
+            + f"{name}: {outcome.status} "
+            + outcome.caught_by
+            + outcome.error
+        )
         all_caught = all_caught and fate.what == CAUGHT
     return all_caught
 
@@ -120,31 +125,42 @@ def main() -> int:
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="kinds of changes:\n"
-        + "\n".join(f"  {kind:<12}{what}" for kind, what in KINDS.items()),
+        + "\n".join(f"  {kind:<12}{text}" for kind, text in KINDS.items()),
     )
-    parser.add_argument("names", nargs="*", metavar="NAME", help="judge only these")
-    parser.add_argument("--labs", default=",".join(LABS), help="with commas; all")
-    parser.add_argument("--count", type=int, default=COUNT, help=f"a lab; {COUNT}")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="mutants to test")
+    parser.add_argument(
+        "--labs", default=",".join(LABS), help="comma-separated labs (default: all)"
+    )
+    parser.add_argument(
+        "--count", type=int, default=COUNT, help=f"mutants per lab (default: {COUNT})"
+    )
     parser.add_argument(
         "--seed",
         type=lambda text: int(text, 0),
         default=1,
-        help="which are chosen; 0x1",
+        help="seed for sampling the mutants (default: 0x1)",
     )
-    parser.add_argument("--jobs", type=int, default=1, help="mutants at a time; 1")
     parser.add_argument(
-        "--reviewed", action="store_true", help="judge also those in reviewed/"
+        "--jobs", type=int, default=1, help="parallel jobs (default: 1)"
     )
-    parser.add_argument("--list", action="store_true", help="show all names, and end")
-    parser.add_argument("--results", type=Path, help="a JSON line a lab, for prove.py")
+    parser.add_argument(
+        "--reviewed",
+        action="store_true",
+        help="also test the mutants listed in reviewed/",
+    )
+    parser.add_argument("--list", action="store_true", help="list all mutants and exit")
+    parser.add_argument(
+        "--results", type=Path, help="append one JSON line per lab, for prove.py"
+    )
     options = parser.parse_args()
     labs = options.labs.split(",")
     if set(labs) - set(LABS):
         parser.error(
-            f"no lab {', '.join(set(labs) - set(LABS))}; {', '.join(LABS)} are"
+            f"unknown lab {', '.join(set(labs) - set(LABS))}; choose from "
+            f"{', '.join(LABS)}"
         )
     if options.count < 1 or options.jobs < 1:
-        parser.error("--count and --jobs take a number of at least 1")
+        parser.error("--count and --jobs must be at least 1")
     if options.list:
         for lab_id in labs:
             bench = Bench(lab_id, 1, Progress(lab_id))
@@ -153,15 +169,15 @@ def main() -> int:
         return 0
     if options.names:
         return 0 if run_named(options.names, options) else 1
-    good = True
+    all_passed = True
     for lab_id in labs:
-        enough = run_lab(lab_id, options)
-        good = good and enough
+        passed = run_lab(lab_id, options)
+        all_passed = all_passed and passed
         if options.results:
-            line = {"test": lab_id, "verdict": "passed" if enough else "failed"}
+            line = {"test": lab_id, "verdict": "passed" if passed else "failed"}
             with options.results.open("a") as results:
                 results.write(json.dumps(line) + "\n")
-    return 0 if good else 1
+    return 0 if all_passed else 1
 
 
 if __name__ == "__main__":

@@ -45,34 +45,34 @@ QUICK_MS = 10  # faster tests run before the check for identical machine code
 SLOWER_MS = (50, 500)  # duration thresholds for ordering the remaining tests
 # Files with code that only a later lab exercises, so that lab's tests must also run.
 # For the coordinator this covers hints, disk loss and membership changes.
-LATER = {"coordinator.c": "lab4"}
+LATER_LAB = {"coordinator.c": "lab4"}
 # Optional functions, which are worth no points and which no graded test calls.
-VOLUNTARY = {"ring_list_across_places", "in_place"}
+OPTIONAL = {"ring_list_across_places", "in_place"}
 NEAR = 4  # number of tests to try first because they caught nearby mutants
 
 
 def digest(*parts: str | bytes) -> str:
-    whole = hashlib.sha256()
+    hasher = hashlib.sha256()
     for part in parts:
         data = part.encode() if isinstance(part, str) else part
-        whole.update(b"%d " % len(data) + data)
-    return whole.hexdigest()
+        hasher.update(b"%d " % len(data) + data)
+    return hasher.hexdigest()
 
 
 class Bench:
     """Builds and tests the mutants of one lab."""
 
-    def __init__(self, lab_id: str, jobs: int, say: Callable[[str], None]) -> None:
+    def __init__(self, lab_id: str, jobs: int, progress: Callable[[str], None]) -> None:
         self.lab: Lab = lab_of(lab_id)
         workbench.must_be_made(self.lab)
-        self.jobs, self.say = jobs, say
+        self.jobs, self.progress = jobs, progress
         self.out = WORK / lab_id
         self.out.mkdir(parents=True, exist_ok=True)
         self.store = WORK / f"{lab_id}.json"
         self.fates: dict[str, Fate] = {}
         if self.store.exists():
-            kept = json.loads(self.store.read_text())
-            self.fates = {name: Fate(**each) for name, each in kept.items()}
+            cached = json.loads(self.store.read_text())
+            self.fates = {name: Fate(**each) for name, each in cached.items()}
         self.saving = threading.Lock()
         self.others: dict[str, Bench] = {}  # runs for later labs
         self.texts = {
@@ -89,7 +89,7 @@ class Bench:
             change.name: change
             for file in self.lab.files
             for change in changes(workbench.reference(file), workbench.KIT / "include")
-            if change.function not in VOLUNTARY
+            if change.function not in OPTIONAL
         }
         # Duration of each test on the reference in ms, and the `judges` key at the time
         # of the measurement.
@@ -99,12 +99,12 @@ class Bench:
         if self.measured.exists():
             self.times_of, self.times = json.loads(self.measured.read_text())
 
-    def keep(self, name: str, fate: Fate) -> None:
+    def save(self, name: str, fate: Fate) -> None:
         with self.saving:
             self.fates[name] = fate
             part = self.store.with_suffix(".part")
-            told = {name: asdict(each) for name, each in sorted(self.fates.items())}
-            part.write_text(json.dumps(told, indent=0))
+            entries = {name: asdict(each) for name, each in sorted(self.fates.items())}
+            part.write_text(json.dumps(entries, indent=0))
             part.rename(self.store)
 
     def text(self, change: Change) -> str:
@@ -114,9 +114,9 @@ class Bench:
         """Compiles `text` with optimisation and without debug information, and returns
         the object file."""
         command = [*OPTIMISED, f"-I{workbench.KIT}/include", "-x", "c", "-c", "-"]
-        made = out / "optimised.o"
-        subprocess.run([*command, "-o", made], input=text.encode(), check=True)
-        return made.read_bytes()
+        object_file = out / "optimised.o"
+        subprocess.run([*command, "-o", object_file], input=text.encode(), check=True)
+        return object_file.read_bytes()
 
     def reference_code(self, file: str, out: Path) -> bytes:
         """Returns the optimised object code of a reference file, compiling it once."""
@@ -151,7 +151,7 @@ class Bench:
         """Times each test on the reference solution, which must pass all of them."""
         if self.times_of == self.judges:
             return
-        self.say("the reference is judged")
+        self.progress("testing the reference solution")
         out = workbench.reference_objects(self.lab.id)
         with workbench.only_one(out / "judging"):
             workbench.forget_results(out)
@@ -162,8 +162,8 @@ class Bench:
         failed = [each["test"] for each in results if each["verdict"] != "passed"]
         if failed:
             raise RuntimeError(
-                f"The reference fails {', '.join(failed)}: mend that first, since "
-                "such a test would catch every mutant."
+                f"The reference solution fails {', '.join(failed)}. Fix that first, "
+                "because such a test would catch every mutant."
             )
         self.times = {each["test"]: each["ms"] for each in results}
         self.times_of = self.judges
@@ -184,7 +184,7 @@ class Bench:
             found += [test for test, count in counts.most_common(NEAR) if count]
         return list(dict.fromkeys(found))
 
-    def in_turn(self, change: Change) -> tuple[list[list[str]], list[list[str]]]:
+    def ordered_tests(self, change: Change) -> tuple[list[list[str]], list[list[str]]]:
         """Returns all tests as two lists of groups, in the order in which to run them.
 
         The first list has the new, likely and fast tests. The second has all other
@@ -210,12 +210,12 @@ class Bench:
 
     def later(self, change: Change) -> Bench | None:
         """Returns the run for the later lab that also tests this file, if any."""
-        lab_id = LATER.get(change.file, self.lab.id)
+        lab_id = LATER_LAB.get(change.file, self.lab.id)
         if lab_id == self.lab.id:
             return None
         with self.saving:
             if lab_id not in self.others:
-                self.others[lab_id] = Bench(lab_id, self.jobs, self.say)
+                self.others[lab_id] = Bench(lab_id, self.jobs, self.progress)
         return self.others[lab_id]
 
     def is_fresh(self, fate: Fate, change: Change) -> bool:
@@ -248,12 +248,12 @@ class Bench:
         shutil.rmtree(source, ignore_errors=True)
         source.mkdir(parents=True)
         (source / change.file).write_text(text)
-        code, said = workbench.build(self.lab, source, out)
-        if "terminated program" in said:
-            raise RuntimeError(f"The compiler was ended from outside:\n{said}")
-        if code != 0 or said:
+        code, output = workbench.build(self.lab, source, out)
+        if "terminated program" in output:
+            raise RuntimeError(f"The compiler was killed externally:\n{output}")
+        if code != 0 or output:
             return Fate(digest(self.compiled, text), REFUSED)
-        first, rest = self.in_turn(change)
+        first, rest = self.ordered_tests(change)
         try:
             caught_by = self.run(out, first)
             if not caught_by:
@@ -267,31 +267,31 @@ class Bench:
         return Fate(key, CAUGHT if caught_by else SURVIVES, caught_by)
 
     def judge_all(
-        self, some: Iterable[Change], count: int, spared: Collection[str] = ()
+        self, candidates: Iterable[Change], count: int, spared: Collection[str] = ()
     ) -> dict[str, Fate]:
         """Returns the outcomes of the first `count` changes that are valid mutants.
 
         Changes in `spared` count toward the total but are not tested.
         """
         workbench.reference_objects(self.lab.id)
-        places: SimpleQueue[Path] = SimpleQueue()
+        work_dirs: SimpleQueue[Path] = SimpleQueue()
         for number in range(self.jobs):
-            places.put(self.out / str(number))
+            work_dirs.put(self.out / str(number))
         found: dict[str, Fate] = {}
 
-        def look(change: Change) -> Fate:
+        def judge_and_save(change: Change) -> Fate:
             if change.name in spared:
                 return Fate("", SPARED)
-            out = places.get()
+            out = work_dirs.get()
             try:
                 fate = self.judge(change, out)
             finally:
-                places.put(out)
+                work_dirs.put(out)
             if fate != self.fates.get(change.name):
-                self.keep(change.name, fate)
+                self.save(change.name, fate)
             return fate
 
-        order = iter(some)
+        order = iter(candidates)
         with workbench.only_one(self.out / "lock"):
             with ThreadPoolExecutor(self.jobs) as pool:
                 while len(found) < count:
@@ -300,9 +300,11 @@ class Bench:
                     block = list(islice(order, min(4 * self.jobs, count - len(found))))
                     if not block:
                         break
-                    for change, fate in zip(block, pool.map(look, block)):
+                    for change, fate in zip(block, pool.map(judge_and_save, block)):
                         if fate.what not in NEITHER:
                             found[change.name] = fate
                     caught = sum(fate.what == CAUGHT for fate in found.values())
-                    self.say(f"{len(found)} of {count} mutants judged, {caught} caught")
+                    self.progress(
+                        f"{len(found)} of {count} mutants tested, {caught} caught"
+                    )
         return found

@@ -19,18 +19,18 @@ from pathlib import Path
 from clang.cindex import Cursor, CursorKind, Index, SourceLocation, TranslationUnit
 
 KINDS = {
-    "relation": "another relation: < becomes <=, == becomes !=",
-    "arithmetic": "another operator: + becomes -, * becomes /",
-    "logic": "&& becomes ||, || becomes &&",
-    "operand": "one side of && or || is left out",
-    "bits": "another operator on bits: & becomes |, << becomes >>",
-    "condition": "the condition of an if or of ?: is negated",
-    "constant": "a number becomes one more or one less, true becomes false",
-    "name": "a constant's name becomes the next one of its enum",
-    "statement": "a call or an assignment is left out",
-    "branch": "an if that returns or leaves a loop is left out",
-    "jump": "a break or continue is left out",
-    "arguments": "two neighbouring arguments of one type are swapped",
+    "relation": "change a comparison: < becomes <=, == becomes !=",
+    "arithmetic": "change an arithmetic operator: + becomes -, * becomes /",
+    "logic": "swap && and ||",
+    "operand": "remove one operand of && or ||",
+    "bits": "change a bitwise operator: & becomes |, << becomes >>",
+    "condition": "negate the condition of an if or ?:",
+    "constant": "add or subtract 1 from a number, or swap true and false",
+    "name": "replace an enum constant with the next one",
+    "statement": "remove a call or an assignment",
+    "branch": "remove an if statement that returns or exits a loop",
+    "jump": "remove a break or continue",
+    "arguments": "swap two adjacent arguments of the same type",
 }
 OPERATORS = {
     "relation": {"<": "<=", "<=": "<", ">": ">=", ">=": ">", "==": "!=", "!=": "=="},
@@ -43,14 +43,14 @@ OPERATORS = {
 }
 OPERATIONS = (CursorKind.BINARY_OPERATOR, CursorKind.COMPOUND_ASSIGNMENT_OPERATOR)
 # Statements that jump out of a loop, a switch or the function.
-LEAVING = (
+JUMPS = (
     CursorKind.RETURN_STMT,
     CursorKind.BREAK_STMT,
     CursorKind.CONTINUE_STMT,
     CursorKind.GOTO_STMT,
 )
 NUMBER = re.compile(r"(0[xX][0-9a-fA-F]+|\d+)([uUlL]*)$")
-NOTHING = "{}"  # replaces any statement without causing a warning
+EMPTY_STATEMENT = "{}"  # replaces any statement without causing a warning
 
 
 @dataclass(frozen=True, order=True)
@@ -60,7 +60,7 @@ class Change:
     name: str
     start: int  # offset in characters
     end: int
-    now: str
+    replacement: str
 
     @property
     def file(self) -> str:
@@ -75,7 +75,7 @@ class Change:
         return self.name.split(":")[2]
 
     def applied(self, text: str) -> str:
-        return text[: self.start] + self.now + text[self.end :]
+        return text[: self.start] + self.replacement + text[self.end :]
 
 
 Edit = tuple[str, int, int, str]  # kind, start, end, replacement
@@ -89,26 +89,26 @@ class Source:
         self.text = path.read_text(encoding="utf-8")
         self.bytes = self.text.encode()
         self.unit: TranslationUnit = Index.create().parse(str(path), flags)
-        wrong = [each.spelling for each in self.unit.diagnostics if each.severity > 2]
-        if wrong:
-            raise ValueError(f"{path}: clang does not understand it: {wrong[0]}")
+        errors = [each.spelling for each in self.unit.diagnostics if each.severity > 2]
+        if errors:
+            raise ValueError(f"{path}: clang cannot parse the file: {errors[0]}")
         tokens = self.unit.get_tokens(extent=self.unit.cursor.extent)
         self.tokens = {
-            self.place(token.extent.start): token.spelling
+            self.offset(token.extent.start): token.spelling
             for token in tokens
             if token.kind.name != "COMMENT"
         }
 
-    def place(self, location: SourceLocation) -> int:
+    def offset(self, location: SourceLocation) -> int:
         """Converts clang's byte offset to a character offset."""
         if len(self.bytes) == len(self.text):
             return int(location.offset)
         return len(self.bytes[: location.offset].decode())
 
     def span(self, cursor: Cursor) -> tuple[int, int]:
-        return self.place(cursor.extent.start), self.place(cursor.extent.end)
+        return self.offset(cursor.extent.start), self.offset(cursor.extent.end)
 
-    def said(self, cursor: Cursor) -> str:
+    def text_of(self, cursor: Cursor) -> str:
         start, end = self.span(cursor)
         return self.text[start:end]
 
@@ -140,7 +140,7 @@ def operator_edits(at: int, spelled: str) -> Iterator[Edit]:
             yield kind, at, at + len(spelled), others[spelled]
 
 
-def of_operation(source: Source, cursor: Cursor) -> Iterator[Edit]:
+def binary_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
     left, right = cursor.get_children()
     (start, left_end), (right_start, end) = source.span(left), source.span(right)
     found = source.only_token(left_end, right_start)
@@ -152,7 +152,7 @@ def of_operation(source: Source, cursor: Cursor) -> Iterator[Edit]:
         yield "operand", start, end, source.text[right_start:end]
 
 
-def of_unary(source: Source, cursor: Cursor) -> Iterator[Edit]:
+def unary_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
     start, end = source.span(cursor)
     (operand,) = cursor.get_children()
     first, last = source.span(operand)
@@ -163,47 +163,47 @@ def of_unary(source: Source, cursor: Cursor) -> Iterator[Edit]:
         yield "condition", start, end, source.text[first:last]
 
 
-def of_condition(source: Source, cursor: Cursor) -> Iterator[Edit]:
+def condition_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
     """Negates the condition of an `if` or `?:`.
 
     Conditions that use ==, != or ! are skipped, because other edits already negate
     them.
     """
     start, end = source.span(cursor)
-    said = source.text[start:end]
+    text = source.text[start:end]
     found = None
     if cursor.kind == CursorKind.BINARY_OPERATOR:
         left, right = cursor.get_children()
         found = source.only_token(source.span(left)[1], source.span(right)[0])
     negated = found is not None and found[1] in ("==", "!=")
     if not negated and cursor.kind != CursorKind.UNARY_OPERATOR:
-        yield "condition", start, end, f"!({said})"
+        yield "condition", start, end, f"!({text})"
 
 
-def leaves(statement: Cursor) -> bool:
+def ends_with_jump(statement: Cursor) -> bool:
     """Returns whether a statement ends with a jump."""
     if statement.kind == CursorKind.COMPOUND_STMT:
         inner = list(statement.get_children())
-        return bool(inner) and inner[-1].kind in LEAVING
-    return statement.kind in LEAVING
+        return bool(inner) and inner[-1].kind in JUMPS
+    return statement.kind in JUMPS
 
 
-def of_if(source: Source, cursor: Cursor) -> Iterator[Edit]:
+def if_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
     condition, *branches = cursor.get_children()
-    yield from of_condition(source, condition)
-    if len(branches) == 1 and leaves(branches[0]):
-        start, end = whole(source, cursor)
-        yield "branch", start, end, NOTHING
+    yield from condition_edits(source, condition)
+    if len(branches) == 1 and ends_with_jump(branches[0]):
+        start, end = statement_span(source, cursor)
+        yield "branch", start, end, EMPTY_STATEMENT
 
 
-def whole(source: Source, statement: Cursor) -> tuple[int, int]:
+def statement_span(source: Source, statement: Cursor) -> tuple[int, int]:
     """Returns the span of a statement, including its semicolon."""
     start, end = source.span(statement)
     after = re.compile(r"\s*;").match(source.text, end)
     return start, after.end() if after and source.text[end - 1] not in ";}" else end
 
 
-def of_number(source: Source, cursor: Cursor, parent: Cursor) -> Iterator[Edit]:
+def number_edits(source: Source, cursor: Cursor, parent: Cursor) -> Iterator[Edit]:
     start, end = source.span(cursor)
     number = NUMBER.match(source.text[start:end])
     if number is None:  # inside a macro expansion
@@ -219,18 +219,18 @@ def of_number(source: Source, cursor: Cursor, parent: Cursor) -> Iterator[Edit]:
         yield "constant", start, end, written(value - 1) + number[2]
 
 
-def of_name(source: Source, cursor: Cursor) -> Iterator[Edit]:
+def enum_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
     constant = cursor.referenced
     if constant is None or constant.kind != CursorKind.ENUM_CONSTANT_DECL:
         return
     names = [each.spelling for each in constant.semantic_parent.get_children()]
     start, end = source.span(cursor)
     if source.text[start:end] in names and len(names) > 1:
-        place = names.index(source.text[start:end])
-        yield "name", start, end, names[(place + 1) % len(names)]
+        index = names.index(source.text[start:end])
+        yield "name", start, end, names[(index + 1) % len(names)]
 
 
-def of_call(source: Source, cursor: Cursor) -> Iterator[Edit]:
+def call_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
     called = cursor.referenced
     if called is None or called.kind != CursorKind.FUNCTION_DECL:
         return
@@ -239,7 +239,7 @@ def of_call(source: Source, cursor: Cursor) -> Iterator[Edit]:
     types = [each.type.get_canonical().spelling for each in called.get_arguments()]
     arguments = list(zip(types, cursor.get_arguments()))
     for (one_type, one), (other_type, other) in pairwise(arguments):
-        first, second = source.said(one), source.said(other)
+        first, second = source.text_of(one), source.text_of(other)
         start, middle = source.span(one)
         between, end = source.span(other)
         if one_type == other_type and first != second and middle < between:
@@ -261,16 +261,16 @@ def is_statement(parent: Cursor, number: int) -> bool:
     ) and (parent.kind == CursorKind.COMPOUND_STMT or number == children - 1)
 
 
-def of_statement(source: Source, cursor: Cursor) -> Iterator[Edit]:
-    start, end = whole(source, cursor)
+def statement_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
+    start, end = statement_span(source, cursor)
     if source.text[end - 1] != ";":  # inside a macro expansion
         return
     if cursor.kind in (CursorKind.BREAK_STMT, CursorKind.CONTINUE_STMT):
-        yield "jump", start, end, NOTHING
+        yield "jump", start, end, EMPTY_STATEMENT
     elif cursor.kind == CursorKind.CALL_EXPR or cursor.kind in OPERATIONS:
-        yield "statement", start, end, NOTHING
+        yield "statement", start, end, EMPTY_STATEMENT
     elif cursor.kind == CursorKind.UNARY_OPERATOR:
-        yield "statement", start, end, NOTHING
+        yield "statement", start, end, EMPTY_STATEMENT
 
 
 def edits_below(source: Source, parent: Cursor) -> Iterator[Edit]:
@@ -278,25 +278,25 @@ def edits_below(source: Source, parent: Cursor) -> Iterator[Edit]:
     for number, cursor in enumerate(parent.get_children()):
         kind = cursor.kind
         if is_statement(parent, number):
-            yield from of_statement(source, cursor)
+            yield from statement_edits(source, cursor)
         if kind in OPERATIONS:
-            yield from of_operation(source, cursor)
+            yield from binary_edits(source, cursor)
         elif kind == CursorKind.UNARY_OPERATOR:
-            yield from of_unary(source, cursor)
+            yield from unary_edits(source, cursor)
         elif kind == CursorKind.IF_STMT:
-            yield from of_if(source, cursor)
+            yield from if_edits(source, cursor)
         elif kind == CursorKind.CONDITIONAL_OPERATOR:
-            yield from of_condition(source, next(cursor.get_children()))
+            yield from condition_edits(source, next(cursor.get_children()))
         elif kind == CursorKind.INTEGER_LITERAL:
-            yield from of_number(source, cursor, parent)
+            yield from number_edits(source, cursor, parent)
         elif kind == CursorKind.DECL_REF_EXPR:
-            yield from of_name(source, cursor)
+            yield from enum_edits(source, cursor)
         elif kind == CursorKind.CALL_EXPR:
-            yield from of_call(source, cursor)
+            yield from call_edits(source, cursor)
         yield from edits_below(source, cursor)
 
 
-def of_truths(source: Source, function: Cursor) -> Iterator[Edit]:
+def boolean_edits(source: Source, function: Cursor) -> Iterator[Edit]:
     """Swaps `true` and `false`, which are macros and do not appear in the tree."""
     others = {"true": "false", "false": "true"}
     start, end = source.span(function)
@@ -319,13 +319,13 @@ def changes(path: Path, include: Path) -> list[Change]:
     # Assertions are not part of the behavior that the graded tests check.
     skipped = {at for each in assertions(source) for at in each}
     for function in source.functions():
-        edits = {*edits_below(source, function), *of_truths(source, function)}
+        edits = {*edits_below(source, function), *boolean_edits(source, function)}
         edits = {edit for edit in edits if edit[1] not in skipped}
         numbers = dict.fromkeys(KINDS, 0)
-        for kind, start, end, now in sorted(
+        for kind, start, end, replacement in sorted(
             edits, key=lambda each: (each[1:], each[0])
         ):
             numbers[kind] += 1
             name = f"{path.name}:{function.spelling}:{kind}:{numbers[kind]}"
-            found.append(Change(name, start, end, now))
+            found.append(Change(name, start, end, replacement))
     return found

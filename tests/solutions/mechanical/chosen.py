@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from tests.solutions.mechanical.changes import Change
 
 
-def drawn(seed: int, name: str) -> str:
+def sort_key(seed: int, name: str) -> str:
     """Returns a pseudorandom sort key that depends only on the seed and the name.
 
     This keeps the sample stable when other functions change.
@@ -20,20 +20,20 @@ def drawn(seed: int, name: str) -> str:
 def spread(changes: Iterable[Change], seed: int) -> Iterator[Change]:
     """Yields all changes, preferring the least-sampled functions and kinds."""
     waiting: dict[tuple[str, str], list[tuple[str, Change]]] = defaultdict(list)
-    for number, change in sorted((drawn(seed, each.name), each) for each in changes):
+    for number, change in sorted((sort_key(seed, each.name), each) for each in changes):
         function = f"{change.file}:{change.function}"
         waiting[function, change.kind].append((number, change))
-    had: Counter[str] = Counter()
+    sampled: Counter[str] = Counter()
     while waiting:
         cell = min(
             waiting,
             key=lambda each: (
                 # Kinds weigh less because there are fewer kinds than functions.
-                had[each[0]] + had[each[1]] / 8,
+                sampled[each[0]] + sampled[each[1]] / 8,
                 waiting[each][0][0],
             ),
         )
-        had.update(cell)
+        sampled.update(cell)
         yield waiting[cell].pop(0)[1]
         if not waiting[cell]:
             del waiting[cell]

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 CAUGHT = "caught"
 SURVIVES = "survives"
 BREAKS = "breaks the judge"
-REFUSED = "refused by the compiler"  # includes warnings, which students see too
-SAME = "the same code as the reference's"
+REFUSED = "rejected by the compiler"  # includes warnings, which students see too
+SAME = "compiles to the same code as the reference"
 SPARED = "spared"
 NEITHER = (REFUSED, SAME)  # outcomes of changes that do not count as mutants
 

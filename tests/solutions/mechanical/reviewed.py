@@ -63,7 +63,7 @@ def stale(
     entries: dict[str, Reviewed], changes: dict[str, Change], texts: dict[str, str]
 ) -> list[str]:
     """Returns an error message for each entry that no longer matches its change."""
-    said = []
+    errors = []
     edits = {name: edit_of(each, texts[each.file]) for name, each in changes.items()}
     for entry in entries.values():
         if edits.get(entry.name) == entry.edit:
@@ -74,6 +74,6 @@ def stale(
             for name, edit in edits.items()
             if edit == entry.edit and name.startswith(function)
         ]
-        mend = f"call it {' or '.join(moved)}" if moved else "delete it"
-        said.append(f"{entry.name} is no longer `{entry.edit}`; {mend}.")
-    return said
+        fix = f"rename it to {' or '.join(moved)}" if moved else "delete it"
+        errors.append(f"{entry.name} is no longer `{entry.edit}`; {fix}.")
+    return errors

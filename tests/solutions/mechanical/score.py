@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from tests.solutions.mechanical.fate import BREAKS, CAUGHT, Fate
 from tests.solutions.mechanical.reviewed import Reviewed
 
-ENOUGH = 0.95
+MIN_SCORE = 0.95
 
 
 class Score:
@@ -21,9 +21,9 @@ class Score:
         self.spared = len(fates) - len(counted)
         self.missed = [name for name, fate in counted.items() if fate.what != CAUGHT]
         # Reviewed mutants that a test caught, although no test should.
-        self.wrong = [
-            f"{name} is called {known[name].verdict}, but {fate.caught_by} catches it. "
-            "Either the entry or the test is wrong."
+        self.contradictions = [
+            f"{name} is listed as {known[name].verdict}, but {fate.caught_by} "
+            "catches it. Either the entry or the test is wrong."
             for name, fate in fates.items()
             if name in known and fate.what == CAUGHT
         ]
@@ -35,7 +35,7 @@ class Score:
 
     @property
     def is_enough(self) -> bool:
-        return self.caught >= ENOUGH * self.count > 0 and not self.broken
+        return self.caught >= MIN_SCORE * self.count > 0 and not self.broken
 
     def __str__(self) -> str:
         share = self.caught / max(1, self.count)

@@ -59,7 +59,7 @@ TEXT = """
 enum colour { RED, GREEN, BLUE };
 int add(int a, int b, char *text);
 
-/* é: a place in the text is none in its bytes. */
+/* é: character offsets differ from byte offsets. */
 static int first(int a, int b)
 {
     bool far = false;
@@ -135,7 +135,7 @@ def test_every_kind_of_change_is_found(small: Path) -> None:
     assert "4 => 3" in second
 
 
-def test_a_name_outlives_changes_of_other_functions(small: Path) -> None:
+def test_names_are_stable_when_other_functions_change(small: Path) -> None:
     before = edits(small)
     small.write_text(TEXT.replace("bool far = false;", "bool far = a > 5;"))
     after = edits(small)
@@ -146,7 +146,7 @@ def test_a_name_outlives_changes_of_other_functions(small: Path) -> None:
     assert before == after
 
 
-def test_all_functions_and_kinds_have_their_share() -> None:
+def test_sampling_covers_all_functions_and_kinds() -> None:
     files = [workbench.reference(file) for file in lab_of("lab3").files]
     found = [change for file in files for change in changes(file, INCLUDE)]
     some = [change for _, change in zip(range(300), spread(found, 1))]
@@ -158,7 +158,7 @@ def test_all_functions_and_kinds_have_their_share() -> None:
     assert sorted(spread(few, 1)) == sorted(few)
 
 
-def test_the_score_is_of_those_that_are_to_be_caught() -> None:
+def test_the_score_excludes_reviewed_mutants() -> None:
     caught, survives = Fate("", CAUGHT, "A.Test"), Fate("", SURVIVES)
     fates = {f"f.c:f:name:{number}": caught for number in range(95)}
     fates |= {f"f.c:g:name:{number}": survives for number in range(5)}
@@ -167,18 +167,18 @@ def test_the_score_is_of_those_that_are_to_be_caught() -> None:
     score = Score(fates, {})
     assert not score.is_enough
     assert len(score.missed) == 6
-    entry = Reviewed("f.c:g:name:6", "", "legal", "as it says")
+    entry = Reviewed("f.c:g:name:6", "", "legal", "allowed by the contract")
     assert Score(fates, {entry.name: entry}).is_enough
-    assert Score(fates, {entry.name: entry}).wrong == []
+    assert Score(fates, {entry.name: entry}).contradictions == []
     # A mutant listed as legal is caught, so the test is too strict or the entry is
     # wrong.
     fates[entry.name] = caught
-    assert "A.Test catches it" in Score(fates, {entry.name: entry}).wrong[0]
+    assert "A.Test catches it" in Score(fates, {entry.name: entry}).contradictions[0]
     assert not Score({**fates, "f.c:h:name:1": Fate("", BREAKS)}, {}).is_enough
     assert not Score({}, {}).is_enough
 
 
-def test_an_old_entry_is_told(small: Path) -> None:
+def test_stale_entries_are_reported(small: Path) -> None:
     text = small.read_text()
     found = {change.name: change for change in changes(small, INCLUDE)}
     name = "small.c:first:relation:2"
@@ -187,7 +187,7 @@ def test_an_old_entry_is_told(small: Path) -> None:
     right = Reviewed(name, edit, "legal", "")
     assert stale({name: right}, found, text_of := {"small.c": text}) == []
     moved = Reviewed("small.c:first:relation:1", edit, "legal", "")
-    assert f"call it {name}" in stale({moved.name: moved}, found, text_of)[0]
+    assert f"rename it to {name}" in stale({moved.name: moved}, found, text_of)[0]
     gone = Reviewed("small.c:third:relation:1", edit, "legal", "")
     assert "delete it" in stale({gone.name: gone}, found, text_of)[0]
 
@@ -200,26 +200,28 @@ def test_the_reviewed_changes_are_still_there(lab_id: str) -> None:
     for file in files:
         each = changes(workbench.reference(file), INCLUDE)
         found |= {change.name: change for change in each}
-    said = stale(reviewed(lab_id), found, texts)
-    assert not said, f"{FOLDER.name}/{lab_id}.toml:\n" + "\n".join(said)
+    errors = stale(reviewed(lab_id), found, texts)
+    assert not errors, f"{FOLDER.name}/{lab_id}.toml:\n" + "\n".join(errors)
 
 
 @pytest.mark.parametrize("name", SAMPLE)
 def test_a_sample_is_caught(name: str, tmp_path: Path) -> None:
     lab_id, test = SAMPLE[name]
     bench = Bench(lab_id, 1, print)
-    assert name in bench.changes, f"{name} is gone; take another for this sample."
-    assert test in bench.lab.suites, f"{test} is gone; name another that catches it."
+    assert name in bench.changes, f"{name} no longer exists; replace it in SAMPLE."
+    assert (
+        test in bench.lab.suites
+    ), f"{test} no longer exists; name another test in SAMPLE."
     bench.fates = {name: Fate("", CAUGHT, test)}  # run this test first
     fate = bench.judge(bench.changes[name], tmp_path)
     assert (fate.what, fate.caught_by) == (CAUGHT, test)
 
 
-def test_what_is_no_mutant_is_told(tmp_path: Path) -> None:
+def test_identical_and_invalid_code_is_not_a_mutant(tmp_path: Path) -> None:
     bench = Bench("lab5", 1, print)
     text = bench.texts["fanout.c"]
     end = text.rindex("}")
     same = Change("fanout.c:f:name:1", end, end, "/* the same */\n")
     assert bench.judge(same, tmp_path).what == SAME
-    wrong = Change("fanout.c:f:name:2", end, end, "no C")
-    assert bench.judge(wrong, tmp_path).what == REFUSED
+    invalid = Change("fanout.c:f:name:2", end, end, "no C")
+    assert bench.judge(invalid, tmp_path).what == REFUSED

@@ -9,7 +9,7 @@
 enum { REQUESTS = 4096, PERIOD_MS = 10 };
 
 static struct admission *admission;
-static uint64_t asked_us[REQUESTS]; /* arrival times, indexed by request ID */
+static uint64_t arrival_us[REQUESTS]; /* arrival times, indexed by request ID */
 
 void layer_close(void)
 {
@@ -34,10 +34,10 @@ void layer_open(const struct program *program, const struct config *config,
 }
 
 bool layer_takes_request(struct env *env, request_id request,
-                         const struct request *asked)
+                         const struct request *details)
 {
-    (void)asked;
-    asked_us[request % REQUESTS] = layer_now_us(env);
+    (void)details;
+    arrival_us[request % REQUESTS] = layer_now_us(env);
     return false;
 }
 
@@ -45,7 +45,7 @@ void layer_reply(struct env *env, request_id request, const struct reply *reply)
 {
     layer_need(
         admission_note(admission, layer_now_us(env),
-                       layer_now_us(env) - asked_us[request % REQUESTS]));
+                       layer_now_us(env) - arrival_us[request % REQUESTS]));
     env_reply(env, request, reply);
 }
 
@@ -56,7 +56,7 @@ bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
     if ((kind != TIMER_HANDOFF && kind != TIMER_SYNC) ||
         admission_take(admission, layer_now_us(env)) == DYN_OK)
         return false;
-    env_note(env, "admitted: background work is put off");
+    env_note(env, "admitted: background work deferred");
     env_timer(env, PERIOD_MS, kind, arg);
     return true;
 }

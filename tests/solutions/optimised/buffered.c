@@ -18,8 +18,8 @@ static node_id self;
 static struct buffer *buffer;
 static bool in_memory; /* whether the current handler's writes are buffered */
 static timer_id timer;
-static void *lent[READ_MAX]; /* freed when the current handler returns */
-static size_t lent_count;
+static void *copies[READ_MAX]; /* freed when the current handler returns */
+static size_t copy_count;
 
 void layer_close(void)
 {
@@ -62,16 +62,16 @@ int layer_put(struct env *env, struct slice key, struct slice value)
 int layer_get(struct env *env, struct slice key, struct slice *value)
 {
     struct slice held;
-    void *room;
+    void *copy;
 
     if (buffer_get(buffer, key, &held) != DYN_OK)
         return env_get(env, key, value);
-    layer_need(lent_count < READ_MAX ? DYN_OK : DYN_ENOMEM);
-    room = layer_room(held.size + 1);
+    layer_need(copy_count < READ_MAX ? DYN_OK : DYN_ENOMEM);
+    copy = layer_room(held.size + 1);
     if (held.size > 0)
-        memcpy(room, held.data, held.size);
-    lent[lent_count++] = room;
-    *value = (struct slice){room, held.size};
+        memcpy(copy, held.data, held.size);
+    copies[copy_count++] = copy;
+    *value = (struct slice){copy, held.size};
     return DYN_OK;
 }
 
@@ -93,8 +93,8 @@ bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
 
 void layer_settle(struct env *env)
 {
-    while (lent_count > 0)
-        free(lent[--lent_count]);
+    while (copy_count > 0)
+        free(copies[--copy_count]);
     in_memory = false;
     if (timer == 0 && buffer_at_risk(buffer) > 0)
         timer = env_timer(env, WRITE_MS, TIMER_LAYER, 0);

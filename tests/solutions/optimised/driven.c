@@ -16,58 +16,58 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { NUMBERS_BITS = 62, POLL_US = 10000000, WAIT_US = 1000000 };
+enum { OPERATION_BITS = 62, POLL_US = 10000000, WAIT_US = 1000000 };
 
 /* Each key has its own client, whose view contains only that key's
  * partition. */
-struct known {
-    struct known *next;
+struct key_client {
+    struct key_client *next;
     struct slice key;
     struct client *client;
 };
 
 struct answer {
     node_id node;
-    bool here;
+    bool replied;
     struct slice set; /* the replica's last known version set */
 };
 
-struct reading {
-    struct reading *next;
+struct pending_get {
+    struct pending_get *next;
     uint64_t operation, get;
     request_id request;
-    struct known *of;
+    struct key_client *owner;
     struct answer answers[CLIENT_REPLICAS_MAX];
     size_t count;
     struct dvv *set; /* the merge of all replies */
     bool answered;
 };
 
-static bool works; /* whether the program and configuration are supported */
+static bool supported; /* whether the program and configuration are supported */
 static struct ring *ring;
 static struct config setup;
 static node_id seeds[CLIENT_NODES_MAX];
-static struct known *clients;
-static struct reading *readings;
+static struct key_client *clients;
+static struct pending_get *pending_gets;
 static uint64_t operations;
 
 void layer_close(void)
 {
-    struct reading *reading;
-    struct known *known;
+    struct pending_get *pending_get;
+    struct key_client *key_client;
 
-    while ((reading = readings) != NULL) {
-        readings = reading->next;
-        for (size_t i = 0; i < reading->count; i++)
-            free((void *)(uintptr_t)reading->answers[i].set.data);
-        dvv_close(reading->set);
-        free(reading);
+    while ((pending_get = pending_gets) != NULL) {
+        pending_gets = pending_get->next;
+        for (size_t i = 0; i < pending_get->count; i++)
+            free((void *)(uintptr_t)pending_get->answers[i].set.data);
+        dvv_close(pending_get->set);
+        free(pending_get);
     }
-    while ((known = clients) != NULL) {
-        clients = known->next;
-        client_close(known->client);
-        free((void *)(uintptr_t)known->key.data);
-        free(known);
+    while ((key_client = clients) != NULL) {
+        clients = key_client->next;
+        client_close(key_client->client);
+        free((void *)(uintptr_t)key_client->key.data);
+        free(key_client);
     }
     ring_close(ring);
     ring = NULL;
@@ -76,28 +76,29 @@ void layer_close(void)
 void layer_open(const struct program *program, const struct config *config,
                 struct env *env)
 {
-    works = strcmp(program->name, "vclock") != 0 && config->gossip_ms == 0 &&
-            config->member_count <= CLIENT_NODES_MAX &&
-            config->n <= CLIENT_REPLICAS_MAX &&
-            ring_open(&ring, &config->ring) == DYN_OK;
-    for (size_t i = 0; works && i < config->member_count; i++) {
+    supported = strcmp(program->name, "vclock") != 0 &&
+                config->gossip_ms == 0 &&
+                config->member_count <= CLIENT_NODES_MAX &&
+                config->n <= CLIENT_REPLICAS_MAX &&
+                ring_open(&ring, &config->ring) == DYN_OK;
+    for (size_t i = 0; supported && i < config->member_count; i++) {
         seeds[i] = config->members[i];
-        works = ring_join(ring, seeds[i], 1) == DYN_OK;
+        supported = ring_join(ring, seeds[i], 1) == DYN_OK;
     }
     setup = *config;
     /* Start at a random operation number so that replies to requests sent
      * before a restart are ignored. */
-    operations = (UINT64_C(1) << NUMBERS_BITS) +
-                 env_random(env, UINT64_C(1) << (NUMBERS_BITS - 1));
+    operations = (UINT64_C(1) << OPERATION_BITS) +
+                 env_random(env, UINT64_C(1) << (OPERATION_BITS - 1));
 }
 
 static struct slice copy(struct slice bytes)
 {
-    uint8_t *made = layer_room(bytes.size + 1);
+    uint8_t *data = layer_room(bytes.size + 1);
 
     if (bytes.size > 0)
-        memcpy(made, bytes.data, bytes.size);
-    return (struct slice){made, bytes.size};
+        memcpy(data, bytes.data, bytes.size);
+    return (struct slice){data, bytes.size};
 }
 
 static bool equal(struct slice a, struct slice b)
@@ -108,9 +109,9 @@ static bool equal(struct slice a, struct slice b)
 
 /* ---- Clients ---- */
 
-static struct known *client_of(struct slice key)
+static struct key_client *client_of(struct slice key)
 {
-    struct known *known = clients;
+    struct key_client *key_client = clients;
     node_id owners[CLIENT_REPLICAS_MAX];
     const struct client_config config = {.seeds = seeds,
                                          .seed_count = setup.member_count,
@@ -123,49 +124,49 @@ static struct known *client_of(struct slice key)
                                      .n = setup.n,
                                      .replicas = owners};
 
-    while (known != NULL && !equal(known->key, key))
-        known = known->next;
-    if (known != NULL)
-        return known;
-    known = layer_room(sizeof *known);
-    known->key = copy(key);
+    while (key_client != NULL && !equal(key_client->key, key))
+        key_client = key_client->next;
+    if (key_client != NULL)
+        return key_client;
+    key_client = layer_room(sizeof *key_client);
+    key_client->key = copy(key);
     layer_need(ring_preference_list(ring, ring_position(key), setup.n, owners));
-    layer_need(client_open(&known->client, &config));
-    layer_need(client_learn(known->client, &view));
-    known->next = clients;
-    clients = known;
-    return known;
+    layer_need(client_open(&key_client->client, &config));
+    layer_need(client_learn(key_client->client, &view));
+    key_client->next = clients;
+    clients = key_client;
+    return key_client;
 }
 
 /* ---- Gets ---- */
 
 bool layer_takes_request(struct env *env, request_id request,
-                         const struct request *asked)
+                         const struct request *details)
 {
     node_id nodes[CLIENT_REPLICAS_MAX];
-    struct reading *reading;
+    struct pending_get *pending_get;
 
-    if (!works || asked->kind != REQUEST_GET || asked->key.size < 1 ||
-        asked->key.size > KEY_SIZE_MAX)
+    if (!supported || details->kind != REQUEST_GET || details->key.size < 1 ||
+        details->key.size > KEY_SIZE_MAX)
         return false;
-    reading = layer_room(sizeof *reading);
-    layer_need(dvv_open(&reading->set));
-    reading->operation = operations++;
-    reading->request = request;
-    reading->of = client_of(asked->key);
-    layer_need(client_get(reading->of->client, 0, &reading->get, nodes,
-                          &reading->count));
-    for (size_t i = 0; i < reading->count; i++) {
-        reading->answers[i].node = nodes[i];
+    pending_get = layer_room(sizeof *pending_get);
+    layer_need(dvv_open(&pending_get->set));
+    pending_get->operation = operations++;
+    pending_get->request = request;
+    pending_get->owner = client_of(details->key);
+    layer_need(client_get(pending_get->owner->client, 0, &pending_get->get,
+                          nodes, &pending_get->count));
+    for (size_t i = 0; i < pending_get->count; i++) {
+        pending_get->answers[i].node = nodes[i];
         env_send(env, nodes[i],
                  &(struct message){.kind = MESSAGE_ASK_VERSIONS,
-                                   .operation = reading->operation,
-                                   .key = asked->key});
+                                   .operation = pending_get->operation,
+                                   .key = details->key});
     }
-    reading->next = readings;
-    readings = reading;
-    env_timer(env, setup.retry_ms, TIMER_LAYER, reading->operation);
-    env_timer(env, setup.give_up_ms, TIMER_LAYER_LATER, reading->operation);
+    pending_get->next = pending_gets;
+    pending_gets = pending_get;
+    env_timer(env, setup.retry_ms, TIMER_LAYER, pending_get->operation);
+    env_timer(env, setup.give_up_ms, TIMER_LAYER_LATER, pending_get->operation);
     return true;
 }
 
@@ -191,51 +192,53 @@ static struct slice context_of(struct slice key, const struct dvv *set)
     return (struct slice){bytes, size + sizeof digest};
 }
 
-static void answer(struct env *env, struct reading *reading)
+static void answer(struct env *env, struct pending_get *pending_get)
 {
     struct slice values[REPLY_VALUES_MAX];
-    struct reply reply = {.values = values, .count = dvv_count(reading->set)};
+    struct reply reply = {.values = values,
+                          .count = dvv_count(pending_get->set)};
     struct dot dot;
 
-    reading->answered = true;
+    pending_get->answered = true;
     if (reply.count > REPLY_VALUES_MAX) {
-        env_reply(env, reading->request, &(struct reply){.code = DYN_ERANGE});
+        env_reply(env, pending_get->request,
+                  &(struct reply){.code = DYN_ERANGE});
         return;
     }
     for (size_t i = 0; i < reply.count; i++)
-        layer_need(dvv_at(reading->set, i, &dot, &values[i]));
-    reply.context = context_of(reading->of->key, reading->set);
-    env_reply(env, reading->request, &reply);
+        layer_need(dvv_at(pending_get->set, i, &dot, &values[i]));
+    reply.context = context_of(pending_get->owner->key, pending_get->set);
+    env_reply(env, pending_get->request, &reply);
     free((void *)(uintptr_t)reply.context.data);
 }
 
 /* Performs read repair on the replicas that have replied. */
-static void repair(struct env *env, struct reading *reading)
+static void repair(struct env *env, struct pending_get *pending_get)
 {
     struct slice merged;
     uint8_t *bytes;
     size_t size;
     bool any = false;
 
-    for (size_t i = 0; i < reading->count; i++)
-        any = any || reading->answers[i].set.size > 0;
+    for (size_t i = 0; i < pending_get->count; i++)
+        any = any || pending_get->answers[i].set.size > 0;
     if (!any)
         return; /* the key was never stored */
-    (void)dvv_encode(reading->set, NULL, 0, &size);
+    (void)dvv_encode(pending_get->set, NULL, 0, &size);
     bytes = layer_room(size);
-    layer_need(dvv_encode(reading->set, bytes, size, &size));
+    layer_need(dvv_encode(pending_get->set, bytes, size, &size));
     merged = (struct slice){bytes, size};
-    for (size_t i = 0; i < reading->count; i++) {
-        struct answer *told = &reading->answers[i];
+    for (size_t i = 0; i < pending_get->count; i++) {
+        struct answer *replica = &pending_get->answers[i];
 
-        if (!told->here || equal(told->set, merged))
+        if (!replica->replied || equal(replica->set, merged))
             continue;
-        free((void *)(uintptr_t)told->set.data);
-        told->set = copy(merged);
-        env_send(env, told->node,
+        free((void *)(uintptr_t)replica->set.data);
+        replica->set = copy(merged);
+        env_send(env, replica->node,
                  &(struct message){.kind = MESSAGE_MERGE,
-                                   .operation = reading->operation,
-                                   .key = reading->of->key,
+                                   .operation = pending_get->operation,
+                                   .key = pending_get->owner->key,
                                    .versions = merged});
     }
     free(bytes);
@@ -243,47 +246,50 @@ static void repair(struct env *env, struct reading *reading)
 
 /* Merges a replica's reply into the result. Returns false if the reply is a
  * duplicate, unsolicited or malformed. */
-static bool take_set(struct reading *reading, node_id from, struct slice bytes)
+static bool merge_reply(struct pending_get *pending_get, node_id from,
+                        struct slice bytes)
 {
     struct dvv *set = NULL;
     size_t i = 0;
 
-    while (i < reading->count && reading->answers[i].node != from)
+    while (i < pending_get->count && pending_get->answers[i].node != from)
         i++;
-    if (i == reading->count || reading->answers[i].here ||
+    if (i == pending_get->count || pending_get->answers[i].replied ||
         (bytes.size > 0 && dvv_decode(&set, bytes.data, bytes.size) != DYN_OK))
         return false;
     if (set != NULL)
-        layer_need(dvv_merge(reading->set, set));
+        layer_need(dvv_merge(pending_get->set, set));
     dvv_close(set);
-    reading->answers[i].here = true;
-    reading->answers[i].set = copy(bytes);
+    pending_get->answers[i].replied = true;
+    pending_get->answers[i].set = copy(bytes);
     return true;
 }
 
 bool layer_takes_message(struct env *env, node_id from,
                          const struct message *message)
 {
-    struct reading *reading = readings;
-    bool over = false;
+    struct pending_get *pending_get = pending_gets;
+    bool complete = false;
 
-    if (message->operation >> NUMBERS_BITS != 1)
+    if (message->operation >> OPERATION_BITS != 1)
         return false;
     if (message->kind == MESSAGE_MERGED)
         return true;
     if (message->kind != MESSAGE_VERSIONS)
         return false;
-    while (reading != NULL && reading->operation != message->operation)
-        reading = reading->next;
-    if (reading == NULL || !take_set(reading, from, message->versions))
+    while (pending_get != NULL && pending_get->operation != message->operation)
+        pending_get = pending_get->next;
+    if (pending_get == NULL ||
+        !merge_reply(pending_get, from, message->versions))
         return true;
     /* The client rejects replies to a finished or abandoned get, but read
      * repair still uses them. */
-    (void)client_answered(reading->of->client, reading->get, from, &over);
-    if (over)
-        answer(env, reading);
-    if (reading->answered)
-        repair(env, reading);
+    (void)client_answered(pending_get->owner->client, pending_get->get, from,
+                          &complete);
+    if (complete)
+        answer(env, pending_get);
+    if (pending_get->answered)
+        repair(env, pending_get);
     return true;
 }
 
@@ -291,39 +297,40 @@ bool layer_takes_message(struct env *env, node_id from,
  * request. */
 void layer_reply(struct env *env, request_id request, const struct reply *reply)
 {
-    struct reading *reading = readings;
+    struct pending_get *pending_get = pending_gets;
 
-    while (reading != NULL && reading->request != request)
-        reading = reading->next;
-    if (reading != NULL && reading->answered)
+    while (pending_get != NULL && pending_get->request != request)
+        pending_get = pending_get->next;
+    if (pending_get != NULL && pending_get->answered)
         return;
-    if (reading != NULL)
-        reading->answered = true;
+    if (pending_get != NULL)
+        pending_get->answered = true;
     env_reply(env, request, reply);
 }
 
 bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
 {
-    struct reading *reading = readings;
+    struct pending_get *pending_get = pending_gets;
 
     if (kind != TIMER_LAYER && kind != TIMER_LAYER_LATER)
         return false;
-    while (reading->operation != arg)
-        reading = reading->next;
-    if (reading->answered)
+    while (pending_get->operation != arg)
+        pending_get = pending_get->next;
+    if (pending_get->answered)
         return true;
     if (kind == TIMER_LAYER_LATER) {
-        layer_reply(env, reading->request,
+        layer_reply(env, pending_get->request,
                     &(struct reply){.code = DYN_EUNAVAILABLE});
         return true;
     }
-    layer_need(client_give_up(reading->of->client, reading->get));
-    for (size_t i = 0; i < reading->count; i++)
-        if (!reading->answers[i].here)
-            (void)client_missing(reading->of->client, reading->answers[i].node);
-    env_note(env, "driven: the node coordinates this get after all");
+    layer_need(client_give_up(pending_get->owner->client, pending_get->get));
+    for (size_t i = 0; i < pending_get->count; i++)
+        if (!pending_get->answers[i].replied)
+            (void)client_missing(pending_get->owner->client,
+                                 pending_get->answers[i].node);
+    env_note(env, "driven: falling back to coordination by the node");
     layer_pass_on(
-        env, reading->request,
-        &(struct request){.kind = REQUEST_GET, .key = reading->of->key});
+        env, pending_get->request,
+        &(struct request){.kind = REQUEST_GET, .key = pending_get->owner->key});
     return true;
 }

@@ -13,7 +13,7 @@
 enum { LATER_MS = 10 };
 
 /* The thresholds are low so that the tests exercise many hedged requests. */
-static const struct hedge_config often = {
+static const struct hedge_config aggressive = {
     .per_million = 500000, .first_us = 2000, .budget = 1000};
 
 /* One read that a coordinator sends to its replicas. */
@@ -23,8 +23,8 @@ struct reading {
     uint64_t operation;
     uint8_t key[KEY_SIZE_MAX];
     size_t key_size;
-    bool begins; /* true until the handler that started the read returns */
-    uint32_t asked;
+    bool starting; /* true until the handler that started the read returns */
+    uint32_t sent;
     node_id first; /* the last remote node that was queried without delay */
     node_id later[HEDGE_REPLICAS_MAX]; /* replicas not yet queried */
     size_t later_count;
@@ -53,13 +53,13 @@ void layer_open(const struct program *program, const struct config *config,
 {
     (void)program;
     (void)env;
-    layer_need(hedge_open(&hedge, &often));
+    layer_need(hedge_open(&hedge, &aggressive));
     self = config->self;
     needed = config->r;
     timer = 0;
 }
 
-static bool is_question(const struct message *message)
+static bool is_read_request(const struct message *message)
 {
     const bool is_background = message->operation >> 63 != 0;
 
@@ -87,7 +87,7 @@ static struct reading *begin(const struct message *message)
     reading->operation = message->operation;
     memcpy(reading->key, message->key.data, message->key.size);
     reading->key_size = message->key.size;
-    reading->begins = true;
+    reading->starting = true;
     reading->first = self;
     reading->next = readings;
     readings = reading;
@@ -95,7 +95,7 @@ static struct reading *begin(const struct message *message)
 }
 
 /* Removes `node` from the list of replicas to query later. */
-static void strike_out(struct reading *reading, node_id node)
+static void remove_deferred(struct reading *reading, node_id node)
 {
     size_t kept = 0;
 
@@ -109,18 +109,18 @@ void layer_send(struct env *env, node_id to, const struct message *message)
 {
     struct reading *reading;
 
-    if (is_question(message)) {
+    if (is_read_request(message)) {
         reading = find(message->kind, message->operation);
         if (reading == NULL)
             reading = begin(message);
-        if (reading->begins && reading->asked >= needed && to != self) {
+        if (reading->starting && reading->sent >= needed && to != self) {
             reading->later[reading->later_count++] = to;
             return;
         }
-        reading->asked++;
+        reading->sent++;
         if (to != self)
             reading->first = to;
-        strike_out(reading, to);
+        remove_deferred(reading, to);
     }
     env_send(env, to, message);
 }
@@ -128,20 +128,20 @@ void layer_send(struct env *env, node_id to, const struct message *message)
 bool layer_takes_message(struct env *env, node_id from,
                          const struct message *message)
 {
-    const enum message_kind asked =
+    const enum message_kind request_kind =
         message->kind == MESSAGE_VERSION    ? MESSAGE_ASK_VERSION
         : message->kind == MESSAGE_VALUE    ? MESSAGE_READ
         : message->kind == MESSAGE_VERSIONS ? MESSAGE_ASK_VERSIONS
                                             : 0;
     const struct reading *reading =
-        asked != 0 ? find(asked, message->operation) : NULL;
+        request_kind != 0 ? find(request_kind, message->operation) : NULL;
 
     if (reading != NULL && reading->hedged)
         (void)hedge_answered(hedge, reading->read, from, layer_now_us(env));
     return false;
 }
 
-static void ask(struct env *env, const struct reading *reading, node_id node)
+static void query(struct env *env, const struct reading *reading, node_id node)
 {
     env_send(env, node,
              &(struct message){.kind = reading->kind,
@@ -149,7 +149,7 @@ static void ask(struct env *env, const struct reading *reading, node_id node)
                                .key = {reading->key, reading->key_size}});
 }
 
-static void ask_due(struct env *env)
+static void send_due_hedges(struct env *env)
 {
     uint64_t read;
     uint32_t node;
@@ -159,29 +159,29 @@ static void ask_due(struct env *env)
 
         while (!reading->hedged || reading->read != read)
             reading = reading->next;
-        strike_out(reading, node);
-        env_note(env, "hedged: n%u is asked as well", (unsigned)node);
-        ask(env, reading, node);
+        remove_deferred(reading, node);
+        env_note(env, "hedged: also querying n%u", (unsigned)node);
+        query(env, reading, node);
     }
 }
 
-static void ask_the_rest(struct env *env, uint64_t operation)
+static void query_remaining(struct env *env, uint64_t operation)
 {
     for (struct reading *reading = readings; reading != NULL;
          reading = reading->next)
         if (reading->operation == operation)
             while (reading->later_count > 0)
-                ask(env, reading, reading->later[--reading->later_count]);
+                query(env, reading, reading->later[--reading->later_count]);
 }
 
 bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
 {
     if (kind == TIMER_LAYER_LATER)
-        ask_the_rest(env, arg);
+        query_remaining(env, arg);
     if (kind != TIMER_LAYER)
         return kind == TIMER_LAYER_LATER;
     timer = 0;
-    ask_due(env);
+    send_due_hedges(env);
     return true;
 }
 
@@ -189,11 +189,11 @@ void layer_settle(struct env *env)
 {
     uint64_t at_us;
 
-    for (struct reading *reading = readings; reading != NULL && reading->begins;
-         reading = reading->next) {
+    for (struct reading *reading = readings;
+         reading != NULL && reading->starting; reading = reading->next) {
         const uint32_t nodes[2] = {reading->first, reading->later[0]};
 
-        reading->begins = false;
+        reading->starting = false;
         if (reading->later_count > 0)
             env_timer(env, LATER_MS, TIMER_LAYER_LATER, reading->operation);
         if (reading->later_count > 0 && reading->first != self) {

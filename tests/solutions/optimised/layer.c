@@ -13,9 +13,9 @@ static const struct program *program;
 static struct node *inner;
 
 void layer_pass_on(struct env *env, request_id request,
-                   const struct request *asked)
+                   const struct request *details)
 {
-    program->on_request(inner, env, request, asked);
+    program->on_request(inner, env, request, details);
 }
 
 uint64_t layer_now_us(const struct env *env)
@@ -27,42 +27,42 @@ void layer_need(int code)
 {
     if (code == DYN_OK)
         return;
-    fprintf(stderr, "layer: a function of lab 5 failed: %s\n",
+    fprintf(stderr, "layer: a lab 5 function failed: %s\n",
             dyn_error_name(code));
     abort();
 }
 
 void *layer_room(size_t size)
 {
-    void *room = calloc(1, size);
+    void *memory = calloc(1, size);
 
-    layer_need(room != NULL ? DYN_OK : DYN_ENOMEM);
-    return room;
+    layer_need(memory != NULL ? DYN_OK : DYN_ENOMEM);
+    return memory;
 }
 
 /* ---- Defaults for hooks that an optimisation does not define ---- */
 
-#define OR_ELSE __attribute__((weak))
+#define WEAK __attribute__((weak))
 
-OR_ELSE void layer_open(const struct program *of, const struct config *config,
-                        struct env *env)
+WEAK void layer_open(const struct program *of, const struct config *config,
+                     struct env *env)
 {
     (void)of;
     (void)config;
     (void)env;
 }
 
-OR_ELSE bool layer_takes_request(struct env *env, request_id request,
-                                 const struct request *asked)
+WEAK bool layer_takes_request(struct env *env, request_id request,
+                              const struct request *details)
 {
     (void)env;
     (void)request;
-    (void)asked;
+    (void)details;
     return false;
 }
 
-OR_ELSE bool layer_takes_message(struct env *env, node_id from,
-                                 const struct message *message)
+WEAK bool layer_takes_message(struct env *env, node_id from,
+                              const struct message *message)
 {
     (void)env;
     (void)from;
@@ -70,7 +70,7 @@ OR_ELSE bool layer_takes_message(struct env *env, node_id from,
     return false;
 }
 
-OR_ELSE bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
+WEAK bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
 {
     (void)env;
     (void)kind;
@@ -78,33 +78,32 @@ OR_ELSE bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
     return false;
 }
 
-OR_ELSE void layer_settle(struct env *env)
+WEAK void layer_settle(struct env *env)
 {
     (void)env;
 }
 
-OR_ELSE void layer_close(void)
+WEAK void layer_close(void)
 {
 }
 
-OR_ELSE void layer_send(struct env *env, node_id to,
-                        const struct message *message)
+WEAK void layer_send(struct env *env, node_id to, const struct message *message)
 {
     env_send(env, to, message);
 }
 
-OR_ELSE void layer_reply(struct env *env, request_id request,
-                         const struct reply *reply)
+WEAK void layer_reply(struct env *env, request_id request,
+                      const struct reply *reply)
 {
     env_reply(env, request, reply);
 }
 
-OR_ELSE int layer_get(struct env *env, struct slice key, struct slice *value)
+WEAK int layer_get(struct env *env, struct slice key, struct slice *value)
 {
     return env_get(env, key, value);
 }
 
-OR_ELSE int layer_put(struct env *env, struct slice key, struct slice value)
+WEAK int layer_put(struct env *env, struct slice key, struct slice value)
 {
     return env_put(env, key, value);
 }
@@ -127,10 +126,10 @@ static int open_layered(const struct program *of, struct node **node,
 }
 
 static void on_request(struct node *node, struct env *env, request_id request,
-                       const struct request *asked)
+                       const struct request *details)
 {
-    if (!layer_takes_request(env, request, asked))
-        program->on_request(node, env, request, asked);
+    if (!layer_takes_request(env, request, details))
+        program->on_request(node, env, request, details);
     layer_settle(env);
 }
 

@@ -31,7 +31,7 @@ void layer_open(const struct program *program, const struct config *config,
 /* Each returns true if the optimisation has consumed the event, in which case
  * the program's handler is not called. */
 bool layer_takes_request(struct env *env, request_id request,
-                         const struct request *asked);
+                         const struct request *details);
 bool layer_takes_message(struct env *env, node_id from,
                          const struct message *message);
 bool layer_takes_timer(struct env *env, int kind, uint64_t arg);
@@ -55,7 +55,7 @@ int layer_put(struct env *env, struct slice key, struct slice value);
 
 /* Passes an intercepted request on to the program. */
 void layer_pass_on(struct env *env, request_id request,
-                   const struct request *asked);
+                   const struct request *details);
 
 /* Returns the node's clock in microseconds, the unit used in lab 5. */
 uint64_t layer_now_us(const struct env *env);

@@ -30,7 +30,7 @@ PROGRAMS = {
 RENAMED = ("send", "reply", "get", "put")
 # Layers abort when an allocation fails (see layer_need), so tests that inject
 # allocation failures are skipped.
-REFUSES_MEMORY = "ExpectStoreBearsNoMemory"
+ALLOCATION_FAILURE_CHECK = "ExpectStoreBearsNoMemory"
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ class Layer:
     name: str  # name of the C file, without .c
     labs: tuple[str, ...]
     files: tuple[str, ...]  # lab 5 files that it uses
-    spared: str = r"$^"  # tests whose source matches this pattern are skipped
+    skipped: str = r"$^"  # tests whose source matches this pattern are skipped
 
 
 LAYERS = (
@@ -47,11 +47,11 @@ LAYERS = (
         "hedged",
         ("lab2", "lab3", "lab4"),
         ("hedge.c", "histogram.c"),
-        spared="RefuseWhatAReplyCannotCarry",
+        skipped="RefuseWhatAReplyCannotCarry",
     ),
     # The skipped test expects the failure detector to choose the replicas, but with
     # this layer the client chooses them.
-    Layer("driven", ("lab3", "lab4"), ("client.c",), spared="IsRepairedByAHint"),
+    Layer("driven", ("lab3", "lab4"), ("client.c",), skipped="IsRepairedByAHint"),
     Layer("admitted", ("lab4",), ("admission.c", "histogram.c")),
     # The skipped tests crash a node or inspect its disk. Losing buffered writes in a
     # crash is expected, and is covered by part E.
@@ -59,7 +59,7 @@ LAYERS = (
         "buffered",
         ("lab2", "lab3"),
         ("buffer.c",),
-        spared="[Cc]rash|Everything|AnswersAsTheMessagesSay|Sizes, AreWhatItWaitsFor"
+        skipped="[Cc]rash|Everything|AnswersAsTheMessagesSay|Sizes, AreWhatItWaitsFor"
         "|GivesLiarsNoSayInCounters|KillAndRestart",
     ),
 )
@@ -125,9 +125,9 @@ def kit_with(text: str, lab: str, kit: Path) -> None:
     shutil.copytree(workbench.KIT, kit)
     with (kit / "heap.syms").open("a") as names:
         names.writelines(f"env_{name} layer_{name}\n" for name in RENAMED)
-    around = (HERE / "layer.c").read_text("utf-8")
+    wrapper = (HERE / "layer.c").read_text("utf-8")
     programs = " ".join(f"LAYERED({name})" for name in PROGRAMS[lab])
-    for source, to in ((around, "programs"), (text, "layer")):
+    for source, to in ((wrapper, "programs"), (text, "layer")):
         subprocess.run(
             ["gcc", "-std=c11", "-g", "-O1", "-Wall", "-Wextra", "-Wpedantic"]
             + ["-Werror", "-fsanitize=address,undefined", f"-I{kit}/include"]
@@ -153,14 +153,14 @@ def build(layer: Layer, lab: str, text: str, name: str) -> Path:
     out.mkdir(parents=True, exist_ok=True)
     with workbench.only_one(common / "lock"):
         kit_with(text, lab, common / "kit")
-        code, said = workbench.built(
+        code, output = workbench.built(
             lab_of(lab),
             [Path("solution", file) for file in files],
             common,
             common / "kit",
             beside=workbench.HOSTS,
         )
-        assert code == 0, said
+        assert code == 0, output
         shutil.copy2(common / "host", out / "host")
     return out
 
@@ -172,27 +172,28 @@ def text_of(layer: Layer) -> str:
 @pytest.mark.parametrize(
     "layer, lab", CASES, ids=[f"{lab}-{layer.name}" for layer, lab in CASES]
 )
-def test_what_is_promised_holds(layer: Layer, lab: str) -> None:
+def test_the_layer_preserves_guarantees(layer: Layer, lab: str) -> None:
     workbench.must_be_made(lab_of(lab))
     out = build(layer, lab, text_of(layer), layer.name)
     tests = [
         name
         for suite in SUITES
         for name, text in world_tests(lab_of(lab), suite, real=True).items()
-        if re.search(layer.spared, text) is None and REFUSES_MEMORY not in text
+        if re.search(layer.skipped, text) is None
+        and ALLOCATION_FAILURE_CHECK not in text
     ]
     assert len(tests) >= 10
     if not THOROUGH:
         tests = [name for name in tests if lab_of(lab).suites[name] == "public"]
     results = workbench.judge(lab_of(lab), out, tests)
-    wrong = [result for result in results.values() if result.verdict != "passed"]
-    assert not wrong, "\n".join(
-        f"{result.test} ({result.kind})\n{result.message}" for result in wrong
+    failed = [result for result in results.values() if result.verdict != "passed"]
+    assert not failed, "\n".join(
+        f"{result.test} ({result.kind})\n{result.message}" for result in failed
     )
 
 
 @pytest.mark.parametrize("mistake", MISTAKES, ids=[each.layer for each in MISTAKES])
-def test_a_mistake_in_a_layer_is_found(mistake: Mistake) -> None:
+def test_a_bug_in_a_layer_is_caught(mistake: Mistake) -> None:
     layer = next(each for each in LAYERS if each.name == mistake.layer)
     text = text_of(layer)
     assert text.count(mistake.find) == 1
