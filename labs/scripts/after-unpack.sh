@@ -2,7 +2,7 @@
 # after-unpack.sh: sets up a newly unpacked package, which may have overwritten an older
 # version.
 #
-#       sh labs/scripts/after-unpack.sh BUILD
+#     sh labs/scripts/after-unpack.sh BUILD
 #
 # A package ships its starter files in labs/starter so that unpacking never overwrites
 # the student's work in starter/. This script copies only the files that starter/ lacks.

@@ -1,7 +1,7 @@
 #!/bin/sh
 # choose-tests.sh: converts PART= or T= into a GoogleTest filter for the judges.
 #
-#       sh choose-tests.sh PART TESTS LAB_TOML...
+#     sh choose-tests.sh PART TESTS LAB_TOML...
 #
 # Prints "there FILTER" on success, or an error message if the part or test does not
 # exist.

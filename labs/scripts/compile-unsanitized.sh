@@ -1,7 +1,7 @@
 #!/bin/sh
 # Compiles C files without sanitizers and prints the paths of the object files.
 #
-#       sh labs/scripts/compile-unsanitized.sh FOLDER FLAG... -- FILE.c...
+#     sh labs/scripts/compile-unsanitized.sh FOLDER FLAG... -- FILE.c...
 #
 # An object file in FOLDER is reused if the flags, its source and the headers are
 # unchanged. Programs that share source files therefore compile them only once, even

@@ -1,7 +1,7 @@
 #!/bin/sh
 # debug.sh: replays the recorded calls of a failed test in a host process under gdb.
 #
-#       sh debug.sh LAB TEST SRC SEED CASE HOSTS
+#     sh debug.sh LAB TEST SRC SEED CASE HOSTS
 #
 # gdb stops in the student's function at the failing call.
 set -u

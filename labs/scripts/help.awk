@@ -1,8 +1,8 @@
 # help.awk: implements `make help` by listing the makefile lines of the form `target:
 # ... ## text`.
 #
-#       awk -v labs='lab1 lab2' -v nodes=lab2 -v hunts= -v drawn=lab1 \
-#           -f labs/scripts/help.awk Makefile
+#     awk -v labs='lab1 lab2' -v nodes=lab2 -v hunts= -v drawn=lab1 \
+#         -f labs/scripts/help.awk Makefile
 #
 # A description may start with a group name in brackets: [course], [store], [check],
 # [change] or [measure]. Targets without a group are the lab commands, which students

@@ -2,7 +2,7 @@
 # install-packages.sh: installs any missing Debian packages from the given sections of
 # packages.txt.
 #
-#       sh labs/scripts/install-packages.sh [--check|--list] SECTION...
+#     sh labs/scripts/install-packages.sh [--check|--list] SECTION...
 #
 # The sections are student, debug, figures, judges, instructor, maintainer, routing and
 # fresh.

@@ -1,6 +1,6 @@
 # lab-variables.awk: generates the Makefile's per-lab variables from the lab.toml files.
 #
-#       awk -f labs/scripts/lab-variables.awk labs/lab1-ring/lab.toml ...
+#     awk -f labs/scripts/lab-variables.awk labs/lab1-ring/lab.toml ...
 #
 # The lists `files`, `needs` and `store_files` may span multiple lines.
 FNR == 1 {

@@ -1,7 +1,7 @@
 #!/bin/sh
 # run-judges.sh: runs several judges in sequence and combines their exit statuses.
 #
-#       sh run-judges.sh TEST JUDGE... -- FLAG...
+#     sh run-judges.sh TEST JUDGE... -- FLAG...
 #
 # If TEST is not empty, only the judges that contain a matching test are run. Exits with
 # the highest exit status of any judge.

@@ -1,7 +1,7 @@
 #!/bin/sh
 # safe-path.sh: prints a path to FOLDER that is safe to use in make rules.
 #
-#       sh safe-path.sh LINKS FOLDER
+#     sh safe-path.sh LINKS FOLDER
 #
 # White space and make or shell metacharacters in a path would break a rule. If FOLDER
 # contains any, the script creates a symbolic link to it in LINKS and prints the path of

@@ -1,7 +1,7 @@
 #!/bin/sh
 # trace.sh: runs one case of a cluster test and renders its trace as an HTML page.
 #
-#       sh trace.sh LAB TEST SEED CASE JUDGES HOSTS LAB_TOML [NEMESIS]
+#     sh trace.sh LAB TEST SEED CASE JUDGES HOSTS LAB_TOML [NEMESIS]
 set -u
 lab=$1 test=$2 seed=$3 case=$4 judges=$5 hosts=$6 toml=$7 nemesis=${8:-}
 

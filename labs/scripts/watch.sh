@@ -1,7 +1,7 @@
 #!/bin/sh
 # watch.sh: reruns a lab's tests whenever one of its source files is saved.
 #
-#       sh watch.sh MAKE LAB FOLDER
+#     sh watch.sh MAKE LAB FOLDER
 #
 # The first run shows all results, and later runs show only the results that changed.
 # The script polls the files because change notifications are unreliable in shared

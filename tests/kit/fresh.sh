@@ -2,7 +2,7 @@
 # fresh.sh: checks that the kit works on a minimal Debian system with only git and make
 # installed.
 #
-#       sh tests/kit/fresh.sh [FOLDER]      (as root; needs about 3 GB; default: build/fresh)
+#     sh tests/kit/fresh.sh [FOLDER]      (as root; needs about 3 GB; default: build/fresh)
 #
 # Creates a minimal Debian system with debootstrap, adds git and make, clones this
 # repository into it, and runs `make grade` and `make test-all`: first as root, then in a

@@ -1,7 +1,7 @@
 #!/bin/sh
 # installs.sh: checks that the dynamo-labs command works with each installation method.
 #
-#       sh tests/kit/installs.sh USER      (as root; fresh.sh runs it in a disposable Debian system)
+#     sh tests/kit/installs.sh USER      (as root; fresh.sh runs it in a disposable Debian system)
 #
 # After each installation, USER grades a submission. The kit's dependencies are
 # uninstalled first, to verify that the Debian package pulls them in.

@@ -1,7 +1,7 @@
 #!/bin/sh
 # packages.sh: checks that the student packages work on this system.
 #
-#       sh tests/kit/packages.sh      (after make handout; fresh.sh runs it on other Debian releases)
+#     sh tests/kit/packages.sh      (after make handout; fresh.sh runs it on other Debian releases)
 #
 # With the starter files, the tests must report unimplemented functions. With the
 # reference solution, all tests must pass, and the `make cluster` prompt must print the

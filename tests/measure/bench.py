@@ -4,7 +4,7 @@ Reports the time from saving a file to the test results, the time from saving a 
 the first failure report, the time that the explorer needs to find that bug, and the
 time to grade a submission.
 
-      python3 -m tests.measure.bench [--lab lab1] [--runs 11] [--submissions 50]
+    python3 -m tests.measure.bench [--lab lab1] [--runs 11] [--submissions 50]
 
 The [proof] table of the lab's lab.toml specifies the file to edit and the bug.
 """

@@ -15,7 +15,7 @@ fraction of the requests when throughput is lower. To show how much of the in-me
 cluster's tail latency is due to the machine, redis-server is measured once more with
 its request rate limited to that cluster's throughput.
 
-      python3 -m tests.measure.bench_peers --repeats 5 --seconds 3
+    python3 -m tests.measure.bench_peers --repeats 5 --seconds 3
 """
 
 from __future__ import annotations

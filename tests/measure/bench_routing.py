@@ -8,7 +8,7 @@ for puts. The two kinds of run alternate, so that a change in machine speed affe
 equally. To mimic the stalls of production systems, one node is paused for 30 ms every
 two seconds, in round-robin order.
 
-      python3 -m tests.measure.bench_routing --repeats 5 --seconds 8 --rate 2000
+    python3 -m tests.measure.bench_routing --repeats 5 --seconds 8 --rate 2000
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 // bench_world.cc: measures the simulator's throughput in events per second.
 //
-//       bench_world --lab=labs/lab2-quorum/lab.toml --host=HOST [--seed=N]
+//     bench_world --lab=labs/lab2-quorum/lab.toml --host=HOST [--seed=N]
 //
 // The workload runs the register on 5 nodes (N=3, R=W=2). Four clients send
 // equal numbers of puts and gets for 8 keys to random nodes, over a network

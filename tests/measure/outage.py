@@ -9,7 +9,7 @@ node.
 
 Writes a per-second plot to sla.svg and the raw results to load.json.
 
-      python3 -m tests.measure.outage --seconds 60 --rate 1000 --out build/figures/sla
+    python3 -m tests.measure.outage --seconds 60 --rate 1000 --out build/figures/sla
 """
 
 from __future__ import annotations

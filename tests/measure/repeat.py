@@ -5,8 +5,8 @@ with a new seed, and several suites run concurrently on each core. For labs with
 the tests of real clusters are included. Each failure is printed with its seed and full
 output. An interrupted run prints the --start value at which to resume.
 
-      python3 -m tests.measure.repeat [--lab lab1] [--repeats 1000] [--start 0]
-                                      [--suites public,hidden]
+    python3 -m tests.measure.repeat [--lab lab1] [--repeats 1000] [--start 0]
+                                    [--suites public,hidden]
 """
 
 from __future__ import annotations

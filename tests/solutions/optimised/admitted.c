@@ -30,7 +30,7 @@ void layer_open(const struct program *program, const struct config *config,
 
     (void)program;
     (void)config;
-    layer_need(admission_open(&admission, &tight));
+    layer_check(admission_open(&admission, &tight));
 }
 
 bool layer_takes_request(struct env *env, request_id request,
@@ -43,7 +43,7 @@ bool layer_takes_request(struct env *env, request_id request,
 
 void layer_reply(struct env *env, request_id request, const struct reply *reply)
 {
-    layer_need(
+    layer_check(
         admission_note(admission, layer_now_us(env),
                        layer_now_us(env) - arrival_us[request % REQUESTS]));
     env_reply(env, request, reply);

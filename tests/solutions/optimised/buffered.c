@@ -32,7 +32,7 @@ void layer_open(const struct program *program, const struct config *config,
     (void)program;
     (void)env;
     self = config->self;
-    layer_need(buffer_open(&buffer, OBJECTS));
+    layer_check(buffer_open(&buffer, OBJECTS));
     timer = 0;
 }
 
@@ -66,8 +66,8 @@ int layer_get(struct env *env, struct slice key, struct slice *value)
 
     if (buffer_get(buffer, key, &held) != DYN_OK)
         return env_get(env, key, value);
-    layer_need(copy_count < READ_MAX ? DYN_OK : DYN_ENOMEM);
-    copy = layer_room(held.size + 1);
+    layer_check(copy_count < READ_MAX ? DYN_OK : DYN_ENOMEM);
+    copy = layer_alloc(held.size + 1);
     if (held.size > 0)
         memcpy(copy, held.data, held.size);
     copies[copy_count++] = copy;
@@ -85,8 +85,8 @@ bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
         return false;
     timer = 0;
     if (buffer_next(buffer, &key, &value) == DYN_OK) {
-        layer_need(env_put(env, key, value));
-        layer_need(buffer_written(buffer));
+        layer_check(env_put(env, key, value));
+        layer_check(buffer_written(buffer));
     }
     return true;
 }

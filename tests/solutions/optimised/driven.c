@@ -94,7 +94,7 @@ void layer_open(const struct program *program, const struct config *config,
 
 static struct slice copy(struct slice bytes)
 {
-    uint8_t *data = layer_room(bytes.size + 1);
+    uint8_t *data = layer_alloc(bytes.size + 1);
 
     if (bytes.size > 0)
         memcpy(data, bytes.data, bytes.size);
@@ -128,11 +128,12 @@ static struct key_client *client_of(struct slice key)
         key_client = key_client->next;
     if (key_client != NULL)
         return key_client;
-    key_client = layer_room(sizeof *key_client);
+    key_client = layer_alloc(sizeof *key_client);
     key_client->key = copy(key);
-    layer_need(ring_preference_list(ring, ring_position(key), setup.n, owners));
-    layer_need(client_open(&key_client->client, &config));
-    layer_need(client_learn(key_client->client, &view));
+    layer_check(
+        ring_preference_list(ring, ring_position(key), setup.n, owners));
+    layer_check(client_open(&key_client->client, &config));
+    layer_check(client_learn(key_client->client, &view));
     key_client->next = clients;
     clients = key_client;
     return key_client;
@@ -149,13 +150,13 @@ bool layer_takes_request(struct env *env, request_id request,
     if (!supported || details->kind != REQUEST_GET || details->key.size < 1 ||
         details->key.size > KEY_SIZE_MAX)
         return false;
-    pending_get = layer_room(sizeof *pending_get);
-    layer_need(dvv_open(&pending_get->set));
+    pending_get = layer_alloc(sizeof *pending_get);
+    layer_check(dvv_open(&pending_get->set));
     pending_get->operation = operations++;
     pending_get->request = request;
     pending_get->owner = client_of(details->key);
-    layer_need(client_get(pending_get->owner->client, 0, &pending_get->get,
-                          nodes, &pending_get->count));
+    layer_check(client_get(pending_get->owner->client, 0, &pending_get->get,
+                           nodes, &pending_get->count));
     for (size_t i = 0; i < pending_get->count; i++) {
         pending_get->answers[i].node = nodes[i];
         env_send(env, nodes[i],
@@ -179,12 +180,12 @@ static struct slice context_of(struct slice key, const struct dvv *set)
     uint8_t *bytes;
     size_t size;
 
-    layer_need(dvv_context(set, &clock));
+    layer_check(dvv_context(set, &clock));
     (void)vclock_encode(clock, NULL, 0, &size);
-    bytes = layer_room(4 + key.size + size + sizeof digest);
+    bytes = layer_alloc(4 + key.size + size + sizeof digest);
     bytes_write(bytes, 4, key.size);
     memcpy(bytes + 4, key.data, key.size);
-    layer_need(vclock_encode(clock, bytes + 4 + key.size, size, &size));
+    layer_check(vclock_encode(clock, bytes + 4 + key.size, size, &size));
     vclock_close(clock);
     digest = md5((struct slice){bytes, 4 + key.size + size});
     memmove(bytes, bytes + 4 + key.size, size);
@@ -206,7 +207,7 @@ static void answer(struct env *env, struct pending_get *pending_get)
         return;
     }
     for (size_t i = 0; i < reply.count; i++)
-        layer_need(dvv_at(pending_get->set, i, &dot, &values[i]));
+        layer_check(dvv_at(pending_get->set, i, &dot, &values[i]));
     reply.context = context_of(pending_get->owner->key, pending_get->set);
     env_reply(env, pending_get->request, &reply);
     free((void *)(uintptr_t)reply.context.data);
@@ -225,8 +226,8 @@ static void repair(struct env *env, struct pending_get *pending_get)
     if (!any)
         return; /* the key was never stored */
     (void)dvv_encode(pending_get->set, NULL, 0, &size);
-    bytes = layer_room(size);
-    layer_need(dvv_encode(pending_get->set, bytes, size, &size));
+    bytes = layer_alloc(size);
+    layer_check(dvv_encode(pending_get->set, bytes, size, &size));
     merged = (struct slice){bytes, size};
     for (size_t i = 0; i < pending_get->count; i++) {
         struct answer *replica = &pending_get->answers[i];
@@ -258,7 +259,7 @@ static bool merge_reply(struct pending_get *pending_get, node_id from,
         (bytes.size > 0 && dvv_decode(&set, bytes.data, bytes.size) != DYN_OK))
         return false;
     if (set != NULL)
-        layer_need(dvv_merge(pending_get->set, set));
+        layer_check(dvv_merge(pending_get->set, set));
     dvv_close(set);
     pending_get->answers[i].replied = true;
     pending_get->answers[i].set = copy(bytes);
@@ -323,7 +324,7 @@ bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
                     &(struct reply){.code = DYN_EUNAVAILABLE});
         return true;
     }
-    layer_need(client_give_up(pending_get->owner->client, pending_get->get));
+    layer_check(client_give_up(pending_get->owner->client, pending_get->get));
     for (size_t i = 0; i < pending_get->count; i++)
         if (!pending_get->answers[i].replied)
             (void)client_missing(pending_get->owner->client,

@@ -53,7 +53,7 @@ void layer_open(const struct program *program, const struct config *config,
 {
     (void)program;
     (void)env;
-    layer_need(hedge_open(&hedge, &aggressive));
+    layer_check(hedge_open(&hedge, &aggressive));
     self = config->self;
     needed = config->r;
     timer = 0;
@@ -81,7 +81,7 @@ static struct reading *find(enum message_kind kind, uint64_t operation)
 
 static struct reading *begin(const struct message *message)
 {
-    struct reading *reading = layer_room(sizeof *reading);
+    struct reading *reading = layer_alloc(sizeof *reading);
 
     reading->kind = message->kind;
     reading->operation = message->operation;
@@ -197,8 +197,8 @@ void layer_settle(struct env *env)
         if (reading->later_count > 0)
             env_timer(env, LATER_MS, TIMER_LAYER_LATER, reading->operation);
         if (reading->later_count > 0 && reading->first != self) {
-            layer_need(hedge_begin(hedge, layer_now_us(env), nodes, 2,
-                                   &reading->read));
+            layer_check(hedge_begin(hedge, layer_now_us(env), nodes, 2,
+                                    &reading->read));
             reading->hedged = true;
         }
     }

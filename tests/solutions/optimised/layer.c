@@ -23,7 +23,7 @@ uint64_t layer_now_us(const struct env *env)
     return env_now_ms(env) * US_IN_MS;
 }
 
-void layer_need(int code)
+void layer_check(int code)
 {
     if (code == DYN_OK)
         return;
@@ -32,11 +32,11 @@ void layer_need(int code)
     abort();
 }
 
-void *layer_room(size_t size)
+void *layer_alloc(size_t size)
 {
     void *memory = calloc(1, size);
 
-    layer_need(memory != NULL ? DYN_OK : DYN_ENOMEM);
+    layer_check(memory != NULL ? DYN_OK : DYN_ENOMEM);
     return memory;
 }
 

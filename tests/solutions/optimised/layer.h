@@ -62,10 +62,10 @@ uint64_t layer_now_us(const struct env *env);
 
 /* Allocates zeroed memory, which the caller frees. Aborts if allocation
  * fails. */
-void *layer_room(size_t size);
+void *layer_alloc(size_t size);
 
 /* Aborts unless `code` is DYN_OK. Layers use the reference solution of lab 5,
  * so errors are unexpected. */
-void layer_need(int code);
+void layer_check(int code);
 
 #endif

@@ -28,7 +28,7 @@ PROGRAMS = {
 }
 # The env_ functions that are redirected to the layer.
 RENAMED = ("send", "reply", "get", "put")
-# Layers abort when an allocation fails (see layer_need), so tests that inject
+# Layers abort when an allocation fails (see layer_check), so tests that inject
 # allocation failures are skipped.
 ALLOCATION_FAILURE_CHECK = "ExpectStoreBearsNoMemory"
 
