@@ -28,7 +28,7 @@ DUPLICATE_MIN_WORDS = 12  # a sentence this long may appear on only one page
 RULES = {
     r"^Who\b": "a noun: 'A student who ...', 'A node that ...'",
     r"^What\b|^That which\b": "a noun: 'The value that ...', 'The tests that ...'",
-    r"\b(he|she|him|her|his|hers|himself|herself)\b": "it or its; for people, they or their",
+    r"\b(he|she|him|her|his|hers|himself|herself)\b": "it/its; for people, they/their",
     r"\bmend(s|ed|ing)?\b": "fix, repair or correct",
     r"\banew\b": "again",
     r"\bbefalls?\b|\bbefell\b": "happens to",

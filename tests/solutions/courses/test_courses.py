@@ -57,7 +57,7 @@ def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:
     return source.parent
 
 
-# To keep `make test` fast, it checks only the starters of the core track.
+# To save time, `make test-all` checks only the starters of the core track.
 @pytest.mark.parametrize(
     "name", [name for name in CHOICES if THOROUGH or name.endswith("-core")]
 )

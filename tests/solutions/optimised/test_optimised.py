@@ -63,7 +63,7 @@ LAYERS = (
         "|GivesLiarsNoSayInCounters|KillAndRestart",
     ),
 )
-# `make test` checks each layer only on its last lab, which has the strongest
+# `make test-all` checks each layer only on its last lab, which has the strongest
 # guarantees.
 CASES = [
     (layer, lab)
