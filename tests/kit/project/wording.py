@@ -40,10 +40,6 @@ RULES = {
     r"\bwhom\b": "a shorter sentence, with the person or node as its subject",
 }
 
-# How the names of files begin that are not checked yet. Take a file off as soon as
-# --report finds nothing in it.
-LATER: tuple[str, ...] = ()
-
 
 @dataclass(frozen=True)
 class Sentence:
@@ -66,7 +62,6 @@ class Complaint:
     file: str
     line: int
     text: str
-    other: str = ""  # the file that has the same sentence
 
     def __str__(self) -> str:
         return f"{self.file}:{self.line}: {self.text}"
@@ -166,7 +161,7 @@ def complaints(texts: dict[str, str]) -> Iterator[Complaint]:
             same = seen.setdefault(" ".join(sentence.text.split()), sentence)
             if same.file != file:
                 text = f"the same sentence is in {same.file}:{same.line}; link to it"
-                yield Complaint(file, line, text, same.file)
+                yield Complaint(file, line, text)
 
 
 def texts() -> dict[str, str]:
@@ -187,20 +182,14 @@ def report(wanted: list[str]) -> None:
     counts = Counter(complaint.file for complaint in found)
     print("\n".join(map(str, found)))
     for file in wanted or read:
-        note = " (not checked by make lint)" if file.startswith(LATER) else ""
-        print(f"{counts[file]:5} {file}{note}")
+        print(f"{counts[file]:5} {file}")
 
 
 def main(arguments: list[str]) -> int:
     if arguments[:1] == ["--report"]:
         report(arguments[1:])
         return 0
-    found = [
-        complaint
-        for complaint in complaints(texts())
-        if not complaint.file.startswith(LATER)
-        and not complaint.other.startswith(LATER)
-    ]
+    found = list(complaints(texts()))
     for complaint in found:
         print(complaint)
     return 1 if found else 0
