@@ -1,7 +1,8 @@
 # Development container for editors and hosted workspaces. It builds natively on x86-64
 # and Arm.
 FROM debian:12
-COPY labs/packages.txt labs/scripts/install-packages.sh /opt/labs/
+COPY labs/packages.txt /opt/labs/
+COPY labs/scripts/install-packages.sh /opt/labs/scripts/
 RUN apt-get update -qq \
  && sh /opt/labs/scripts/install-packages.sh student debug figures \
  && apt-get install -y -qq --no-install-recommends ca-certificates git less sudo \
