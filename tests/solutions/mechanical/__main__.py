@@ -21,10 +21,10 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[3]))  # run as a script
 
-from tests.solutions.mechanical.bench import ROOT, Bench, lab_of, workbench
+from tests.solutions.mechanical.mutation_run import ROOT, MutationRun, lab_of, workbench
 from tests.solutions.mechanical.changes import KINDS, Change
-from tests.solutions.mechanical.chosen import spread
-from tests.solutions.mechanical.fate import CAUGHT
+from tests.solutions.mechanical.sampling import sampling_order
+from tests.solutions.mechanical.outcome import CAUGHT
 from tests.solutions.mechanical.reviewed import edit_of, reviewed, stale
 from tests.solutions.mechanical.score import Score
 
@@ -50,12 +50,12 @@ class Progress:
             print("\r\x1b[K", end="")
 
 
-def describe(bench: Bench, change: Change) -> str:
+def describe(run: MutationRun, change: Change) -> str:
     """Formats a change as a diff, the command to rerun it, and a reviewed/ entry."""
-    text = bench.texts[change.file]
+    text = run.texts[change.file]
     file = str(workbench.reference(change.file).relative_to(ROOT))
     diff = difflib.unified_diff(
-        text.splitlines(), bench.text(change).splitlines(), file, file, "", "", 2, ""
+        text.splitlines(), run.text(change).splitlines(), file, file, "", "", 2, ""
     )
     return "\n".join(
         [
@@ -72,18 +72,18 @@ def describe(bench: Bench, change: Change) -> str:
 def run_lab(lab_id: str, options: argparse.Namespace) -> bool:
     """Tests a lab's mutants and returns whether the lab passes."""
     progress = Progress(lab_id)
-    bench = Bench(lab_id, options.jobs, progress)
+    run = MutationRun(lab_id, options.jobs, progress)
     known = reviewed(lab_id)
-    spared = set() if options.reviewed else set(known)
-    bench.measure()
-    order = spread(bench.changes.values(), options.seed)
-    fates = bench.judge_all(order, options.count, spared)
+    skipped = set() if options.reviewed else set(known)
+    run.measure()
+    order = sampling_order(run.changes.values(), options.seed)
+    outcomes = run.judge_all(order, options.count, skipped)
     progress.end()
 
-    score = Score(fates, known)
+    score = Score(outcomes, known)
     for name in score.missed:
-        print(describe(bench, bench.changes[name]) + fates[name].said)
-    problems = stale(known, bench.changes, bench.texts) + score.contradictions
+        print(describe(run, run.changes[name]) + outcomes[name].error)
+    problems = stale(known, run.changes, run.texts) + score.contradictions
     for problem in problems:
         print(f"tests/solutions/mechanical/reviewed/{lab_id}.toml: {problem}")
     print(f"{lab_id}: {score} (seed {options.seed:#x})", flush=True)
@@ -93,26 +93,26 @@ def run_lab(lab_id: str, options: argparse.Namespace) -> bool:
 def run_named(names: list[str], options: argparse.Namespace) -> bool:
     """Tests the named mutants and prints the test that catches each of them."""
     files = {name.split(":")[0] for name in names}
-    benches = [
-        Bench(lab_id, options.jobs, Progress(lab_id))
+    runs = [
+        MutationRun(lab_id, options.jobs, Progress(lab_id))
         for lab_id in LABS
         if files & set(lab_of(lab_id).files)
     ]
     all_caught = True
     for name in names:
-        bench = next((each for each in benches if name in each.changes), None)
-        if bench is None:
+        run = next((each for each in runs if name in each.changes), None)
+        if run is None:
             sys.exit(f"There is no mutant '{name}'. Use --list to see all names.")
-        change = bench.changes[name]
-        bench.judge_all([change], 1)
-        fate = bench.fates[name]
+        change = run.changes[name]
+        run.judge_all([change], 1)
+        outcome = run.outcomes[name]
         print(
-            describe(bench, change)
+            describe(run, change)
             + f"{name}: {outcome.status} "
             + outcome.caught_by
             + outcome.error
         )
-        all_caught = all_caught and fate.what == CAUGHT
+        all_caught = all_caught and outcome.status == CAUGHT
     return all_caught
 
 
@@ -163,9 +163,9 @@ def main() -> int:
         parser.error("--count and --jobs must be at least 1")
     if options.list:
         for lab_id in labs:
-            bench = Bench(lab_id, 1, Progress(lab_id))
-            for change in bench.changes.values():
-                print(f"{change.name}  {edit_of(change, bench.texts[change.file])}")
+            run = MutationRun(lab_id, 1, Progress(lab_id))
+            for change in run.changes.values():
+                print(f"{change.name}  {edit_of(change, run.texts[change.file])}")
         return 0
     if options.names:
         return 0 if run_named(options.names, options) else 1

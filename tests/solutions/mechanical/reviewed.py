@@ -36,7 +36,7 @@ def edit_of(change: Change, text: str) -> str:
     begin = text.rfind("\n", 0, change.start) + 1
     rest = text[change.end :].split("\n", 1)[0]
     before = text[begin : change.end] + rest
-    after = text[begin : change.start] + change.now + rest
+    after = text[begin : change.start] + change.replacement + rest
     return " => ".join(" ".join(each.split()) for each in (before, after))
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from tests.solutions.mechanical.fate import BREAKS, CAUGHT, Fate
+from tests.solutions.mechanical.outcome import BREAKS, CAUGHT, Outcome
 from tests.solutions.mechanical.reviewed import Reviewed
 
 MIN_SCORE = 0.95
@@ -14,20 +14,24 @@ class Score:
     """The fraction of mutants caught, excluding the reviewed ones."""
 
     def __init__(
-        self, fates: Mapping[str, Fate], known: Mapping[str, Reviewed]
+        self, outcomes: Mapping[str, Outcome], known: Mapping[str, Reviewed]
     ) -> None:
-        counted = {name: fate for name, fate in fates.items() if name not in known}
+        counted = {
+            name: outcome for name, outcome in outcomes.items() if name not in known
+        }
         self.count = len(counted)
-        self.spared = len(fates) - len(counted)
-        self.missed = [name for name, fate in counted.items() if fate.what != CAUGHT]
+        self.skipped = len(outcomes) - len(counted)
+        self.missed = [
+            name for name, outcome in counted.items() if outcome.status != CAUGHT
+        ]
         # Reviewed mutants that a test caught, although no test should.
         self.contradictions = [
-            f"{name} is listed as {known[name].verdict}, but {fate.caught_by} "
+            f"{name} is listed as {known[name].verdict}, but {outcome.caught_by} "
             "catches it. Either the entry or the test is wrong."
-            for name, fate in fates.items()
-            if name in known and fate.what == CAUGHT
+            for name, outcome in outcomes.items()
+            if name in known and outcome.status == CAUGHT
         ]
-        self.broken = any(fate.what == BREAKS for fate in fates.values())
+        self.broken = any(outcome.status == BREAKS for outcome in outcomes.values())
 
     @property
     def caught(self) -> int:
@@ -41,5 +45,5 @@ class Score:
         share = self.caught / max(1, self.count)
         return (
             f"{self.caught} of {self.count} mutants are caught ({share:.1%}); "
-            f"{self.spared} more are equivalent or legal"
+            f"{self.skipped} more are equivalent or legal"
         )

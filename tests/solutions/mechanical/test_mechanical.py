@@ -10,16 +10,16 @@ from pathlib import Path
 
 import pytest
 
-from tests.solutions.mechanical.bench import ROOT, Bench, lab_of, workbench
+from tests.solutions.mechanical.mutation_run import ROOT, MutationRun, lab_of, workbench
 from tests.solutions.mechanical.changes import KINDS, Change, changes
-from tests.solutions.mechanical.chosen import spread
-from tests.solutions.mechanical.fate import (
+from tests.solutions.mechanical.sampling import sampling_order
+from tests.solutions.mechanical.outcome import (
     BREAKS,
     CAUGHT,
-    REFUSED,
+    REJECTED,
     SAME,
     SURVIVES,
-    Fate,
+    Outcome,
 )
 from tests.solutions.mechanical.reviewed import (
     FOLDER,
@@ -88,7 +88,8 @@ int second(int a, unsigned b)
 def edits(path: Path) -> dict[str, str]:
     text = path.read_text()
     return {
-        each.name: f"{' '.join(text[each.start : each.end].split())} => {each.now}"
+        each.name: " ".join(text[each.start : each.end].split())
+        + f" => {each.replacement}"
         for each in changes(path, INCLUDE)
     }
 
@@ -149,32 +150,32 @@ def test_names_are_stable_when_other_functions_change(small: Path) -> None:
 def test_sampling_covers_all_functions_and_kinds() -> None:
     files = [workbench.reference(file) for file in lab_of("lab3").files]
     found = [change for file in files for change in changes(file, INCLUDE)]
-    some = [change for _, change in zip(range(300), spread(found, 1))]
+    some = [change for _, change in zip(range(300), sampling_order(found, 1))]
     functions = {(change.file, change.function) for change in found}
     assert {(change.file, change.function) for change in some} == functions
     assert {change.kind for change in some} == {change.kind for change in found}
-    assert some != [change for _, change in zip(range(300), spread(found, 2))]
+    assert some != [change for _, change in zip(range(300), sampling_order(found, 2))]
     few = found[:50]
-    assert sorted(spread(few, 1)) == sorted(few)
+    assert sorted(sampling_order(few, 1)) == sorted(few)
 
 
 def test_the_score_excludes_reviewed_mutants() -> None:
-    caught, survives = Fate("", CAUGHT, "A.Test"), Fate("", SURVIVES)
-    fates = {f"f.c:f:name:{number}": caught for number in range(95)}
-    fates |= {f"f.c:g:name:{number}": survives for number in range(5)}
-    assert Score(fates, {}).is_enough
-    fates["f.c:g:name:6"] = survives
-    score = Score(fates, {})
+    caught, survives = Outcome("", CAUGHT, "A.Test"), Outcome("", SURVIVES)
+    outcomes = {f"f.c:f:name:{number}": caught for number in range(95)}
+    outcomes |= {f"f.c:g:name:{number}": survives for number in range(5)}
+    assert Score(outcomes, {}).is_enough
+    outcomes["f.c:g:name:6"] = survives
+    score = Score(outcomes, {})
     assert not score.is_enough
     assert len(score.missed) == 6
     entry = Reviewed("f.c:g:name:6", "", "legal", "allowed by the contract")
-    assert Score(fates, {entry.name: entry}).is_enough
-    assert Score(fates, {entry.name: entry}).contradictions == []
+    assert Score(outcomes, {entry.name: entry}).is_enough
+    assert Score(outcomes, {entry.name: entry}).contradictions == []
     # A mutant listed as legal is caught, so the test is too strict or the entry is
     # wrong.
-    fates[entry.name] = caught
-    assert "A.Test catches it" in Score(fates, {entry.name: entry}).contradictions[0]
-    assert not Score({**fates, "f.c:h:name:1": Fate("", BREAKS)}, {}).is_enough
+    outcomes[entry.name] = caught
+    assert "A.Test catches it" in Score(outcomes, {entry.name: entry}).contradictions[0]
+    assert not Score({**outcomes, "f.c:h:name:1": Outcome("", BREAKS)}, {}).is_enough
     assert not Score({}, {}).is_enough
 
 
@@ -207,21 +208,21 @@ def test_the_reviewed_changes_are_still_there(lab_id: str) -> None:
 @pytest.mark.parametrize("name", SAMPLE)
 def test_a_sample_is_caught(name: str, tmp_path: Path) -> None:
     lab_id, test = SAMPLE[name]
-    bench = Bench(lab_id, 1, print)
-    assert name in bench.changes, f"{name} no longer exists; replace it in SAMPLE."
+    run = MutationRun(lab_id, 1, print)
+    assert name in run.changes, f"{name} no longer exists; replace it in SAMPLE."
     assert (
-        test in bench.lab.suites
+        test in run.lab.suites
     ), f"{test} no longer exists; name another test in SAMPLE."
-    bench.fates = {name: Fate("", CAUGHT, test)}  # run this test first
-    fate = bench.judge(bench.changes[name], tmp_path)
-    assert (fate.what, fate.caught_by) == (CAUGHT, test)
+    run.outcomes = {name: Outcome("", CAUGHT, test)}  # run this test first
+    outcome = run.judge(run.changes[name], tmp_path)
+    assert (outcome.status, outcome.caught_by) == (CAUGHT, test)
 
 
 def test_identical_and_invalid_code_is_not_a_mutant(tmp_path: Path) -> None:
-    bench = Bench("lab5", 1, print)
-    text = bench.texts["fanout.c"]
+    run = MutationRun("lab5", 1, print)
+    text = run.texts["fanout.c"]
     end = text.rindex("}")
     same = Change("fanout.c:f:name:1", end, end, "/* the same */\n")
-    assert bench.judge(same, tmp_path).what == SAME
+    assert run.judge(same, tmp_path).status == SAME
     invalid = Change("fanout.c:f:name:2", end, end, "no C")
-    assert bench.judge(invalid, tmp_path).what == REFUSED
+    assert run.judge(invalid, tmp_path).status == REJECTED

@@ -17,7 +17,7 @@ def sort_key(seed: int, name: str) -> str:
     return hashlib.sha256(f"{seed} {name}".encode()).hexdigest()
 
 
-def spread(changes: Iterable[Change], seed: int) -> Iterator[Change]:
+def sampling_order(changes: Iterable[Change], seed: int) -> Iterator[Change]:
     """Yields all changes, preferring the least-sampled functions and kinds."""
     waiting: dict[tuple[str, str], list[tuple[str, Change]]] = defaultdict(list)
     for number, change in sorted((sort_key(seed, each.name), each) for each in changes):

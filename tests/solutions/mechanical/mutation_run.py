@@ -23,21 +23,21 @@ from queue import SimpleQueue
 
 from labs.course.lab import SUITES, Lab, lab_of
 from tests.solutions.mechanical.changes import Change, changes
-from tests.solutions.mechanical.fate import (
+from tests.solutions.mechanical.outcome import (
     BREAKS,
     CAUGHT,
-    NEITHER,
-    REFUSED,
+    NOT_MUTANTS,
+    REJECTED,
     SAME,
-    SPARED,
+    SKIPPED,
     SURVIVES,
-    Fate,
+    Outcome,
 )
 from tests.solutions.mutants import workbench
 
 ROOT = Path(__file__).resolve().parents[3]
 
-__all__ = ["Bench", "lab_of", "workbench"]
+__all__ = ["MutationRun", "lab_of", "workbench"]
 
 WORK = ROOT / "build" / "mechanical"
 OPTIMISED = ["gcc", "-std=c11", "-D_DEFAULT_SOURCE=", "-O2", "-fno-ident", "-w"]
@@ -59,7 +59,7 @@ def digest(*parts: str | bytes) -> str:
     return hasher.hexdigest()
 
 
-class Bench:
+class MutationRun:
     """Builds and tests the mutants of one lab."""
 
     def __init__(self, lab_id: str, jobs: int, progress: Callable[[str], None]) -> None:
@@ -68,13 +68,13 @@ class Bench:
         self.jobs, self.progress = jobs, progress
         self.out = WORK / lab_id
         self.out.mkdir(parents=True, exist_ok=True)
-        self.store = WORK / f"{lab_id}.json"
-        self.fates: dict[str, Fate] = {}
+        self.store = WORK / f"{lab_id}-outcomes.json"
+        self.outcomes: dict[str, Outcome] = {}
         if self.store.exists():
             cached = json.loads(self.store.read_text())
-            self.fates = {name: Fate(**each) for name, each in cached.items()}
+            self.outcomes = {name: Outcome(**each) for name, each in cached.items()}
         self.saving = threading.Lock()
-        self.others: dict[str, Bench] = {}  # runs for later labs
+        self.others: dict[str, MutationRun] = {}  # runs for later labs
         self.texts = {
             file: workbench.reference(file).read_text() for file in self.lab.sources
         }
@@ -99,11 +99,13 @@ class Bench:
         if self.measured.exists():
             self.times_of, self.times = json.loads(self.measured.read_text())
 
-    def save(self, name: str, fate: Fate) -> None:
+    def save(self, name: str, outcome: Outcome) -> None:
         with self.saving:
-            self.fates[name] = fate
+            self.outcomes[name] = outcome
             part = self.store.with_suffix(".part")
-            entries = {name: asdict(each) for name, each in sorted(self.fates.items())}
+            entries = {
+                name: asdict(each) for name, each in sorted(self.outcomes.items())
+            }
             part.write_text(json.dumps(entries, indent=0))
             part.rename(self.store)
 
@@ -124,7 +126,7 @@ class Bench:
             self.codes[file] = self.optimised(self.texts[file], out)
         return self.codes[file]
 
-    def run(self, out: Path, groups: list[list[str]]) -> str:
+    def first_failure(self, out: Path, groups: list[list[str]]) -> str:
         """Runs the groups in order. Returns the first failing test, or "" if none
         fails."""
         for tests, suite in product(groups, SUITES):
@@ -174,11 +176,13 @@ class Bench:
         function, file = f"{change.file}:{change.function}:", f"{change.file}:"
         near: Counter[str] = Counter()
         far: Counter[str] = Counter()
-        for name, fate in list(self.fates.items()):
-            if fate.caught_by in self.lab.suites:
-                near[fate.caught_by] += name.startswith(function)
-                far[fate.caught_by] += name.startswith(file)
-        before = self.fates[change.name].caught_by if change.name in self.fates else ""
+        for name, outcome in list(self.outcomes.items()):
+            if outcome.caught_by in self.lab.suites:
+                near[outcome.caught_by] += name.startswith(function)
+                far[outcome.caught_by] += name.startswith(file)
+        before = (
+            self.outcomes[change.name].caught_by if change.name in self.outcomes else ""
+        )
         found = [before] if before in self.lab.suites else []
         for counts in (near, far):
             found += [test for test, count in counts.most_common(NEAR) if count]
@@ -208,39 +212,39 @@ class Bench:
             slower[bisect_left(SLOWER_MS, self.times.get(test, 0))].append(test)
         return [added, likely[:1], likely[1:] + quick], slower
 
-    def later(self, change: Change) -> Bench | None:
+    def later(self, change: Change) -> MutationRun | None:
         """Returns the run for the later lab that also tests this file, if any."""
         lab_id = LATER_LAB.get(change.file, self.lab.id)
         if lab_id == self.lab.id:
             return None
         with self.saving:
             if lab_id not in self.others:
-                self.others[lab_id] = Bench(lab_id, self.jobs, self.progress)
+                self.others[lab_id] = MutationRun(lab_id, self.jobs, self.progress)
         return self.others[lab_id]
 
-    def is_fresh(self, fate: Fate, change: Change) -> bool:
+    def is_fresh(self, outcome: Outcome, change: Change) -> bool:
         """Returns whether a cached outcome is still valid."""
         text = self.text(change)
-        if fate.what in NEITHER:
-            return fate.key == digest(self.compiled, text)
-        if fate.key != digest(self.judges, text):
+        if outcome.status in NOT_MUTANTS:
+            return outcome.key == digest(self.compiled, text)
+        if outcome.key != digest(self.judges, text):
             return False
-        later = None if fate.caught_by in self.lab.suites else self.later(change)
-        return fate.later == (later.judges if later else "")
+        later = None if outcome.caught_by in self.lab.suites else self.later(change)
+        return outcome.later == (later.judges if later else "")
 
-    def judge(self, change: Change, out: Path) -> Fate:
+    def judge(self, change: Change, out: Path) -> Outcome:
         """Returns the outcome of a mutant, from the cache if possible."""
-        fate = self.fates.get(change.name)
-        if fate and self.is_fresh(fate, change):
-            return fate
-        fate = self.judge_here(change, out)
+        outcome = self.outcomes.get(change.name)
+        if outcome and self.is_fresh(outcome, change):
+            return outcome
+        outcome = self.judge_here(change, out)
         later = self.later(change)
-        if fate.what != SURVIVES or later is None:
-            return fate
+        if outcome.status != SURVIVES or later is None:
+            return outcome
         after = later.judge_here(change, out / later.lab.id)
-        return replace(after, key=fate.key, later=later.judges)
+        return replace(after, key=outcome.key, later=later.judges)
 
-    def judge_here(self, change: Change, out: Path) -> Fate:
+    def judge_here(self, change: Change, out: Path) -> Outcome:
         """Builds a mutant and runs only this lab's tests on it."""
         text = self.text(change)
         key = digest(self.judges, text)
@@ -252,44 +256,44 @@ class Bench:
         if "terminated program" in output:
             raise RuntimeError(f"The compiler was killed externally:\n{output}")
         if code != 0 or output:
-            return Fate(digest(self.compiled, text), REFUSED)
+            return Outcome(digest(self.compiled, text), REJECTED)
         first, rest = self.ordered_tests(change)
         try:
-            caught_by = self.run(out, first)
+            caught_by = self.first_failure(out, first)
             if not caught_by:
                 # Most mutants are caught before this point, which saves the extra
                 # compilation.
                 if self.optimised(text, out) == self.reference_code(change.file, out):
-                    return Fate(digest(self.compiled, text), SAME)
-                caught_by = self.run(out, rest)
+                    return Outcome(digest(self.compiled, text), SAME)
+                caught_by = self.first_failure(out, rest)
         except RuntimeError as error:
-            return Fate(key, BREAKS, said=str(error))
-        return Fate(key, CAUGHT if caught_by else SURVIVES, caught_by)
+            return Outcome(key, BREAKS, error=str(error))
+        return Outcome(key, CAUGHT if caught_by else SURVIVES, caught_by)
 
     def judge_all(
-        self, candidates: Iterable[Change], count: int, spared: Collection[str] = ()
-    ) -> dict[str, Fate]:
+        self, candidates: Iterable[Change], count: int, skipped: Collection[str] = ()
+    ) -> dict[str, Outcome]:
         """Returns the outcomes of the first `count` changes that are valid mutants.
 
-        Changes in `spared` count toward the total but are not tested.
+        Changes in `skipped` count toward the total but are not tested.
         """
         workbench.reference_objects(self.lab.id)
         work_dirs: SimpleQueue[Path] = SimpleQueue()
         for number in range(self.jobs):
             work_dirs.put(self.out / str(number))
-        found: dict[str, Fate] = {}
+        found: dict[str, Outcome] = {}
 
-        def judge_and_save(change: Change) -> Fate:
-            if change.name in spared:
-                return Fate("", SPARED)
+        def judge_and_save(change: Change) -> Outcome:
+            if change.name in skipped:
+                return Outcome("", SKIPPED)
             out = work_dirs.get()
             try:
-                fate = self.judge(change, out)
+                outcome = self.judge(change, out)
             finally:
                 work_dirs.put(out)
-            if fate != self.fates.get(change.name):
-                self.save(change.name, fate)
-            return fate
+            if outcome != self.outcomes.get(change.name):
+                self.save(change.name, outcome)
+            return outcome
 
         order = iter(candidates)
         with workbench.only_one(self.out / "lock"):
@@ -300,10 +304,10 @@ class Bench:
                     block = list(islice(order, min(4 * self.jobs, count - len(found))))
                     if not block:
                         break
-                    for change, fate in zip(block, pool.map(judge_and_save, block)):
-                        if fate.what not in NEITHER:
-                            found[change.name] = fate
-                    caught = sum(fate.what == CAUGHT for fate in found.values())
+                    for change, outcome in zip(block, pool.map(judge_and_save, block)):
+                        if outcome.status not in NOT_MUTANTS:
+                            found[change.name] = outcome
+                    caught = sum(outcome.status == CAUGHT for outcome in found.values())
                     self.progress(
                         f"{len(found)} of {count} mutants tested, {caught} caught"
                     )
