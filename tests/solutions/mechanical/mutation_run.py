@@ -40,7 +40,8 @@ ROOT = Path(__file__).resolve().parents[3]
 __all__ = ["MutationRun", "lab_of", "workbench"]
 
 WORK = ROOT / "build" / "mechanical"
-OPTIMISED = ["gcc", "-std=c11", "-D_DEFAULT_SOURCE=", "-O2", "-fno-ident", "-w"]
+# NDEBUG keeps the line numbers in assertions out of the object code.
+OPTIMISED = "gcc -std=c11 -D_DEFAULT_SOURCE= -DNDEBUG -O2 -fno-ident -w".split()
 QUICK_MS = 10  # faster tests run before the check for identical machine code
 SLOWER_MS = (50, 500)  # duration thresholds for ordering the remaining tests
 # Files with code that only a later lab exercises, so that lab's tests must also run.
