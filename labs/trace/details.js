@@ -1,4 +1,4 @@
-// details.js: the chosen event in full, and what its node held then.
+// details.js: the details panel, which shows the selected event and its node's store at that time.
 
 const chosen = { index: none };
 
@@ -21,7 +21,7 @@ function storeList(node, index) {
       ` (#${fields.i})`));
 }
 
-// The event as the trace has it, for those who want that.
+// Whether the panel also shows the event's raw JSON.
 const raw = { shown: false };
 
 function rawToggle(event) {

@@ -1,6 +1,7 @@
-// draw.js: operations, stretches and words, and all that lies between two heights.
+// draw.js: draws operations, fault intervals and event descriptions for the visible part of the
+// run.
 
-// ---- Clients' operations: the way to the node and back ----
+// ---- Client operations: request and reply arrows ----
 
 function drawCalls(operation, top, bottom) {
   const lane = layout.lane.get(operation.client);
@@ -21,7 +22,8 @@ function drawCalls(operation, top, bottom) {
   return group;
 }
 
-// The value is what tells operations apart, so it stands before the key.
+// The value comes before the key in a bar's title, because the value usually distinguishes
+// operations.
 const onlyOneKey = new Set([...operations.values()].map((operation) => operation.key)).size <= 1;
 
 function barTitle(operation) {
@@ -67,9 +69,9 @@ function bandOf(stretch) {
   }, html("span", {}, stretch.text));
 }
 
-// ---- Rows of words ----
+// ---- Event descriptions ----
 
-// What is stored is opened here as elsewhere on the page.
+// Returns an event's description, with stored values decoded as on the rest of the page.
 function whatOf(event) {
   return event.kind === "put" ? `own store: ${event.fields.key} = ${storedText(event.fields)}` : event.what;
 }
@@ -93,7 +95,7 @@ function rowElement(row, previous) {
   return made;
 }
 
-// ---- The window ----
+// ---- The visible window ----
 
 const drawn = { top: 0, bottom: 0 };
 
@@ -110,7 +112,7 @@ function drawAxes(top, bottom) {
   }
 }
 
-// How long each handler went on: from its event to its last effect.
+// Maps the event that triggered each handler to the handler's last effect.
 const handlerEnds = new Map();
 for (const event of events) if (event.handler !== none) handlerEnds.set(event.handler, event.index);
 
@@ -124,7 +126,7 @@ function drawHandlers(first, last, top, bottom) {
   }
 }
 
-// Everything between two heights of the stage.
+// Draws everything between the y coordinates `top` and `bottom`.
 function drawWindow(top, bottom) {
   drawn.top = top;
   drawn.bottom = bottom;

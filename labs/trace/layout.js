@@ -1,5 +1,5 @@
-// layout.js: which events are shown, and where. One row an event, downwards;
-// clients, then nodes, then the words, from left to right.
+// layout.js: filters the events and computes their positions. Each event gets one row, and time
+// runs downwards. The columns are, from left to right, clients, nodes and event descriptions.
 
 const rowHeight = 22;
 const gapHeight = 18;
@@ -19,8 +19,8 @@ const groupOf = {
   full: "faults", room: "faults", fail: "faults", phase: "faults",
 };
 
-// From the begin of the broken operations to their end, or to where it showed
-// if one had none.
+// The range of event indexes covered by the operations involved in violations. If an operation
+// never finished, the range extends to the last violation.
 const brokenSpan = (() => {
   const broken = [...involved].map((op) => operations.get(op)).filter(Boolean);
   const shown = Math.max(...violations.map((event) => event.index));
@@ -28,7 +28,7 @@ const brokenSpan = (() => {
     Math.max(...broken.map((operation) => (operation.end === none ? shown : operation.end)))];
 })();
 
-// lane: where each client's column begins, and how wide it is.
+// `lane` maps each client to the x position and width of its column.
 const layout = { rows: [], rowOf: [], height: 0, x: new Map(), lane: new Map() };
 
 function isShown(event) {
@@ -44,16 +44,16 @@ function isShown(event) {
     return false;
   }
   if (groupOf[kind] && !filter.groups.has(groupOf[kind])) return false;
-  if (groupOf[kind] === "faults") // about every key, and all operations of then
+  if (groupOf[kind] === "faults") // Faults ignore the key filter, because they affect every key.
     return !filter.only || event.index >= brokenSpan[0] && event.index <= brokenSpan[1];
   if (filter.key !== null && event.key !== filter.key && fields.key !== filter.key) return false;
   return !filter.only || involved.has(event.op);
 }
 
-// What decides is in answers and in notes: those are never cut.
+// Replies and notes often explain a failure, so they are wrapped rather than truncated.
 const wraps = (event) => event.kind === "reply" || event.kind === "note";
 const wrappedLine = 16;
-const wrappedIndent = 11; // characters, as in page.css
+const wrappedIndent = 11; // in characters; must match page.css
 
 function heightOf(event) {
   if (!wraps(event)) return rowHeight;
@@ -104,7 +104,7 @@ function laneMiddle(client) {
   return x + width / 2;
 }
 
-// Clients of whom nothing is shown are narrow.
+// Positions the client columns. Clients with no visible operations get a narrow column.
 function placeLanes() {
   const busy = new Set([...operations.values()]
     .filter(({ invoke, end }) => isShown(events[invoke]) || end !== none && isShown(events[end]))
@@ -125,10 +125,10 @@ function placeColumns(width) {
   const lanesEnd = placeLanes();
   const room = width * 0.64 - lanesEnd;
   const nodeWidth = Math.max(84, Math.min(190, room / (shown.length + 0.6)));
-  // Room for what is written on the outer sides of the outer nodes.
+  // Leave space for labels on the outer side of the first and last node.
   const margin = Math.max(0.3 * nodeWidth, 140 - nodeWidth / 2);
 
-  layout.textMost = Math.max(19, Math.floor((nodeWidth * 0.8 - 14) / 5.7)); // characters
+  layout.textMost = Math.max(19, Math.floor((nodeWidth * 0.8 - 14) / 5.7)); // in characters
   layout.nodeWidth = nodeWidth;
   const left = lanesEnd + margin;
   layout.x = new Map(shown.map((node, i) => [node, left + (i + 0.5) * nodeWidth]));
@@ -137,7 +137,7 @@ function placeColumns(width) {
   layout.width = layout.pictureWidth + layout.wordsWidth;
 }
 
-// The row at a height of the stage, by halving; the last one if below all.
+// Finds the row at a y coordinate by binary search. Returns the last row if y is below all rows.
 function rowAt(y) {
   let low = 0;
   let high = layout.rows.length - 1;
@@ -149,7 +149,7 @@ function rowAt(y) {
   return low;
 }
 
-// The height at which an event is, or would be if it were shown.
+// Returns the y coordinate of an event or, if it is hidden, of the gap row that replaces it.
 function yOf(index) {
   if (index >= events.length) return layout.height - 30;
   const row = layout.rowOf[index];

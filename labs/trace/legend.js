@@ -1,4 +1,4 @@
-// legend.js: what the shapes of the picture mean.
+// legend.js: builds the legend, which explains the symbols in the diagram.
 
 function buildLegend() {
   const mark = (kind) => {

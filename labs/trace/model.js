@@ -1,5 +1,5 @@
-// model.js: the trace as the page uses it: events, messages, operations, and
-// the stretches in which nodes are down, paused, slow or cut off.
+// model.js: parses the trace into events, messages, operations, and the intervals during which
+// nodes are down, paused, slow or partitioned.
 
 const traceText = JSON.parse(document.getElementById("trace-text").textContent);
 const links = JSON.parse(document.getElementById("trace-links").textContent);
@@ -29,7 +29,7 @@ function timeText(microseconds) {
   return (microseconds / 1000).toFixed(links.decimals) + " ms";
 }
 
-// ---- Messages: where each begins and ends ----
+// ---- Messages and their first and last events ----
 
 const messages = new Map();
 for (const event of events) {
@@ -52,8 +52,8 @@ for (const event of events) {
   }
 }
 
-// Kinds in the order of message.def, then those that it does not have. A kind's
-// place there is its colour, on every page.
+// Message kinds in the order of message.def, followed by any unknown kinds. A kind's index
+// determines its colour, which keeps colours consistent across traces.
 const kindsInOrder = [...links.kinds,
   ...[...new Set([...messages.values()].map((message) => message.label))]
     .filter((label) => !links.kinds.includes(label)).sort()];
@@ -65,7 +65,7 @@ function messageOf(event) {
     ? messages.get(event.fields.m) ?? null : null;
 }
 
-// ---- Operations, from the client's question to its answer ----
+// ---- Client operations, from request to reply ----
 
 const operations = new Map();
 for (const event of events) {
@@ -100,10 +100,10 @@ function operationsOf(violation) {
     .filter(Boolean).sort((a, b) => a.invoke - b.invoke);
 }
 
-// In the words for an operation's answers: "from 1 node (W=2)".
+// Matches a reply count such as "from 1 node (W=2)" in an operation's summary of replies.
 const answerCounts = /(from (?:no|\d+) nodes?(?: \([RW]=\d+\))?)/g;
 
-// Whether it went well for the node with so few answers that it should not have.
+// Returns whether the operation succeeded with fewer replies than its quorum requires.
 function isTooFew(operation, count) {
   const [nodes, wanted] = count.match(/\bno\b|\d+/g);
   return operation.how === "ok" && (nodes === "no" || Number(nodes) < Number(wanted));
@@ -112,10 +112,14 @@ function isTooFew(operation, count) {
 const hadTooFew = (operation) =>
   (operation.answers ?? "").match(answerCounts)?.some((count) => isTooFew(operation, count)) ?? false;
 
-// The operation to look at: of the violation's the put that is missing; else the first that
-// was answered too early; else the one that returned last, for before its answer there was
-// still an order: a get if there is one, for puts return nothing that could be wrong.
-// Without answers, the last that began.
+// Returns the operation of a violation that the reader should examine first. In order of
+// preference:
+// - the put that a get missed;
+// - the first operation that succeeded with too few replies;
+// - the get that returned last, since the history was consistent until it returned (gets are
+//   preferred because a put returns no value that could be wrong);
+// - the operation that returned last;
+// - the operation that started last, if none returned.
 function wrongOf(violation) {
   const ops = operationsOf(violation);
   const ended = ops.filter((operation) => operation.how === "ok" || operation.how === "failed");
@@ -125,7 +129,7 @@ function wrongOf(violation) {
     ?? last(gets) ?? last(ended) ?? ops.at(-1) ?? null;
 }
 
-// ---- Stretches: { kind, node, begin, end, text }, by event indexes ----
+// ---- Fault intervals: { kind, node, begin, end, text }, with event indexes as bounds ----
 
 const stretches = [];
 
@@ -148,8 +152,8 @@ stretchesOf("pause", (e) => e.kind === "pause",
 stretchesOf("slow", (e) => e.kind === "slow" && e.fields.factor > 1,
   (e) => ["slow", "crash"].includes(e.kind), (e) => `${e.fields.factor}× slow`);
 
-// Which nodes a set of cuts parts from the rest: those outside the largest
-// group that is still whole. Where all are still joined, whoever cannot send.
+// Returns the nodes that `cuts` separates from the largest connected group. If all nodes are still
+// connected, returns the nodes that have a cut outgoing link.
 function cutOff(cuts) {
   const group = new Map(nodes.map((node) => [node, node]));
   for (const a of nodes)
@@ -185,7 +189,8 @@ function cutText(cuts, node) {
     if (event.kind === "cut") cuts.add(name);
     else cuts.delete(name);
     const next = events[index + 1];
-    if (next && (next.kind === "cut" || next.kind === "join")) return; // one change
+    // Treat consecutive cut and join events as a single change.
+    if (next && (next.kind === "cut" || next.kind === "join")) return;
     for (const stretch of open) stretches.push({ ...stretch, end: index });
     open = cutOff(cuts).map((node) =>
       ({ kind: "cut", node, begin: index, text: cutText(cuts, node) }));
@@ -193,7 +198,7 @@ function cutText(cuts, node) {
   for (const stretch of open) stretches.push({ ...stretch, end: events.length });
 }
 
-// ---- Why: the causal past ----
+// ---- Causal history ----
 
 function pastOf(index) {
   const past = new Set([index]);
@@ -207,13 +212,13 @@ function pastOf(index) {
   return past;
 }
 
-// All that was done for operations, up to an event.
+// Returns the indexes of all events that belong to the given operations, up to event `last`.
 function doneFor(numbers, last) {
   return new Set(events.filter((event) => event.index <= last && numbers.has(event.op))
     .map((event) => event.index));
 }
 
-// The log format of ShiViz; labs/trace/schema.md's events with vector clocks.
+// Returns the trace in ShiViz's log format, with a vector clock for each event.
 function shivizText() {
   const clocks = [];
   const latest = new Map();

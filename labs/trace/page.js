@@ -1,8 +1,8 @@
-// page.js: what a reader does with the page: scroll, step, choose, filter, save.
+// page.js: handles user interaction: scrolling, stepping, selecting, filtering and saving.
 
 const scroller = element("scroller");
 
-// ---- Showing ----
+// ---- Rendering ----
 
 function redraw() {
   const height = scroller.clientHeight;
@@ -10,7 +10,7 @@ function redraw() {
   placeCurrent();
 }
 
-// Only when the reader nears the edge of what is drawn.
+// Redraws only when the viewport approaches the edge of the drawn area.
 function onScroll() {
   const { scrollTop, clientHeight } = scroller;
   if (scrollTop < drawn.top + clientHeight / 3 && drawn.top > 0 ||
@@ -59,7 +59,7 @@ function bringToView(row, where = 0.5) {
     scroller.scrollTop = Math.max(0, row.y - view * where);
 }
 
-// ---- Choosing ----
+// ---- Selection ----
 
 function choose(index, withPast) {
   chosen.index = index;
@@ -81,15 +81,16 @@ function chooseOperation(number) {
   describe();
 }
 
-// To an event that a text names, whatever is hidden; nothing fades.
+// Jumps to a linked event without dimming the other events. Switches to all events if the target is
+// hidden.
 function goTo(index) {
   if (!isVisible(index) && filter.only) showOnly(false);
   choose(index, false);
   if (!isVisible(index)) scroller.scrollTop = yOf(index) - scroller.clientHeight / 2;
 }
 
-// The answer of the operation that went wrong is chosen, and in sight in any case, with as
-// much of what led to it as there is room for. Nothing fades.
+// Selects the reply of the failing operation and scrolls it into view, along with as much of the
+// operation as fits. No events are dimmed.
 function showBroken(violation = violations[0]) {
   if (!violation) return;
   const wrong = wrongOf(violation);
@@ -112,7 +113,7 @@ function step(by) {
   if (layout.rows[row]) choose(layout.rows[row].event.index, light.events !== null && light.operation === null);
 }
 
-// ---- What the pointer is over ----
+// ---- Pointer and keyboard input ----
 
 function stagePoint(pointer) {
   const box = scroller.getBoundingClientRect();
@@ -142,7 +143,7 @@ function onMove(pointer) {
 function onClick(pointer) {
   const bar = pointer.target.closest(".bar");
   if (bar) return chooseOperation(Number(bar.dataset.op));
-  if (String(getSelection()) !== "") return; // they are selecting text
+  if (String(getSelection()) !== "") return; // the user is selecting text
   const { y, inHead } = stagePoint(pointer);
   const row = layout.rows[rowAt(y)];
   if (!row || inHead) return;
@@ -165,7 +166,8 @@ function onKey(key) {
 
 // ---- Filters ----
 
-// The event in the middle stays there.
+// Applies the filters, keeping the selected event (or else the middle one) in the centre of the
+// view.
 function refilter() {
   const middle = layout.rows[rowAt(scroller.scrollTop + scroller.clientHeight / 2)];
   const anchor = chosen.index !== none ? chosen.index : middle?.event?.index ?? middle?.first ?? 0;
@@ -174,7 +176,7 @@ function refilter() {
   redraw();
 }
 
-// Only the violations' operations, or all events.
+// Switches between showing all events and only the operations involved in violations.
 function showOnly(only) {
   filter.only = only;
   element("only").checked = only;
@@ -217,7 +219,7 @@ function buildFilters() {
   element("filters").addEventListener("submit", (submit) => submit.preventDefault());
 }
 
-// ---- What broke ----
+// ---- Violations ----
 
 function link(text, index, className = "") {
   const made = html("a", { href: "#", class: `link ${className}`.trim(), "data-to": index }, text);
@@ -230,10 +232,10 @@ function link(text, index, className = "") {
 
 const eventLink = (index) => link(`#${events[index].fields.i}`, index);
 
-// A text in which operations ("put 1", "op 1") and events ("event 7", "events 7 to 9")
-// lead to where they are.
+// Turns references to operations ("put 1", "op 1") and events ("event 7", "events 7 to 9") in
+// `text` into links.
 function linked(text) {
-  text = text.replaceAll(" -> ", " → "); // which never breaks in two
+  text = text.replaceAll(" -> ", " → "); // unlike "->", this cannot be split across lines
   const indexOf = new Map(events.map((event) => [event.fields.i, event.index]));
   const parts = text.split(/("(?:[^"\\]|\\.)*"|\b(?:put|get|op) \d+\b|\bevents? \d+(?: to \d+)?)/);
   return parts.flatMap((part) => {
@@ -248,9 +250,9 @@ function linked(text) {
   });
 }
 
-// Who had answered; what was too few stands out.
+// Formats the replies that the coordinator received, highlighting counts below the quorum.
 function answersOf(operation) {
-  return operation.answers.split(answerCounts).map((part, i) => // each second is a count
+  return operation.answers.split(answerCounts).map((part, i) => // odd indexes hold the counts
     i % 2 === 1 && isTooFew(operation, part) ? html("b", { class: "few" }, part) : part);
 }
 
@@ -285,7 +287,7 @@ function brokenBox(event) {
 function buildHeader() {
   element("setup").textContent = links.setup;
   const page = typeof run.page === "string" ? run.page : "";
-  if (page !== "" && !/^[a-z]+:/i.test(page)) { // a file of the kit, nothing else
+  if (page !== "" && !/^[a-z]+:/i.test(page)) { // allow only relative paths, never URLs
     element("handout").href = document.body.dataset.root + page;
     element("handout").hidden = false;
     element("handout").textContent = `Handout: ${page.replace(/^.*\//, "")}`;
@@ -305,10 +307,9 @@ function setTheme(dark) {
   element("theme").textContent = dark ? "Light" : "Dark";
 }
 
-// On paper everything shows that a few hundred sheets can hold: what is drawn
-// lies around the chosen event.
+// To limit the number of printed pages, a long trace is printed only around the selected event.
 const printedMost = 3000 * rowHeight;
-const paperWidth = 1430; // A4 across, at the style sheet's zoom
+const paperWidth = 1430; // A4 landscape at the print zoom set in page.css
 
 function beforePrint() {
   beforePrint.dark = document.documentElement.dataset.theme === "dark";

@@ -1,4 +1,4 @@
-// parts.js: the parts of the picture: messages, marks of events, violations.
+// parts.js: draws the elements of the diagram: messages, event markers and violations.
 
 const svgNamespace = "http://www.w3.org/2000/svg";
 const element = (id) => document.getElementById(id);
@@ -23,7 +23,7 @@ function svg(tag, attributes = {}, text = null) {
 const short = (text, most) => (text.length > most ? text.slice(0, most - 1) + "…" : text);
 const hue = (label) => kindsInOrder.indexOf(label) % 8;
 
-// Which events are in the light (null: all), and which operation is chosen.
+// The highlighted events (null means all) and the selected operation.
 const light = { events: null, operation: null };
 const dim = (index) => (light.events && !light.events.has(index) ? " dim" : "");
 
@@ -42,16 +42,16 @@ function head(x, y, angle, className) {
   });
 }
 
-// With `side` the text is on that side of it.
+// Draws the cross that marks a lost message. `side` is 1 for a label on the right, -1 on the left.
 function cross(group, x, y, why, text = why, side = 1) {
   group.append(svg("path", { class: "cross", d: `M${x - 5},${y - 5} l10,10 m0,-10 l-10,10` }));
-  if (why === "cut") // a wall
+  if (why === "cut") // add a bar for a partition
     group.append(svg("path", { class: "cross", d: `M${x - side * 9},${y - 8} v16` }));
   group.append(svg("text", { class: "why", x: x + side * 11, y: y + 4,
     "text-anchor": side > 0 ? "start" : "end" }, text));
 }
 
-// A message to oneself: a loop on the right.
+// Draws a message from a node to itself as a loop on the right.
 function drawLoop(group, message, y1, y2) {
   const x = layout.x.get(message.from);
   const out = Math.min(34, layout.nodeWidth / 3);
@@ -88,8 +88,8 @@ function drawMessage(message) {
   if (!seesEnd && message.end !== none || x2 === undefined) to = [from[0] + side * 34, y1 + 12];
   if (message.end === none) to = [from[0] + side * 0.3 * layout.nodeWidth, y1 + 20];
   if (message.lost !== null && x2 !== undefined) {
-    // Never on the line of a node that has nothing to do with it: beside the
-    // sender's, or beside the receiver's if it came as far as that.
+    // End the arrow next to the sender's line, or next to the receiver's if the message got that
+    // far. It must never end on an unrelated node's line.
     const far = message.lost === "down" || message.lost === "malformed";
     to = [far ? x2 - side * 0.2 * layout.nodeWidth : x1 + side * 0.3 * layout.nodeWidth, y2];
     if (message.from === message.to) to = [x1 + 24, y2];
@@ -109,8 +109,8 @@ function drawMessage(message) {
   return group;
 }
 
-// Beside where it leaves, and beyond where it arrives: rows that nothing else
-// writes in. Loops are on the right, so their labels are on the left.
+// Labels a message in the row of its send or receive event, where there is no other text. The label
+// of a loop goes on the left, because the loop itself is on the right.
 function drawLabels(group, event) {
   const message = messageOf(event);
   const x = layout.x.get(event.kind === "recv" ? message.to : message.from);
@@ -122,7 +122,7 @@ function drawLabels(group, event) {
     (message.copy && event.kind === "recv" ? "copy: " : "") + labelOf(message)));
 }
 
-// ---- Marks of events, a shape each ----
+// ---- Event markers, one shape per kind ----
 
 const alarm = "M-5,-12 H5 L12,-5 V5 L5,12 H-5 L-12,5 V-5 Z";
 const alarmSign = "M-2,-7 H2 L1.3,2 H-1.3 Z M-1.5,4 H1.5 V7 H-1.5 Z"; // an exclamation mark
@@ -194,7 +194,7 @@ function drawCut(event) {
   if (from === undefined || to === undefined) return null;
   const group = svg("g", { "data-event": event.index, class: dim(event.index).trim() });
   const side = from < to ? 1 : -1;
-  const middle = from + side * 0.4 * layout.nodeWidth; // between two nodes' lines
+  const middle = from + side * 0.4 * layout.nodeWidth; // between two node lines
   group.append(svg("path", { class: "cutline", d: `M${from + side * 8},${y} H${to - side * 8}` }),
     head(to - side * 4, y, side > 0 ? 0 : 180, "cutline-head"));
   if (event.kind === "cut")
@@ -215,7 +215,7 @@ function drawViolation(event) {
   return group;
 }
 
-// Of a violation's operations: which ended before which began, as clients saw.
+// Draws arrows for the real-time order of a violation's operations, as observed by the clients.
 function drawOrder(event) {
   const ops = (event.fields.ops ?? []).map((op) => operations.get(op)).filter(Boolean);
   const group = svg("g", { class: "order" });

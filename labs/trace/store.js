@@ -1,7 +1,7 @@
-// store.js: what a node's store held at a moment, and how stored bytes read.
+// store.js: reconstructs a node's store at any point in the run, and decodes stored values.
 
-// The store of `node` after event `index`: a Map from key to the fields of its put.
-// A crash takes back as many unsynced writes as the trace says.
+// Returns the store of `node` after event `index`, as a Map from each key to the fields of its put
+// event. A crash rolls back the number of unsynced writes recorded in the trace.
 function storeAt(node, index) {
   const held = new Map();
   let unsynced = [];
@@ -36,15 +36,15 @@ for (const event of events)
     eventsOfNode.get(event.fields.n).push(event);
   }
 
-// Bytes of a text in which others than printable ASCII stand as \xNN; null if
-// it was cut.
+// Decodes a trace string, in which non-printable bytes are escaped as \xNN. Returns null if the
+// string was truncated.
 function bytesOf(text) {
   if (/\.\.\.\(\d+ bytes\)$/.test(text)) return null;
   return [...text.matchAll(/\\x([0-9a-f]{2})|([^\\])/g)]
     .map(([, hex, character]) => hex ? parseInt(hex, 16) : character.charCodeAt(0));
 }
 
-// Reads one MessagePack value as text; throws where it cannot.
+// Decodes one MessagePack value to text. Throws if the value is malformed or unsupported.
 function unpack(bytes, at) {
   const number = (size) => {
     let value = 0n;
@@ -75,7 +75,8 @@ function unpack(bytes, at) {
   throw new RangeError("a type that is not read here");
 }
 
-// Reads big-endian numbers and runs of bytes, as far as there are any.
+// Returns a reader for big-endian integers and length-prefixed byte strings. Its functions throw if
+// the input ends early.
 function reader(bytes) {
   let next = 0;
   const take = (size) => {
@@ -96,7 +97,7 @@ function reader(bytes) {
 const textOf = (bytes) => `"${bytes.map((byte) => byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte)
   : "\\x" + byte.toString(16).padStart(2, "0")).join("")}"`;
 
-// A clock as vclock_encode writes it: node, counter and time of each pair.
+// Formats a clock encoded by vclock_encode. Each entry has an actor ID, a counter and a timestamp.
 function clockText(bytes) {
   const from = reader(bytes);
   const pairs = from.list(() => {
@@ -108,7 +109,8 @@ function clockText(bytes) {
   return `<${pairs.join(" ")}>`;
 }
 
-// A set of versions (siblings.h) or of dots (dvv.h) in words; null if it is none.
+// Formats an encoded sibling set (siblings.h) or dotted version set (dvv.h). Returns null if the
+// bytes are neither.
 function setText(bytes) {
   const siblings = (from) => from.list(() => `${clockText(from.part())} ${textOf(from.part())}`);
   const dotted = (from) => {
@@ -123,13 +125,13 @@ function setText(bytes) {
       from.end();
       if (versions.length > 0) return versions.join(" | ");
     } catch {
-      // It was none, then.
+      // Not in this format; try the next one.
     }
   return null;
 }
 
-// A stored value as a reader would like it: sets of versions, MessagePack lists and maps
-// opened, anything else as the trace has it.
+// Formats a stored value for display. Version sets and MessagePack values are decoded, and other
+// values are shown as they appear in the trace.
 function valueText(value) {
   const bytes = bytesOf(value);
   const set = bytes && setText(bytes);
@@ -140,18 +142,19 @@ function valueText(value) {
       const text = unpack(bytes, at);
       if (at.next === bytes.length) return text;
     } catch {
-      // It was none, then.
+      // Not MessagePack; show the raw value.
     }
   }
   const zeros = value.replace(/(?:\\x00){3,}/g, (run) => `\\x00*${run.length / 4}`);
   return `"${zeros}"`;
 }
 
-// Of an event `put`. Simulated worlds say what a set of versions holds, however long.
+// Formats the value of a `put` event. Simulated clusters provide the decoded version set in
+// `holds`, which is available even if `value` was truncated.
 const storedText = ({ value, holds }) => holds ?? valueText(value);
 
-// What a node has last told others of each key: key to the event of its send.
-// This is how a version shows when the stored bytes are the program's secret.
+// Returns a Map from each key to the node's most recent send event that reported the key's version.
+// This reveals the version even when the program uses its own storage format.
 function toldAt(node, index) {
   const told = new Map();
   for (const event of toldByNode.get(node) ?? []) {

@@ -1,4 +1,4 @@
-"""A browser for the trace page, and the tool that makes pages."""
+"""Fixtures and helpers for running trace-tool and viewing its pages in a browser."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 
 
 def run_tool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
-    """Runs trace-tool; whoever calls looks at its status."""
+    """Runs trace-tool. The caller must check the exit status."""
     if not TOOL.exists():
         pytest.fail(f"{TOOL} is missing: build it, or name it in TRACE_TOOL")
     return subprocess.run(
@@ -34,7 +34,7 @@ def run_tool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
 
 
 def sample(*options: str) -> str:
-    """A trace from make_sample.py."""
+    """Generates a trace with make_sample.py."""
     return subprocess.run(
         [sys.executable, HERE / "make_sample.py", *options],
         capture_output=True,
@@ -44,7 +44,7 @@ def sample(*options: str) -> str:
 
 
 def events_of(trace: str) -> list[dict[str, object]]:
-    """All lines but the first."""
+    """Parses the events of a trace, skipping the header line."""
     return [json.loads(line) for line in trace.splitlines()[1:]]
 
 
@@ -53,7 +53,7 @@ MakePage = Callable[[str], Path]
 
 @pytest.fixture
 def make_page(tmp_path: Path) -> MakePage:
-    """Makes the page of a trace and tells where it is."""
+    """Returns a function that renders a trace and returns the path of the page."""
 
     def make(trace: str) -> Path:
         source = tmp_path / "trace.jsonl"
@@ -68,6 +68,6 @@ def make_page(tmp_path: Path) -> MakePage:
 
 @pytest.fixture(scope="module")
 def chromium() -> Iterator[webdriver.Chrome]:
-    """One browser for all tests of a file, without a window."""
+    """Yields a headless browser that is shared by all tests in a module."""
     with headless_chromium() as browser:
         yield browser

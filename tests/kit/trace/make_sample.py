@@ -1,8 +1,8 @@
-"""Writes a plausible trace: a quorum register under faults, maybe with a mistake.
+"""Generates a sample trace of a quorum register under faults, optionally with a bug.
 
-This is no judge of anything. It makes traces of every size that hold every kind
-of event, for looking at and for testing the trace page, the narrative and the
-export.
+The traces can have any length and contain many kinds of events. They are used to test
+and demonstrate the trace page, the text timeline and the ShiViz export, and play no
+part in grading.
 
     python3 tests/kit/trace/make_sample.py --story stale-get > small.jsonl
     python3 tests/kit/trace/make_sample.py --seed 7 --events 10000 > large.jsonl
@@ -25,13 +25,13 @@ RETRY_US = 50_000
 
 @dataclass
 class Operation:
-    """What a client wants, and what its coordinator has heard so far."""
+    """A client operation and the replies that its coordinator has received."""
 
     number: int
     client: int
     node: int
     key: str
-    value: str | None  # of a put
+    value: str | None  # None for a get
     invoked: int = 0
     done: bool = False
     storing: bool = False
@@ -42,7 +42,7 @@ class Operation:
 
 @dataclass
 class Node:
-    """A replica, and what is to come back after a crash."""
+    """The state of a replica. Its store survives a crash."""
 
     number: int
     store: dict[str, tuple[Version, str]] = field(default_factory=dict)
@@ -55,14 +55,14 @@ class Node:
 
 
 def packed(version: Version, value: str) -> str:
-    """A version and a value as MessagePack, escaped as traces show bytes."""
+    """Encodes a version and a value as MessagePack, escaped as in a trace."""
     return f"\\x93\\x{version[0]:02x}\\x{version[1]:02x}\\x{0xA0 + len(value):02x}" + (
         value
     )
 
 
 class Sample:
-    """One run; its lines are the trace."""
+    """Simulates one run and collects the lines of its trace."""
 
     def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
@@ -75,21 +75,23 @@ class Sample:
         self.messages = 0
         self.cuts: set[tuple[int, int]] = set()
         self.operations: list[Operation] = []
-        self.newest: dict[str, Version] = {}  # of the puts that have ended
+        # newest version of each key in a finished operation
+        self.newest: dict[str, Version] = {}
         self.broken = False
         self.values = 0
-        self.lost_by_story: list[tuple[str, int]] = []  # label and receiver
+        # Messages that the scripted scenario drops, as (label, receiver).
+        self.lost_by_story: list[tuple[str, int]] = []
 
     # ---- The trace ----
 
     def log(self, event_kind: str, **fields: object) -> None:
-        """One event; from_ stands for from, which is a word of Python's."""
+        """Appends an event. Pass the field `from` as `from_`, since it is a keyword."""
         event: Fields = {"i": len(self.lines), "t": self.now, "e": event_kind}
         event.update({name.rstrip("_"): value for name, value in fields.items()})
         self.lines.append(json.dumps(event, separators=(",", ":")))
 
     def header(self) -> str:
-        """The first line."""
+        """Returns the header line of the trace."""
         return json.dumps(
             {
                 "trace": 1,
@@ -111,18 +113,18 @@ class Sample:
     # ---- Time ----
 
     def at(self, time: int, what: str, *about: object) -> None:
-        """Something to happen later."""
+        """Schedules the step named `step` to run at `time`."""
         self.order += 1
         heapq.heappush(self.queue, (time, self.order, what, about))
 
     def chance(self, of_1000: int) -> bool:
-        """Whether a fault strikes; never in a story, which says its own."""
+        """Randomly decides whether to inject a fault. Scripted runs never do."""
         return self.options.story is None and self.random.randrange(1000) < of_1000
 
     # ---- The network ----
 
     def send(self, node: Node, to: int, label: str, fields: Fields) -> None:
-        """Sends, and draws what becomes of it."""
+        """Sends a message, which may randomly be lost, delayed or duplicated."""
         self.messages += 1
         number = self.messages
         if node.unsynced:
@@ -157,7 +159,7 @@ class Sample:
         self.at(self.now + latency, "arrive", number, node.number, to, content)
 
     def arrive(self, number: int, sender: int, to: int, content: Fields) -> None:
-        """A message reaches a node, whatever state that is in."""
+        """Delivers a message, or drops or queues it if the node is down or paused."""
         node = self.nodes[to]
         if not node.up:
             self.log("lose", m=number, why="down")
@@ -170,7 +172,7 @@ class Sample:
     # ---- The register ----
 
     def to_replicas(self, node: Node, operation: Operation, label: str) -> None:
-        """Asks all N."""
+        """Sends a request to each of the N replicas that has not replied yet."""
         fields: Fields = {"operation": operation.number + 1, "key": operation.key}
         if label == "store":
             version, value = operation.best
@@ -182,7 +184,7 @@ class Sample:
                 self.send(node, to, label, fields)
 
     def timer(self, node: Node, operation: Operation) -> None:
-        """When to ask again."""
+        """Sets the retry timer of an operation."""
         node.timers += 1
         self.log(
             "timer",
@@ -195,7 +197,7 @@ class Sample:
         self.at(self.now + RETRY_US, "fire", node.number, node.timers, operation)
 
     def on_request(self, operation: Operation) -> None:
-        """A client's operation reaches its coordinator."""
+        """Starts coordinating a client's operation."""
         node = self.nodes[operation.node]
         self.log(
             "request", n=node.number, op=operation.number, request=operation.number + 1
@@ -207,7 +209,7 @@ class Sample:
         self.timer(node, operation)
 
     def on_message(self, node: Node, sender: int, content: Fields) -> None:
-        """A replica answers, a coordinator counts."""
+        """Handles a request as a replica, or a reply as the coordinator."""
         key = str(content["key"])
         label = str(content["kind"])
         held = node.store.get(key, ((0, 0), ""))
@@ -234,7 +236,7 @@ class Sample:
             self.on_answer(node, sender, label, content)
 
     def on_answer(self, node: Node, sender: int, label: str, content: Fields) -> None:
-        """Counts towards R or W."""
+        """Counts a replica's reply toward the read or write quorum."""
         number = content["operation"]
         assert isinstance(number, int)
         operation = self.operations[number - 1]
@@ -262,7 +264,7 @@ class Sample:
             self.reply(node, operation)
 
     def reply(self, node: Node, operation: Operation) -> None:
-        """The operation ends."""
+        """Completes an operation and replies to the client."""
         operation.done = True
         version, value = operation.best
         values = [value] if operation.value is None and version != (0, 0) else []
@@ -290,7 +292,7 @@ class Sample:
         self.at(self.now + 1000 * self.random.randrange(1, 8), "next", operation.client)
 
     def violation(self, operation: Operation) -> None:
-        """Told once."""
+        """Logs a stale read, unless a violation has already been logged."""
         if self.broken:
             return
         self.broken = True
@@ -313,10 +315,10 @@ class Sample:
             n=operation.node,
         )
 
-    # ---- Clients and fate ----
+    # ---- Clients and faults ----
 
     def invoke(self, client: int, node: int, key: str, value: str | None) -> None:
-        """A client asks."""
+        """Starts a client operation: a put, or a get if `value` is None."""
         operation = Operation(len(self.operations), client, node, key, value, self.now)
         operation.newest_before = self.newest.get(key, (0, 0))
         self.operations.append(operation)
@@ -328,7 +330,7 @@ class Sample:
         self.on_request(operation)
 
     def next(self, client: int) -> None:
-        """A client's next wish; it asks a node that is up."""
+        """Starts a client's next operation on a random running node."""
         up = [n.number for n in self.nodes.values() if n.up and not n.paused]
         if not up:
             self.at(self.now + 10_000, "next", client)
@@ -341,7 +343,7 @@ class Sample:
         self.invoke(client, self.random.choice(up), key, value)
 
     def fire(self, number: int, timer: int, operation: Operation) -> None:
-        """Asks again those that have not answered."""
+        """Retries the request for the replicas that have not replied."""
         node = self.nodes[number]
         if operation.done or not node.up or node.paused:
             return
@@ -351,7 +353,7 @@ class Sample:
         self.timer(node, operation)
 
     def crash(self, number: int) -> None:
-        """The node dies, and its clients hear nothing more."""
+        """Crashes a node. Its clients abandon their pending operations."""
         node = self.nodes[number]
         if not node.up or node.paused:
             return
@@ -365,12 +367,12 @@ class Sample:
         self.at(self.now + 40_000, "restart", number)
 
     def restart(self, number: int) -> None:
-        """It comes back with its store."""
+        """Restarts a node with its store intact."""
         self.nodes[number].up = True
         self.log("open", n=number, code=0)
 
     def cut(self, number: int, both_ways: bool) -> None:
-        """A partition between one node and the others."""
+        """Partitions one node from all others."""
         if self.cuts:
             return
         for other in self.nodes:
@@ -383,13 +385,13 @@ class Sample:
         self.at(self.now + 60_000, "join")
 
     def join(self) -> None:
-        """The partition ends."""
+        """Heals the partition."""
         for sender, to in sorted(self.cuts):
             self.log("join", from_=sender, to=to)
         self.cuts.clear()
 
     def pause(self, number: int) -> None:
-        """The node stands still."""
+        """Pauses a node for 30 ms."""
         node = self.nodes[number]
         if node.up and not node.paused:
             node.paused = True
@@ -397,7 +399,7 @@ class Sample:
             self.at(self.now + 30_000, "resume", number)
 
     def resume(self, number: int) -> None:
-        """It goes on with what has waited."""
+        """Resumes a node and delivers its queued messages."""
         node = self.nodes[number]
         node.paused = False
         self.log("resume", n=number)
@@ -406,14 +408,14 @@ class Sample:
             self.arrive(message, sender, number, content)
 
     def slow(self, number: int, factor: int) -> None:
-        """Its messages take longer."""
+        """Multiplies the latency of a node's messages by `factor`."""
         self.nodes[number].slow = factor
         self.log("slow", n=number, factor=factor)
         if factor > 1:
             self.at(self.now + 50_000, "slow", number, 1)
 
     def fate(self) -> None:
-        """Strikes now and then."""
+        """Injects a random fault and schedules the next one."""
         number = self.random.choice(list(self.nodes))
         blow = self.random.randrange(6)
         if blow == 0:
@@ -430,10 +432,10 @@ class Sample:
             self.log("skew", n=number, ms=self.random.randrange(-200, 200))
         self.at(self.now + 40_000, "fate")
 
-    # ---- Whole runs ----
+    # ---- Complete runs ----
 
     def run_queue(self, most: int) -> None:
-        """Lets happen what is due, until there are so many events."""
+        """Runs scheduled steps until the trace has `max_events` events."""
         steps = {
             "arrive": self.arrive,
             "next": self.next,
@@ -454,12 +456,12 @@ class Sample:
             steps[what](*about)  # type: ignore[operator]
 
     def start(self) -> None:
-        """All nodes begin."""
+        """Starts all nodes."""
         for number in self.nodes:
             self.log("open", n=number, code=0)
 
     def random_run(self) -> None:
-        """Clients and fate, as long as asked for."""
+        """Runs random operations and faults until the trace is long enough."""
         self.start()
         self.log("phase", name="faults")
         for client in range(self.options.clients):
@@ -468,7 +470,7 @@ class Sample:
         self.run_queue(self.options.events)
 
     def stale_get(self) -> None:
-        """A put that is acknowledged at W-1 votes, then a get that misses it."""
+        """Runs a put that is acknowledged after W-1 votes and a get that misses it."""
         self.start()
         self.lost_by_story = [("store", 2), ("store", 3)]
         self.at(1000, "invoke", 0, 1, "x", "b")
@@ -479,7 +481,7 @@ class Sample:
         self.run_until_idle()
 
     def run_until_idle(self) -> None:
-        """Until nothing is under way; timers and clients' further wishes lapse."""
+        """Runs until no message is in flight, dropping retries and new operations."""
         self.queue = [e for e in self.queue if e[2] not in ("fire", "next")]
         while self.queue:
             self.run_queue(len(self.lines) + 1)
@@ -488,7 +490,7 @@ class Sample:
 
 
 def main() -> int:
-    """The trace, on standard output."""
+    """Writes the trace to standard output."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--seed", type=int, default=42)
     parser.add_argument("--events", type=int, default=1000)

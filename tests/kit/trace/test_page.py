@@ -1,4 +1,4 @@
-"""The trace page in a browser: it draws all that happened, and hides on demand."""
+"""Tests rendering, filtering and navigation of the trace page in a browser."""
 
 from __future__ import annotations
 
@@ -24,30 +24,30 @@ HOSTILE = (
 
 
 class Page:
-    """The page in the browser, by what a reader sees of it."""
+    """A trace page loaded in the browser, with helpers for inspecting and using it."""
 
     def __init__(self, browser: Chrome, path: Path, height: int = 1000) -> None:
         self.browser = browser
-        # Asking the window for another size would be answered at some time after
-        # the page is there.
+        # Override the viewport size instead of resizing the window, because a resize
+        # might take effect only after the page has loaded.
         browser.execute_cdp_cmd(
             "Emulation.setDeviceMetricsOverride",
             {"width": 1500, "height": height, "deviceScaleFactor": 1, "mobile": False},
         )
-        browser.get_log("browser")  # what an earlier page has said
+        browser.get_log("browser")  # discard messages from earlier pages
         browser.get(path.as_uri())
         assert self.run("return innerHeight") == height
 
     def run(self, script: str, *arguments: object) -> object:
-        """JavaScript in the page."""
+        """Runs JavaScript in the page and returns its result."""
         return self.browser.execute_script(script, *arguments)
 
     def count(self, selector: str) -> int:
-        """Elements there are."""
+        """Returns the number of elements that match `selector`."""
         return len(self.browser.find_elements(By.CSS_SELECTOR, selector))
 
     def values(self, selector: str, name: str) -> list[str]:
-        """An attribute of all elements that match."""
+        """Returns the attribute `name` of every element that matches `selector`."""
         found = self.run(
             "return [...document.querySelectorAll(arguments[0])]"
             ".map((e) => e.getAttribute(arguments[1]))",
@@ -58,7 +58,7 @@ class Page:
         return found
 
     def text(self, selector: str) -> str:
-        """What an element says."""
+        """Returns the text of the first element that matches `selector`."""
         return str(
             self.run(
                 "return document.querySelector(arguments[0]).textContent", selector
@@ -66,11 +66,11 @@ class Page:
         )
 
     def view(self, which: str) -> None:
-        """Only the broken operations ("only"), or "all"."""
+        """Shows either the failing operations ("only") or all events ("all")."""
         self.browser.find_element(By.CSS_SELECTOR, f"label:has(#{which})").click()
 
     def in_sight(self, selector: str) -> bool:
-        """All of it is inside the diagram's window, below the heads."""
+        """Returns whether an element is fully visible below the column headers."""
         return bool(
             self.run(
                 "const r = document.querySelector(arguments[0])"
@@ -82,11 +82,11 @@ class Page:
         )
 
     def press(self, keys: str) -> None:
-        """On the keyboard."""
+        """Sends key presses to the diagram."""
         self.browser.find_element(By.ID, "scroller").send_keys(keys)
 
     def tick(self, group: str, name: str) -> None:
-        """Changes a checkbox of the filters."""
+        """Toggles a filter checkbox."""
         for label in self.browser.find_elements(By.CSS_SELECTOR, f"#{group} label"):
             if label.text.strip() == name:
                 label.find_element(By.TAG_NAME, "input").click()
@@ -94,16 +94,16 @@ class Page:
         pytest.fail(f"no checkbox {name}")
 
     def rows(self) -> list[int]:
-        """The events in words, by index."""
+        """Returns the event indexes of the rendered rows."""
         return [int(value) for value in self.values("[data-row]", "data-row")]
 
     def bright(self) -> set[int]:
-        """Those that are not dimmed."""
+        """Returns the event indexes of the rows that are not dimmed."""
         found = self.values("[data-row]:not(.dim)", "data-row")
         return {int(value) for value in found}
 
     def silent(self) -> bool:
-        """Nothing was complained of on the console."""
+        """Asserts that the browser console is empty."""
         log = self.browser.get_log("browser")
         assert log == [], log
         return True
@@ -111,7 +111,7 @@ class Page:
 
 @pytest.fixture
 def small(chromium: Chrome, make_page: MakePage) -> Page:
-    """The stale get, all events, in a window that holds all of it."""
+    """Shows all events of the stale-get trace in a window that fits them all."""
     page = Page(chromium, make_page(STALE_GET), height=1900)
     page.view("all")
     page.press(Keys.ESCAPE)
@@ -119,7 +119,7 @@ def small(chromium: Chrome, make_page: MakePage) -> Page:
 
 
 def past_of(events: list[dict[str, object]], last: int) -> set[int]:
-    """What happened before an event, found anew from the trace alone."""
+    """Computes an event's causal history independently of trace-tool."""
     causes: dict[int, set[int]] = {}
     latest: dict[str, int] = {}
     sends: dict[object, int] = {}
@@ -216,7 +216,7 @@ def test_keys_step_and_find_the_violation(small: Page) -> None:
     small.press("f")
     answer = answer_of_wrong(small, events)
     assert small.values("[aria-current]", "data-row") == [str(answer)]
-    assert len(small.bright()) == len(events)  # nothing fades
+    assert len(small.bright()) == len(events)  # no event is dimmed
     small.press(Keys.ESCAPE + "jjj")
     assert small.values("[aria-current]", "data-row") == ["2"]
     small.press("k")
@@ -338,7 +338,7 @@ def test_shows_only_the_broken_operations(
 
 
 def answer_of_wrong(page: Page, events: list[dict[str, object]]) -> int:
-    """Where a node answers the first operation that it should not have answered yet."""
+    """Returns the index of the first reply that was sent without a quorum."""
     wrong = page.values("[data-evidence]:has(.few)", "data-evidence")[0]
     return next(
         i for i, e in enumerate(events) if e["e"] == "reply" and e["op"] == int(wrong)
@@ -362,7 +362,7 @@ def test_opens_at_the_operation_that_broke_the_rule(
         assert {e["op"] for e in about if "op" in e} <= set(broken)
         some = page.rows()
 
-        # All of it, and back; wherever the reader was.
+        # "Show it" returns to the failure from any view and scroll position.
         page.view("all")
         assert len(events) == int(page.text("#shown").split()[0])
         page.run("document.getElementById('scroller').scrollTop = 1e6")
@@ -402,7 +402,7 @@ def test_the_evidence_comes_first_and_is_never_cut(
     )
     assert kinds == ["top", "evidence", "text", "rule"]
 
-    # The long sentence stands there, and nowhere else.
+    # The full explanation appears only in the box at the top.
     text = page.text(".broken .text").replace("#", "")
     assert "returned the older" in text
     page.run("document.querySelector('.broken .top [data-to]').click()")
@@ -515,7 +515,7 @@ def test_opens_at_a_put_that_is_missing(chromium: Chrome, make_page: MakePage) -
     assert 'op 12 put x "v12" → ok, client 1, #48 to #51 missing' in page.text(
         ".broken .evidence"
     )
-    # What stores hold stands in the trace's own words.
+    # Stored values are shown as given in the trace's `holds` field.
     assert "kx = <1:12> v12" in page.text("[data-row='50']")
     assert page.silent()
 
@@ -552,10 +552,10 @@ def test_a_kind_has_one_colour_on_every_page(
 
     in_order = ["version?", "version", "store", "stored", "read?", "value"]
     assert colours(*in_order) == [f"arrow k{i}" for i in range(6)]
-    # There are eight. Those of one program differ.
+    # The eight colours are reused, but the kinds of one program are all distinct.
     versions = ["versions?", "versions", "merge", "merged", "forward", "forwarded"]
     assert colours(*versions) == [f"arrow k{i % 8}" for i in range(6, 12)]
-    # One that nobody knows comes after all of message.def.
+    # An unknown kind is numbered after all kinds in message.def.
     schema = (ROOT / "labs/include/dynamo/message.def").read_text()
     other = f"arrow k{len(re.findall('(?m)^MESSAGE_KIND', schema)) % 8}"
     assert colours("value", "made-up", "store") == ["arrow k5", other, "arrow k2"]
@@ -586,7 +586,7 @@ def test_columns_of_idle_clients_are_narrow_and_banners_do_not_wrap(
 
 
 def saved(page: Page, button: str) -> str:
-    """What a button saves."""
+    """Clicks a save button and returns the contents of the download."""
     return str(
         page.browser.execute_async_script(
             "const done = arguments[1]; const real = URL.createObjectURL;"
@@ -657,8 +657,8 @@ def test_bears_a_trace_of_nothing(chromium: Chrome, make_page: MakePage) -> None
     assert page.silent()
 
 
-# Told of each scroll by the walk itself: a browser without a window may owe a frame,
-# and with it the event, for as long as it likes.
+# The script dispatches the scroll events itself, because a headless browser may delay
+# the next frame, and therefore the event, indefinitely.
 WALK = """
 const box = document.getElementById('scroller');
 const stage = document.getElementById('stage');
@@ -690,7 +690,7 @@ def test_bears_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> Non
     assert len(events) >= 10000 and kinds["violation"] == 1
     page = Page(chromium, make_page(trace))
 
-    # It opens at the answer that broke the rule.
+    # The page opens at the reply that violated the rule.
     violation = next(e for e in events if e["e"] == "violation")
     answer = answer_of_wrong(page, events)
     assert page.in_sight(f"[data-row='{answer}']")
@@ -702,8 +702,8 @@ def test_bears_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> Non
     assert messages == kinds["send"] + kinds["copy"]
     assert rows == len(events)
     assert bars == kinds["invoke"]
-    assert blank == 0  # wherever the reader stops
-    assert most < 4000  # only what is near the window is drawn
+    assert blank == 0  # no blank area at any scroll position
+    assert most < 4000  # only the area near the viewport is drawn
     page.run(
         f"document.querySelector('.broken [data-to=\"{violation['i']}\"]').click()"
     )

@@ -1,4 +1,4 @@
-"""trace-tool says what is wrong, and never dies of what it is given."""
+"""Tests that trace-tool reports errors clearly and never crashes on bad input."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def test_takes_options_of_the_narrative() -> None:
 
 
 def test_bears_any_damage(tmp_path: Path) -> None:
-    """A file with flipped bytes and lost lines is told of or refused."""
+    """A corrupted trace is either converted or rejected with a line number."""
     draw = random.Random(20)
     trace = tmp_path / "damaged.jsonl"
     verdicts = set()
