@@ -3,20 +3,20 @@
 const chosen = { index: none };
 
 function storeList(node, index) {
-  const most = 8;
-  const mine = ([key]) => (filter.key !== null && key.includes(filter.key) ? 0 : 1);
+  const maxKeys = 8;
+  const rank = ([key]) => (filter.key !== null && key.includes(filter.key) ? 0 : 1);
   const list = (title, entries, text) => {
-    const sorted = [...entries].sort((a, b) => mine(a) - mine(b));
-    const more = sorted.length - most;
+    const sorted = [...entries].sort((a, b) => rank(a) - rank(b));
+    const more = sorted.length - maxKeys;
     return entries.size === 0 ? [] : [title, html("ul", {},
-      ...sorted.slice(0, most).map((entry) => html("li", {}, html("code", {}, text(entry)))),
+      ...sorted.slice(0, maxKeys).map((entry) => html("li", {}, html("code", {}, text(entry)))),
       ...(more > 0 ? [html("li", {}, `and ${more} more keys`)] : []))];
   };
-  const held = storeAt(node, index);
+  const store = storeAt(node, index);
   return html("div", {},
-    ...(held.size === 0 ? [html("p", {}, `n${node}'s store is empty.`)] : []),
-    ...list(`n${node}'s store:`, held, ([key, put]) => `${key} = ${storedText(put)}`),
-    ...list("Last sent to other nodes:", toldAt(node, index), ([key, { fields }]) =>
+    ...(store.size === 0 ? [html("p", {}, `n${node}'s store is empty.`)] : []),
+    ...list(`n${node}'s store:`, store, ([key, put]) => `${key} = ${storedText(put)}`),
+    ...list("Last sent to other nodes:", lastSentAt(node, index), ([key, { fields }]) =>
       `${key} is at ${fields.version ?? "0.0"}` + (fields.value === undefined ? "" : ` "${fields.value}"`) +
       ` (#${fields.i})`));
 }
@@ -43,13 +43,14 @@ function describe() {
   const panel = element("details");
   const event = events[chosen.index];
   if (!event) {
-    panel.replaceChildren(html("h2", {}, "Click an event to see what led to it, or a bar to see one operation."),
-      html("p", {}, "j, k: next and previous event · f: the operation that broke the rule · a: only its operations, or all events · Esc: clear the choice · ?: legend"));
+    panel.replaceChildren(html("h2", {}, "Click an event to see its causes, or a bar to highlight that operation."),
+      html("p", {}, "j, k: next and previous event · f: go to the failing operation · " +
+        "a: toggle all events · Esc: clear the selection · ?: legend"));
     return;
   }
   const message = messageOf(event);
-  const said = event.kind === "violation" ? "the top of the page says what is wrong" : event.what;
-  const parts = [html("h2", {}, `#${event.fields.i} at ${timeText(event.fields.t)}, ${event.who}: ${said}`)];
+  const summary = event.kind === "violation" ? "see the explanation at the top of the page" : event.what;
+  const parts = [html("h2", {}, `#${event.fields.i} at ${timeText(event.fields.t)}, ${event.who}: ${summary}`)];
   const left = html("div", {});
   if (message)
     left.append(html("p", {}, jump(message.send, `sent at #${events[message.send].fields.i}`),
@@ -60,7 +61,7 @@ function describe() {
   if (operation)
     left.append(html("p", {}, jump(operation.invoke, `op ${operation.number}`),
       `: ${operation.words} → ${operation.outcome}` +
-      (operation.answers && event.kind !== "reply" && !involved.has(operation.number) ? `; when n${operation.node} answered it had ${operation.answers}` : "")));
+      (operation.answers && event.kind !== "reply" && !involved.has(operation.number) ? `; when n${operation.node} replied, it had received ${operation.answers}` : "")));
   left.append(rawToggle(event));
   const node = event.fields.n ?? message?.to;
   parts.push(left, node !== undefined && event.kind !== "invoke" ? storeList(node, event.index) : html("div"));

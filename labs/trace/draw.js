@@ -7,15 +7,15 @@ function drawCalls(operation, top, bottom) {
   const lane = layout.lane.get(operation.client);
   const x = layout.x.get(operation.node);
   const group = svg("g", { class: dim(operation.invoke).trim() });
-  const line = (a, b, there) => {
+  const line = (a, b, outbound) => {
     if (!isVisible(a) || !isVisible(b) || x === undefined) return;
     const [y1, y2] = [yOf(a), yOf(b)];
     if (Math.max(y1, y2) < top || Math.min(y1, y2) > bottom) return;
     const edge = lane.x + lane.width - 6;
     const strong = involved.has(operation.number) ? " strong" : "";
     group.append(svg("path", { class: `arrow client${strong}`,
-      d: there ? `M${edge},${y1} L${x - 6},${y2}` : `M${x - 6},${y1} L${edge},${y2}` }));
-    group.append(there ? head(x - 5, y2, 0, "client-head") : head(edge, y2, 180, "client-head"));
+      d: outbound ? `M${edge},${y1} L${x - 6},${y2}` : `M${x - 6},${y1} L${edge},${y2}` }));
+    group.append(outbound ? head(x - 5, y2, 0, "client-head") : head(edge, y2, 180, "client-head"));
   };
   line(operation.invoke, operation.request, true);
   line(operation.reply, operation.end, false);
@@ -34,45 +34,45 @@ function barTitle(operation) {
 
 function barOf(operation) {
   const lane = layout.lane.get(operation.client);
-  const ends = operation.end === none;
+  const unfinished = operation.end === none;
   if (!isVisible(operation.invoke) && !isVisible(operation.end)) return null;
   const top = yOf(operation.invoke) - 9;
-  const bottom = (ends ? layout.height - 20 : yOf(operation.end)) + 9;
-  const isDim = light.events && !light.events.has(operation.invoke);
+  const bottom = (unfinished ? layout.height - 20 : yOf(operation.end)) + 9;
+  const isDim = highlight.events && !highlight.events.has(operation.invoke);
   const bar = html("div", {
     class: `bar ${operation.do} ${operation.how}` + (involved.has(operation.number) ? " involved" : "") +
-      (missing.has(operation.number) ? " missing" : "") + (light.operation === operation.number ? " chosen" : "") + (isDim ? " dim" : ""),
+      (missing.has(operation.number) ? " missing" : "") + (highlight.operation === operation.number ? " chosen" : "") + (isDim ? " dim" : ""),
     "data-op": operation.number,
     title: `op ${operation.number}: ${operation.words} → ${operation.outcome}` +
-      (operation.answers ? `; the node had ${operation.answers}` : ""),
+      (operation.answers ? `; the node had received ${operation.answers}` : ""),
     style: `left:${lane.x + 4}px;width:${lane.width - 10}px;` +
       `top:${top}px;height:${Math.max(18, bottom - top)}px`,
   });
   bar.append(html("span", { class: "ask" }, barTitle(operation)));
   if (missing.has(operation.number) && bottom - top >= 50) bar.append(html("span", { class: "gone" }, "missing"));
   if (bottom - top >= 34)
-    bar.append(html("span", { class: "got" }, operation.how === "open" ? "no answer yet"
-      : operation.how === "unknown" ? "? given up"
+    bar.append(html("span", { class: "got" }, operation.how === "open" ? "no reply yet"
+      : operation.how === "unknown" ? "? abandoned"
         : (operation.how === "ok" ? "→ " : "✗ ") + operation.outcome));
   return bar;
 }
 
-function bandOf(stretch) {
-  const x = layout.x.get(stretch.node);
-  const top = yOf(stretch.begin) + rowHeight / 2 + 1;
-  const bottom = yOf(stretch.end);
+function bandOf(interval) {
+  const x = layout.x.get(interval.node);
+  const top = yOf(interval.begin) + rowHeight / 2 + 1;
+  const bottom = yOf(interval.end);
   if (x === undefined || bottom <= top) return null;
-  const width = layout.nodeWidth * { down: 0.42, pause: 0.42, slow: 0.6, cut: 0.86 }[stretch.kind];
+  const width = layout.nodeWidth * { down: 0.42, pause: 0.42, slow: 0.6, cut: 0.86 }[interval.kind];
   return html("div", {
-    class: `band ${stretch.kind}` + (nodes.indexOf(stretch.node) % 2 ? " lower" : ""),
+    class: `band ${interval.kind}` + (nodes.indexOf(interval.node) % 2 ? " lower" : ""),
     style: `left:${x - width / 2}px;width:${width}px;top:${top}px;height:${bottom - top}px`,
-  }, html("span", {}, stretch.text));
+  }, html("span", {}, interval.text));
 }
 
 // ---- Event descriptions ----
 
 // Returns an event's description, with stored values decoded as on the rest of the page.
-function whatOf(event) {
+function descriptionOf(event) {
   return event.kind === "put" ? `own store: ${event.fields.key} = ${storedText(event.fields)}` : event.what;
 }
 
@@ -82,7 +82,7 @@ function rowElement(row, previous) {
       `⋯ ${row.count} hidden`);
   const { event } = row;
   const mark = { invoke: " begin", return: " end", abandon: " end" }[event.kind] ?? ` ${event.kind}`;
-  const made = html("div", {
+  const item = html("div", {
     class: "row" + mark + (wraps(event) ? " wraps" : "") + (event.handler !== none ? " effect" : "") + dim(event.index) +
       (involved.has(event.op) && ["invoke", "return", "abandon"].includes(event.kind) ? " involved" : ""),
     role: "listitem", "data-row": event.index, title: event.what,
@@ -90,9 +90,9 @@ function rowElement(row, previous) {
   }, html("span", { class: "who" },
     event.who.replace(/ <- /, " ← ").replace(/ -> /, " → ").replace(/ -x /, " ⇸ ")), " ",
   html("span", { class: "what" },
-    event.kind === "violation" ? `✖ BROKEN: ${event.fields.rule}` : whatOf(event)));
-  made.dataset.newTime = !previous?.event || previous.event.fields.t !== event.fields.t;
-  return made;
+    event.kind === "violation" ? `✖ BROKEN: ${event.fields.rule}` : descriptionOf(event)));
+  item.dataset.newTime = !previous?.event || previous.event.fields.t !== event.fields.t;
+  return item;
 }
 
 // ---- The visible window ----
@@ -102,9 +102,9 @@ const drawn = { top: 0, bottom: 0 };
 function drawAxes(top, bottom) {
   for (const [node, x] of layout.x) {
     picture.append(svg("path", { class: "axis", d: `M${x},${Math.max(top, headHeight)} V${bottom}` }));
-    for (const stretch of stretches)
-      if (stretch.node === node && stretch.kind === "down") {
-        const [y1, y2] = [yOf(stretch.begin), yOf(stretch.end)];
+    for (const interval of intervals)
+      if (interval.node === node && interval.kind === "down") {
+        const [y1, y2] = [yOf(interval.begin), yOf(interval.end)];
         if (y2 > top && y1 < bottom)
           picture.append(svg("path", { stroke: "var(--paper)", "stroke-width": 3, d: `M${x},${y1} V${y2}` }),
             svg("path", { class: "axis away", d: `M${x},${y1} V${y2}` }));
@@ -141,7 +141,7 @@ function drawWindow(top, bottom) {
   picture.replaceChildren();
   picture.setAttribute("width", layout.pictureWidth);
   picture.setAttribute("height", Math.min(layout.height, bottom));
-  const add = (made) => made && picture.append(made);
+  const add = (item) => item && picture.append(item);
   const rows = layout.rows.slice(firstRow, lastRow + 1);
   drawAxes(top, Math.min(bottom, layout.height - 10));
   drawHandlers(first, last, top, bottom);
@@ -156,28 +156,28 @@ function drawWindow(top, bottom) {
         : event.kind === "violation" ? drawViolation(event) : drawMark(event));
   for (const event of violations) add(drawOrder(event));
 
-  element("bands").replaceChildren(...stretches
-    .filter((stretch) => touches(stretch.begin, stretch.end)).map(bandOf).filter(Boolean));
+  element("bands").replaceChildren(...intervals
+    .filter((interval) => touches(interval.begin, interval.end)).map(bandOf).filter(Boolean));
   element("bars").replaceChildren(...[...operations.values()]
     .filter((operation) => touches(operation.invoke, operation.end)).map(barOf).filter(Boolean));
   drawList(rows, firstRow);
 }
 
 function drawList(rows, firstRow) {
-  const made = [];
+  const items = [];
   rows.forEach((row, i) => {
     const words = rowElement(row, layout.rows[firstRow + i - 1]);
     words.style.cssText = `top:${row.y}px;left:${layout.pictureWidth}px;` +
-      `width:${layout.wordsWidth}px;height:${row.height}px`;
-    made.push(words);
+      `width:${layout.descriptionWidth}px;height:${row.height}px`;
+    items.push(words);
     if (row.gap) return;
     const fresh = words.dataset.newTime === "true" || i === 0;
-    made.push(html("div", { class: "gutter", "aria-hidden": "true",
+    items.push(html("div", { class: "gutter", "aria-hidden": "true",
       style: `top:${row.y}px;left:0;width:${gutterWidth - 8}px` },
     (fresh ? timeText(row.event.fields.t).replace(" ms", "") : "") +
       ` #${row.event.fields.i}`.padStart(7)));
     if (fresh && i > 0)
-      made.push(html("div", { class: "tick", style: `top:${row.y}px;left:0;width:${layout.width}px` }));
+      items.push(html("div", { class: "tick", style: `top:${row.y}px;left:0;width:${layout.width}px` }));
   });
-  element("list").replaceChildren(...made);
+  element("list").replaceChildren(...items);
 }

@@ -16,7 +16,7 @@ const groupOf = {
   put: "store", delete: "store", sync: "store", note: "notes",
   crash: "faults", open: "faults", cut: "faults", join: "faults", pause: "faults",
   resume: "faults", slow: "faults", skew: "faults", wipe: "faults",
-  full: "faults", room: "faults", fail: "faults", phase: "faults",
+  full: "faults", available: "faults", fail: "faults", phase: "faults",
 };
 
 // The range of event indexes covered by the operations involved in violations. If an operation
@@ -57,7 +57,7 @@ const wrappedIndent = 11; // in characters; must match page.css
 
 function heightOf(event) {
   if (!wraps(event)) return rowHeight;
-  const columns = Math.floor((layout.wordsWidth - 16) / 7.3) - wrappedIndent;
+  const columns = Math.floor((layout.descriptionWidth - 16) / 7.3) - wrappedIndent;
   let count = 1;
   let used = Math.max(0, event.who.length - 8);
   for (const word of event.what.split(" ")) {
@@ -123,18 +123,18 @@ function placeLanes() {
 function placeColumns(width) {
   const shown = nodes.filter((node) => filter.nodes.has(node));
   const lanesEnd = placeLanes();
-  const room = width * 0.64 - lanesEnd;
-  const nodeWidth = Math.max(84, Math.min(190, room / (shown.length + 0.6)));
+  const available = width * 0.64 - lanesEnd;
+  const nodeWidth = Math.max(84, Math.min(190, available / (shown.length + 0.6)));
   // Leave space for labels on the outer side of the first and last node.
   const margin = Math.max(0.3 * nodeWidth, 140 - nodeWidth / 2);
 
-  layout.textMost = Math.max(19, Math.floor((nodeWidth * 0.8 - 14) / 5.7)); // in characters
+  layout.maxLabelLength = Math.max(19, Math.floor((nodeWidth * 0.8 - 14) / 5.7)); // in characters
   layout.nodeWidth = nodeWidth;
   const left = lanesEnd + margin;
   layout.x = new Map(shown.map((node, i) => [node, left + (i + 0.5) * nodeWidth]));
   layout.pictureWidth = left + shown.length * nodeWidth + margin;
-  layout.wordsWidth = Math.max(360, width - layout.pictureWidth - 4);
-  layout.width = layout.pictureWidth + layout.wordsWidth;
+  layout.descriptionWidth = Math.max(360, width - layout.pictureWidth - 4);
+  layout.width = layout.pictureWidth + layout.descriptionWidth;
 }
 
 // Finds the row at a y coordinate by binary search. Returns the last row if y is below all rows.

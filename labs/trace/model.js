@@ -120,7 +120,7 @@ const hadTooFew = (operation) =>
 //   preferred because a put returns no value that could be wrong);
 // - the operation that returned last;
 // - the operation that started last, if none returned.
-function wrongOf(violation) {
+function suspectOf(violation) {
   const ops = operationsOf(violation);
   const ended = ops.filter((operation) => operation.how === "ok" || operation.how === "failed");
   const gets = ended.filter((operation) => operation.do === "get");
@@ -131,25 +131,25 @@ function wrongOf(violation) {
 
 // ---- Fault intervals: { kind, node, begin, end, text }, with event indexes as bounds ----
 
-const stretches = [];
+const intervals = [];
 
-function stretchesOf(kind, begins, ends, text) {
+function addIntervals(kind, begins, ends, text) {
   const open = new Map();
   for (const event of events) {
     const node = event.fields.n;
     if (open.has(node) && ends(event)) {
-      stretches.push({ ...open.get(node), end: event.index });
+      intervals.push({ ...open.get(node), end: event.index });
       open.delete(node);
     }
     if (begins(event))
       open.set(node, { kind, node, begin: event.index, text: text(event) });
   }
-  for (const stretch of open.values()) stretches.push({ ...stretch, end: events.length });
+  for (const interval of open.values()) intervals.push({ ...interval, end: events.length });
 }
-stretchesOf("down", (e) => e.kind === "crash", (e) => e.kind === "open", () => "down");
-stretchesOf("pause", (e) => e.kind === "pause",
+addIntervals("down", (e) => e.kind === "crash", (e) => e.kind === "open", () => "down");
+addIntervals("pause", (e) => e.kind === "pause",
   (e) => ["resume", "crash"].includes(e.kind), () => "paused");
-stretchesOf("slow", (e) => e.kind === "slow" && e.fields.factor > 1,
+addIntervals("slow", (e) => e.kind === "slow" && e.fields.factor > 1,
   (e) => ["slow", "crash"].includes(e.kind), (e) => `${e.fields.factor}× slow`);
 
 // Returns the nodes that `cuts` separates from the largest connected group. If all nodes are still
@@ -176,8 +176,8 @@ function cutText(cuts, node) {
   const out = nodes.filter((other) => cuts.has(`${node}>${other}`));
   const into = nodes.filter((other) => cuts.has(`${other}>${node}`));
   if (names(out) === names(into)) return `cut off from ${names(out)}`;
-  return [out.length ? `sends to ${names(out)} lost` : "",
-    into.length ? `hears nothing from ${names(into)}` : ""].filter(Boolean).join("; ");
+  return [out.length ? `cannot send to ${names(out)}` : "",
+    into.length ? `cannot receive from ${names(into)}` : ""].filter(Boolean).join("; ");
 }
 
 {
@@ -191,11 +191,11 @@ function cutText(cuts, node) {
     const next = events[index + 1];
     // Treat consecutive cut and join events as a single change.
     if (next && (next.kind === "cut" || next.kind === "join")) return;
-    for (const stretch of open) stretches.push({ ...stretch, end: index });
+    for (const interval of open) intervals.push({ ...interval, end: index });
     open = cutOff(cuts).map((node) =>
       ({ kind: "cut", node, begin: index, text: cutText(cuts, node) }));
   });
-  for (const stretch of open) stretches.push({ ...stretch, end: events.length });
+  for (const interval of open) intervals.push({ ...interval, end: events.length });
 }
 
 // ---- Causal history ----
@@ -213,7 +213,7 @@ function pastOf(index) {
 }
 
 // Returns the indexes of all events that belong to the given operations, up to event `last`.
-function doneFor(numbers, last) {
+function eventsOfOperations(numbers, last) {
   return new Set(events.filter((event) => event.index <= last && numbers.has(event.op))
     .map((event) => event.index));
 }

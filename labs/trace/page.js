@@ -31,7 +31,7 @@ function arrange(draw = true, width = scroller.clientWidth) {
     ...clients.map((client) => name(laneMiddle(client),
       layout.lane.get(client).busy ? client : client.replace("client ", "c").replace("test", "t"), "client")),
     ...[...layout.x].map(([node, x]) => name(x, `n${node}`, "node")),
-    name(layout.pictureWidth, "in words", "left client"));
+    name(layout.pictureWidth, "description", "left client"));
   const count = layout.rows.filter((row) => row.event).length;
   element("shown").textContent = count === events.length
     ? `${count} events` : `${count} of ${events.length} events`;
@@ -53,7 +53,7 @@ function placeCurrent() {
   element("list").querySelector(`[data-row="${chosen.index}"]`)?.setAttribute("aria-current", "true");
 }
 
-function bringToView(row, where = 0.5) {
+function scrollIntoView(row, where = 0.5) {
   const view = scroller.clientHeight;
   if (row.y < scroller.scrollTop + headHeight || row.y + row.height > scroller.scrollTop + view - 4)
     scroller.scrollTop = Math.max(0, row.y - view * where);
@@ -63,19 +63,19 @@ function bringToView(row, where = 0.5) {
 
 function choose(index, withPast) {
   chosen.index = index;
-  light.operation = null;
-  light.events = withPast && index !== none ? pastOf(index) : null;
+  highlight.operation = null;
+  highlight.events = withPast && index !== none ? pastOf(index) : null;
   const row = layout.rows[layout.rowOf[index]];
-  if (row) bringToView(row);
+  if (row) scrollIntoView(row);
   redraw();
   describe();
 }
 
 function chooseOperation(number) {
   const operation = operations.get(number);
-  const same = light.operation === number && light.events !== null;
-  light.operation = same ? null : number;
-  light.events = same ? null : doneFor(new Set([number]), events.length);
+  const same = highlight.operation === number && highlight.events !== null;
+  highlight.operation = same ? null : number;
+  highlight.events = same ? null : eventsOfOperations(new Set([number]), events.length);
   chosen.index = operation.reply !== none ? operation.reply : operation.invoke;
   redraw();
   describe();
@@ -93,14 +93,14 @@ function goTo(index) {
 // operation as fits. No events are dimmed.
 function showBroken(violation = violations[0]) {
   if (!violation) return;
-  const wrong = wrongOf(violation);
-  if (!wrong) return goTo(violation.index);
-  if (!isVisible(wrong.invoke) && filter.only) showOnly(false);
-  chosen.index = wrong.reply === none ? wrong.invoke : wrong.reply;
-  light.operation = wrong.number;
-  light.events = null;
-  const ending = wrong.end === none ? chosen.index : wrong.end;
-  scroller.scrollTop = Math.max(yOf(wrong.invoke) - headHeight - 16,
+  const suspect = suspectOf(violation);
+  if (!suspect) return goTo(violation.index);
+  if (!isVisible(suspect.invoke) && filter.only) showOnly(false);
+  chosen.index = suspect.reply === none ? suspect.invoke : suspect.reply;
+  highlight.operation = suspect.number;
+  highlight.events = null;
+  const ending = suspect.end === none ? chosen.index : suspect.end;
+  scroller.scrollTop = Math.max(yOf(suspect.invoke) - headHeight - 16,
     yOf(ending) + 3 * rowHeight - scroller.clientHeight);
   redraw();
   describe();
@@ -110,7 +110,7 @@ function step(by) {
   let row = layout.rowOf[chosen.index] ?? none;
   if (chosen.index === none || row === none) row = rowAt(scroller.scrollTop + headHeight) - by;
   do row += by; while (layout.rows[row]?.gap);
-  if (layout.rows[row]) choose(layout.rows[row].event.index, light.events !== null && light.operation === null);
+  if (layout.rows[row]) choose(layout.rows[row].event.index, highlight.events !== null && highlight.operation === null);
 }
 
 // ---- Pointer and keyboard input ----
@@ -148,7 +148,7 @@ function onClick(pointer) {
   const row = layout.rows[rowAt(y)];
   if (!row || inHead) return;
   if (row.gap) return filter.only ? showOnly(false) : undefined;
-  if (chosen.index === row.event.index && light.events) choose(none, false);
+  if (chosen.index === row.event.index && highlight.events) choose(none, false);
   else choose(row.event.index, true);
 }
 
@@ -222,12 +222,12 @@ function buildFilters() {
 // ---- Violations ----
 
 function link(text, index, className = "") {
-  const made = html("a", { href: "#", class: `link ${className}`.trim(), "data-to": index }, text);
-  made.addEventListener("click", (click) => {
+  const anchor = html("a", { href: "#", class: `link ${className}`.trim(), "data-to": index }, text);
+  anchor.addEventListener("click", (click) => {
     click.preventDefault();
     goTo(index);
   });
-  return made;
+  return anchor;
 }
 
 const eventLink = (index) => link(`#${events[index].fields.i}`, index);
@@ -256,30 +256,30 @@ function answersOf(operation) {
     i % 2 === 1 && isTooFew(operation, part) ? html("b", { class: "few" }, part) : part);
 }
 
-function evidence(operation, wrong) {
+function evidence(operation, suspect) {
   const line = html("li", { "data-evidence": operation.number },
-    html("span", { class: "sign" }, operation === wrong ? "✖" : ""),
+    html("span", { class: "sign" }, operation === suspect ? "✖" : ""),
     link(`op ${operation.number}`, operation.invoke, "op"),
     ` ${operation.words} → ${operation.outcome}, ${operation.client}, `, eventLink(operation.invoke), " to ",
     operation.end === none ? "the end" : eventLink(operation.end));
   if (missing.has(operation.number)) line.append(" ", html("b", { class: "few" }, "missing"));
   if (operation.answers)
-    line.append(`: when n${operation.node} answered (`, eventLink(operation.reply), ") it had ",
+    line.append(`: when n${operation.node} replied (`, eventLink(operation.reply), "), it had received ",
       ...answersOf(operation));
   return line;
 }
 
 function brokenBox(event) {
   const ops = operationsOf(event);
-  const wrong = wrongOf(event);
+  const suspect = suspectOf(event);
   const show = html("button", { type: "button", class: "show" }, "Show it ", html("kbd", {}, "f"));
   show.addEventListener("click", () => showBroken(event));
   return html("div", { class: "broken" },
-    html("div", { class: "top" }, html("b", {}, "✖ Broken"), html("span", {}, "seen at ", eventLink(event.index),
+    html("div", { class: "top" }, html("b", {}, "✖ Broken rule"), html("span", {}, "detected at ", eventLink(event.index),
       `, ${timeText(event.fields.t)}`), show),
-    html("ul", { class: "evidence" }, ...ops.map((operation) => evidence(operation, wrong))),
+    html("ul", { class: "evidence" }, ...ops.map((operation) => evidence(operation, suspect))),
     html("div", { class: "text" }, ...linked(event.fields.text)),
-    html("div", { class: "rule" }, "The rule: ", event.fields.rule));
+    html("div", { class: "rule" }, "Rule: ", event.fields.rule));
 }
 
 // ---- Header, saving, printing ----
@@ -308,7 +308,7 @@ function setTheme(dark) {
 }
 
 // To limit the number of printed pages, a long trace is printed only around the selected event.
-const printedMost = 3000 * rowHeight;
+const maxPrintHeight = 3000 * rowHeight;
 const paperWidth = 1430; // A4 landscape at the print zoom set in page.css
 
 function beforePrint() {
@@ -316,8 +316,8 @@ function beforePrint() {
   setTheme(false);
   arrange(false, paperWidth);
   const middle = isVisible(chosen.index) ? yOf(chosen.index) : 0;
-  const top = layout.height <= printedMost ? 0 : Math.max(0, middle - printedMost / 2);
-  drawWindow(top, top + printedMost);
+  const top = layout.height <= maxPrintHeight ? 0 : Math.max(0, middle - maxPrintHeight / 2);
+  drawWindow(top, top + maxPrintHeight);
 }
 
 function afterPrint() {
@@ -327,9 +327,9 @@ function afterPrint() {
 
 function begin() {
   const name = (run.test ?? "trace").replace(/[^\w.-]+/g, "-");
-  const night = matchMedia("(prefers-color-scheme: dark)");
-  setTheme(night.matches);
-  night.addEventListener("change", () => setTheme(night.matches));
+  const prefersDark = matchMedia("(prefers-color-scheme: dark)");
+  setTheme(prefersDark.matches);
+  prefersDark.addEventListener("change", () => setTheme(prefersDark.matches));
   filter.only = involved.size > 0;
   buildHeader();
   buildFilters();

@@ -5,34 +5,34 @@ const element = (id) => document.getElementById(id);
 const picture = element("picture");
 
 function html(tag, attributes = {}, ...children) {
-  const made = document.createElement(tag);
+  const created = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes))
-    if (value !== null && value !== false) made.setAttribute(name, value);
-  made.append(...children);
-  return made;
+    if (value !== null && value !== false) created.setAttribute(name, value);
+  created.append(...children);
+  return created;
 }
 
 function svg(tag, attributes = {}, text = null) {
-  const made = document.createElementNS(svgNamespace, tag);
+  const created = document.createElementNS(svgNamespace, tag);
   for (const [name, value] of Object.entries(attributes))
-    if (value !== null) made.setAttribute(name, value);
-  if (text !== null) made.textContent = text;
-  return made;
+    if (value !== null) created.setAttribute(name, value);
+  if (text !== null) created.textContent = text;
+  return created;
 }
 
-const short = (text, most) => (text.length > most ? text.slice(0, most - 1) + "…" : text);
+const short = (text, maxLength) => (text.length > maxLength ? text.slice(0, maxLength - 1) + "…" : text);
 const hue = (label) => kindsInOrder.indexOf(label) % 8;
 
 // The highlighted events (null means all) and the selected operation.
-const light = { events: null, operation: null };
-const dim = (index) => (light.events && !light.events.has(index) ? " dim" : "");
+const highlight = { events: null, operation: null };
+const dim = (index) => (highlight.events && !highlight.events.has(index) ? " dim" : "");
 
 // ---- Messages ----
 
 function labelOf(message) {
   const value = message.value === undefined ? "" : ` "${message.value}"`;
-  const version = message.version ?? (toldLabels.includes(message.label) ? "0.0" : "");
-  return short(`${message.label} ${version}${value}`.trimEnd(), layout.textMost);
+  const version = message.version ?? (versionLabels.includes(message.label) ? "0.0" : "");
+  return short(`${message.label} ${version}${value}`.trimEnd(), layout.maxLabelLength);
 }
 
 function head(x, y, angle, className) {
@@ -67,8 +67,8 @@ function drawMessage(message) {
   const seesBegin = isVisible(message.begin) && x1 !== undefined;
   const seesEnd = isVisible(message.end) && (message.lost !== null || x2 !== undefined);
   if (!seesBegin && !seesEnd) return null;
-  const dimmed = light.events && !(light.events.has(message.begin) &&
-    (message.end === none || message.lost !== null || light.events.has(message.end)));
+  const dimmed = highlight.events && !(highlight.events.has(message.begin) &&
+    (message.end === none || message.lost !== null || highlight.events.has(message.end)));
   const group = svg("g", {
     "data-message": message.number, class: dimmed ? "dim" : "",
     "data-end": message.end === none ? "open" : message.lost !== null ? "lost" : "received",
@@ -153,20 +153,20 @@ const shapes = {
   wipe: ["M-6,-5 c0,-3 12,-3 12,0 v10 c0,3 -12,3 -12,0 Z M-7,7 L7,-7 M-7,-7 L7,7", "mark bad"],
 };
 
-function besides(event) {
+function markLabel(event) {
   const { kind, fields } = event;
   if (kind === "put") return `${fields.key} = ${storedText(fields)}`;
   if (kind === "delete") return `${fields.key} deleted`;
   if (kind === "note") return fields.text;
-  if (kind === "fire") return "timer rings";
+  if (kind === "fire") return "timer fires";
   if (kind === "slow") return `× ${fields.factor}`;
   if (kind === "skew") return `clock ${fields.ms > 0 ? "+" : ""}${fields.ms} ms`;
   if (kind === "crash") return "crash";
-  if (kind === "wipe") return "loses its disk";
+  if (kind === "wipe") return "disk lost";
   if (kind === "full") return "disk full";
-  if (kind === "room") return "disk has room";
-  if (kind === "fail") return fields.what === "full" ? "cannot put" : "cannot sync";
-  if (kind === "open") return "begins";
+  if (kind === "room") return "disk space freed";
+  if (kind === "fail") return fields.what === "full" ? "put failed" : "sync failed";
+  if (kind === "open") return "starts";
   return null;
 }
 
@@ -178,12 +178,12 @@ function drawMark(event) {
   if (!shape || x === undefined || kind === "invoke") return null;
   const y = yOf(index);
   const group = svg("g", { "data-event": index, class: dim(index).trim() });
-  const text = besides(event);
+  const text = markLabel(event);
   group.append(svg("path", { d: shape[0], class: shape[1], transform: `translate(${x},${y})` }));
   if (message && (kind === "send" || kind === "recv")) drawLabels(group, event);
   if (text)
     group.append(svg("text", { x: x + 12, y: y + 4, class: kind === "note" ? "note" : "" },
-      short(text, layout.textMost)));
+      short(text, layout.maxLabelLength)));
   return group;
 }
 
@@ -200,7 +200,7 @@ function drawCut(event) {
   if (event.kind === "cut")
     group.append(svg("path", { class: "cross", d: `M${middle - 3},${y - 7} v14 m6,-14 v14` }));
   else
-    group.append(svg("text", { x: middle, y: y - 2, "text-anchor": "middle" }, "joined"));
+    group.append(svg("text", { x: middle, y: y - 2, "text-anchor": "middle" }, "healed"));
   return group;
 }
 

@@ -3,12 +3,12 @@
 // Returns the store of `node` after event `index`, as a Map from each key to the fields of its put
 // event. A crash rolls back the number of unsynced writes recorded in the trace.
 function storeAt(node, index) {
-  const held = new Map();
+  const store = new Map();
   let unsynced = [];
   const change = (key, value) => {
-    unsynced.push([key, held.get(key)]);
-    if (value === undefined) held.delete(key);
-    else held.set(key, value);
+    unsynced.push([key, store.get(key)]);
+    if (value === undefined) store.delete(key);
+    else store.set(key, value);
   };
   for (const event of eventsOfNode.get(node) ?? []) {
     if (event.index > index) break;
@@ -16,17 +16,17 @@ function storeAt(node, index) {
     if (event.kind === "put") change(key, event.fields);
     else if (event.kind === "delete") change(key, undefined);
     else if (event.kind === "sync") unsynced = [];
-    else if (event.kind === "wipe") held.clear();
+    else if (event.kind === "wipe") store.clear();
     else if (event.kind === "crash") {
       for (let i = 0; i < lost && unsynced.length > 0; i++) {
         const [old, before] = unsynced.pop();
-        if (before === undefined) held.delete(old);
-        else held.set(old, before);
+        if (before === undefined) store.delete(old);
+        else store.set(old, before);
       }
       unsynced = [];
     }
   }
-  return held;
+  return store;
 }
 
 const eventsOfNode = new Map();
@@ -52,7 +52,7 @@ function unpack(bytes, at) {
     return value;
   };
   const take = () => {
-    if (at.next >= bytes.length) throw new RangeError("it ends too early");
+    if (at.next >= bytes.length) throw new RangeError("unexpected end of input");
     return bytes[at.next++];
   };
   const text = (size) => textOf(Array.from({ length: size }, take));
@@ -72,7 +72,7 @@ function unpack(bytes, at) {
   if (type >= 0xd9 && type <= 0xdb) return text(Number(number(1 << (type - 0xd9))));
   if (type === 0xdc) return `[${many(Number(number(2)), item)}]`;
   if (type >= 0xe0) return String(type - 256);
-  throw new RangeError("a type that is not read here");
+  throw new RangeError("unsupported MessagePack type");
 }
 
 // Returns a reader for big-endian integers and length-prefixed byte strings. Its functions throw if
@@ -80,7 +80,7 @@ function unpack(bytes, at) {
 function reader(bytes) {
   let next = 0;
   const take = (size) => {
-    if (next + size > bytes.length) throw new RangeError("it ends too early");
+    if (next + size > bytes.length) throw new RangeError("unexpected end of input");
     next += size;
     return bytes.slice(next - size, next);
   };
@@ -89,7 +89,7 @@ function reader(bytes) {
   return {
     number, list, part: () => take(Number(number(4))),
     end: () => {
-      if (next < bytes.length) throw new RangeError("there is more");
+      if (next < bytes.length) throw new RangeError("trailing bytes");
     },
   };
 }
@@ -100,13 +100,13 @@ const textOf = (bytes) => `"${bytes.map((byte) => byte >= 0x20 && byte < 0x7f ? 
 // Formats a clock encoded by vclock_encode. Each entry has an actor ID, a counter and a timestamp.
 function clockText(bytes) {
   const from = reader(bytes);
-  const pairs = from.list(() => {
+  const entries = from.list(() => {
     const pair = `${from.number(4)}:${from.number(8)}`;
     from.number(8);
     return pair;
   });
   from.end();
-  return `<${pairs.join(" ")}>`;
+  return `<${entries.join(" ")}>`;
 }
 
 // Formats an encoded sibling set (siblings.h) or dotted version set (dvv.h). Returns null if the
@@ -155,19 +155,19 @@ const storedText = ({ value, holds }) => holds ?? valueText(value);
 
 // Returns a Map from each key to the node's most recent send event that reported the key's version.
 // This reveals the version even when the program uses its own storage format.
-function toldAt(node, index) {
-  const told = new Map();
-  for (const event of toldByNode.get(node) ?? []) {
+function lastSentAt(node, index) {
+  const lastSent = new Map();
+  for (const event of versionSendsByNode.get(node) ?? []) {
     if (event.index > index) break;
-    told.set(event.fields.key, event);
+    lastSent.set(event.fields.key, event);
   }
-  return told;
+  return lastSent;
 }
 
-const toldLabels = ["version", "value", "stored"];
-const toldByNode = new Map();
+const versionLabels = ["version", "value", "stored"];
+const versionSendsByNode = new Map();
 for (const event of events)
-  if (event.kind === "send" && toldLabels.includes(event.fields.kind)) {
-    if (!toldByNode.has(event.fields.n)) toldByNode.set(event.fields.n, []);
-    toldByNode.get(event.fields.n).push(event);
+  if (event.kind === "send" && versionLabels.includes(event.fields.kind)) {
+    if (!versionSendsByNode.has(event.fields.n)) versionSendsByNode.set(event.fields.n, []);
+    versionSendsByNode.get(event.fields.n).push(event);
   }

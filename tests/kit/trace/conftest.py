@@ -22,7 +22,7 @@ TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 def run_tool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
     """Runs trace-tool. The caller must check the exit status."""
     if not TOOL.exists():
-        pytest.fail(f"{TOOL} is missing: build it, or name it in TRACE_TOOL")
+        pytest.fail(f"{TOOL} is missing: build it, or set TRACE_TOOL to its path")
     return subprocess.run(
         [TOOL, *map(str, arguments)],
         cwd=ROOT,
@@ -59,8 +59,8 @@ def make_page(tmp_path: Path) -> MakePage:
         source = tmp_path / "trace.jsonl"
         source.write_text(trace, encoding="utf-8")
         page = tmp_path / "trace.html"
-        done = run_tool("page", "--root=../", source, page)
-        assert done.returncode == 0, done.stderr
+        result = run_tool("page", "--root=../", source, page)
+        assert result.returncode == 0, result.stderr
         return page
 
     return make

@@ -36,7 +36,7 @@ class Operation:
     done: bool = False
     storing: bool = False
     best: tuple[Version, str] = ((0, 0), "")
-    heard: dict[str, set[int]] = field(default_factory=dict)
+    replied: dict[str, set[int]] = field(default_factory=dict)
     newest_before: Version = (0, 0)
 
 
@@ -80,7 +80,7 @@ class Sample:
         self.broken = False
         self.values = 0
         # Messages that the scripted scenario drops, as (label, receiver).
-        self.lost_by_story: list[tuple[str, int]] = []
+        self.scripted_losses: list[tuple[str, int]] = []
 
     # ---- The trace ----
 
@@ -112,14 +112,14 @@ class Sample:
 
     # ---- Time ----
 
-    def at(self, time: int, what: str, *about: object) -> None:
+    def at(self, time: int, step: str, *arguments: object) -> None:
         """Schedules the step named `step` to run at `time`."""
         self.order += 1
-        heapq.heappush(self.queue, (time, self.order, what, about))
+        heapq.heappush(self.queue, (time, self.order, step, arguments))
 
-    def chance(self, of_1000: int) -> bool:
+    def chance(self, per_mille: int) -> bool:
         """Randomly decides whether to inject a fault. Scripted runs never do."""
-        return self.options.story is None and self.random.randrange(1000) < of_1000
+        return self.options.story is None and self.random.randrange(1000) < per_mille
 
     # ---- The network ----
 
@@ -138,7 +138,7 @@ class Sample:
         if (node.number, to) in self.cuts:
             self.log("lose", m=number, why="cut")
             return
-        if (label, to) in self.lost_by_story or self.chance(30):
+        if (label, to) in self.scripted_losses or self.chance(30):
             self.log("lose", m=number, why="loss")
             return
         latency = 1000 + 100 * self.random.randrange(40)
@@ -180,7 +180,7 @@ class Sample:
             fields["value"] = value
         answer = {"version?": "version", "read?": "value", "store": "stored"}[label]
         for to in list(self.nodes)[: self.options.n]:
-            if to not in operation.heard.get(answer, set()):
+            if to not in operation.replied.get(answer, set()):
                 self.send(node, to, label, fields)
 
     def timer(self, node: Node, operation: Operation) -> None:
@@ -233,23 +233,23 @@ class Sample:
             answer["version"] = f"{held[0][0]}.{held[0][1]}"
             self.send(node, sender, "stored", answer)
         else:
-            self.on_answer(node, sender, label, content)
+            self.on_reply(node, sender, label, content)
 
-    def on_answer(self, node: Node, sender: int, label: str, content: Fields) -> None:
+    def on_reply(self, node: Node, sender: int, label: str, content: Fields) -> None:
         """Counts a replica's reply toward the read or write quorum."""
         number = content["operation"]
         assert isinstance(number, int)
         operation = self.operations[number - 1]
         if operation.done or operation.node != node.number:
             return
-        heard = operation.heard.setdefault(label, set())
-        heard.add(sender)
+        replied = operation.replied.setdefault(label, set())
+        replied.add(sender)
         wanted_w = self.options.w - (1 if self.options.mistake else 0)
         if label in ("version", "value") and not operation.storing:
             counter, writer = str(content.get("version", "0.0")).split(".")
             seen = ((int(counter), int(writer)), str(content.get("value", "")))
             operation.best = max(operation.best, seen)
-            if len(heard) < self.options.r:
+            if len(replied) < self.options.r:
                 return
             operation.storing = True
             if operation.value is not None:
@@ -258,9 +258,9 @@ class Sample:
             elif operation.best[0] == (0, 0) or self.options.no_write_back:
                 self.reply(node, operation)
                 return
-            self.log("note", n=node.number, text=f"{len(heard)} answers are enough")
+            self.log("note", n=node.number, text=f"{len(replied)} answers are enough")
             self.to_replicas(node, operation, "store")
-        elif label == "stored" and len(heard) >= wanted_w:
+        elif label == "stored" and len(replied) >= wanted_w:
             self.reply(node, operation)
 
     def reply(self, node: Node, operation: Operation) -> None:
@@ -414,27 +414,27 @@ class Sample:
         if factor > 1:
             self.at(self.now + 50_000, "slow", number, 1)
 
-    def fate(self) -> None:
+    def inject_fault(self) -> None:
         """Injects a random fault and schedules the next one."""
         number = self.random.choice(list(self.nodes))
-        blow = self.random.randrange(6)
-        if blow == 0:
+        kind = self.random.randrange(6)
+        if kind == 0:
             self.crash(number)
-        elif blow == 1:
+        elif kind == 1:
             self.cut(number, True)
-        elif blow == 2:
+        elif kind == 2:
             self.cut(number, False)
-        elif blow == 3:
+        elif kind == 3:
             self.pause(number)
-        elif blow == 4:
+        elif kind == 4:
             self.slow(number, 5)
         else:
             self.log("skew", n=number, ms=self.random.randrange(-200, 200))
-        self.at(self.now + 40_000, "fate")
+        self.at(self.now + 40_000, "fault")
 
     # ---- Complete runs ----
 
-    def run_queue(self, most: int) -> None:
+    def run_queue(self, max_events: int) -> None:
         """Runs scheduled steps until the trace has `max_events` events."""
         steps = {
             "arrive": self.arrive,
@@ -447,13 +447,13 @@ class Sample:
             "pause": self.pause,
             "resume": self.resume,
             "slow": self.slow,
-            "fate": self.fate,
+            "fault": self.inject_fault,
             "invoke": self.invoke,
         }
-        while self.queue and len(self.lines) < most:
-            time, _, what, about = heapq.heappop(self.queue)
+        while self.queue and len(self.lines) < max_events:
+            time, _, step, arguments = heapq.heappop(self.queue)
             self.now = max(self.now, time)
-            steps[what](*about)  # type: ignore[operator]
+            steps[step](*arguments)  # type: ignore[operator]
 
     def start(self) -> None:
         """Starts all nodes."""
@@ -466,13 +466,13 @@ class Sample:
         self.log("phase", name="faults")
         for client in range(self.options.clients):
             self.at(1000 * client, "next", client)
-        self.at(20_000, "fate")
+        self.at(20_000, "fault")
         self.run_queue(self.options.events)
 
     def stale_get(self) -> None:
         """Runs a put that is acknowledged after W-1 votes and a get that misses it."""
         self.start()
-        self.lost_by_story = [("store", 2), ("store", 3)]
+        self.scripted_losses = [("store", 2), ("store", 3)]
         self.at(1000, "invoke", 0, 1, "x", "b")
         self.run_until_idle()
         self.cut(1, True)
@@ -501,16 +501,18 @@ def main() -> int:
     parser.add_argument("-r", type=int, default=2)
     parser.add_argument("-w", type=int, default=2)
     parser.add_argument("--test", default="Register.ReadsSeeTheLastAcknowledgedWrite")
-    parser.add_argument("--story", choices=["stale-get"], help="instead of chance")
     parser.add_argument(
-        "--mistake", action="store_true", help="puts are acknowledged at W-1"
+        "--story", choices=["stale-get"], help="run a scripted scenario"
     )
     parser.add_argument(
-        "--no-write-back", action="store_true", help="gets do not store what they find"
+        "--mistake", action="store_true", help="acknowledge puts after W-1 votes"
+    )
+    parser.add_argument(
+        "--no-write-back", action="store_true", help="skip the write-back in gets"
     )
     options = parser.parse_args()
     if options.nodes < options.n or min(options.n, options.r, options.w) < 1:
-        parser.error("there must be at least N nodes, and N, R and W of at least 1")
+        parser.error("--nodes must be at least N, and N, R and W must be at least 1")
     if options.story:
         options.mistake = True
     sample = Sample(options)

@@ -69,7 +69,7 @@ class Page:
         """Shows either the failing operations ("only") or all events ("all")."""
         self.browser.find_element(By.CSS_SELECTOR, f"label:has(#{which})").click()
 
-    def in_sight(self, selector: str) -> bool:
+    def is_in_view(self, selector: str) -> bool:
         """Returns whether an element is fully visible below the column headers."""
         return bool(
             self.run(
@@ -97,12 +97,12 @@ class Page:
         """Returns the event indexes of the rendered rows."""
         return [int(value) for value in self.values("[data-row]", "data-row")]
 
-    def bright(self) -> set[int]:
+    def undimmed_rows(self) -> set[int]:
         """Returns the event indexes of the rows that are not dimmed."""
         found = self.values("[data-row]:not(.dim)", "data-row")
         return {int(value) for value in found}
 
-    def silent(self) -> bool:
+    def console_is_clean(self) -> bool:
         """Asserts that the browser console is empty."""
         log = self.browser.get_log("browser")
         assert log == [], log
@@ -127,15 +127,15 @@ def past_of(events: list[dict[str, object]], last: int) -> set[int]:
     for i, event in enumerate(events):
         kind, causes[i] = event["e"], set()
         if kind in ("invoke", "return", "abandon"):
-            place: str | None = f"client {event['client']}"
+            process: str | None = f"client {event['client']}"
         elif kind == "violation":
-            place = None
+            process = None
         else:
-            place = f"n{event['n']}" if "n" in event else None
-        if place:
-            if place in latest:
-                causes[i].add(latest[place])
-            latest[place] = i
+            process = f"n{event['n']}" if "n" in event else None
+        if process:
+            if process in latest:
+                causes[i].add(latest[process])
+            latest[process] = i
         if kind == "send":
             sends[event["m"]] = i
         elif kind == "copy":
@@ -155,7 +155,7 @@ def past_of(events: list[dict[str, object]], last: int) -> set[int]:
     return past
 
 
-def test_draws_all_that_happened(small: Page) -> None:
+def test_draws_every_event(small: Page) -> None:
     kinds = Counter(str(event["e"]) for event in events_of(STALE_GET))
     messages = kinds["send"] + kinds["copy"]
     assert small.count("[data-message]") == messages
@@ -167,7 +167,7 @@ def test_draws_all_that_happened(small: Page) -> None:
     assert small.count("#bars .bar") == kinds["invoke"]
     assert small.count("[data-violation]") == kinds["violation"] == 1
     assert small.rows() == list(range(len(events_of(STALE_GET))))
-    assert small.silent()
+    assert small.console_is_clean()
 
 
 def test_marks_the_violation_and_its_operations(small: Page) -> None:
@@ -176,10 +176,10 @@ def test_marks_the_violation_and_its_operations(small: Page) -> None:
     assert '"stored" from 1 node (W=2): n1 (1.1)' in small.text(".broken")
     assert "ended before" in small.text("svg .breach-text")
     assert "BROKEN: Register.Reads" in small.text(".row.violation")
-    assert small.silent()
+    assert small.console_is_clean()
 
 
-def test_says_what_was_run(small: Page) -> None:
+def test_shows_the_test_and_its_configuration(small: Page) -> None:
     assert "ReadsSeeTheLastAcknowledgedWrite, seed 0x2a" in small.browser.title
     assert small.text("#setup") == "register on 3 nodes, N=3, R=2, W=2 (isolated world)"
     assert small.values("#handout", "href") == ["../handouts/lab2.html#part-b"]
@@ -196,32 +196,32 @@ def test_a_click_shows_what_led_to_an_event(small: Page) -> None:
     small.browser.find_element(By.CSS_SELECTOR, f"[data-row='{reply}']").click()
     past = past_of(events, reply)
     assert 10 < len(past) < len(events) - 10
-    assert small.bright() == past
+    assert small.undimmed_rows() == past
     assert small.values("[aria-current]", "data-row") == [str(reply)]
     assert small.text("#details h2").startswith(f"#{reply} at 12.8 ms, n3: answers")
     small.press(Keys.ESCAPE)
-    assert len(small.bright()) == len(events)
+    assert len(small.undimmed_rows()) == len(events)
 
 
 def test_a_click_on_a_bar_shows_its_operation(small: Page) -> None:
     events = events_of(STALE_GET)
     small.browser.find_element(By.CSS_SELECTOR, ".bar[data-op='1']").click()
     first = next(i for i, e in enumerate(events) if e["e"] == "invoke" and e["op"] == 1)
-    assert small.bright() == set(range(first, len(events) - 1))
+    assert small.undimmed_rows() == set(range(first, len(events) - 1))
     assert small.count("#bars .bar.chosen") == 1
 
 
 def test_keys_step_and_find_the_violation(small: Page) -> None:
     events = events_of(STALE_GET)
     small.press("f")
-    answer = answer_of_wrong(small, events)
+    answer = premature_reply(small, events)
     assert small.values("[aria-current]", "data-row") == [str(answer)]
-    assert len(small.bright()) == len(events)  # no event is dimmed
+    assert len(small.undimmed_rows()) == len(events)  # no event is dimmed
     small.press(Keys.ESCAPE + "jjj")
     assert small.values("[aria-current]", "data-row") == ["2"]
     small.press("k")
     assert small.values("[aria-current]", "data-row") == ["1"]
-    assert small.silent()
+    assert small.console_is_clean()
 
 
 def test_shows_what_a_store_holds(small: Page) -> None:
@@ -233,9 +233,7 @@ def test_shows_what_a_store_holds(small: Page) -> None:
     assert 'x = [1, 1, "b"]' in small.text("#details")
 
 
-def test_stored_sets_of_versions_are_told_in_words(
-    chromium: Chrome, make_page: MakePage
-) -> None:
+def test_stored_version_sets_are_decoded(chromium: Chrome, make_page: MakePage) -> None:
     number = struct.Struct(">I").pack
 
     def part(data: bytes) -> bytes:
@@ -254,7 +252,7 @@ def test_stored_sets_of_versions_are_told_in_words(
     assert 'b = (3, 7) "milk" of <3:7>' in page.text("[data-row='1']")
 
 
-def test_a_crash_takes_unsynced_writes_from_the_store(
+def test_a_crash_discards_unsynced_writes(
     chromium: Chrome, make_page: MakePage
 ) -> None:
     trace = '{"trace":1,"nodes":[1]}\n' + "\n".join(
@@ -317,7 +315,7 @@ def test_filters(chromium: Chrome, make_page: MakePage) -> None:
     assert sum(e["e"] == "send" for e in about_x) == sum(
         e["e"] == "send" and e["key"] == "x" for e in events
     )
-    assert page.silent()
+    assert page.console_is_clean()
 
 
 def test_shows_only_the_broken_operations(
@@ -337,7 +335,7 @@ def test_shows_only_the_broken_operations(
     assert page.count(".row.gap") > 0
 
 
-def answer_of_wrong(page: Page, events: list[dict[str, object]]) -> int:
+def premature_reply(page: Page, events: list[dict[str, object]]) -> int:
     """Returns the index of the first reply that was sent without a quorum."""
     wrong = page.values("[data-evidence]:has(.few)", "data-evidence")[0]
     return next(
@@ -352,8 +350,8 @@ def test_opens_at_the_operation_that_broke_the_rule(
         trace = file.read_text(encoding="utf-8")
         events = events_of(trace)
         page = Page(chromium, make_page(trace), height=800)
-        answer = answer_of_wrong(page, events)
-        assert page.in_sight(f"[data-row='{answer}']"), file
+        answer = premature_reply(page, events)
+        assert page.is_in_view(f"[data-row='{answer}']"), file
         assert page.run("return document.getElementById('only').checked")
         assert page.count(".dim") == 0
         broken = next(e["ops"] for e in events if e["e"] == "violation")
@@ -367,15 +365,15 @@ def test_opens_at_the_operation_that_broke_the_rule(
         assert len(events) == int(page.text("#shown").split()[0])
         page.run("document.getElementById('scroller').scrollTop = 1e6")
         page.browser.find_element(By.CSS_SELECTOR, ".broken .show").click()
-        assert page.in_sight(f"[data-row='{answer}']"), file
+        assert page.is_in_view(f"[data-row='{answer}']"), file
         assert page.count(".dim") == 0
         page.press("a")
         assert set(page.rows()) & set(some)
         assert page.run("return document.getElementById('only').checked")
-        assert page.silent()
+        assert page.console_is_clean()
 
 
-def test_a_click_on_what_is_hidden_shows_all(
+def test_a_click_on_a_gap_shows_all_events(
     chromium: Chrome, make_page: MakePage
 ) -> None:
     page = Page(chromium, make_page(NO_WRITE_BACK), height=2600)
@@ -386,7 +384,7 @@ def test_a_click_on_what_is_hidden_shows_all(
     assert page.run("return document.getElementById('all').checked")
 
 
-def test_the_evidence_comes_first_and_is_never_cut(
+def test_the_evidence_comes_first_and_is_never_truncated(
     chromium: Chrome, make_page: MakePage
 ) -> None:
     page = Page(chromium, make_page(NO_WRITE_BACK), height=800)
@@ -408,10 +406,10 @@ def test_the_evidence_comes_first_and_is_never_cut(
     page.run("document.querySelector('.broken .top [data-to]').click()")
     assert page.values("[aria-current]", "class") == ["row violation"]
     assert "returned the older" not in page.text("#details") + page.text("#list")
-    assert page.silent()
+    assert page.console_is_clean()
 
 
-def test_names_in_the_evidence_lead_there(
+def test_links_in_the_evidence_jump_to_their_events(
     chromium: Chrome, make_page: MakePage
 ) -> None:
     page = Page(chromium, make_page(NO_WRITE_BACK), height=800)
@@ -419,12 +417,14 @@ def test_names_in_the_evidence_lead_there(
         page.run(f"document.querySelectorAll('.broken .link')[{link}].click()")
         to = page.values(".broken .link", "data-to")[link]
         assert page.values("[aria-current]", "data-row") == [to]
-        assert page.in_sight("[aria-current]")
+        assert page.is_in_view("[aria-current]")
         assert page.count(".dim") == 0
     assert page.count(".broken .text .link") > 6
 
 
-def test_too_few_answers_stand_out(chromium: Chrome, make_page: MakePage) -> None:
+def test_reply_counts_below_the_quorum_are_highlighted(
+    chromium: Chrome, make_page: MakePage
+) -> None:
     page = Page(chromium, make_page(STALE_GET))
     assert page.run(
         "return [...document.querySelectorAll('.few')].map(e => e.textContent)"
@@ -440,7 +440,9 @@ def test_the_raw_event_only_on_demand(small: Page) -> None:
     assert '"e":"' in small.text("#details")
 
 
-def test_answers_in_words_are_not_cut(chromium: Chrome, make_page: MakePage) -> None:
+def test_reply_descriptions_are_not_truncated(
+    chromium: Chrome, make_page: MakePage
+) -> None:
     for file in SAMPLES:
         page = Page(chromium, make_page(file.read_text(encoding="utf-8")), height=2600)
         page.view("all")
@@ -477,14 +479,14 @@ def test_a_lost_message_ends_on_no_other_nodes_line(
         assert abs(float(end) - columns[int(str(send["n"])) - 1]) == nearest
 
 
-def test_bars_tell_the_values(chromium: Chrome, make_page: MakePage) -> None:
+def test_bars_show_the_values(chromium: Chrome, make_page: MakePage) -> None:
     page = Page(chromium, make_page(NO_WRITE_BACK), height=2600)
     page.view("all")
     page.run("document.getElementById('scroller').scrollTop = 0")
-    asks = page.run(
+    titles = page.run(
         "return [...document.querySelectorAll('.bar .ask')].map(e => e.textContent)"
     )
-    assert asks == ['put "a"', 'put "b"', 'get → "b"', 'get → "a"']
+    assert titles == ['put "a"', 'put "b"', 'get → "b"', 'get → "a"']
     one = (
         '{"e":"invoke","i":%d,"t":0,"op":%d,"client":1,"n":1,"do":"put",'
         '"key":"%s","value":"v"}'
@@ -517,7 +519,7 @@ def test_opens_at_a_put_that_is_missing(chromium: Chrome, make_page: MakePage) -
     )
     # Stored values are shown as given in the trace's `holds` field.
     assert "kx = <1:12> v12" in page.text("[data-row='50']")
-    assert page.silent()
+    assert page.console_is_clean()
 
 
 def test_suspects_a_get_rather_than_a_put_that_ended_later(
@@ -605,7 +607,7 @@ def test_saves_the_trace_and_the_log_for_shiviz(small: Page, tmp_path: Path) -> 
     assert saved(small, "save-shiviz") == log.read_text(encoding="utf-8")
 
 
-def test_texts_of_nodes_stay_texts(chromium: Chrome, make_page: MakePage) -> None:
+def test_text_from_nodes_is_escaped(chromium: Chrome, make_page: MakePage) -> None:
     lines = [
         {"trace": 1, "test": HOSTILE, "nodes": [1], "page": "javascript:hacked=1"},
         {"i": 0, "t": 0, "e": "note", "n": 1, "text": HOSTILE},
@@ -621,7 +623,7 @@ def test_texts_of_nodes_stay_texts(chromium: Chrome, make_page: MakePage) -> Non
     assert HOSTILE[:-1] in page.text(".broken")
     assert page.count("#handout:not([hidden])") == 0
     assert saved(page, "save-trace") == trace
-    assert page.silent()
+    assert page.console_is_clean()
 
 
 def test_needs_no_network(small: Page) -> None:
@@ -644,17 +646,17 @@ def test_turns_dark_and_prints_light(small: Page) -> None:
     assert small.run(color) != light
 
 
-def test_explains_its_shapes(small: Page) -> None:
+def test_has_a_legend(small: Page) -> None:
     small.press("?")
     assert small.count("#legend dd") > 20
     assert "a rule is broken" in small.text("#legend")
 
 
-def test_bears_a_trace_of_nothing(chromium: Chrome, make_page: MakePage) -> None:
+def test_handles_an_empty_trace(chromium: Chrome, make_page: MakePage) -> None:
     page = Page(chromium, make_page('{"trace":1}\n'))
     page.press("jkf?")
     assert page.rows() == []
-    assert page.silent()
+    assert page.console_is_clean()
 
 
 # The script dispatches the scroll events itself, because a headless browser may delay
@@ -683,7 +685,7 @@ for (box.scrollTop = 0; ; box.scrollTop += 900) {
 """
 
 
-def test_bears_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> None:
+def test_handles_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> None:
     trace = sample("--seed", "7", "--events", "10000", "--mistake")
     events = events_of(trace)
     kinds = Counter(str(event["e"]) for event in events)
@@ -692,26 +694,26 @@ def test_bears_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> Non
 
     # The page opens at the reply that violated the rule.
     violation = next(e for e in events if e["e"] == "violation")
-    answer = answer_of_wrong(page, events)
-    assert page.in_sight(f"[data-row='{answer}']")
+    answer = premature_reply(page, events)
+    assert page.is_in_view(f"[data-row='{answer}']")
     page.view("all")
-    assert page.in_sight(f"[data-row='{answer}']")
+    assert page.is_in_view(f"[data-row='{answer}']")
     walked = page.run(WALK)
     assert isinstance(walked, list)
-    messages, rows, bars, most, blank = walked
+    messages, rows, bars, max_elements, blank = walked
     assert messages == kinds["send"] + kinds["copy"]
     assert rows == len(events)
     assert bars == kinds["invoke"]
     assert blank == 0  # no blank area at any scroll position
-    assert most < 4000  # only the area near the viewport is drawn
+    assert max_elements < 4000  # only the area near the viewport is drawn
     page.run(
         f"document.querySelector('.broken [data-to=\"{violation['i']}\"]').click()"
     )
-    assert page.in_sight(".row.violation")
+    assert page.is_in_view(".row.violation")
     page.press("f")
     assert page.values("[aria-current]", "data-row") == [str(answer)]
-    assert page.in_sight("[aria-current]")
+    assert page.is_in_view("[aria-current]")
     page.view("only")
     assert page.text("#shown").endswith(f" of {len(events)} events")
     assert int(page.text("#shown").split()[0]) < 500
-    assert page.silent()
+    assert page.console_is_clean()

@@ -13,15 +13,15 @@ STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
 KINDS = ["page", "narrative", "shiviz"]
 
 
-def test_the_sample_is_what_the_script_makes() -> None:
+def test_the_checked_in_sample_is_current() -> None:
     assert sample("--story", "stale-get") == STALE_GET
 
 
 @pytest.mark.parametrize("what", KINDS)
 def test_writes_to_standard_output(what: str) -> None:
-    done = run_tool(what, HERE / "stale-get.jsonl", "-")
-    assert done.returncode == 0, done.stderr
-    assert "ReadsSeeTheLastAcknowledgedWrite" in done.stdout
+    result = run_tool(what, HERE / "stale-get.jsonl", "-")
+    assert result.returncode == 0, result.stderr
+    assert "ReadsSeeTheLastAcknowledgedWrite" in result.stdout
 
 
 @pytest.mark.parametrize("what", KINDS)
@@ -31,23 +31,23 @@ def test_names_the_malformed_line(what: str, tmp_path: Path) -> None:
     broken = tmp_path / "broken.jsonl"
     broken.write_text("\n".join(lines), encoding="utf-8")
     out = tmp_path / "out"
-    done = run_tool(what, broken, out)
-    assert done.returncode == 1
-    assert done.stderr.count("\n") == 1
-    assert f"{broken}: the trace's line 31 is no JSON" in done.stderr
+    result = run_tool(what, broken, out)
+    assert result.returncode == 1
+    assert result.stderr.count("\n") == 1
+    assert f"{broken}: the trace's line 31 is no JSON" in result.stderr
     assert not out.exists()
 
 
 def test_names_the_file_that_is_missing(tmp_path: Path) -> None:
-    done = run_tool("shiviz", tmp_path / "none.jsonl", "-")
-    assert done.returncode == 1
-    assert "none.jsonl cannot be read" in done.stderr
-    done = run_tool("shiviz", HERE / "stale-get.jsonl", tmp_path / "no/out")
-    assert done.returncode == 1
-    assert "no/out cannot be written: No such file or directory" in done.stderr
-    done = run_tool("page", f"--template={tmp_path}", HERE / "stale-get.jsonl", "-")
-    assert done.returncode == 1
-    assert "page.html cannot be read" in done.stderr
+    result = run_tool("shiviz", tmp_path / "none.jsonl", "-")
+    assert result.returncode == 1
+    assert "none.jsonl cannot be read" in result.stderr
+    result = run_tool("shiviz", HERE / "stale-get.jsonl", tmp_path / "no/out")
+    assert result.returncode == 1
+    assert "no/out cannot be written: No such file or directory" in result.stderr
+    result = run_tool("page", f"--template={tmp_path}", HERE / "stale-get.jsonl", "-")
+    assert result.returncode == 1
+    assert "page.html cannot be read" in result.stderr
 
 
 @pytest.mark.parametrize(
@@ -60,10 +60,10 @@ def test_names_the_file_that_is_missing(tmp_path: Path) -> None:
     ],
 )
 def test_explains_a_wrong_command(arguments: list[str], complaint: str) -> None:
-    done = run_tool(*arguments)
-    assert done.returncode == 2
-    assert complaint in done.stderr
-    assert "usage: trace-tool page" in done.stderr
+    result = run_tool(*arguments)
+    assert result.returncode == 2
+    assert complaint in result.stderr
+    assert "usage: trace-tool page" in result.stderr
 
 
 def test_takes_options_of_the_narrative() -> None:
@@ -75,29 +75,29 @@ def test_takes_options_of_the_narrative() -> None:
     assert "left out" in run_tool("narrative", "--most=5", trace, "-").stdout
 
 
-def test_bears_any_damage(tmp_path: Path) -> None:
+def test_survives_corrupted_traces(tmp_path: Path) -> None:
     """A corrupted trace is either converted or rejected with a line number."""
-    draw = random.Random(20)
+    rng = random.Random(20)
     trace = tmp_path / "damaged.jsonl"
     verdicts = set()
     for _ in range(60):
         damaged = bytearray(STALE_GET.encode())
-        for _ in range(draw.randrange(1, 4)):
-            at = draw.randrange(len(damaged))
-            blow = draw.randrange(3)
-            if blow == 0:
-                damaged[at] = draw.randrange(0x30, 0x3A)
-            elif blow == 1:
+        for _ in range(rng.randrange(1, 4)):
+            at = rng.randrange(len(damaged))
+            damage = rng.randrange(3)
+            if damage == 0:
+                damaged[at] = rng.randrange(0x30, 0x3A)
+            elif damage == 1:
                 begin = damaged.rfind(b"\n", 0, at) + 1
                 end = damaged.find(b"\n", at) + 1 or len(damaged)
                 if begin > 0:
                     del damaged[begin:end]
             else:
-                damaged[at] ^= 1 << draw.randrange(8)
+                damaged[at] ^= 1 << rng.randrange(8)
         trace.write_bytes(damaged)
         for what in KINDS:
-            done = run_tool(what, trace, tmp_path / "out")
-            assert done.returncode in (0, 1), (done.returncode, done.stderr)
-            assert (done.returncode == 1) == ("the trace's line" in done.stderr)
-            verdicts.add(done.returncode)
+            result = run_tool(what, trace, tmp_path / "out")
+            assert result.returncode in (0, 1), (result.returncode, result.stderr)
+            assert (result.returncode == 1) == ("the trace's line" in result.stderr)
+            verdicts.add(result.returncode)
     assert verdicts == {0, 1}
