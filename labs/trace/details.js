@@ -8,29 +8,56 @@ function storeList(node, index) {
   const list = (title, entries, text) => {
     const sorted = [...entries].sort((a, b) => rank(a) - rank(b));
     const more = sorted.length - maxKeys;
-    return entries.size === 0 ? [] : [title, html("ul", {},
-      ...sorted.slice(0, maxKeys).map((entry) => html("li", {}, html("code", {}, text(entry)))),
-      ...(more > 0 ? [html("li", {}, `and ${more} more keys`)] : []))];
+    return entries.size === 0
+      ? []
+      : [
+          title,
+          html(
+            "ul",
+            {},
+            ...sorted
+              .slice(0, maxKeys)
+              .map((entry) => html("li", {}, html("code", {}, text(entry)))),
+            ...(more > 0 ? [html("li", {}, `and ${more} more keys`)] : []),
+          ),
+        ];
   };
   const store = storeAt(node, index);
-  return html("div", {},
+  return html(
+    "div",
+    {},
     ...(store.size === 0 ? [html("p", {}, `n${node}'s store is empty.`)] : []),
     ...list(`n${node}'s store:`, store, ([key, put]) => `${key} = ${storedText(put)}`),
-    ...list("Last sent to other nodes:", lastSentAt(node, index), ([key, { fields }]) =>
-      `${key} is at ${fields.version ?? "0.0"}` + (fields.value === undefined ? "" : ` "${fields.value}"`) +
-      ` (#${fields.i})`));
+    ...list(
+      "Last sent to other nodes:",
+      lastSentAt(node, index),
+      ([key, { fields }]) =>
+        `${key} is at ${fields.version ?? "0.0"}` +
+        (fields.value === undefined ? "" : ` "${fields.value}"`) +
+        ` (#${fields.i})`,
+    ),
+  );
 }
 
 // Whether the panel also shows the event's raw JSON.
 const raw = { shown: false };
 
 function rawToggle(event) {
-  const button = html("button", { type: "button", class: "raw", "aria-pressed": String(raw.shown) }, "raw");
+  const button = html(
+    "button",
+    { type: "button", class: "raw", "aria-pressed": String(raw.shown) },
+    "raw",
+  );
   button.addEventListener("click", () => {
     raw.shown = !raw.shown;
     describe();
   });
-  return html("p", {}, button, ...(raw.shown ? [" ", html("code", {}, JSON.stringify(event.fields))] : []));
+  return html(
+    "p",
+    {},
+    button,
+    ...(raw.shown ? [" ", html("code", {}, JSON.stringify(event.fields))] : []),
+  );
 }
 
 function jump(index, text) {
@@ -43,27 +70,63 @@ function describe() {
   const panel = element("details");
   const event = events[chosen.index];
   if (!event) {
-    panel.replaceChildren(html("h2", {}, "Click an event to see its causes, or a bar to highlight that operation."),
-      html("p", {}, "j, k: next and previous event · f: go to the failing operation · " +
-        "a: toggle all events · Esc: clear the selection · ?: legend"));
+    panel.replaceChildren(
+      html("h2", {}, "Click an event to see its causes, or a bar to highlight that operation."),
+      html(
+        "p",
+        {},
+        "j, k: next and previous event · f: go to the failing operation · " +
+          "a: toggle all events · Esc: clear the selection · ?: legend",
+      ),
+    );
     return;
   }
   const message = messageOf(event);
-  const summary = event.kind === "violation" ? "see the explanation at the top of the page" : event.what;
-  const parts = [html("h2", {}, `#${event.fields.i} at ${timeText(event.fields.t)}, ${event.who}: ${summary}`)];
+  const summary =
+    event.kind === "violation" ? "see the explanation at the top of the page" : event.what;
+  const parts = [
+    html("h2", {}, `#${event.fields.i} at ${timeText(event.fields.t)}, ${event.who}: ${summary}`),
+  ];
   const left = html("div", {});
   if (message)
-    left.append(html("p", {}, jump(message.send, `sent at #${events[message.send].fields.i}`),
-      message.end === none ? ", never arrived"
-        : message.end !== event.index
-          ? html("span", {}, ", ", jump(message.end, `${message.lost ? "lost" : "received"} at #${events[message.end].fields.i}`)) : ""));
+    left.append(
+      html(
+        "p",
+        {},
+        jump(message.send, `sent at #${events[message.send].fields.i}`),
+        message.end === none
+          ? ", never arrived"
+          : message.end !== event.index
+            ? html(
+                "span",
+                {},
+                ", ",
+                jump(
+                  message.end,
+                  `${message.lost ? "lost" : "received"} at #${events[message.end].fields.i}`,
+                ),
+              )
+            : "",
+      ),
+    );
   const operation = operations.get(event.op);
   if (operation)
-    left.append(html("p", {}, jump(operation.invoke, `op ${operation.number}`),
-      `: ${operation.words} → ${operation.outcome}` +
-      (operation.answers && event.kind !== "reply" && !involved.has(operation.number) ? `; when n${operation.node} replied, it had received ${operation.answers}` : "")));
+    left.append(
+      html(
+        "p",
+        {},
+        jump(operation.invoke, `op ${operation.number}`),
+        `: ${operation.words} → ${operation.outcome}` +
+          (operation.answers && event.kind !== "reply" && !involved.has(operation.number)
+            ? `; when n${operation.node} replied, it had received ${operation.answers}`
+            : ""),
+      ),
+    );
   left.append(rawToggle(event));
   const node = event.fields.n ?? message?.to;
-  parts.push(left, node !== undefined && event.kind !== "invoke" ? storeList(node, event.index) : html("div"));
+  parts.push(
+    left,
+    node !== undefined && event.kind !== "invoke" ? storeList(node, event.index) : html("div"),
+  );
   panel.replaceChildren(...parts);
 }

@@ -13,8 +13,12 @@ function drawCalls(operation, top, bottom) {
     if (Math.max(y1, y2) < top || Math.min(y1, y2) > bottom) return;
     const edge = lane.x + lane.width - 6;
     const strong = involved.has(operation.number) ? " strong" : "";
-    group.append(svg("path", { class: `arrow client${strong}`,
-      d: outbound ? `M${edge},${y1} L${x - 6},${y2}` : `M${x - 6},${y1} L${edge},${y2}` }));
+    group.append(
+      svg("path", {
+        class: `arrow client${strong}`,
+        d: outbound ? `M${edge},${y1} L${x - 6},${y2}` : `M${x - 6},${y1} L${edge},${y2}`,
+      }),
+    );
     group.append(outbound ? head(x - 5, y2, 0, "client-head") : head(edge, y2, 180, "client-head"));
   };
   line(operation.invoke, operation.request, true);
@@ -40,20 +44,35 @@ function barOf(operation) {
   const bottom = (unfinished ? layout.height - 20 : yOf(operation.end)) + 9;
   const isDim = highlight.events && !highlight.events.has(operation.invoke);
   const bar = html("div", {
-    class: `bar ${operation.do} ${operation.how}` + (involved.has(operation.number) ? " involved" : "") +
-      (missing.has(operation.number) ? " missing" : "") + (highlight.operation === operation.number ? " chosen" : "") + (isDim ? " dim" : ""),
+    class:
+      `bar ${operation.do} ${operation.how}` +
+      (involved.has(operation.number) ? " involved" : "") +
+      (missing.has(operation.number) ? " missing" : "") +
+      (highlight.operation === operation.number ? " chosen" : "") +
+      (isDim ? " dim" : ""),
     "data-op": operation.number,
-    title: `op ${operation.number}: ${operation.words} → ${operation.outcome}` +
+    title:
+      `op ${operation.number}: ${operation.words} → ${operation.outcome}` +
       (operation.answers ? `; the node had received ${operation.answers}` : ""),
-    style: `left:${lane.x + 4}px;width:${lane.width - 10}px;` +
+    style:
+      `left:${lane.x + 4}px;width:${lane.width - 10}px;` +
       `top:${top}px;height:${Math.max(18, bottom - top)}px`,
   });
   bar.append(html("span", { class: "ask" }, barTitle(operation)));
-  if (missing.has(operation.number) && bottom - top >= 50) bar.append(html("span", { class: "gone" }, "missing"));
+  if (missing.has(operation.number) && bottom - top >= 50)
+    bar.append(html("span", { class: "gone" }, "missing"));
   if (bottom - top >= 34)
-    bar.append(html("span", { class: "got" }, operation.how === "open" ? "no reply yet"
-      : operation.how === "unknown" ? "? abandoned"
-        : (operation.how === "ok" ? "→ " : "✗ ") + operation.outcome));
+    bar.append(
+      html(
+        "span",
+        { class: "got" },
+        operation.how === "open"
+          ? "no reply yet"
+          : operation.how === "unknown"
+            ? "? abandoned"
+            : (operation.how === "ok" ? "→ " : "✗ ") + operation.outcome,
+      ),
+    );
   return bar;
 }
 
@@ -63,34 +82,60 @@ function bandOf(interval) {
   const bottom = yOf(interval.end);
   if (x === undefined || bottom <= top) return null;
   const width = layout.nodeWidth * { down: 0.42, pause: 0.42, slow: 0.6, cut: 0.86 }[interval.kind];
-  return html("div", {
-    class: `band ${interval.kind}` + (nodes.indexOf(interval.node) % 2 ? " lower" : ""),
-    style: `left:${x - width / 2}px;width:${width}px;top:${top}px;height:${bottom - top}px`,
-  }, html("span", {}, interval.text));
+  return html(
+    "div",
+    {
+      class: `band ${interval.kind}` + (nodes.indexOf(interval.node) % 2 ? " lower" : ""),
+      style: `left:${x - width / 2}px;width:${width}px;top:${top}px;height:${bottom - top}px`,
+    },
+    html("span", {}, interval.text),
+  );
 }
 
 // ---- Event descriptions ----
 
 // Returns an event's description, with stored values decoded as on the rest of the page.
 function descriptionOf(event) {
-  return event.kind === "put" ? `own store: ${event.fields.key} = ${storedText(event.fields)}` : event.what;
+  return event.kind === "put"
+    ? `own store: ${event.fields.key} = ${storedText(event.fields)}`
+    : event.what;
 }
 
 function rowElement(row, previous) {
-  if (row.gap)
-    return html("div", { class: "row gap", role: "listitem" },
-      `⋯ ${row.count} hidden`);
+  if (row.gap) return html("div", { class: "row gap", role: "listitem" }, `⋯ ${row.count} hidden`);
   const { event } = row;
-  const mark = { invoke: " begin", return: " end", abandon: " end" }[event.kind] ?? ` ${event.kind}`;
-  const item = html("div", {
-    class: "row" + mark + (wraps(event) ? " wraps" : "") + (event.handler !== none ? " effect" : "") + dim(event.index) +
-      (involved.has(event.op) && ["invoke", "return", "abandon"].includes(event.kind) ? " involved" : ""),
-    role: "listitem", "data-row": event.index, title: event.what,
-    "aria-setsize": events.length, "aria-posinset": event.index + 1,
-  }, html("span", { class: "who" },
-    event.who.replace(/ <- /, " ← ").replace(/ -> /, " → ").replace(/ -x /, " ⇸ ")), " ",
-  html("span", { class: "what" },
-    event.kind === "violation" ? `✖ BROKEN: ${event.fields.rule}` : descriptionOf(event)));
+  const mark =
+    { invoke: " begin", return: " end", abandon: " end" }[event.kind] ?? ` ${event.kind}`;
+  const item = html(
+    "div",
+    {
+      class:
+        "row" +
+        mark +
+        (wraps(event) ? " wraps" : "") +
+        (event.handler !== none ? " effect" : "") +
+        dim(event.index) +
+        (involved.has(event.op) && ["invoke", "return", "abandon"].includes(event.kind)
+          ? " involved"
+          : ""),
+      role: "listitem",
+      "data-row": event.index,
+      title: event.what,
+      "aria-setsize": events.length,
+      "aria-posinset": event.index + 1,
+    },
+    html(
+      "span",
+      { class: "who" },
+      event.who.replace(/ <- /, " ← ").replace(/ -> /, " → ").replace(/ -x /, " ⇸ "),
+    ),
+    " ",
+    html(
+      "span",
+      { class: "what" },
+      event.kind === "violation" ? `✖ BROKEN: ${event.fields.rule}` : descriptionOf(event),
+    ),
+  );
   item.dataset.newTime = !previous?.event || previous.event.fields.t !== event.fields.t;
   return item;
 }
@@ -101,13 +146,17 @@ const drawn = { top: 0, bottom: 0 };
 
 function drawAxes(top, bottom) {
   for (const [node, x] of layout.x) {
-    picture.append(svg("path", { class: "axis", d: `M${x},${Math.max(top, headHeight)} V${bottom}` }));
+    picture.append(
+      svg("path", { class: "axis", d: `M${x},${Math.max(top, headHeight)} V${bottom}` }),
+    );
     for (const interval of intervals)
       if (interval.node === node && interval.kind === "down") {
         const [y1, y2] = [yOf(interval.begin), yOf(interval.end)];
         if (y2 > top && y1 < bottom)
-          picture.append(svg("path", { stroke: "var(--paper)", "stroke-width": 3, d: `M${x},${y1} V${y2}` }),
-            svg("path", { class: "axis away", d: `M${x},${y1} V${y2}` }));
+          picture.append(
+            svg("path", { stroke: "var(--paper)", "stroke-width": 3, d: `M${x},${y1} V${y2}` }),
+            svg("path", { class: "axis away", d: `M${x},${y1} V${y2}` }),
+          );
       }
   }
 }
@@ -122,7 +171,15 @@ function drawHandlers(first, last, top, bottom) {
     if (x === undefined || end < first || begin > last) continue;
     const [y1, y2] = [yOf(begin), yOf(end)];
     if (y2 > top && y1 < bottom && y2 > y1)
-      picture.append(svg("rect", { class: "active" + dim(begin), x: x - 3.5, width: 7, y: y1, height: y2 - y1 + 4 }));
+      picture.append(
+        svg("rect", {
+          class: "active" + dim(begin),
+          x: x - 3.5,
+          width: 7,
+          y: y1,
+          height: y2 - y1 + 4,
+        }),
+      );
   }
 }
 
@@ -134,8 +191,10 @@ function drawWindow(top, bottom) {
   const lastRow = rowAt(bottom);
   const indexOf = (row) => (row === undefined ? 0 : row.gap ? row.first : row.event.index);
   const first = indexOf(layout.rows[firstRow]);
-  const last = Math.max(first, indexOf(layout.rows[lastRow]) +
-    (layout.rows[lastRow]?.gap ? layout.rows[lastRow].count : 0));
+  const last = Math.max(
+    first,
+    indexOf(layout.rows[lastRow]) + (layout.rows[lastRow]?.gap ? layout.rows[lastRow].count : 0),
+  );
   const touches = (begin, end) => begin <= last && (end === none ? events.length : end) >= first;
 
   picture.replaceChildren();
@@ -152,14 +211,27 @@ function drawWindow(top, bottom) {
       add(drawMessage(message));
   for (const { event } of rows)
     if (event)
-      add(event.kind === "cut" || event.kind === "join" ? drawCut(event)
-        : event.kind === "violation" ? drawViolation(event) : drawMark(event));
+      add(
+        event.kind === "cut" || event.kind === "join"
+          ? drawCut(event)
+          : event.kind === "violation"
+            ? drawViolation(event)
+            : drawMark(event),
+      );
   for (const event of violations) add(drawOrder(event));
 
-  element("bands").replaceChildren(...intervals
-    .filter((interval) => touches(interval.begin, interval.end)).map(bandOf).filter(Boolean));
-  element("bars").replaceChildren(...[...operations.values()]
-    .filter((operation) => touches(operation.invoke, operation.end)).map(barOf).filter(Boolean));
+  element("bands").replaceChildren(
+    ...intervals
+      .filter((interval) => touches(interval.begin, interval.end))
+      .map(bandOf)
+      .filter(Boolean),
+  );
+  element("bars").replaceChildren(
+    ...[...operations.values()]
+      .filter((operation) => touches(operation.invoke, operation.end))
+      .map(barOf)
+      .filter(Boolean),
+  );
   drawList(rows, firstRow);
 }
 
@@ -167,17 +239,28 @@ function drawList(rows, firstRow) {
   const items = [];
   rows.forEach((row, i) => {
     const words = rowElement(row, layout.rows[firstRow + i - 1]);
-    words.style.cssText = `top:${row.y}px;left:${layout.pictureWidth}px;` +
+    words.style.cssText =
+      `top:${row.y}px;left:${layout.pictureWidth}px;` +
       `width:${layout.descriptionWidth}px;height:${row.height}px`;
     items.push(words);
     if (row.gap) return;
     const fresh = words.dataset.newTime === "true" || i === 0;
-    items.push(html("div", { class: "gutter", "aria-hidden": "true",
-      style: `top:${row.y}px;left:0;width:${gutterWidth - 8}px` },
-    (fresh ? timeText(row.event.fields.t).replace(" ms", "") : "") +
-      ` #${row.event.fields.i}`.padStart(7)));
+    items.push(
+      html(
+        "div",
+        {
+          class: "gutter",
+          "aria-hidden": "true",
+          style: `top:${row.y}px;left:0;width:${gutterWidth - 8}px`,
+        },
+        (fresh ? timeText(row.event.fields.t).replace(" ms", "") : "") +
+          ` #${row.event.fields.i}`.padStart(7),
+      ),
+    );
     if (fresh && i > 0)
-      items.push(html("div", { class: "tick", style: `top:${row.y}px;left:0;width:${layout.width}px` }));
+      items.push(
+        html("div", { class: "tick", style: `top:${row.y}px;left:0;width:${layout.width}px` }),
+      );
   });
   element("list").replaceChildren(...items);
 }

@@ -7,16 +7,34 @@ const headHeight = 28;
 const gutterWidth = 104;
 
 const filter = {
-  key: null, nodes: new Set(nodes), labels: new Set(labels),
-  groups: new Set(["timers", "store", "notes", "faults"]), only: false,
+  key: null,
+  nodes: new Set(nodes),
+  labels: new Set(labels),
+  groups: new Set(["timers", "store", "notes", "faults"]),
+  only: false,
 };
 
 const groupOf = {
-  timer: "timers", fire: "timers", cancel: "timers",
-  put: "store", delete: "store", sync: "store", note: "notes",
-  crash: "faults", open: "faults", cut: "faults", join: "faults", pause: "faults",
-  resume: "faults", slow: "faults", skew: "faults", wipe: "faults",
-  full: "faults", available: "faults", fail: "faults", phase: "faults",
+  timer: "timers",
+  fire: "timers",
+  cancel: "timers",
+  put: "store",
+  delete: "store",
+  sync: "store",
+  note: "notes",
+  crash: "faults",
+  open: "faults",
+  cut: "faults",
+  join: "faults",
+  pause: "faults",
+  resume: "faults",
+  slow: "faults",
+  skew: "faults",
+  wipe: "faults",
+  full: "faults",
+  available: "faults",
+  fail: "faults",
+  phase: "faults",
 };
 
 // The range of event indexes covered by the operations involved in violations. If an operation
@@ -24,8 +42,10 @@ const groupOf = {
 const brokenSpan = (() => {
   const broken = [...involved].map((op) => operations.get(op)).filter(Boolean);
   const shown = Math.max(...violations.map((event) => event.index));
-  return [Math.min(...broken.map((operation) => operation.invoke)),
-    Math.max(...broken.map((operation) => (operation.end === none ? shown : operation.end)))];
+  return [
+    Math.min(...broken.map((operation) => operation.invoke)),
+    Math.max(...broken.map((operation) => (operation.end === none ? shown : operation.end))),
+  ];
 })();
 
 // `lane` maps each client to the x position and width of its column.
@@ -44,8 +64,9 @@ function isShown(event) {
     return false;
   }
   if (groupOf[kind] && !filter.groups.has(groupOf[kind])) return false;
-  if (groupOf[kind] === "faults") // Faults ignore the key filter, because they affect every key.
-    return !filter.only || event.index >= brokenSpan[0] && event.index <= brokenSpan[1];
+  if (groupOf[kind] === "faults")
+    // Faults ignore the key filter, because they affect every key.
+    return !filter.only || (event.index >= brokenSpan[0] && event.index <= brokenSpan[1]);
   if (filter.key !== null && event.key !== filter.key && fields.key !== filter.key) return false;
   return !filter.only || involved.has(event.op);
 }
@@ -66,7 +87,7 @@ function heightOf(event) {
       used = 0;
     }
     count += Math.max(0, Math.ceil(word.length / columns) - 1);
-    used += word.length % columns + 1;
+    used += (word.length % columns) + 1;
   }
   return rowHeight + (count - 1) * wrappedLine;
 }
@@ -106,9 +127,13 @@ function laneMiddle(client) {
 
 // Positions the client columns. Clients with no visible operations get a narrow column.
 function placeLanes() {
-  const busy = new Set([...operations.values()]
-    .filter(({ invoke, end }) => isShown(events[invoke]) || end !== none && isShown(events[end]))
-    .map((operation) => operation.client));
+  const busy = new Set(
+    [...operations.values()]
+      .filter(
+        ({ invoke, end }) => isShown(events[invoke]) || (end !== none && isShown(events[end])),
+      )
+      .map((operation) => operation.client),
+  );
   const wide = busy.size > 6 ? 64 : busy.size > 3 ? 84 : 104;
   let x = gutterWidth;
   layout.lane = new Map();

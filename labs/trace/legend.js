@@ -11,34 +11,83 @@ function buildLegend() {
     draw(drawing);
     return drawing;
   };
-  const arrow = (className) => line((d) => d.append(
-    svg("path", { class: `arrow ${className}`, d: "M4,5 L56,16" }), head(60, 17, 12, "f0")));
+  const arrow = (className) =>
+    line((d) =>
+      d.append(
+        svg("path", { class: `arrow ${className}`, d: "M4,5 L56,16" }),
+        head(60, 17, 12, "f0"),
+      ),
+    );
   const items = [
     [arrow("k0"), "a message from sender to receiver, labelled with its kind"],
     [arrow("k0 copy"), "a duplicate created by the network"],
-    [line((d) => { d.append(svg("path", { class: "arrow k0", d: "M2,5 L22,10" })); cross(d, 22, 10, "loss", "loss→n4"); }), "a lost message, with the reason and the receiver"],
-    [line((d) => d.append(svg("path", { class: "arrow k0", d: "M4,5 L40,14" }), svg("circle", { class: "arrow k0", cx: 43, cy: 15, r: 3.5 }))), "a message still in flight when the run ended"],
-    [html("div", { class: "bar put" }, "put \"b\""), "a client's put, from request to reply"],
+    [
+      line((d) => {
+        d.append(svg("path", { class: "arrow k0", d: "M2,5 L22,10" }));
+        cross(d, 22, 10, "loss", "loss→n4");
+      }),
+      "a lost message, with the reason and the receiver",
+    ],
+    [
+      line((d) =>
+        d.append(
+          svg("path", { class: "arrow k0", d: "M4,5 L40,14" }),
+          svg("circle", { class: "arrow k0", cx: 43, cy: 15, r: 3.5 }),
+        ),
+      ),
+      "a message still in flight when the run ended",
+    ],
+    [html("div", { class: "bar put" }, 'put "b"'), "a client's put, from request to reply"],
     [html("div", { class: "bar get" }, "get"), "a client's get (rounded corners)"],
-    [html("div", { class: "bar put unknown" }, "put"), "the client timed out; the outcome is unknown"],
+    [
+      html("div", { class: "bar put unknown" }, "put"),
+      "the client timed out; the outcome is unknown",
+    ],
     [html("div", { class: "bar put involved" }, "put"), "an operation involved in the violation"],
-    [html("div", { class: "bar put involved missing" }, "put"), "the put that a get should have seen"],
+    [
+      html("div", { class: "bar put involved missing" }, "put"),
+      "the put that a get should have seen",
+    ],
     [html("div", { class: "band down" }), "the node is down"],
     [html("div", { class: "band pause" }), "the node is paused"],
     [html("div", { class: "band cut" }), "the node is partitioned from other nodes"],
     [html("div", { class: "band slow" }), "the node is slow"],
-    [mark("open"), "the node starts"], [mark("crash"), "the node crashes"],
+    [mark("open"), "the node starts"],
+    [mark("crash"), "the node crashes"],
     [mark("wipe"), "the node loses its disk"],
-    [mark("request"), "a request arrives"], [mark("reply"), "the node replies"],
-    [mark("recv"), "a message is received"], [mark("send"), "a message is sent"],
-    [mark("timer"), "a timer is set"], [mark("fire"), "the timer fires"], [mark("cancel"), "the timer is cancelled"],
-    [mark("put"), "the node writes to its store"], [mark("sync"), "the node syncs its store"],
+    [mark("request"), "a request arrives"],
+    [mark("reply"), "the node replies"],
+    [mark("recv"), "a message is received"],
+    [mark("send"), "a message is sent"],
+    [mark("timer"), "a timer is set"],
+    [mark("fire"), "the timer fires"],
+    [mark("cancel"), "the timer is cancelled"],
+    [mark("put"), "the node writes to its store"],
+    [mark("sync"), "the node syncs its store"],
     [mark("note"), "a note logged by your code (env_note)"],
-    [line((d) => d.append(svg("path", { class: "alarm", d: alarm, transform: "translate(33,11) scale(.8)" }))), "a rule is broken"],
+    [
+      line((d) =>
+        d.append(
+          svg("path", { class: "alarm", d: alarm, transform: "translate(33,11) scale(.8)" }),
+        ),
+      ),
+      "a rule is broken",
+    ],
   ];
-  element("legend").append(html("p", {},
-    "Time runs from top to bottom. Each row is one event, with its time on the left. " +
-    "A box on a node's line is one handler call, from its trigger to its last effect. " +
-    "Hover over a node to see its store. Click an event to highlight the events that led to it."),
-  html("dl", {}, ...items.map(([drawing, text]) => html("div", {}, html("dt", {}, drawing), html("dd", {}, text)))));
+  element("legend").append(
+    html(
+      "p",
+      {},
+      "Time runs from top to bottom. Each row is one event, with its time on the left. " +
+        "A box on a node's line is one handler call, from its trigger to its last effect. " +
+        "Hover over a node to see its store. Click an event to highlight its causes.",
+    ),
+    html(
+      "dl",
+      {},
+      ...items.map(([drawing, text]) =>
+        html("div", {}, html("dt", {}, drawing), html("dd", {}, text)),
+      ),
+    ),
+  );
 }

@@ -13,13 +13,20 @@ const events = links.events.map((link, index) => {
   return { index, fields, kind: fields.e, who, what, host, handler, op, key, causes };
 });
 
-const nodes = [...new Set([
-  ...(run.nodes ?? []),
-  ...events.flatMap(({ fields, kind }) =>
-    kind === "send" ? [fields.n, fields.to]
-      : kind === "recv" || kind === "cut" || kind === "join"
-        ? [fields.n, fields.from, fields.to] : [fields.n]),
-])].filter((node) => node !== undefined).sort((a, b) => a - b);
+const nodes = [
+  ...new Set([
+    ...(run.nodes ?? []),
+    ...events.flatMap(({ fields, kind }) =>
+      kind === "send"
+        ? [fields.n, fields.to]
+        : kind === "recv" || kind === "cut" || kind === "join"
+          ? [fields.n, fields.from, fields.to]
+          : [fields.n],
+    ),
+  ]),
+]
+  .filter((node) => node !== undefined)
+  .sort((a, b) => a - b);
 
 function clientName(client) {
   return Number.isSafeInteger(client) && client >= 0 ? `client ${client}` : "test";
@@ -36,14 +43,28 @@ for (const event of events) {
   const { fields, kind, index } = event;
   if (kind === "send") {
     messages.set(fields.m, {
-      number: fields.m, from: fields.n, to: fields.to, label: fields.kind,
-      version: fields.version, value: fields.value, key: event.key, op: event.op,
-      begin: index, send: index, end: none, lost: null, copy: false,
+      number: fields.m,
+      from: fields.n,
+      to: fields.to,
+      label: fields.kind,
+      version: fields.version,
+      value: fields.value,
+      key: event.key,
+      op: event.op,
+      begin: index,
+      send: index,
+      end: none,
+      lost: null,
+      copy: false,
     });
   } else if (kind === "copy" && messages.has(fields.of)) {
     messages.set(fields.m, {
-      ...messages.get(fields.of), number: fields.m, begin: index,
-      end: none, lost: null, copy: true,
+      ...messages.get(fields.of),
+      number: fields.m,
+      begin: index,
+      end: none,
+      lost: null,
+      copy: true,
     });
   } else if ((kind === "recv" || kind === "lose") && messages.has(fields.m)) {
     const message = messages.get(fields.m);
@@ -54,15 +75,20 @@ for (const event of events) {
 
 // Message kinds in the order of message.def, followed by any unknown kinds. A kind's index
 // determines its colour, which keeps colours consistent across traces.
-const kindsInOrder = [...links.kinds,
+const kindsInOrder = [
+  ...links.kinds,
   ...[...new Set([...messages.values()].map((message) => message.label))]
-    .filter((label) => !links.kinds.includes(label)).sort()];
+    .filter((label) => !links.kinds.includes(label))
+    .sort(),
+];
 const labels = kindsInOrder.filter((label) =>
-  [...messages.values()].some((message) => message.label === label));
+  [...messages.values()].some((message) => message.label === label),
+);
 
 function messageOf(event) {
   return ["send", "recv", "lose", "copy"].includes(event.kind)
-    ? messages.get(event.fields.m) ?? null : null;
+    ? (messages.get(event.fields.m) ?? null)
+    : null;
 }
 
 // ---- Client operations, from request to reply ----
@@ -72,9 +98,17 @@ for (const event of events) {
   const { fields, kind, index } = event;
   if (kind === "invoke" && !operations.has(fields.op)) {
     operations.set(fields.op, {
-      number: fields.op, client: String(fields.name ?? clientName(fields.client)),
-      node: fields.n, do: fields.do,
-      key: fields.key, value: fields.value, invoke: index, request: none, reply: none, end: none, how: "open",
+      number: fields.op,
+      client: String(fields.name ?? clientName(fields.client)),
+      node: fields.n,
+      do: fields.do,
+      key: fields.key,
+      value: fields.value,
+      invoke: index,
+      request: none,
+      reply: none,
+      end: none,
+      how: "open",
       ...links.operations[fields.op],
     });
   }
@@ -87,17 +121,22 @@ for (const event of events) {
     operation.how = kind === "abandon" ? "unknown" : fields.code === 0 ? "ok" : "failed";
   }
 }
-const clients = [...new Set([...operations.values()].map((operation) => operation.client))]
-  .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+const clients = [...new Set([...operations.values()].map((operation) => operation.client))].sort(
+  (a, b) => a.localeCompare(b, "en", { numeric: true }),
+);
 
 const violations = events.filter((event) => event.kind === "violation");
 const involved = new Set(violations.flatMap((event) => event.fields.ops ?? []));
 // Puts that a get should have seen.
-const missing = new Set(violations.map((event) => event.fields.missing).filter((op) => op !== undefined));
+const missing = new Set(
+  violations.map((event) => event.fields.missing).filter((op) => op !== undefined),
+);
 
 function operationsOf(violation) {
-  return [...new Set(violation.fields.ops ?? [])].map((op) => operations.get(op))
-    .filter(Boolean).sort((a, b) => a.invoke - b.invoke);
+  return [...new Set(violation.fields.ops ?? [])]
+    .map((op) => operations.get(op))
+    .filter(Boolean)
+    .sort((a, b) => a.invoke - b.invoke);
 }
 
 // Matches a reply count such as "from 1 node (W=2)" in an operation's summary of replies.
@@ -110,7 +149,8 @@ function isTooFew(operation, count) {
 }
 
 const hadTooFew = (operation) =>
-  (operation.answers ?? "").match(answerCounts)?.some((count) => isTooFew(operation, count)) ?? false;
+  (operation.answers ?? "").match(answerCounts)?.some((count) => isTooFew(operation, count)) ??
+  false;
 
 // Returns the operation of a violation that the reader should examine first. In order of
 // preference:
@@ -125,8 +165,14 @@ function suspectOf(violation) {
   const ended = ops.filter((operation) => operation.how === "ok" || operation.how === "failed");
   const gets = ended.filter((operation) => operation.do === "get");
   const last = (some) => some.reduce((best, one) => (best?.end > one.end ? best : one), undefined);
-  return operations.get(violation.fields.missing) ?? ops.find(hadTooFew)
-    ?? last(gets) ?? last(ended) ?? ops.at(-1) ?? null;
+  return (
+    operations.get(violation.fields.missing) ??
+    ops.find(hadTooFew) ??
+    last(gets) ??
+    last(ended) ??
+    ops.at(-1) ??
+    null
+  );
 }
 
 // ---- Fault intervals: { kind, node, begin, end, text }, with event indexes as bounds ----
@@ -141,16 +187,28 @@ function addIntervals(kind, begins, ends, text) {
       intervals.push({ ...open.get(node), end: event.index });
       open.delete(node);
     }
-    if (begins(event))
-      open.set(node, { kind, node, begin: event.index, text: text(event) });
+    if (begins(event)) open.set(node, { kind, node, begin: event.index, text: text(event) });
   }
   for (const interval of open.values()) intervals.push({ ...interval, end: events.length });
 }
-addIntervals("down", (e) => e.kind === "crash", (e) => e.kind === "open", () => "down");
-addIntervals("pause", (e) => e.kind === "pause",
-  (e) => ["resume", "crash"].includes(e.kind), () => "paused");
-addIntervals("slow", (e) => e.kind === "slow" && e.fields.factor > 1,
-  (e) => ["slow", "crash"].includes(e.kind), (e) => `${e.fields.factor}× slow`);
+addIntervals(
+  "down",
+  (e) => e.kind === "crash",
+  (e) => e.kind === "open",
+  () => "down",
+);
+addIntervals(
+  "pause",
+  (e) => e.kind === "pause",
+  (e) => ["resume", "crash"].includes(e.kind),
+  () => "paused",
+);
+addIntervals(
+  "slow",
+  (e) => e.kind === "slow" && e.fields.factor > 1,
+  (e) => ["slow", "crash"].includes(e.kind),
+  (e) => `${e.fields.factor}× slow`,
+);
 
 // Returns the nodes that `cuts` separates from the largest connected group. If all nodes are still
 // connected, returns the nodes that have a cut outgoing link.
@@ -160,13 +218,11 @@ function cutOff(cuts) {
     for (const b of nodes)
       if (!cuts.has(`${a}>${b}`) && !cuts.has(`${b}>${a}`)) {
         const old = group.get(b);
-        for (const node of nodes)
-          if (group.get(node) === old) group.set(node, group.get(a));
+        for (const node of nodes) if (group.get(node) === old) group.set(node, group.get(a));
       }
   const size = new Map();
   for (const name of group.values()) size.set(name, (size.get(name) ?? 0) + 1);
-  if (size.size === 1)
-    return nodes.filter((a) => nodes.some((b) => cuts.has(`${a}>${b}`)));
+  if (size.size === 1) return nodes.filter((a) => nodes.some((b) => cuts.has(`${a}>${b}`)));
   const largest = [...size].reduce((best, one) => (one[1] > best[1] ? one : best))[0];
   return nodes.filter((node) => group.get(node) !== largest);
 }
@@ -176,8 +232,12 @@ function cutText(cuts, node) {
   const out = nodes.filter((other) => cuts.has(`${node}>${other}`));
   const into = nodes.filter((other) => cuts.has(`${other}>${node}`));
   if (names(out) === names(into)) return `cut off from ${names(out)}`;
-  return [out.length ? `cannot send to ${names(out)}` : "",
-    into.length ? `cannot receive from ${names(into)}` : ""].filter(Boolean).join("; ");
+  return [
+    out.length ? `cannot send to ${names(out)}` : "",
+    into.length ? `cannot receive from ${names(into)}` : "",
+  ]
+    .filter(Boolean)
+    .join("; ");
 }
 
 {
@@ -192,8 +252,12 @@ function cutText(cuts, node) {
     // Treat consecutive cut and join events as a single change.
     if (next && (next.kind === "cut" || next.kind === "join")) return;
     for (const interval of open) intervals.push({ ...interval, end: index });
-    open = cutOff(cuts).map((node) =>
-      ({ kind: "cut", node, begin: index, text: cutText(cuts, node) }));
+    open = cutOff(cuts).map((node) => ({
+      kind: "cut",
+      node,
+      begin: index,
+      text: cutText(cuts, node),
+    }));
   });
   for (const interval of open) intervals.push({ ...interval, end: events.length });
 }
@@ -214,15 +278,21 @@ function pastOf(index) {
 
 // Returns the indexes of all events that belong to the given operations, up to event `last`.
 function eventsOfOperations(numbers, last) {
-  return new Set(events.filter((event) => event.index <= last && numbers.has(event.op))
-    .map((event) => event.index));
+  return new Set(
+    events
+      .filter((event) => event.index <= last && numbers.has(event.op))
+      .map((event) => event.index),
+  );
 }
 
 // Returns the trace in ShiViz's log format, with a vector clock for each event.
 function shivizText() {
   const clocks = [];
   const latest = new Map();
-  const out = ["(?<host>\\S+) (?<clock>\\{.*\\}) (?<time>[0-9.]+)ms #(?<number>[0-9]+)\\n(?<event>.*)", ""];
+  const out = [
+    "(?<host>\\S+) (?<clock>\\{.*\\}) (?<time>[0-9.]+)ms #(?<number>[0-9]+)\\n(?<event>.*)",
+    "",
+  ];
   for (const event of events) {
     const clock = { ...(latest.get(event.host) ?? {}) };
     for (const cause of event.causes)
@@ -231,11 +301,12 @@ function shivizText() {
     clock[event.host] = (clock[event.host] ?? 0) + 1;
     clocks.push(clock);
     latest.set(event.host, clock);
-    const sorted = Object.fromEntries(Object.entries(clock)
-      .sort(([a], [b]) => (a < b ? -1 : 1)));
+    const sorted = Object.fromEntries(Object.entries(clock).sort(([a], [b]) => (a < b ? -1 : 1)));
     const time = timeText(event.fields.t).replace(" ", "");
-    out.push(`${event.host} ${JSON.stringify(sorted)} ${time} #${event.fields.i}`,
-      `${event.who}: ${event.what}`);
+    out.push(
+      `${event.host} ${JSON.stringify(sorted)} ${time} #${event.fields.i}`,
+      `${event.who}: ${event.what}`,
+    );
   }
   return out.join("\n") + "\n";
 }

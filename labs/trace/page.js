@@ -13,8 +13,10 @@ function redraw() {
 // Redraws only when the viewport approaches the edge of the drawn area.
 function onScroll() {
   const { scrollTop, clientHeight } = scroller;
-  if (scrollTop < drawn.top + clientHeight / 3 && drawn.top > 0 ||
-      scrollTop + clientHeight * 4 / 3 > drawn.bottom && drawn.bottom < layout.height)
+  if (
+    (scrollTop < drawn.top + clientHeight / 3 && drawn.top > 0) ||
+    (scrollTop + (clientHeight * 4) / 3 > drawn.bottom && drawn.bottom < layout.height)
+  )
     redraw();
 }
 
@@ -27,14 +29,21 @@ function arrange(draw = true, width = scroller.clientWidth) {
   const name = (x, text, className) =>
     html("span", { class: className, style: `left:${x}px` }, text);
   element("heads").replaceChildren(
-    name(22, "ms", "left client"), name(68, "#", "left client"),
-    ...clients.map((client) => name(laneMiddle(client),
-      layout.lane.get(client).busy ? client : client.replace("client ", "c").replace("test", "t"), "client")),
+    name(22, "ms", "left client"),
+    name(68, "#", "left client"),
+    ...clients.map((client) =>
+      name(
+        laneMiddle(client),
+        layout.lane.get(client).busy ? client : client.replace("client ", "c").replace("test", "t"),
+        "client",
+      ),
+    ),
     ...[...layout.x].map(([node, x]) => name(x, `n${node}`, "node")),
-    name(layout.pictureWidth, "description", "left client"));
+    name(layout.pictureWidth, "description", "left client"),
+  );
   const count = layout.rows.filter((row) => row.event).length;
-  element("shown").textContent = count === events.length
-    ? `${count} events` : `${count} of ${events.length} events`;
+  element("shown").textContent =
+    count === events.length ? `${count} events` : `${count} of ${events.length} events`;
   document.body.classList.toggle("narrowed", filter.only);
   if (draw) redraw();
 }
@@ -42,15 +51,16 @@ function arrange(draw = true, width = scroller.clientWidth) {
 function placeStrip(id, row) {
   const strip = element(id);
   strip.hidden = !row;
-  if (row)
-    strip.style.cssText = `top:${row.y}px;height:${row.height}px;width:${layout.width}px`;
+  if (row) strip.style.cssText = `top:${row.y}px;height:${row.height}px;width:${layout.width}px`;
 }
 
 function placeCurrent() {
   const row = layout.rows[layout.rowOf[chosen.index]];
   placeStrip("current", row);
   element("list").querySelector("[aria-current]")?.removeAttribute("aria-current");
-  element("list").querySelector(`[data-row="${chosen.index}"]`)?.setAttribute("aria-current", "true");
+  element("list")
+    .querySelector(`[data-row="${chosen.index}"]`)
+    ?.setAttribute("aria-current", "true");
 }
 
 function scrollIntoView(row, where = 0.5) {
@@ -100,8 +110,10 @@ function showBroken(violation = violations[0]) {
   highlight.operation = suspect.number;
   highlight.events = null;
   const ending = suspect.end === none ? chosen.index : suspect.end;
-  scroller.scrollTop = Math.max(yOf(suspect.invoke) - headHeight - 16,
-    yOf(ending) + 3 * rowHeight - scroller.clientHeight);
+  scroller.scrollTop = Math.max(
+    yOf(suspect.invoke) - headHeight - 16,
+    yOf(ending) + 3 * rowHeight - scroller.clientHeight,
+  );
   redraw();
   describe();
 }
@@ -109,16 +121,21 @@ function showBroken(violation = violations[0]) {
 function step(by) {
   let row = layout.rowOf[chosen.index] ?? none;
   if (chosen.index === none || row === none) row = rowAt(scroller.scrollTop + headHeight) - by;
-  do row += by; while (layout.rows[row]?.gap);
-  if (layout.rows[row]) choose(layout.rows[row].event.index, highlight.events !== null && highlight.operation === null);
+  do row += by;
+  while (layout.rows[row]?.gap);
+  if (layout.rows[row])
+    choose(layout.rows[row].event.index, highlight.events !== null && highlight.operation === null);
 }
 
 // ---- Pointer and keyboard input ----
 
 function stagePoint(pointer) {
   const box = scroller.getBoundingClientRect();
-  return { x: pointer.clientX - box.left + scroller.scrollLeft,
-    y: pointer.clientY - box.top + scroller.scrollTop, inHead: pointer.clientY - box.top < headHeight };
+  return {
+    x: pointer.clientX - box.left + scroller.scrollLeft,
+    y: pointer.clientY - box.top + scroller.scrollTop,
+    inHead: pointer.clientY - box.top < headHeight,
+  };
 }
 
 function onMove(pointer) {
@@ -134,8 +151,10 @@ function onMove(pointer) {
   const near = [...layout.x].find(([, at]) => Math.abs(at - x) < layout.nodeWidth * 0.4);
   tip.hidden = !near || row.gap;
   if (tip.hidden) return;
-  tip.replaceChildren(html("b", {}, `n${near[0]} after #${row.event.fields.i}, ${timeText(row.event.fields.t)}`),
-    storeList(near[0], row.event.index));
+  tip.replaceChildren(
+    html("b", {}, `n${near[0]} after #${row.event.fields.i}, ${timeText(row.event.fields.t)}`),
+    storeList(near[0], row.event.index),
+  );
   tip.style.left = `${Math.min(pointer.clientX + 18, innerWidth - 440)}px`;
   tip.style.top = `${Math.min(pointer.clientY + 16, innerHeight - tip.offsetHeight - 8)}px`;
 }
@@ -153,11 +172,15 @@ function onClick(pointer) {
 }
 
 function onKey(key) {
-  if (key.ctrlKey || key.metaKey || key.altKey || ["SELECT", "INPUT"].includes(key.target.tagName)) return;
+  if (key.ctrlKey || key.metaKey || key.altKey || ["SELECT", "INPUT"].includes(key.target.tagName))
+    return;
   const actions = {
-    j: () => step(1), k: () => step(-1), f: () => showBroken(),
+    j: () => step(1),
+    k: () => step(-1),
+    f: () => showBroken(),
     a: () => involved.size > 0 && showOnly(!filter.only),
-    Escape: () => choose(none, false), "?": () => element("help").click(),
+    Escape: () => choose(none, false),
+    "?": () => element("help").click(),
   };
   if (!actions[key.key]) return;
   key.preventDefault();
@@ -170,7 +193,8 @@ function onKey(key) {
 // view.
 function refilter() {
   const middle = layout.rows[rowAt(scroller.scrollTop + scroller.clientHeight / 2)];
-  const anchor = chosen.index !== none ? chosen.index : middle?.event?.index ?? middle?.first ?? 0;
+  const anchor =
+    chosen.index !== none ? chosen.index : (middle?.event?.index ?? middle?.first ?? 0);
   arrange(false);
   scroller.scrollTop = yOf(anchor) - scroller.clientHeight / 2;
   redraw();
@@ -201,16 +225,32 @@ function buildFilters() {
   const keys = new Map();
   for (const event of events)
     if (event.key !== null) keys.set(event.key, (keys.get(event.key) ?? 0) + 1);
-  element("key").append(html("option", { value: "" }, "all"),
-    ...[...keys].map(([key, count]) => html("option", { value: `=${key}` }, `${short(key, 40)} (${count})`)));
+  element("key").append(
+    html("option", { value: "" }, "all"),
+    ...[...keys].map(([key, count]) =>
+      html("option", { value: `=${key}` }, `${short(key, 40)} (${count})`),
+    ),
+  );
   element("key").addEventListener("change", (change) => {
     filter.key = change.target.value === "" ? null : change.target.value.slice(1);
     refilter();
   });
-  checkboxes("nodes", filter.nodes, nodes.map((node) => [node, `n${node}`]));
-  checkboxes("kinds", filter.labels, labels.map((label) => [label, label]),
-    (label) => `color:var(--k${hue(label)})`);
-  checkboxes("groups", filter.groups, [...filter.groups].map((group) => [group, group]));
+  checkboxes(
+    "nodes",
+    filter.nodes,
+    nodes.map((node) => [node, `n${node}`]),
+  );
+  checkboxes(
+    "kinds",
+    filter.labels,
+    labels.map((label) => [label, label]),
+    (label) => `color:var(--k${hue(label)})`,
+  );
+  checkboxes(
+    "groups",
+    filter.groups,
+    [...filter.groups].map((group) => [group, group]),
+  );
   element("view").hidden = involved.size === 0;
   element("only").checked = filter.only;
   element("all").checked = !filter.only;
@@ -222,7 +262,11 @@ function buildFilters() {
 // ---- Violations ----
 
 function link(text, index, className = "") {
-  const anchor = html("a", { href: "#", class: `link ${className}`.trim(), "data-to": index }, text);
+  const anchor = html(
+    "a",
+    { href: "#", class: `link ${className}`.trim(), "data-to": index },
+    text,
+  );
   anchor.addEventListener("click", (click) => {
     click.preventDefault();
     goTo(index);
@@ -241,7 +285,8 @@ function linked(text) {
   return parts.flatMap((part) => {
     const [, what, number] = /^(put|get|op) (\d+)$/.exec(part) ?? [];
     const operation = operations.get(Number(number));
-    if (operation && (what === "op" || what === operation.do)) return [link(part, operation.invoke)];
+    if (operation && (what === "op" || what === operation.do))
+      return [link(part, operation.invoke)];
     if (!/^events? /.test(part)) return [part];
     return part.split(/(\d+)/).map((piece) => {
       const index = indexOf.get(/^\d+$/.test(piece) ? Number(piece) : null);
@@ -252,20 +297,31 @@ function linked(text) {
 
 // Formats the replies that the coordinator received, highlighting counts below the quorum.
 function answersOf(operation) {
-  return operation.answers.split(answerCounts).map((part, i) => // odd indexes hold the counts
-    i % 2 === 1 && isTooFew(operation, part) ? html("b", { class: "few" }, part) : part);
+  return operation.answers.split(answerCounts).map((part, i) =>
+    // odd indexes hold the counts
+    i % 2 === 1 && isTooFew(operation, part) ? html("b", { class: "few" }, part) : part,
+  );
 }
 
 function evidence(operation, suspect) {
-  const line = html("li", { "data-evidence": operation.number },
+  const line = html(
+    "li",
+    { "data-evidence": operation.number },
     html("span", { class: "sign" }, operation === suspect ? "✖" : ""),
     link(`op ${operation.number}`, operation.invoke, "op"),
-    ` ${operation.words} → ${operation.outcome}, ${operation.client}, `, eventLink(operation.invoke), " to ",
-    operation.end === none ? "the end" : eventLink(operation.end));
+    ` ${operation.words} → ${operation.outcome}, ${operation.client}, `,
+    eventLink(operation.invoke),
+    " to ",
+    operation.end === none ? "the end" : eventLink(operation.end),
+  );
   if (missing.has(operation.number)) line.append(" ", html("b", { class: "few" }, "missing"));
   if (operation.answers)
-    line.append(`: when n${operation.node} replied (`, eventLink(operation.reply), "), it had received ",
-      ...answersOf(operation));
+    line.append(
+      `: when n${operation.node} replied (`,
+      eventLink(operation.reply),
+      "), it had received ",
+      ...answersOf(operation),
+    );
   return line;
 }
 
@@ -274,12 +330,20 @@ function brokenBox(event) {
   const suspect = suspectOf(event);
   const show = html("button", { type: "button", class: "show" }, "Show it ", html("kbd", {}, "f"));
   show.addEventListener("click", () => showBroken(event));
-  return html("div", { class: "broken" },
-    html("div", { class: "top" }, html("b", {}, "✖ Broken rule"), html("span", {}, "detected at ", eventLink(event.index),
-      `, ${timeText(event.fields.t)}`), show),
+  return html(
+    "div",
+    { class: "broken" },
+    html(
+      "div",
+      { class: "top" },
+      html("b", {}, "✖ Broken rule"),
+      html("span", {}, "detected at ", eventLink(event.index), `, ${timeText(event.fields.t)}`),
+      show,
+    ),
     html("ul", { class: "evidence" }, ...ops.map((operation) => evidence(operation, suspect))),
     html("div", { class: "text" }, ...linked(event.fields.text)),
-    html("div", { class: "rule" }, "Rule: ", event.fields.rule));
+    html("div", { class: "rule" }, "Rule: ", event.fields.rule),
+  );
 }
 
 // ---- Header, saving, printing ----
@@ -287,7 +351,8 @@ function brokenBox(event) {
 function buildHeader() {
   element("setup").textContent = links.setup;
   const page = typeof run.page === "string" ? run.page : "";
-  if (page !== "" && !/^[a-z]+:/i.test(page)) { // allow only relative paths, never URLs
+  if (page !== "" && !/^[a-z]+:/i.test(page)) {
+    // allow only relative paths, never URLs
     element("handout").href = document.body.dataset.root + page;
     element("handout").hidden = false;
     element("handout").textContent = `Handout: ${page.replace(/^.*\//, "")}`;
@@ -296,7 +361,10 @@ function buildHeader() {
 }
 
 function save(name, text) {
-  const link = html("a", { href: URL.createObjectURL(new Blob([text], { type: "text/plain" })), download: name });
+  const link = html("a", {
+    href: URL.createObjectURL(new Blob([text], { type: "text/plain" })),
+    download: name,
+  });
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 10000);
 }
@@ -337,7 +405,8 @@ function begin() {
   element("save-shiviz").addEventListener("click", () => save(`${name}.shiviz.log`, shivizText()));
   element("save-trace").addEventListener("click", () => save(`${name}.jsonl`, traceText));
   element("theme").addEventListener("click", () =>
-    setTheme(document.documentElement.dataset.theme !== "dark"));
+    setTheme(document.documentElement.dataset.theme !== "dark"),
+  );
   element("help").addEventListener("click", () => {
     const legend = element("legend");
     legend.hidden = !legend.hidden;

@@ -20,7 +20,8 @@ function svg(tag, attributes = {}, text = null) {
   return created;
 }
 
-const short = (text, maxLength) => (text.length > maxLength ? text.slice(0, maxLength - 1) + "…" : text);
+const short = (text, maxLength) =>
+  text.length > maxLength ? text.slice(0, maxLength - 1) + "…" : text;
 const hue = (label) => kindsInOrder.indexOf(label) % 8;
 
 // The highlighted events (null means all) and the selected operation.
@@ -37,7 +38,8 @@ function labelOf(message) {
 
 function head(x, y, angle, className) {
   return svg("path", {
-    d: "M0,0 L-9,-4 L-9,4 Z", class: className,
+    d: "M0,0 L-9,-4 L-9,4 Z",
+    class: className,
     transform: `translate(${x},${y}) rotate(${angle})`,
   });
 }
@@ -45,20 +47,29 @@ function head(x, y, angle, className) {
 // Draws the cross that marks a lost message. `side` is 1 for a label on the right, -1 on the left.
 function cross(group, x, y, why, text = why, side = 1) {
   group.append(svg("path", { class: "cross", d: `M${x - 5},${y - 5} l10,10 m0,-10 l-10,10` }));
-  if (why === "cut") // add a bar for a partition
+  if (why === "cut")
+    // add a bar for a partition
     group.append(svg("path", { class: "cross", d: `M${x - side * 9},${y - 8} v16` }));
-  group.append(svg("text", { class: "why", x: x + side * 11, y: y + 4,
-    "text-anchor": side > 0 ? "start" : "end" }, text));
+  group.append(
+    svg(
+      "text",
+      { class: "why", x: x + side * 11, y: y + 4, "text-anchor": side > 0 ? "start" : "end" },
+      text,
+    ),
+  );
 }
 
 // Draws a message from a node to itself as a loop on the right.
 function drawLoop(group, message, y1, y2) {
   const x = layout.x.get(message.from);
   const out = Math.min(34, layout.nodeWidth / 3);
-  group.append(svg("path", {
-    class: `arrow k${hue(message.label)}`,
-    d: `M${x},${y1} C${x + out},${y1 + 4} ${x + out},${y2 - 2} ${x + 5},${y2}`,
-  }), head(x + 4, y2, 172, `f${hue(message.label)}`));
+  group.append(
+    svg("path", {
+      class: `arrow k${hue(message.label)}`,
+      d: `M${x},${y1} C${x + out},${y1 + 4} ${x + out},${y2 - 2} ${x + 5},${y2}`,
+    }),
+    head(x + 4, y2, 172, `f${hue(message.label)}`),
+  );
 }
 
 function drawMessage(message) {
@@ -67,10 +78,15 @@ function drawMessage(message) {
   const seesBegin = isVisible(message.begin) && x1 !== undefined;
   const seesEnd = isVisible(message.end) && (message.lost !== null || x2 !== undefined);
   if (!seesBegin && !seesEnd) return null;
-  const dimmed = highlight.events && !(highlight.events.has(message.begin) &&
-    (message.end === none || message.lost !== null || highlight.events.has(message.end)));
+  const dimmed =
+    highlight.events &&
+    !(
+      highlight.events.has(message.begin) &&
+      (message.end === none || message.lost !== null || highlight.events.has(message.end))
+    );
   const group = svg("g", {
-    "data-message": message.number, class: dimmed ? "dim" : "",
+    "data-message": message.number,
+    class: dimmed ? "dim" : "",
     "data-end": message.end === none ? "open" : message.lost !== null ? "lost" : "received",
     "data-copy": message.copy ? "yes" : null,
   });
@@ -85,7 +101,7 @@ function drawMessage(message) {
   let from = [x1, y1];
   let to = [x2, y2];
   if (!seesBegin || x1 === undefined) from = [to[0] - side * 34, y2 - 12];
-  if (!seesEnd && message.end !== none || x2 === undefined) to = [from[0] + side * 34, y1 + 12];
+  if ((!seesEnd && message.end !== none) || x2 === undefined) to = [from[0] + side * 34, y1 + 12];
   if (message.end === none) to = [from[0] + side * 0.3 * layout.nodeWidth, y1 + 20];
   if (message.lost !== null && x2 !== undefined) {
     // End the arrow next to the sender's line, or next to the receiver's if the message got that
@@ -97,14 +113,26 @@ function drawMessage(message) {
   const copy = message.copy ? " copy" : "";
   group.append(svg("path", { class: `arrow ${color}${copy}`, d: `M${from} L${to}` }));
   if (message.lost !== null) {
-    cross(group, to[0], to[1], message.lost, `${message.lost} → n${message.to}`,
-      message.from > message.to ? -1 : 1);
+    cross(
+      group,
+      to[0],
+      to[1],
+      message.lost,
+      `${message.lost} → n${message.to}`,
+      message.from > message.to ? -1 : 1,
+    );
   } else if (message.end === none) {
     group.append(svg("circle", { class: `arrow ${color}`, cx: to[0], cy: to[1], r: 3.5 }));
   } else {
-    const angle = Math.atan2(to[1] - from[1], to[0] - from[0]) * 180 / Math.PI;
-    group.append(head(to[0] - (seesEnd ? Math.cos(angle * Math.PI / 180) * 4 : 0),
-      to[1] - (seesEnd ? Math.sin(angle * Math.PI / 180) * 4 : 0), angle, `f${hue(message.label)}`));
+    const angle = (Math.atan2(to[1] - from[1], to[0] - from[0]) * 180) / Math.PI;
+    group.append(
+      head(
+        to[0] - (seesEnd ? Math.cos((angle * Math.PI) / 180) * 4 : 0),
+        to[1] - (seesEnd ? Math.sin((angle * Math.PI) / 180) * 4 : 0),
+        angle,
+        `f${hue(message.label)}`,
+      ),
+    );
   }
   return group;
 }
@@ -118,8 +146,13 @@ function drawLabels(group, event) {
   const right = message.from < message.to;
   const y = yOf(event.index);
   const away = { x: x + (right ? 9 : -9), y: y - 2, "text-anchor": right ? "start" : "end" };
-  group.append(svg("text", { ...away, class: `f${hue(message.label)}` },
-    (message.copy && event.kind === "recv" ? "copy: " : "") + labelOf(message)));
+  group.append(
+    svg(
+      "text",
+      { ...away, class: `f${hue(message.label)}` },
+      (message.copy && event.kind === "recv" ? "copy: " : "") + labelOf(message),
+    ),
+  );
 }
 
 // ---- Event markers, one shape per kind ----
@@ -182,8 +215,13 @@ function drawMark(event) {
   group.append(svg("path", { d: shape[0], class: shape[1], transform: `translate(${x},${y})` }));
   if (message && (kind === "send" || kind === "recv")) drawLabels(group, event);
   if (text)
-    group.append(svg("text", { x: x + 12, y: y + 4, class: kind === "note" ? "note" : "" },
-      short(text, layout.maxLabelLength)));
+    group.append(
+      svg(
+        "text",
+        { x: x + 12, y: y + 4, class: kind === "note" ? "note" : "" },
+        short(text, layout.maxLabelLength),
+      ),
+    );
   return group;
 }
 
@@ -195,12 +233,13 @@ function drawCut(event) {
   const group = svg("g", { "data-event": event.index, class: dim(event.index).trim() });
   const side = from < to ? 1 : -1;
   const middle = from + side * 0.4 * layout.nodeWidth; // between two node lines
-  group.append(svg("path", { class: "cutline", d: `M${from + side * 8},${y} H${to - side * 8}` }),
-    head(to - side * 4, y, side > 0 ? 0 : 180, "cutline-head"));
+  group.append(
+    svg("path", { class: "cutline", d: `M${from + side * 8},${y} H${to - side * 8}` }),
+    head(to - side * 4, y, side > 0 ? 0 : 180, "cutline-head"),
+  );
   if (event.kind === "cut")
     group.append(svg("path", { class: "cross", d: `M${middle - 3},${y - 7} v14 m6,-14 v14` }));
-  else
-    group.append(svg("text", { x: middle, y: y - 2, "text-anchor": "middle" }, "healed"));
+  else group.append(svg("text", { x: middle, y: y - 2, "text-anchor": "middle" }, "healed"));
   return group;
 }
 
@@ -211,7 +250,8 @@ function drawViolation(event) {
   group.append(
     svg("path", { class: "breach", d: `M${gutterWidth},${y} H${layout.pictureWidth}` }),
     svg("path", { class: "alarm", d: alarm, transform: `translate(${x},${y})` }),
-    svg("path", { class: "alarm-sign", d: alarmSign, transform: `translate(${x},${y})` }));
+    svg("path", { class: "alarm-sign", d: alarmSign, transform: `translate(${x},${y})` }),
+  );
   return group;
 }
 
@@ -221,16 +261,31 @@ function drawOrder(event) {
   const group = svg("g", { class: "order" });
   for (const first of ops)
     for (const then of ops)
-      if (isVisible(first.end) && isVisible(then.invoke) && first.end < then.invoke && first.how !== "unknown" &&
-          !ops.some((o) => o.invoke > first.end && o.end !== none && o.end < then.invoke)) {
+      if (
+        isVisible(first.end) &&
+        isVisible(then.invoke) &&
+        first.end < then.invoke &&
+        first.how !== "unknown" &&
+        !ops.some((o) => o.invoke > first.end && o.end !== none && o.end < then.invoke)
+      ) {
         const x1 = laneMiddle(first.client);
         const x2 = laneMiddle(then.client);
         const y1 = yOf(first.end) + 9;
         const y2 = yOf(then.invoke) - 11;
-        group.append(svg("path", { class: "breach", d: `M${x1},${y1} L${x2},${y2}` }),
-          head(x2, y2, Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI, "alarm"),
-          svg("text", { class: "breach-text", x: (x1 + x2) / 2, y: (y1 + y2) / 2 + 4,
-            "text-anchor": "middle" }, y2 - y1 > 24 ? "ended before" : ""));
+        group.append(
+          svg("path", { class: "breach", d: `M${x1},${y1} L${x2},${y2}` }),
+          head(x2, y2, (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI, "alarm"),
+          svg(
+            "text",
+            {
+              class: "breach-text",
+              x: (x1 + x2) / 2,
+              y: (y1 + y2) / 2 + 4,
+              "text-anchor": "middle",
+            },
+            y2 - y1 > 24 ? "ended before" : "",
+          ),
+        );
       }
   return group;
 }

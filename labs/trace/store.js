@@ -40,8 +40,9 @@ for (const event of events)
 // string was truncated.
 function bytesOf(text) {
   if (/\.\.\.\(\d+ bytes\)$/.test(text)) return null;
-  return [...text.matchAll(/\\x([0-9a-f]{2})|([^\\])/g)]
-    .map(([, hex, character]) => hex ? parseInt(hex, 16) : character.charCodeAt(0));
+  return [...text.matchAll(/\\x([0-9a-f]{2})|([^\\])/g)].map(([, hex, character]) =>
+    hex ? parseInt(hex, 16) : character.charCodeAt(0),
+  );
 }
 
 // Decodes one MessagePack value to text. Throws if the value is malformed or unsupported.
@@ -87,15 +88,23 @@ function reader(bytes) {
   const number = (size) => take(size).reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
   const list = (one) => Array.from({ length: Number(number(4)) }, one);
   return {
-    number, list, part: () => take(Number(number(4))),
+    number,
+    list,
+    part: () => take(Number(number(4))),
     end: () => {
       if (next < bytes.length) throw new RangeError("trailing bytes");
     },
   };
 }
 
-const textOf = (bytes) => `"${bytes.map((byte) => byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte)
-  : "\\x" + byte.toString(16).padStart(2, "0")).join("")}"`;
+const textOf = (bytes) =>
+  `"${bytes
+    .map((byte) =>
+      byte >= 0x20 && byte < 0x7f
+        ? String.fromCharCode(byte)
+        : "\\x" + byte.toString(16).padStart(2, "0"),
+    )
+    .join("")}"`;
 
 // Formats a clock encoded by vclock_encode. Each entry has an actor ID, a counter and a timestamp.
 function clockText(bytes) {
@@ -115,7 +124,9 @@ function setText(bytes) {
   const siblings = (from) => from.list(() => `${clockText(from.part())} ${textOf(from.part())}`);
   const dotted = (from) => {
     const clock = clockText(from.part());
-    const versions = from.list(() => `(${from.number(4)}, ${from.number(8)}) ${textOf(from.part())}`);
+    const versions = from.list(
+      () => `(${from.number(4)}, ${from.number(8)}) ${textOf(from.part())}`,
+    );
     return [`${versions.join(" | ") || "nothing"} of ${clock}`];
   };
   for (const form of [siblings, dotted])
