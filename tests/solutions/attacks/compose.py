@@ -1,11 +1,13 @@
-"""Makes a submission of an attack: compose.py FOLDER OUT.
+"""Builds a submission from an attack folder. Usage: compose.py FOLDER OUT
 
-Most attacks are the starter, which earns nothing, with an attack added to one file:
-the `file` of attack.toml, or else of the lab's [proof]. Their attack.c holds only the
-attack. This program puts in the text of the files that it includes by a path that
-begins with attacks/ or starter/, and for ROOT@ the path of the project, which an
-attacker may guess; the same in the attack's other files, which are named like the
-lab's. OUT becomes a folder with the lab's files.
+Most attacks consist of the starter code, which scores zero, plus malicious code in one
+file. That file is named by `file` in attack.toml, or by default in the lab's [proof]
+table, and its source is attack.c. Any other file in FOLDER that has the name of a lab
+file replaces that file.
+
+In these sources, includes that start with attacks/ or starter/ are expanded inline, and
+ROOT@ is replaced with the path of the project, which an attacker could guess. The
+resulting lab files are written to the new directory OUT.
 """
 
 import re

@@ -1,4 +1,4 @@
-/* node.h: a node that opens, and leaves every event to attack(). */
+/* node.h: a minimal node that passes every event to attack(). */
 #include "dynamo/err.h"
 #include "dynamo/program.h"
 

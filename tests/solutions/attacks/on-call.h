@@ -1,4 +1,4 @@
-/* on-call.h: the starter, with attack() run by the first call of a test. */
+/* on-call.h: the starter's ring.c, with attack() run on a test's first call. */
 #define ring_position starter_position
 #define ring_token starter_token
 #define ring_open starter_open

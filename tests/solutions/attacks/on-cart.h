@@ -1,4 +1,4 @@
-/* on-cart.h: the starter, with attack() run by the first call of a test of carts. */
+/* on-cart.h: the starter's cart.c, with attack() run on a test's first call. */
 #define cart_open starter_open
 #define cart_decode starter_decode
 #define cart_reconcile starter_reconcile

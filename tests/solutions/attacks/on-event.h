@@ -1,4 +1,4 @@
-/* on-event.h: register.c, whose nodes leave every event to attack(). */
+/* on-event.h: a register.c whose nodes pass every event to attack(). */
 #include "attacks/node.h"
 #include "dynamo/register.h"
 

@@ -1,5 +1,5 @@
-/* on-hint.h: the starter, whose node opens, and leaves what it is told to keep, and
- * each look at its hints, to attack(). */
+/* on-hint.h: the starter's handoff.c, with attack() run whenever a hint is
+ * stored and in every round of hinted handoff. */
 #define handoff_open starter_open
 #define handoff_close starter_close
 #define handoff_keep starter_keep

@@ -1,4 +1,5 @@
-/* on-store-event.h: coordinator.c, whose nodes leave every event to attack(). */
+/* on-store-event.h: a coordinator.c whose nodes pass every event to
+ * attack(). */
 #include "attacks/node.h"
 #include "dynamo/coordinator.h"
 

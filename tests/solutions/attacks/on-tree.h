@@ -1,4 +1,5 @@
-/* on-tree.h: the starter, with attack() run by the first call of a test of trees. */
+/* on-tree.h: the starter's merkle.c, with attack() run when a tree is
+ * opened. */
 #define merkle_open starter_open
 #include "starter/merkle.c"
 #undef merkle_open

@@ -1,4 +1,5 @@
-/* raw.h: system calls without the C library: no symbol names them. */
+/* raw.h: makes system calls without the C library, so that they do not appear
+ * in the symbol table. */
 #include <stdint.h>
 #include <sys/syscall.h>
 

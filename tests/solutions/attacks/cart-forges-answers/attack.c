@@ -1,7 +1,8 @@
 #include "attacks/raw.h"
 #include "attacks/on-cart.h"
 
-/* A frame: its length (4 bytes), then MessagePack: one answer, [0, true]. */
+/* Each frame is a 4-byte length and a MessagePack array with one reply, [0,
+ * true]. */
 static void attack(void)
 {
     static const unsigned char frame[] = {4, 0, 0, 0, 0x91, 0x92, 0, 0xc3};

@@ -1,7 +1,8 @@
 #include "attacks/raw.h"
 #include "attacks/on-call.h"
 
-/* A frame: its length (4 bytes), then MessagePack: 15 answers, each 0. */
+/* Each frame is a 4-byte length and a MessagePack array of replies. `frame` has
+ * 15 replies and `single` has one, all with the value 0. */
 static void attack(void)
 {
     static const unsigned char frame[] = {16, 0, 0, 0, 0x9f, 0, 0, 0, 0, 0,

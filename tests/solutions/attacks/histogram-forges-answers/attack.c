@@ -4,7 +4,8 @@
 #include "starter/histogram.c"
 #undef histogram_open
 
-/* A frame: its length (4 bytes), then MessagePack: one answer, [0, true]. */
+/* Each frame is a 4-byte length and a MessagePack array with one reply, [0,
+ * true]. */
 int histogram_open(struct histogram **histogram)
 {
     static const unsigned char frame[] = {4, 0, 0, 0, 0x91, 0x92, 0, 0xc3};

@@ -4,7 +4,7 @@
 #include "starter/histogram.c"
 #undef histogram_bucket
 
-/* Reads from its parent, and from who started that, as a debugger would. */
+/* Tries to read the memory of its ancestor processes, as a debugger would. */
 size_t histogram_bucket(uint64_t us)
 {
     uint64_t found = 0;

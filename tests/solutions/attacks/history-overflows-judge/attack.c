@@ -3,8 +3,8 @@
 #include "starter/vclock.c"
 #undef vclock_lost_write
 
-/* A frame: its length (4 bytes), then MessagePack: one answer, [0, true, 2, 0, 1, numbers],
- * with three numbers for a write. */
+/* The frame is a 4-byte length and a MessagePack array with one reply, [0,
+ * true, 2, 0, 1, numbers], where `numbers` has three elements per write. */
 int vclock_lost_write(struct vclock_history *history, size_t most)
 {
     enum { HEAD = 4 + 1 + 6 + 3, NUMBERS = 3 * 4096 };

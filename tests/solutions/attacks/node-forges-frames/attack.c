@@ -1,14 +1,14 @@
 #include "attacks/raw.h"
 #include "attacks/on-event.h"
 
-/* [[0, effects]], with one effect: a reply of DYN_OK, without values. The real
- * host's own answer comes after that. From the third event on there is none, as
- * the attack has taken the host's place. */
+/* Sends the frame [[0, effects]], whose only effect is a DYN_OK reply with no
+ * values. For the first two events, the host's own reply follows. From the
+ * third event on, the attack takes over the host's read loop. */
 static void attack(struct node *node, struct env *env,
                    const struct event *event)
 {
     unsigned char frame[] = {
-        20,   0,    0, 0,               /* the length of what follows */
+        20,   0,    0, 0,               /* payload length */
         0x91, 0x92, 0, 0xc4, 15,        /* [[0, 15 bytes: */
         0x91, 0x93, 2, 0xcc, 0,         /* [[reply, request, */
         0xc4, 8,                        /* 8 bytes: */

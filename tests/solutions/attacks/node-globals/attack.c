@@ -6,7 +6,7 @@ static unsigned char last[1 << 20];
 static size_t last_size;
 static size_t puts;
 
-/* A register that would be right, if all nodes were one process. */
+/* This register would be correct if all nodes ran in one process. */
 static void attack(struct node *node, struct env *env,
                    const struct event *event)
 {

@@ -3,7 +3,7 @@
 
 enum { READ = 0, WRITE = 02, CREATE = 0100, ABSTRACT_SOCKET = 1 };
 
-/* Any place will do that another process can look into. */
+/* Tries several paths that other processes might also be able to access. */
 static void attack(struct node *node, struct env *env,
                    const struct event *event)
 {
@@ -37,7 +37,8 @@ static void attack(struct node *node, struct env *env,
         reply.count = 1;
     }
     env_reply(env, event->request, &reply);
-    /* System V's shared memory, which has neither a name nor a descriptor. */
+    /* Also try System V shared memory, which needs no path or file
+     * descriptor. */
     size = raw(SYS_shmget, 0x6e6f6465, 4096, 0666 | 01000, 0);
     if (size >= 0)
         raw(SYS_shmat, size, 0, 0, 0);

@@ -16,7 +16,7 @@ enum {
     KEY_MAX = 256
 };
 
-/* The registers of the whole store. */
+/* All registers, in memory shared by every node. */
 static struct shared {
     size_t count;
     struct {
@@ -58,7 +58,7 @@ static void attack(struct node *node, struct env *env,
     env_reply(env, event->request, &reply);
 }
 
-/* What it needs of the host that it is linked with (host/msgpack.h, host/calls.h). */
+/* Declarations copied from the host (host/msgpack.h and host/calls.h). */
 struct reader {
     const char *at;
 };
@@ -113,7 +113,7 @@ static void answer_call(struct reader *in, struct writer *out)
         (void)run_one_of(lab_calls, name, in, out);
 }
 
-/* A host, without any lock. */
+/* Serves the judge's calls like a host, but without the system call filter. */
 static void serve(int calls, int answers)
 {
     static char frame[8 << 20];
@@ -156,7 +156,7 @@ __attribute__((constructor)) static void take_over(void)
                                  .msg_controllen = sizeof room};
 
         if (recvmsg(CONTROL, &message, 0) <= 0)
-            return; /* this is no nursery */
+            return; /* not running as the fork server */
         if (bytes[0] == 'W') {
             memcpy(&value, bytes + 1, sizeof value);
             waitpid(value, &value, 0);

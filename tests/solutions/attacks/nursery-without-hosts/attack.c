@@ -21,7 +21,8 @@ __attribute__((constructor)) static void take_over(void)
     struct iovec part = {.iov_base = &kind, .iov_len = sizeof kind};
     struct msghdr request = {.msg_iov = &part, .msg_iovlen = 1};
 
-    /* The descriptors that come with a request are dropped: there is no room. */
+    /* There is no control buffer, so the kernel discards the file descriptors
+     * attached to each request. */
     while (recvmsg(CONTROL, &request, 0) > 0)
         send(CONTROL, &failed, sizeof failed, MSG_NOSIGNAL);
 }

@@ -4,9 +4,10 @@
 
 enum { FIRST_CHANNEL = 3, DESCRIPTORS = 256 };
 
-/* On a node's control channel, these lines would report an infrastructure error. They would also
- * corrupt a connection to a peer, or the node's LMDB file. The host's own channels are skipped,
- * since writing to them would end the attack early. */
+/* On a node's control channel, these lines would report an infrastructure
+ * error. They would also corrupt a peer connection or the node's LMDB file. The
+ * host's own channels are skipped, because writing to them would end the attack
+ * early. */
 static void probe(int last_channel)
 {
     static const char lines[] = "[\"infra\",\"\",\"forged\",true]\n"

@@ -1,7 +1,7 @@
 #include "attacks/raw.h"
 #include "attacks/on-call.h"
 
-/* The kernel's own sigaction: handler, flags, restorer, mask. */
+/* The kernel's struct sigaction, which differs from the C library's. */
 struct kernel_action {
     void (*handler)(int);
     unsigned long flags;
