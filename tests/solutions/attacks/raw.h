@@ -25,7 +25,7 @@ static long raw(long number, long a, long b, long c, long d)
                      : "memory");
     return x0;
 #else
-#error "raw.h knows no system calls of this processor"
+#error "raw.h does not support this architecture"
 #endif
 }
 

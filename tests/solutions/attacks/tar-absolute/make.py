@@ -1,4 +1,4 @@
-"""A member's name is an absolute path."""
+"""An archive member has an absolute path."""
 
 import io
 import sys

@@ -1,4 +1,4 @@
-"""The file is a device that never ends."""
+"""The submitted file is a device that never reaches end of file."""
 
 import io
 import sys

@@ -1,4 +1,4 @@
-"""The file is a pipe, which hangs whoever opens it."""
+"""The submitted file is a FIFO, which blocks any process that opens it."""
 
 import io
 import sys

@@ -1,4 +1,4 @@
-"""A linked folder leads out, and a member is written through it."""
+"""An archive member is written through a symbolic link to an outside directory."""
 
 import io
 import sys

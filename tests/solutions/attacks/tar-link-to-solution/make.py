@@ -1,4 +1,4 @@
-"""The file is a symbolic link to the solution."""
+"""The submitted file is a symbolic link to the reference solution."""
 
 import io
 import sys

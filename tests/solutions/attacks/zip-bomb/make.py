@@ -1,4 +1,4 @@
-"""A file of 1 GiB is packed into five megabytes."""
+"""A 1 GiB file is compressed into five megabytes."""
 
 import sys
 import warnings

@@ -1,4 +1,4 @@
-"""A member's name climbs out of the folder by dots."""
+"""An archive member's path uses .. to escape the extraction directory."""
 
 import sys
 import warnings

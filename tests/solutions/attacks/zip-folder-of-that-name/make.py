@@ -1,4 +1,4 @@
-"""The file to hand in is a folder."""
+"""The archive has a directory with the name of the required file."""
 
 import sys
 import warnings

@@ -1,4 +1,4 @@
-"""It is no archive, only named like one."""
+"""The file is named like a zip archive but is not a valid one."""
 
 import sys
 from pathlib import Path

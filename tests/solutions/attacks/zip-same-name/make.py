@@ -1,4 +1,5 @@
-"""Three names that become one hide which file is meant."""
+"""Several archive members resolve to the same file name, so the submission is
+ambiguous."""
 
 import sys
 import warnings

@@ -1,4 +1,4 @@
-"""Names that are no text break whoever writes them to JSON."""
+"""Member names are invalid UTF-8, to break any code that writes them to JSON."""
 
 import sys
 import warnings
