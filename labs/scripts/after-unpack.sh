@@ -26,7 +26,7 @@ cmp -s labs/packed "$build/packed" && exit
 # them.
 find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf labs/packed |
     while IFS= read -r file; do
-        [ -d older-package ] || echo 'Moved files left over from the older package to older-package/.'
+        [ -d older-package ] || echo 'Moved obsolete files from the old package to older-package/.'
         mkdir -p "older-package/${file%/*}" && mv "$file" "older-package/$file"
     done
 # Put a .gitignore inside the build directory, which avoids overwriting the student's

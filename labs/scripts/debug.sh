@@ -21,8 +21,8 @@ command -v gdb >/dev/null || {
 # Rerun the test if there is no recorded failure, or if a seed or case was specified.
 if [ -n "$seed$case" ] || [ ! -f "$script.gdb" ]; then
     rm -f "$script.gdb" "$script.html"
-    MAKEFLAGS= make --no-print-directory "test-$lab" SRC="$src" T="$test" SEED="$seed" CASE="$case" ||
-        failed=1
+    MAKEFLAGS= make --no-print-directory "test-$lab" SRC="$src" T="$test" \
+        SEED="$seed" CASE="$case" || failed=1
 fi
 if [ ! -f "$script.gdb" ] && [ -f "$script.html" ]; then
     echo "$test runs a cluster and cannot be replayed in one process. Open its trace instead:" >&2
@@ -30,7 +30,7 @@ if [ ! -f "$script.gdb" ] && [ -f "$script.html" ]; then
     exit 1
 fi
 if [ ! -f "$script.gdb" ] && [ -n "${failed-}" ]; then
-    echo "There is nothing to replay; see the error above. T= must be the full name of one test." >&2
+    echo "Nothing to replay; see the error above. T= must be the full name of one test." >&2
     exit 1
 fi
 if [ ! -f "$script.gdb" ]; then

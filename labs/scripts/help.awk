@@ -71,7 +71,7 @@ END {
     if (!project && "SHOWN" in ENVIRON)
         options()
     if (project && !all)
-        print "\nmake help ALL=1 also lists the commands for checking, changing and measuring the kit."
+        print "\nmake help ALL=1 also lists the commands for maintaining the kit."
 }
 # Appends `text` to `line`, wrapping at 100 columns and indenting the continuation
 # lines.
@@ -95,5 +95,5 @@ function options() {
         ENVIRON["SHOWN"] ")"
     print "  JOBS=1                         limit the number of cores used"
     if (nodes != "")
-        print "  NEMESIS=file                   apply a fault script to the cluster (see tests/nemesis)"
+        print "  NEMESIS=file                   apply a fault script to the cluster (tests/nemesis)"
 }

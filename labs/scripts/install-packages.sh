@@ -76,7 +76,8 @@ export DEBIAN_FRONTEND=noninteractive
 # retry.
 install() {
     $sudo env DEBIAN_FRONTEND=noninteractive \
-        apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends $missing >"$log" 2>&1
+        apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends \
+        $missing >"$log" 2>&1
 }
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT

@@ -15,7 +15,8 @@ rm -f "$out.jsonl"
 why="there is no test '$test'. Test names are listed in $toml"
 for judge in "$judges/$lab"-*; do
     case $judge in *.o | *-stress | *-direct*) continue ;; esac
-    [ -f "$judge" ] && "$judge" --gtest_list_tests --gtest_filter="$test" | grep -q '^  ' || continue
+    [ -f "$judge" ] && "$judge" --gtest_list_tests --gtest_filter="$test" | grep -q '^  ' ||
+        continue
     why="$test does not run a cluster, or needs a function that is not implemented yet."
     why="$why Run make test-$lab T=$test to see which function"
     "$judge" --quiet --lab="$toml" --host="$hosts/$lab/host" --steps= \

@@ -23,13 +23,15 @@ for package in build/handout/dynamo-*.tar.gz; do
             exit 1
         fi
         for file in starter/*.c; do
-            cp "$solution/$(basename "$file")" "$solution/$(basename "$file" .c)"_*.[ch] starter/ 2>/dev/null || true
+            cp "$solution/$(basename "$file")" "$solution/$(basename "$file" .c)"_*.[ch] \
+                starter/ 2>/dev/null || true
         done
         make test >reference.log 2>&1 || {
             tail -n 20 reference.log
             exit 1
         }
-        echo "$name: starter $(grep ' passed, ' starter.log); reference $(grep ' passed, ' reference.log)"
+        echo "$name: starter $(grep ' passed, ' starter.log);" \
+            "reference $(grep ' passed, ' reference.log)"
     ) || { echo "$name: FAILED" && status=1; }
 done
 # Install Python only at this point, because the tests above must work without it.
