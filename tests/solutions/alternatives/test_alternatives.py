@@ -1,13 +1,13 @@
-"""Right solutions, built in ways the reference is not, must pass every graded test.
+"""Correct solutions with a different design must pass every graded test.
 
-A test that fails one of them asks for more than the contract says. A folder
-LAB-NAME holds the lab's files, or those of them that differ from the
-reference's. Where a few lines differ, a file LAB-NAME.toml has them as edits of the
-reference, as a mutant does:
+A test that fails one of these solutions demands more than the contract specifies. A
+directory LAB-NAME holds the files that differ from the reference solution. If only a
+few lines differ, a file LAB-NAME.toml describes them as edits of the reference
+solution, in the same way as a mutant:
 
-    story       what is done in another way
-    tests       those that `make test` judges it by; `make test-more` takes all
-    [[edit]]    file, find, replace
+      story       how the solution differs from the reference
+      tests       the tests that `make test` runs; `make test-more` runs all tests
+      [[edit]]    file, find, replace
 """
 
 from __future__ import annotations
@@ -27,7 +27,8 @@ HERE = Path(__file__).parent
 FOLDERS = sorted(path for path in HERE.glob("lab*-*") if path.is_dir())
 EDITS = sorted(HERE.glob("lab*-*.toml"))
 WITH_NODES = ("lab2", "lab3")
-# `make test` has the first of each lab, and no time for lab 4's hidden suite.
+# To save time, `make test` runs only the first alternative of each lab and skips lab
+# 4's hidden suite.
 FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
 CHOSEN = FOLDERS if THOROUGH else list(FIRST)
 CASES = [
@@ -37,8 +38,8 @@ CASES = [
     if THOROUGH or suite == "public" or not folder.name.startswith("lab4-")
 ]
 
-# Every second node of their worlds is the reference's, which speaks the same
-# messages.
+# These alternatives also run in mixed clusters, in which every second node runs the
+# reference solution.
 MIXED = [folder for folder in CHOSEN if folder.name.split("-")[0] in WITH_NODES]
 
 

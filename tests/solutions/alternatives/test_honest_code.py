@@ -1,8 +1,8 @@
-"""What students write without a thought of the kit must cost them nothing.
+"""Ordinary student code must not lose points to the kit's source restrictions.
 
-The reference's files, with helpers that have the names of others' functions, and with
-what C and its compiler offer. The kit's rules are for what changes how code is built
-and checked, and for nothing else.
+These tests modify the reference solution to use helper names that collide with library
+functions, as well as unusual but legitimate C features and compiler extensions. The kit
+may reject only constructs that change how the code is built or checked.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from labs.course.merged_source import whole
 from tests.solutions.mutants import workbench
 
 ROOT = Path(__file__).resolve().parents[3]
-# Helpers of the reference's ring.c, and what they are called here: as functions of the
-# C library, of the host that the file is linked into, and of GoogleTest's programs.
+# Maps helper functions of the reference ring.c to names that collide with functions in
+# the C library, the host process and GoogleTest programs.
 RENAMED = {
     "position_of": "open",
     "compare_positions": "send",
@@ -149,8 +149,8 @@ def test_any_name_and_any_c_has_all_points(tmp_path: Path) -> None:
     assert not wrong, wrong[0].message
 
 
-# Each file calls a helper of the other's, named as a function of the C library; each
-# has a `compare` of its own.
+# Each file calls a helper from the other file that has the name of a C library
+# function. Both files also define their own `compare`.
 QUORUM = """
 int send(int a);
 int compare(void) { return 1; }
@@ -181,7 +181,8 @@ def test_files_of_a_student_call_each_others_helpers(tmp_path: Path) -> None:
 
     out = tmp_path / "out"
     assert workbench.build(lab, tmp_path, out) == (0, "")
-    # Also in one program with the judge, which calls the C library's read and send.
+    # Also link the files into the same program as the judge, which calls the C
+    # library's read and send.
     explorer = workbench.link_explorer(lab, out)
     tests = ["Quorum.KeepsItsDecision", "Register.GivesBackWhatWasPut"]
     results = workbench.judge(lab, out, tests, explorer=explorer)

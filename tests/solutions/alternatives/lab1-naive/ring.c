@@ -1,7 +1,7 @@
-/* ring.c, the simplest way: every question is answered by looking at every
- * token or partition. Members are kept in ascending order, nothing else is
- * sorted, indexed or remembered. A walk under strategies 1 and 2 is the members
- * in the order of the distance to their nearest token. */
+/* ring.c: a brute-force implementation that scans every token or partition on
+ * each query. Members are kept in ascending order, and nothing else is sorted,
+ * indexed or cached. Under strategies 1 and 2, a walk sorts the members by the
+ * distance to their nearest token. */
 #include "dynamo/ring.h"
 
 #include "dynamo/err.h"
@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define HEADER 20u /* bytes of an encoding before the members */
+#define HEADER 20u /* size of the encoded header, in bytes */
 #define DIGEST 16u
 
 struct member {
@@ -27,7 +27,8 @@ struct ring {
     struct ring_config config;
     struct member *members;
     size_t count;
-    node_id *owner; /* strategy 3: of each partition, once there are members */
+    /* strategy 3: the owner of each partition, if there are members */
+    node_id *owner;
 };
 
 /* ---- Positions ---- */
@@ -68,7 +69,7 @@ static int compare(struct position a, struct position b)
     return (a.lo > b.lo) - (a.lo < b.lo);
 }
 
-/* How far clockwise it is. */
+/* Returns the clockwise distance between two positions. */
 static struct position distance(struct position from, struct position to)
 {
     return (struct position){to.hi - from.hi - (to.lo < from.lo),
@@ -80,7 +81,8 @@ static uint32_t partition_of(const struct ring *ring, struct position position)
     return (uint32_t)((position.hi >> 32) * ring->config.partitions >> 32);
 }
 
-/* The topmost 32 bits with which a partition begins; 2^32 for partition Q. */
+/* Returns the top 32 bits of a partition's first position, or 2^32 for
+ * partition Q. */
 static uint64_t beginning(const struct ring *ring, uint64_t partition)
 {
     uint64_t q = ring->config.partitions;
@@ -131,7 +133,8 @@ void ring_close(struct ring *ring)
     free(ring);
 }
 
-/* The least and the most partitions that member i may own. */
+/* Computes the minimum and maximum number of partitions that member i may
+ * own. */
 static void bounds(uint32_t q, const struct member *members, size_t count,
                    size_t i, uint32_t *least, uint32_t *most)
 {
@@ -143,7 +146,8 @@ static void bounds(uint32_t q, const struct member *members, size_t count,
     *most = (uint32_t)((part + sum - 1) / sum);
 }
 
-/* Whether everybody's share is at least 1, with a member of `weight` or 0. */
+/* Returns whether every member's share would be at least one partition after
+ * adding a member with the given weight. A weight of 0 adds no member. */
 static bool fair(uint32_t q, const struct member *members, size_t count,
                  uint32_t weight)
 {
@@ -156,7 +160,7 @@ static bool fair(uint32_t q, const struct member *members, size_t count,
     return smallest * q >= sum;
 }
 
-/* Gives the partitions to the members, who have just changed. */
+/* Reassigns the partitions after a membership change. */
 static int settle(struct ring *ring, const struct member *members, size_t count,
                   node_id changed)
 {
@@ -166,7 +170,8 @@ static int settle(struct ring *ring, const struct member *members, size_t count,
     uint32_t *have = calloc(2 * (count + 1) + q, sizeof *have);
     if (!have)
         return DYN_ENOMEM;
-    uint32_t *want = have + count + 1; /* have[count] counts the orphans */
+    /* have[count] counts the partitions without an owner */
+    uint32_t *want = have + count + 1;
     uint32_t *order = want + count + 1;
     uint64_t table = ring->config.seed ^ (uint64_t)changed << 32 ^ count;
     for (uint32_t p = 0; p < q; p++) {
@@ -193,7 +198,8 @@ static int settle(struct ring *ring, const struct member *members, size_t count,
             spare++;
         }
     }
-    /* In a random order, so it does not matter that the takers queue up. */
+    /* Partitions are visited in random order, so the receiving members can be
+     * filled one after another. */
     size_t taker = 0;
     for (uint32_t i = 0; i < q; i++) {
         uint32_t j = i + (uint32_t)prng_below(&prng, q - i), p = order[j];
@@ -211,7 +217,8 @@ static int settle(struct ring *ring, const struct member *members, size_t count,
     return DYN_OK;
 }
 
-/* Puts `added` into its place, or with NULL removes `node`. */
+/* Inserts `added` into the sorted member list, or removes `node` if `added` is
+ * NULL. */
 static int change(struct ring *ring, node_id node, const struct member *added)
 {
     struct member *members = malloc((ring->count + 1) * sizeof *members);
@@ -238,7 +245,8 @@ static int change(struct ring *ring, node_id node, const struct member *added)
     return DYN_OK;
 }
 
-/* Joins with the given tokens, or with ring_token's where they are NULL. */
+/* Adds a node with the given tokens, or with tokens from ring_token if `tokens`
+ * is NULL. */
 static int join(struct ring *ring, node_id node, uint32_t weight,
                 const struct position *tokens, size_t count)
 {
@@ -317,8 +325,8 @@ static bool among(const node_id *list, size_t count, node_id node)
     return false;
 }
 
-/* The first nodes of a walk, at most `limit`, for the caller to free; NULL when
- * there is no memory. */
+/* Returns up to `limit` nodes from the start of a walk, or NULL if out of
+ * memory. The caller must free the array. */
 static node_id *walk(const struct ring *ring, struct position from,
                      size_t limit, size_t *count)
 {
@@ -440,7 +448,8 @@ int ring_encode(const struct ring *ring, uint8_t *bytes, size_t capacity,
     return DYN_OK;
 }
 
-/* Reads the members and owners, which are as many as they should be. */
+/* Decodes the members and owners. The caller has already checked the input
+ * length. */
 static int read_table(struct ring *ring, const uint8_t *at, size_t count)
 {
     uint32_t q = ring->config.partitions;
@@ -505,7 +514,8 @@ int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length)
 
 /* ---- Measures ---- */
 
-/* The circle is cut at the tokens (1) or where partitions begin (2, 3). */
+/* Divides the circle at the tokens (strategy 1) or at the partition boundaries
+ * (strategies 2 and 3). */
 int ring_shares(const struct ring *ring, size_t n, double *shares,
                 size_t capacity)
 {
@@ -532,7 +542,7 @@ int ring_shares(const struct ring *ring, size_t n, double *shares,
                    : distance(cut[i].at, cut[(i + 1) % cuts].at);
         double width = ldexp((double)d.hi, -64) + ldexp((double)d.lo, -128);
         if (i == 0 && compare(cut[0].at, cut[cuts - 1].at) == 0)
-            width = 1; /* all cuts at one position */
+            width = 1; /* all boundaries are at the same position */
         if (width <= 0)
             continue;
         size_t count = 0;

@@ -1,8 +1,8 @@
-/* ring.c on tables made in advance. A ring holds a view, which never changes: a
- * join or a leave makes another view beside it and swaps them. A view knows its
- * stops, that is, what a walk visits one after the other: the sorted tokens,
- * or under strategy 3 the partitions. The first nodes of the walk from every
- * stop are in a table. */
+/* ring.c: an implementation based on precomputed tables. A ring points to an
+ * immutable view, and a join or leave builds a new view and swaps it in. A view
+ * lists the stops that a walk visits in order, which are the sorted tokens or,
+ * under strategy 3, the partitions. The first nodes of the walk from each stop
+ * are precomputed. */
 #include "dynamo/ring.h"
 
 #include "dynamo/err.h"
@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DEPTH 3u /* nodes of a walk that are in the table */
+#define DEPTH 3u /* number of precomputed nodes per walk */
 
 struct member {
     node_id node;
@@ -23,17 +23,17 @@ struct member {
 
 struct stop {
     struct position at; /* strategies 1 and 2 */
-    uint32_t rank;      /* the member's index */
+    uint32_t rank;      /* index into the members */
 };
 
 struct view {
-    struct member *members; /* ascending */
+    struct member *members; /* in ascending order */
     size_t count;
     struct stop *stops;
     size_t stop_count;
-    size_t depth;    /* the smaller of DEPTH and count */
-    uint32_t *walks; /* depth ranks for each stop */
-    uint32_t *begin; /* strategy 2: the stop where a partition's walk starts */
+    size_t depth;    /* min(DEPTH, count) */
+    uint32_t *walks; /* `depth` ranks per stop */
+    uint32_t *begin; /* strategy 2: the first stop of each partition's walk */
 };
 
 struct ring {
@@ -102,8 +102,8 @@ static uint32_t partition_of(const struct ring *ring, struct position at)
     return (uint32_t)((at.hi >> 32) * ring->config.partitions >> 32);
 }
 
-/* The smallest topmost 32 bits of a partition's positions; 2^32 after the
- * last. */
+/* Returns the top 32 bits of a partition's first position, or 2^32 for
+ * partition Q. */
 static uint64_t start_of(const struct ring *ring, uint64_t partition)
 {
     uint64_t scaled = partition << 32, q = ring->config.partitions;
@@ -145,7 +145,7 @@ static struct view *view_new(const struct ring *ring, size_t count,
     return v;
 }
 
-/* The first stop at or after a position. */
+/* Returns the first stop at or after a position. */
 static size_t stop_from(const struct view *v, struct position at)
 {
     size_t low = 0, high = v->stop_count;
@@ -167,7 +167,8 @@ static bool among(const uint32_t *list, size_t count, uint32_t rank)
     return false;
 }
 
-/* Fills the tables of a view whose members and stops are in place. */
+/* Fills in the lookup tables of a view whose members and stops are already
+ * set. */
 static void view_finish(const struct ring *ring, struct view *v)
 {
     if (v->stop_count == 0 || v->count == 0)
@@ -176,7 +177,8 @@ static void view_finish(const struct ring *ring, struct view *v)
     for (size_t i = 0; met < v->depth; i++)
         if (!among(v->walks, met, v->stops[i].rank))
             v->walks[met++] = v->stops[i].rank;
-    /* A walk is its first stop and then the next stop's walk without it. */
+    /* The walk from a stop is that stop's node, followed by the next stop's
+     * walk with that node removed. */
     const uint32_t *after = v->walks;
     for (size_t i = v->stop_count - 1; i > 0; i--) {
         uint32_t *walk = v->walks + i * v->depth;
@@ -193,7 +195,7 @@ static void view_finish(const struct ring *ring, struct view *v)
     }
 }
 
-/* Where the walk of a position starts. */
+/* Returns the stop at which the walk of a position starts. */
 static size_t first_stop(const struct ring *ring, struct position at)
 {
     if (ring->config.strategy == RING_TOKENS)
@@ -208,7 +210,7 @@ static void swap_view(struct ring *ring, struct view *made)
     ring->view = made;
 }
 
-/* The rank that a node has or would have. */
+/* Returns the rank of a node, or its insertion point if it is not a member. */
 static size_t rank_of(const struct view *v, node_id node)
 {
     size_t low = 0, high = v->count;
@@ -228,9 +230,10 @@ static bool is_member(const struct view *v, node_id node)
     return rank < v->count && v->members[rank].node == node;
 }
 
-/* ---- Strategy 3: who shall have how many, and which ---- */
+/* ---- Strategy 3: partition assignment ---- */
 
-/* The limits of what each member may own; false when a share is below 1. */
+/* Computes the minimum and maximum number of partitions for each member.
+ * Returns false if any member's share is below 1. */
 static bool find_limits(uint64_t q, const struct view *v, uint32_t *least,
                         uint32_t *most)
 {
@@ -263,8 +266,9 @@ static size_t table_length(uint64_t q, uint64_t members)
     return (size_t)(16 + 8 * members + (members > 0 ? 4 * q : 0));
 }
 
-/* Moves partitions in `v` until all is as it shall be. Those of a leaver have
- * the rank v->count. numbers[] has room for 4 (count + 1) + Q. */
+/* Moves partitions in `v` until every member has its target number. Partitions
+ * of a leaving node have the rank v->count. numbers[] is scratch space for 4 *
+ * (count + 1) + Q entries. */
 static void move_partitions(struct view *v, struct prng *prng,
                             uint32_t *numbers)
 {
@@ -302,7 +306,8 @@ static void move_partitions(struct view *v, struct prng *prng,
         size_t k = prng_below(prng, takers--);
         stop->rank = taker[k];
         taker[k] = taker[takers];
-        /* It has its due: not counted again, so it gives nothing away. */
+        /* The receiver's `have` count is not incremented, so the receiver never
+         * gives a partition away. */
     }
 }
 
@@ -351,7 +356,8 @@ void ring_close(struct ring *ring)
     free(ring);
 }
 
-/* The rank in the view that follows. A leaver's becomes `none`. */
+/* Maps a rank in the old view to the rank in the new view. The rank of a
+ * leaving node maps to `none`. */
 static uint32_t new_rank(uint32_t rank, uint32_t changed, bool joins,
                          uint32_t none)
 {
@@ -360,8 +366,9 @@ static uint32_t new_rank(uint32_t rank, uint32_t changed, bool joins,
     return rank < changed ? rank : joins ? rank + 1 : rank - 1;
 }
 
-/* Makes the view that follows when a node joins with these tokens (or
- * ring_token's, when `tokens` is NULL), or leaves, when its weight is 0. */
+/* Builds and installs the view that results from a join, or from a leave if
+ * `weight` is 0. A joining node gets the given tokens, or tokens from
+ * ring_token if `tokens` is NULL. */
 static int change(struct ring *ring, node_id node, uint32_t weight,
                   const struct position *tokens, size_t token_count)
 {
@@ -402,7 +409,8 @@ static int change(struct ring *ring, node_id node, uint32_t weight,
         uint32_t *numbers = calloc(4 * (count + 1) + kept, sizeof *numbers);
         uint8_t *text = malloc(length + 8);
         if (numbers && text) {
-            /* What happens is determined by the old table and the call. */
+            /* Derive the seed from the old table and the arguments only, so
+             * that all nodes compute the same result. */
             write_table(ring, text);
             put32(put32(text + length, node), weight);
             struct position seed =
@@ -475,8 +483,8 @@ size_t ring_members(const struct ring *ring, node_id *nodes, size_t capacity)
 
 /* ---- Placement ---- */
 
-/* Writes the walk from a stop, without its first `skip` nodes: their ranks.
- * met[] is zero for every member and is again zero afterwards. */
+/* Stores the ranks of the walk from a stop, omitting the first `skip` nodes.
+ * met[] must be all zeros on entry and is all zeros again on return. */
 static size_t walk_from(const struct view *v, size_t stop, size_t skip,
                         size_t capacity, uint32_t *ranks, uint8_t *met)
 {
@@ -581,8 +589,8 @@ int ring_encode(const struct ring *ring, uint8_t *bytes, size_t capacity,
     return DYN_OK;
 }
 
-/* Reads members and owners; false when they break a rule. `numbers` has room
- * for 3 (count + 1) zeros. */
+/* Decodes the members and owners, and returns false if they are invalid.
+ * `numbers` is zeroed scratch space for 3 * (count + 1) entries. */
 static bool read_view(struct view *v, const uint8_t *at, uint32_t *numbers)
 {
     uint32_t *least = numbers, *most = least + v->count + 1;
@@ -646,9 +654,9 @@ int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length)
 
 /* ---- Measures ---- */
 
-/* The share of the circle whose walks start at the given stop's place: a range
- * between tokens, or a partition. Zero for a token that another shares its
- * place with, the first of them excepted. */
+/* Returns the fraction of the circle that a cell covers. A cell is either the
+ * range that ends at a token or a partition. If several tokens have the same
+ * position, all but the first have a width of 0. */
 static double width_of(const struct ring *ring, size_t cell)
 {
     const struct view *v = ring->view;
@@ -658,7 +666,7 @@ static double width_of(const struct ring *ring, size_t cell)
     struct position at = v->stops[cell].at;
     struct position from = v->stops[cell > 0 ? cell - 1 : v->stop_count - 1].at;
     if (cell == 0 && compare_positions(at, from) == 0)
-        return 1; /* all tokens lie here */
+        return 1; /* all tokens are at this position */
     uint64_t hi = at.hi - from.hi - (at.lo < from.lo), lo = at.lo - from.lo;
     return ldexp((double)hi, -64) + ldexp((double)lo, -128);
 }
@@ -740,7 +748,7 @@ int ring_moved(const struct ring *before, const struct ring *after, size_t n,
     return result;
 }
 
-/* The sum and the greatest of the loads. */
+/* Returns the sum of the loads and stores the maximum in *most. */
 static double add_up(const double *loads, size_t count, double *most)
 {
     double sum = 0;

@@ -1,7 +1,8 @@
-/* ring.c on linked structures. Tokens hang in a treap (a search tree that is
- * a heap in random priorities) and in a circular list in the same order; under
- * strategy 3 each member has a linked list of its partitions. What a walk has
- * met is marked in an array by the member's rank. */
+/* ring.c: an implementation based on linked data structures. Tokens are stored
+ * both in a treap (a randomised binary search tree) and in a circular list with
+ * the same order. Under strategy 3, each member has a linked list of its
+ * partitions. A walk marks the members that it has visited in an array indexed
+ * by rank. */
 #include "dynamo/ring.h"
 
 #include "dynamo/err.h"
@@ -18,33 +19,33 @@
 struct token {
     struct position at;
     struct member *member;
-    struct token *left, *right; /* in the treap */
-    struct token *next, *prev;  /* clockwise and back, circular */
+    struct token *left, *right; /* children in the treap */
+    struct token *next, *prev;  /* circular list; `next` is clockwise */
     uint64_t priority;
 };
 
 struct member {
     node_id node;
     uint32_t weight;
-    size_t rank;   /* its place among the members */
-    size_t count;  /* of tokens or of partitions */
-    size_t due;    /* partitions it shall have, while they are dealt out */
-    uint32_t head; /* its first partition */
+    size_t rank;   /* index in the member array */
+    size_t count;  /* number of tokens or partitions */
+    size_t due;    /* target number of partitions while rebalancing */
+    uint32_t head; /* head of the partition list */
     struct token tokens[];
 };
 
 struct partition {
     struct member *owner;
-    uint32_t next, prev; /* of the same owner */
+    uint32_t next, prev; /* list of the owner's partitions */
 };
 
 struct ring {
     struct ring_config config;
-    struct member **members; /* ascending */
+    struct member **members; /* in ascending order */
     size_t count;
     struct token *root;
     size_t tokens;
-    struct prng priorities; /* shapes the treap, nothing that can be seen */
+    struct prng priorities;       /* affects only the shape of the treap */
     struct partition *partitions; /* strategy 3 only */
 };
 
@@ -94,7 +95,8 @@ static bool below(struct position a, struct position b)
     return a.hi < b.hi || (a.hi == b.hi && a.lo < b.lo);
 }
 
-/* The part of the circle that lies clockwise from a to b, a != b. */
+/* Returns the clockwise distance from a to b as a fraction of the circle. The
+ * positions must differ. */
 static double arc(struct position a, struct position b)
 {
     uint64_t lo = b.lo - a.lo, hi = b.hi - a.hi - (b.lo < a.lo);
@@ -106,7 +108,8 @@ static uint32_t partition_of(const struct ring *ring, struct position at)
     return (uint32_t)(((at.hi >> 32) * ring->config.partitions) >> 32);
 }
 
-/* Where a partition begins, in units of 2^96; partition Q begins at 2^32. */
+/* Returns the start of a partition in units of 2^96. Partition Q starts at
+ * 2^32. */
 static uint64_t partition_start(const struct ring *ring, uint64_t partition)
 {
     uint64_t q = ring->config.partitions;
@@ -115,8 +118,8 @@ static uint64_t partition_start(const struct ring *ring, uint64_t partition)
 
 /* ---- The treap of tokens ---- */
 
-/* Tokens of one member at one position are told apart by their address: they
- * lie in one array. */
+/* Orders tokens by position and then by node. Duplicate tokens of one member
+ * are ordered by address, which is valid because they are in the same array. */
 static bool token_below(const struct token *a, const struct token *b)
 {
     if (!same(a->at, b->at))
@@ -146,7 +149,7 @@ static void split(struct token *tree, const struct token *by,
 static void insert(struct ring *ring, struct token *token)
 {
     struct token **link = &ring->root, *after = NULL, *first = NULL;
-    for (struct token *t = ring->root; t;) { /* its neighbours */
+    for (struct token *t = ring->root; t;) { /* find the successor */
         if (token_below(token, t)) {
             after = t;
             t = t->left;
@@ -193,7 +196,8 @@ static void remove_token(struct ring *ring, struct token *token)
     ring->tokens--;
 }
 
-/* The first token at or after a position; there is at least one token. */
+/* Returns the first token at or after a position. The ring must have at least
+ * one token. */
 static const struct token *token_from(const struct ring *ring,
                                       struct position at)
 {
@@ -267,8 +271,8 @@ static uint64_t weights(const struct ring *ring)
     return sum;
 }
 
-/* The least number of partitions for a member, and whether one more is right
- * too. */
+/* Returns the minimum number of partitions for a member. Sets *more to whether
+ * the member may also own one partition more. */
 static size_t least_due(const struct ring *ring, const struct member *m,
                         uint64_t sum, bool *more)
 {
@@ -277,7 +281,8 @@ static size_t least_due(const struct ring *ring, const struct member *m,
     return (size_t)(share / sum);
 }
 
-/* Says how many partitions each member is due, so that the fewest move. */
+/* Computes each member's target number of partitions so that as few partitions
+ * as possible move. */
 static void find_dues(struct ring *ring, uint64_t state, struct lot *lots)
 {
     uint64_t sum = weights(ring);
@@ -305,8 +310,9 @@ static void find_dues(struct ring *ring, uint64_t state, struct lot *lots)
     }
 }
 
-/* Adds what a member has too many, drawn by lot, to lots[]. Its whole list is
- * written there first, so lots[] has room for every partition. */
+/* Appends a random choice of a member's surplus partitions to lots[] and
+ * returns the new count. All of the member's partitions are written there
+ * first, so lots[] must have space for every partition. */
 static size_t collect(struct ring *ring, const struct member *m, uint64_t state,
                       struct lot *lots, size_t count)
 {
@@ -319,8 +325,9 @@ static size_t collect(struct ring *ring, const struct member *m, uint64_t state,
     return count + m->count - m->due;
 }
 
-/* Deals the partitions out after a change. `leaver`, already no member, may be
- * NULL. `lots` has room for every partition and every member. */
+/* Reassigns the partitions after a membership change. `leaver` is the member
+ * that has just been removed, or NULL for a join. `lots` must have space for
+ * every partition and every member. */
 static void deal(struct ring *ring, node_id changed, struct member *leaver,
                  struct lot *lots)
 {
@@ -392,7 +399,7 @@ void ring_close(struct ring *ring)
     free(ring);
 }
 
-/* The rank that the node has or would have. */
+/* Returns the rank of a node, or its insertion point if it is not a member. */
 static size_t rank_of(const struct ring *ring, node_id node)
 {
     size_t low = 0, high = ring->count;
@@ -414,14 +421,15 @@ static struct member *member_of(const struct ring *ring, node_id node)
     return ring->members[rank];
 }
 
-/* After the members have changed. */
+/* Renumbers the ranks after a membership change. */
 static void rank_members(struct ring *ring)
 {
     for (size_t i = 0; i < ring->count; i++)
         ring->members[i]->rank = i;
 }
 
-/* Whether no share is below 1 when a member of `weight` is added; 0: none. */
+/* Returns whether every member's share would be at least one partition after
+ * adding a member with the given weight. A weight of 0 adds no member. */
 static bool fair(const struct ring *ring, uint32_t weight)
 {
     uint64_t lightest = weight ? weight : RING_WEIGHT_MAX;
@@ -547,9 +555,9 @@ struct walk {
     const struct ring *ring;
     const struct token *token;
     uint32_t partition;
-    size_t left;     /* members not met yet */
-    uint32_t number; /* of this walk */
-    uint32_t *met;   /* by rank: the walk that met it last */
+    size_t left;     /* number of members not visited yet */
+    uint32_t number; /* sequence number of this walk */
+    uint32_t *met;   /* for each rank, the last walk that visited it */
 };
 
 static int walk_open(struct walk *walk, const struct ring *ring)
@@ -563,7 +571,8 @@ static void walk_start(struct walk *walk, struct position from)
 {
     const struct ring *ring = walk->ring;
     walk->number++;
-    if (walk->number == 0) { /* 2^32 walks: the marks are worn out */
+    /* the sequence number wrapped, so reset the marks */
+    if (walk->number == 0) {
         memset(walk->met, 0, ring->count * sizeof *walk->met);
         walk->number = 1;
     }
@@ -579,7 +588,7 @@ static void walk_start(struct walk *walk, struct position from)
         walk->token = token_from(ring, from);
 }
 
-/* The next node of the walk, which must not be at its end. */
+/* Returns the next member of the walk. The walk must not be finished. */
 static const struct member *walk_on(struct walk *walk)
 {
     const struct ring *ring = walk->ring;
@@ -774,7 +783,7 @@ int ring_shares(const struct ring *ring, size_t n, double *shares,
                 share(&walk, t->at, n, arc(t->prev->at, t->at), shares);
             t = t->next;
         } while (t != first);
-        if (walk.number == 0) /* all tokens at one position */
+        if (walk.number == 0) /* all tokens are at the same position */
             share(&walk, t->at, n, 1, shares);
     } else {
         for (uint32_t p = 0; p < ring->config.partitions; p++) {

@@ -1,8 +1,9 @@
-/* masking.c, a program that shares nothing with part B: an operation is one or
- * two polls, and a poll is a question to R replicas, then to all, the latest
- * answer of each of them, and what to do when enough have answered. Answers are
- * chosen among by sorting them. No clock is read: an operation adds up what it
- * has waited. */
+/* masking.c: a standalone implementation that shares no code with part B. An
+ * operation consists of one or two polls. A poll sends a request to the
+ * replicas, keeps the latest reply from each, and invokes a callback once
+ * enough have replied. The first poll contacts R replicas, and retries contact
+ * all of them. Results are chosen by sorting the replies. An operation never
+ * reads the clock and adds up its timer intervals instead. */
 #include "dynamo/masking.h"
 
 #include "dynamo/err.h"
@@ -11,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- Choosing among answers ---- */
+/* ---- Choosing among replies ---- */
 
 typedef const struct register_reply *reply_at;
 
@@ -20,7 +21,7 @@ static int by_node(const void *a, const void *b)
     reply_at x = *(const reply_at *)a, y = *(const reply_at *)b;
     if (x->from != y->from)
         return x->from < y->from ? -1 : 1;
-    return (x > y) - (x < y); /* of one array: the earlier first */
+    return (x > y) - (x < y); /* break ties by position in the array */
 }
 
 static int by_counter(const void *a, const void *b)
@@ -45,7 +46,8 @@ static int by_pair(const void *a, const void *b)
     return order;
 }
 
-/* The first reply of each node, in a new array that the caller frees. */
+/* Collects the first reply from each node in a new array, which the caller must
+ * free. */
 static int one_of_each(const struct register_reply *replies, size_t count,
                        reply_at **sorted, size_t *nodes)
 {
@@ -114,17 +116,18 @@ int masking_size(uint32_t n, uint32_t f, uint32_t *size)
         return DYN_EINVAL;
     if (n == 0 || (n - 1) / 4 < f)
         return DYN_EINVAL;
-    /* 2 * size >= n + 2f + 1, and f is so small that nothing overflows. */
+    /* The smallest size with 2 * size >= n + 2f + 1. The check above ensures
+     * that the sum cannot overflow. */
     *size = f + n / 2 + 1;
     return DYN_OK;
 }
 
-/* ---- The program's state ---- */
+/* ---- Program state ---- */
 
 struct operation;
 
-/* What happens when a poll has enough answers, and at each answer after that
- * until the operation goes on. */
+/* Called when a poll has enough replies, and again for every further reply
+ * until the operation moves on. */
 typedef void (*enough_fn)(struct node *node, struct env *env,
                           struct operation *operation);
 
@@ -132,21 +135,21 @@ struct operation {
     struct operation *next;
     request_id request;
     timer_id timer;
-    uint32_t left_ms;           /* to wait after the timer */
-    struct message question;    /* key and value are owned */
-    enum message_kind expected; /* the kind of an answer */
+    uint32_t left_ms; /* time left until the timeout once the timer fires */
+    struct message question;    /* the key and value are owned */
+    enum message_kind expected; /* the kind of reply to accept */
     uint32_t needed;
     enough_fn enough;
-    struct register_reply *replies; /* their values are owned */
+    struct register_reply *replies; /* the values are owned */
     size_t count;
-    node_id replicas[]; /* n */
+    node_id replicas[]; /* n entries */
 };
 
 struct node {
-    struct config config; /* without the members */
+    struct config config; /* `members` is NULL */
     struct ring *ring;
     struct operation *operations;
-    uint64_t polls; /* what the last one was numbered */
+    uint64_t polls; /* number of the most recent poll */
 };
 
 static int copy(struct slice *to, struct slice from)
@@ -177,8 +180,11 @@ static void free_operation(struct operation *operation)
     free(operation);
 }
 
-/* ---- The store: "=" KEY holds a struct held and the value; "#" the number of
- * this life and the highest counter that this node has chosen ---- */
+/* ---- The store ----
+ *
+ * The entry "=" KEY holds a struct held followed by the value. The entry "#"
+ * holds the node's start count and the highest counter that the node has
+ * assigned. */
 
 struct held {
     uint64_t counter;
@@ -192,12 +198,13 @@ struct self {
 
 static const struct slice self_key = {(const uint8_t *)"#", 1};
 
-/* {0, 0} at first. */
+/* Loads the node's persistent counters, which are both 0 in an empty store. */
 static int read_self(struct env *env, struct self *self)
 {
     struct slice first = {NULL, 0}, key, found;
     *self = (struct self){0, 0};
-    if (env_get(env, self_key, &found) != DYN_OK) /* or somebody else's store */
+    /* a non-empty store without "#" belongs to another program */
+    if (env_get(env, self_key, &found) != DYN_OK)
         return env_next(env, first, &key, &found) == DYN_OK ? DYN_ECORRUPT
                                                             : DYN_OK;
     if (found.size != sizeof *self)
@@ -252,7 +259,7 @@ static int keep_held(struct env *env, const struct message *store)
     return code;
 }
 
-/* ---- A replica ---- */
+/* ---- The replica ---- */
 
 static bool above(struct version a, struct version b)
 {
@@ -305,8 +312,8 @@ static void fail(struct node *node, struct env *env,
     end(node, env, operation, &reply);
 }
 
-/* Asks `count` replicas; when again, everybody, also those who have answered:
- * they may know more by now. */
+/* Sends the current request to `count` replicas. Retries include the replicas
+ * that have already replied, because they may have newer versions by now. */
 static void ask(const struct node *node, struct env *env,
                 const struct operation *operation, size_t count)
 {
@@ -319,7 +326,7 @@ static void ask(const struct node *node, struct env *env,
                  &question);
 }
 
-/* Until they are asked again, or until there is no time left. */
+/* Sets the timer for the next retry or the timeout, whichever comes first. */
 static void wait(const struct node *node, struct env *env,
                  struct operation *operation)
 {
@@ -384,7 +391,7 @@ static void get_chooses(struct node *node, struct env *env,
     int code = masking_choose(operation->replies, operation->count,
                               node->config.f, &chosen);
     if (code == DYN_EUNAVAILABLE)
-        return; /* it goes on with the next answer */
+        return; /* try again when the next reply arrives */
     if (code != DYN_OK) {
         fail(node, env, operation, code);
         return;
@@ -433,7 +440,7 @@ static void on_answer(struct node *node, struct env *env, node_id from,
         o->enough(node, env, o);
 }
 
-/* ---- The functions of a program ---- */
+/* ---- Program callbacks ---- */
 
 static void node_close(struct node *node)
 {

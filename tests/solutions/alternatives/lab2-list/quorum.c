@@ -1,4 +1,5 @@
-/* quorum.c, with two sorted lists: who has said yes, and who has said no. */
+/* quorum.c: an implementation that keeps the yes votes and the no votes in two
+ * sorted lists. */
 #include "dynamo/quorum.h"
 
 #include "dynamo/err.h"
@@ -7,19 +8,19 @@
 #include <string.h>
 
 struct list {
-    node_id *nodes; /* ascending; room for all voters */
+    node_id *nodes; /* in ascending order, with space for all voters */
     size_t count;
 };
 
 struct quorum {
     size_t needed;
     size_t count;
-    node_id *asked; /* the voters as they were given */
+    node_id *asked; /* the voters in their original order */
     struct list voters, yes, no;
     bool reached, impossible;
 };
 
-/* The first place whose node is not below `node`. */
+/* Returns the index of the first entry that is not less than `node`. */
 static size_t place_of(const struct list *list, node_id node)
 {
     size_t low = 0, high = list->count;

@@ -1,11 +1,13 @@
-/* register.c, as a list of operations with one alarm for all of them.
+/* register.c: an implementation that keeps operations in a linked list and
+ * shares one timer among them.
  *
- * A get asks, and stores at, no more replicas than it needs at first, and all of
- * them when it asks again. All that is heard of the highest version counts as a
- * vote for 'it holds this', so that a get writes back just where its answers do
- * not show that N - R + 1 replicas hold it: from then on every R replicas meet
- * one of them. The node's own replica is asked without a message. Versions are
- * made unique for the node as a whole, by reserving counters in blocks. */
+ * In each phase, a get first contacts only as many replicas as it needs, and
+ * contacts all of them on a retry. A reply with the highest version counts as
+ * proof that the replica holds that version. A get therefore writes back only
+ * if fewer than N - R + 1 replicas are known to hold the version, which is the
+ * number that every read quorum intersects. The local replica is accessed
+ * directly, without messages. Version counters are unique per node rather than
+ * per key, and are reserved in blocks. */
 #include "dynamo/register.h"
 
 #include "dynamo/err.h"
@@ -15,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BLOCK 16u /* counters that are reserved at one time */
+#define BLOCK 16u /* number of counters reserved at a time */
 
 struct operation {
     struct operation *next;
@@ -23,16 +25,18 @@ struct operation {
     request_id request;
     bool put;
     bool storing;
-    uint64_t ask_ms, end_ms; /* by this node's clock: when next, and no later */
-    struct version
-        best;       /* the highest heard of; once storing, what is stored */
-    uint8_t *value; /* owned: a put's, or that of the best */
+    /* local times of the next retry and the timeout */
+    uint64_t ask_ms, end_ms;
+    struct version best; /* highest version seen, or the version being stored */
+    uint8_t *value; /* owned; the value of the put, or the value of `best` */
     size_t value_size;
-    struct quorum *heard;  /* R answers to the question */
-    struct quorum *holder; /* those who are known to hold `best` or more */
+    struct quorum *heard; /* counts the R replies of the first phase */
+    /* replicas known to hold `best` or a higher version */
+    struct quorum *holder;
     size_t replica_count;
-    node_id *replicas; /* in the memory of the operation, as are the next two */
-    node_id *list;     /* room for as many */
+    /* allocated with the operation, like `list` and `key` */
+    node_id *replicas;
+    node_id *list; /* scratch space for replica_count nodes */
     uint8_t *key;
     size_t key_size;
 };
@@ -41,25 +45,26 @@ struct node {
     node_id self;
     uint32_t n, r, w, retry_ms, give_up_ms;
     struct ring *ring;
-    struct operation *operations; /* the newest first */
-    uint64_t life;                /* how often this node has begun */
-    uint64_t asked;               /* operations in this life */
-    uint64_t next_counter;        /* the lowest that was never used here */
-    uint64_t reserved;            /* the lowest that is not reserved */
+    struct operation *operations; /* newest first */
+    uint64_t life;                /* number of times this node has started */
+    uint64_t asked;        /* number of operations since the last start */
+    uint64_t next_counter; /* lowest counter not yet used */
+    uint64_t reserved;     /* lowest counter not yet reserved */
     timer_id alarm;
     uint64_t alarm_ms;
 };
 
 /* ---- The store ----
  *
- *     'N'                        this node's life, and its lowest counter that is
- *                                not reserved
- *     'H' KEY                    the version that is held of a key
- *     'V' KEY COUNTER WRITER     the value of that version
+ *       'N'                      the node's start count and its lowest
+ *                                unreserved counter
+ *       'H' KEY                  the current version of a key
+ *       'V' KEY COUNTER WRITER   the value of that version
  *
- * A crash takes away the latest puts first. So a value is written before what
- * points to it, and an old one is deleted after. A value that nothing points to
- * may be left over. Numbers are in the order of this machine's bytes. */
+ * A crash loses the most recent writes first. A value is therefore written
+ * before the entry that refers to it, and the old value is deleted last. A
+ * crash may leave an unreferenced value behind. Numbers are in native byte
+ * order. */
 
 struct entry_key {
     uint8_t bytes[1 + KEY_SIZE_MAX + sizeof(uint64_t) + sizeof(node_id)];
@@ -145,8 +150,9 @@ static int write_numbers(struct env *env, const struct node *node)
                    (struct slice){(const uint8_t *)numbers, sizeof numbers});
 }
 
-/* A life's operations have numbers that no other life's have: this put is
- * durable before the first message leaves that has one. */
+/* Increments and persists the start count, which makes operation numbers unique
+ * across restarts. The write is durable before any message with such a number
+ * is sent. */
 static int begin_life(struct node *node, struct env *env)
 {
     uint64_t numbers[] = {0, 1};
@@ -156,7 +162,7 @@ static int begin_life(struct node *node, struct env *env)
             return DYN_ECORRUPT;
         memcpy(numbers, found.data, sizeof numbers);
     } else if (env_next(env, first, &key, &found) == DYN_OK) {
-        return DYN_ECORRUPT; /* all that this program writes comes later */
+        return DYN_ECORRUPT; /* this program always writes 'N' first */
     }
     node->life = numbers[0] + 1;
     node->reserved = numbers[1];
@@ -164,7 +170,8 @@ static int begin_life(struct node *node, struct env *env)
     return write_numbers(env, node);
 }
 
-/* A counter above `above` that this node never used before, in no life. */
+/* Allocates a counter greater than `above` that this node has never used, even
+ * before a restart. */
 static int new_counter(struct node *node, struct env *env, uint64_t above,
                        uint64_t *counter)
 {
@@ -181,9 +188,10 @@ static int new_counter(struct node *node, struct env *env, uint64_t above,
     return DYN_OK;
 }
 
-/* ---- A replica ---- */
+/* ---- The replica ---- */
 
-/* What this node's replica answers. False if it cannot. */
+/* Builds the local replica's reply to a request. Returns false if the message
+ * is not a request or the value cannot be stored. */
 static bool answer_to(struct env *env, const struct message *question,
                       struct message *answer)
 {
@@ -278,7 +286,8 @@ static void end(struct node *node, struct env *env, struct operation *operation,
     set_alarm(node, env);
 }
 
-/* Asks the replica `to`; its own at once, which may end the operation. */
+/* Sends the current request to replica `to`. The local replica handles the
+ * request immediately, which may complete and free the operation. */
 static void ask(struct node *node, struct env *env,
                 const struct operation *operation, node_id to)
 {
@@ -300,10 +309,11 @@ static void ask(struct node *node, struct env *env,
         hear(node, env, node->self, &answer);
 }
 
-/* Asks up to `most` replicas, from the end of the list to its beginning; once
- * it is stored, only those that are not known to hold it. This node's own is
- * always among them, and comes last, since its answer may end the operation or
- * take it to its next phase. */
+/* Sends the current request to up to `most` replicas, in reverse preference
+ * order. The storing phase skips replicas that are known to hold the version.
+ * The local replica is always included unless it is skipped for that reason. It
+ * comes last, because its reply may complete the operation or start the next
+ * phase. */
 static void ask_replicas(struct node *node, struct env *env,
                          struct operation *operation, size_t most)
 {
@@ -327,8 +337,9 @@ static void ask_replicas(struct node *node, struct env *env,
         ask(node, env, operation, node->self);
 }
 
-/* How many holders are enough: every R replicas then meet one of them. Where
- * R + W <= N a put does not get so many, and nobody needs them. */
+/* Returns the number of replicas that must hold a version. A put needs W. A get
+ * needs N - R + 1, so that every read quorum includes one of them, but never
+ * more than W. */
 static uint32_t enough(const struct node *node, bool put)
 {
     uint32_t meet = node->n - node->r + 1;
@@ -350,7 +361,8 @@ static void store(struct node *node, struct env *env,
     operation->storing = true;
     operation->ask_ms = env_now_ms(env) + node->retry_ms;
     set_alarm(node, env);
-    /* A put goes to all; a get to as many as lack. */
+    /* A put is sent to all replicas. A write-back is sent only to as many as
+     * are still needed. */
     size_t most = operation->replica_count;
     if (!operation->put)
         most = enough(node, false) - quorum_count(operation->holder, true);
@@ -386,7 +398,8 @@ static int keep_value(struct operation *operation, struct slice value)
     return DYN_OK;
 }
 
-/* A get: who answers the highest version that was heard of holds it. */
+/* Handles a "value" reply to a get. A replica that reports the highest version
+ * seen so far counts as holding that version. */
 static int hear_value(const struct node *node, struct operation *operation,
                       node_id from, const struct message *answer)
 {
@@ -606,7 +619,8 @@ static void on_message(struct node *node, struct env *env, node_id from,
         hear(node, env, from, message);
 }
 
-/* An operation may end while it asks, and so may no other. */
+/* Retries every operation that is due. A retry can free its own operation but
+ * no other, so saving `next` makes the iteration safe. */
 static void ask_again(struct node *node, struct env *env, uint64_t now)
 {
     struct operation *next;

@@ -1,5 +1,6 @@
-/* masking.c, by looking at all pairs of answers: no memory is asked for. The
- * program is part B's with other rules. */
+/* masking.c: an implementation that compares all pairs of replies and needs no
+ * allocation. The program reuses the coordinator from part B with different
+ * rules. */
 #include "dynamo/masking.h"
 
 #include "dynamo/err.h"
@@ -7,7 +8,7 @@
 
 #include <string.h>
 
-/* ---- Choosing among answers ---- */
+/* ---- Choosing among replies ---- */
 
 static bool first_of_its_node(const struct register_reply *replies, size_t i)
 {

@@ -1,5 +1,5 @@
-/* quorum.c, with one state for each voter: nothing is counted before somebody
- * asks, and everybody is found by looking at all of them. */
+/* quorum.c: an implementation that stores one state per voter. Votes are
+ * counted on demand, and voters are found by linear search. */
 #include "dynamo/quorum.h"
 
 #include "dynamo/err.h"
@@ -17,7 +17,7 @@ struct voter {
 struct quorum {
     size_t needed;
     size_t count;
-    struct voter voters[]; /* in the order in which they were named */
+    struct voter voters[]; /* in the order given to quorum_open */
 };
 
 static struct voter *find(struct quorum *quorum, node_id node)
@@ -114,8 +114,8 @@ size_t quorum_silent(const struct quorum *quorum, node_id *nodes,
 
 /* ---- Sizes ---- */
 
-/* The least that sets of `a` and of `b` have in common: laid end to end on n
- * places, so much is left over. */
+/* Returns the minimum overlap between subsets of sizes `a` and `b` of a set of
+ * n nodes. */
 static uint32_t shared(uint32_t n, uint32_t a, uint32_t b)
 {
     return a > n - b ? a - (n - b) : 0;

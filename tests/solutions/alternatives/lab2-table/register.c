@@ -1,7 +1,7 @@
-/* register.c, as a table of state machines: each request has a row, which is
- * idle, asking or storing. A request's own number serves as the number of its
- * operation, since no request has that of another, in this life or the last.
- * Every get of something written writes back. */
+/* register.c: an implementation based on a table of state machines. Each
+ * request has a row, whose state is IDLE, ASKING or STORING. The request ID
+ * doubles as the operation number, because request IDs are unique even across
+ * restarts. Every get that finds a value writes it back. */
 #include "dynamo/register.h"
 
 #include "dynamo/err.h"
@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { HEADER = 12 };            /* bytes of a version in the store */
-enum { ASK_AGAIN, ASK_NO_MORE }; /* kinds of timers */
+enum { HEADER = 12 };            /* size of a stored version, in bytes */
+enum { ASK_AGAIN, ASK_NO_MORE }; /* timer kinds */
 enum state { IDLE, ASKING, STORING };
 
 struct row {
@@ -21,21 +21,21 @@ struct row {
     request_id request;
     timer_id again, no_more;
     struct slice key;   /* owned */
-    struct slice value; /* owned; of a get, once it is chosen */
+    struct slice value; /* owned; for a get, set once a value is chosen */
     struct version version;
-    node_id *replicas;              /* n */
-    struct register_reply *replies; /* n at most; the values are owned */
+    node_id *replicas;              /* n entries */
+    struct register_reply *replies; /* up to n entries; the values are owned */
     size_t replied;
-    struct quorum *vote; /* of the state that the row is in */
+    struct quorum *vote; /* votes for the current state */
 };
 
 struct node {
-    struct config config; /* without the members */
+    struct config config; /* `members` is NULL */
     const struct register_rules *rules;
     struct ring *ring;
     struct row *rows;
     size_t row_count;
-    node_id *list; /* n, for whoever needs it for a moment */
+    node_id *list; /* scratch space for n nodes */
 };
 
 /* ---- Bytes ---- */
@@ -85,8 +85,10 @@ static bool higher(struct version a, struct version b)
     return a.writer > b.writer;
 }
 
-/* ---- The store: 'v' KEY holds a version and its value, 'c' KEY the highest
- * counter under which this node has put something ---- */
+/* ---- The store ----
+ *
+ * The entry 'v' KEY holds a key's version and value. The entry 'c' KEY holds
+ * the highest counter that this node has assigned to a put of the key. */
 
 struct store_key {
     uint8_t bytes[1 + KEY_SIZE_MAX];
@@ -152,7 +154,8 @@ static void remember_counter(struct env *env, struct slice key,
                   (struct slice){entry, sizeof entry});
 }
 
-/* So that what is read later need not be looked at again. */
+/* Validates every entry in the store on startup, so that later reads need no
+ * checks. */
 static int store_is_ours(struct env *env)
 {
     uint8_t at[STORE_KEY_MAX];
@@ -169,7 +172,7 @@ static int store_is_ours(struct env *env)
     return DYN_OK;
 }
 
-/* ---- A replica's answers ---- */
+/* ---- The replica ---- */
 
 static void answer(struct env *env, node_id to, const struct message *asked)
 {
@@ -187,7 +190,7 @@ static void answer(struct env *env, node_id to, const struct message *asked)
     default:
         if (higher(asked->version, said.version) &&
             hold(env, asked->key, asked->version, asked->value) != DYN_OK)
-            return; /* as if the message had been lost */
+            return; /* behave as if the message had been lost */
         said.kind = MESSAGE_STORED;
         said.version = asked->version;
     }
@@ -290,7 +293,8 @@ static void choose_version(struct node *node, struct row *row, struct env *env)
         return;
     }
     row->version = (struct version){counter + 1, node->config.self};
-    /* Before anybody can hear of it: or the next life might choose it too. */
+    /* Persist the counter before sending it. Otherwise the node could reuse it
+     * after a crash. */
     remember_counter(env, row->key, counter + 1);
     enter(node, row, env, STORING, node->config.w);
 }
@@ -311,8 +315,9 @@ static void choose_value(struct node *node, struct row *row, struct env *env)
         enter(node, row, env, STORING, needed);
 }
 
-/* A replica's version never falls, so the higher of its answers is the later
- * one. Who answers something lower now than before is not believed. */
+/* Records a reply, keeping the highest version from each replica. A correct
+ * replica's version never decreases, so a lower version is either delayed or
+ * false. */
 static int take_reply(struct row *row, node_id from,
                       const struct message *message)
 {
@@ -368,7 +373,7 @@ static void on_answer(struct node *node, struct env *env, node_id from,
         choose_value(node, row, env);
 }
 
-/* ---- The functions of a program ---- */
+/* ---- Program callbacks ---- */
 
 void register_close(struct node *node)
 {
@@ -513,8 +518,8 @@ void register_on_timer(struct node *node, struct env *env, timer_id timer,
         return;
     }
     row->again = env_timer(env, node->config.retry_ms, ASK_AGAIN, arg);
-    /* Where enough have answered and yet nothing could be chosen, all are asked
-     * again: they may know more by now. */
+    /* If a quorum has replied but no result could be chosen, query all replicas
+     * again, because they may have newer versions by now. */
     if (quorum_decision(row->vote) == QUORUM_REACHED) {
         send_to(row, env, row->replicas, node->config.n);
         return;
@@ -523,7 +528,7 @@ void register_on_timer(struct node *node, struct env *env, timer_id timer,
     send_to(row, env, node->list, silent);
 }
 
-/* ---- The rules of a register whose replicas tell the truth ---- */
+/* ---- Rules for a register without Byzantine replicas ---- */
 
 static bool suits(const struct config *config)
 {
@@ -554,7 +559,7 @@ static int choose(const struct config *config,
                   size_t *chosen, uint32_t *needed)
 {
     *chosen = highest(replies, count);
-    /* What was never written need not be written back. */
+    /* A key that has never been written needs no write-back. */
     *needed = replies[*chosen].version.counter ? config->w : 0;
     return DYN_OK;
 }

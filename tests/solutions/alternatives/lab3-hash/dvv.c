@@ -1,7 +1,8 @@
-/* dvv.c as the compact 'dotted version vector set' of Almeida and others: there
- * is no clock apart from the versions, but one entry for each node, in ascending
- * order, with its counter and a list of those of its versions that are left. A
- * put is a merge, too: with a set that has seen the context and holds nothing. */
+/* dvv.c: an implementation of the compact dotted version vector set of Almeida
+ * et al. There is no separate clock. Instead, the set has one entry per node,
+ * in ascending order, with the node's counter and a list of its surviving
+ * versions. A put is implemented as a merge with a set that has the context as
+ * its clock and no versions. */
 #include "dynamo/dvv.h"
 
 #include "dynamo/bytes.h"
@@ -12,10 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PAIR_SIZE = 20 }; /* of a clock's bytes; before them, 4 */
+enum { PAIR_SIZE = 20 }; /* size of an encoded clock entry, in bytes */
 
 struct living {
-    struct living *next; /* in ascending order of the counter */
+    struct living *next; /* in ascending order of counter */
     uint64_t counter;
     size_t size;
     uint8_t data[];
@@ -82,7 +83,7 @@ static struct entry *find(const struct dvv *set, node_id node)
     return entry;
 }
 
-/* Entries of which none holds a version, with the clock's pairs. */
+/* Builds a list of entries from a clock. The entries have no versions. */
 static int entries_of_clock(struct entry **entries, const struct vclock *clock)
 {
     struct entry *made = NULL;
@@ -130,9 +131,10 @@ no_memory:
     return DYN_ENOMEM;
 }
 
-/* ---- Merging: nothing here can fail ---- */
+/* ---- Merging (these functions cannot fail) ---- */
 
-/* Moves those of their versions to ours that stay, and frees all others. */
+/* Merges the version lists of two entries into `ours` and frees the versions
+ * that are superseded or duplicated. */
 static void merge_living(struct entry *ours, struct entry *theirs)
 {
     struct living *a = ours->living, *b = theirs->living;
@@ -171,7 +173,7 @@ static void merge_entry(struct entry *ours, struct entry *theirs)
     }
 }
 
-/* Merges the entries into the set, and takes them over. */
+/* Merges a list of entries into the set and takes ownership of the list. */
 static void merge_entries(struct dvv *into, struct entry *from)
 {
     struct entry **link = &into->entries;
@@ -190,7 +192,7 @@ static void merge_entries(struct dvv *into, struct entry *from)
     }
 }
 
-/* ---- A set with dots ---- */
+/* ---- Dotted version sets ---- */
 
 int dvv_open(struct dvv **set)
 {
@@ -232,7 +234,7 @@ int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
         return DYN_ENOMEM;
     }
     merge_entries(set, seen);
-    merge_entries(set, own); /* says nothing, but then there is one */
+    merge_entries(set, own); /* ensures that the node has an entry */
     struct entry *entry = find(set, node);
     entry->counter = counter;
     entry->time_ms = time_ms;
@@ -295,7 +297,7 @@ int dvv_context(const struct dvv *set, struct vclock **context)
     return code;
 }
 
-/* ---- Bytes ---- */
+/* ---- Encoding ---- */
 
 static uint8_t *write_number(uint8_t *at, size_t size, uint64_t number)
 {
@@ -338,7 +340,7 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
     return DYN_OK;
 }
 
-/* What is left to be decoded: from `at` to `end`. */
+/* The remaining input, from `at` to `end`. */
 struct input {
     const uint8_t *at, *end;
 };
@@ -352,7 +354,7 @@ static bool take_number(struct input *input, size_t size, uint64_t *number)
     return true;
 }
 
-/* As many bytes as the number before them says. */
+/* Reads a length-prefixed byte string. */
 static bool take_bytes(struct input *input, struct slice *taken)
 {
     uint64_t size;
@@ -430,9 +432,10 @@ int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length)
     return code;
 }
 
-/* ---- The rules of dots ---- */
+/* ---- Version rules for dotted sets ---- */
 
-/* Decodes a set; one of no bytes is empty. The caller closes it. */
+/* Decodes a set, treating zero bytes as an empty set. The caller must close
+ * it. */
 static int open_set(struct slice bytes, struct dvv **set)
 {
     return bytes.size == 0 ? dvv_open(set)
@@ -484,7 +487,7 @@ static int merge_versions(struct slice a, struct slice b, struct slice *merged)
         dvv_close(from);
     }
     if (rv == DYN_OK && a.size == 0 && b.size == 0)
-        *merged = (struct slice){NULL, 0}; /* never stored */
+        *merged = (struct slice){NULL, 0}; /* the key has never been stored */
     else if (rv == DYN_OK)
         rv = encode_set(into, merged);
     dvv_close(into);

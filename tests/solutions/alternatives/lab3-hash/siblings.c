@@ -1,6 +1,7 @@
-/* siblings.c with a singly linked list: the newest version first, in no order of
- * clocks. A version keeps its clock's bytes beside the clock, so that encoding
- * picks one version after the other by comparing them, and needs no memory. */
+/* siblings.c: an implementation based on an unsorted singly linked list, with
+ * the newest version first. Each version caches its encoded clock. Encoding
+ * repeatedly selects the next version by comparing these bytes, so it needs no
+ * allocation. */
 #include "dynamo/siblings.h"
 
 #include "dynamo/bytes.h"
@@ -13,9 +14,9 @@
 struct version_held {
     struct version_held *next;
     struct vclock *clock;
-    size_t clock_size; /* of its bytes */
+    size_t clock_size; /* size of the encoded clock */
     size_t value_size;
-    uint8_t bytes[]; /* the clock's, then the value */
+    uint8_t bytes[]; /* the encoded clock, followed by the value */
 };
 
 struct siblings {
@@ -96,7 +97,8 @@ void siblings_close(struct siblings *set)
     free(set);
 }
 
-/* Whether a version in the set replaces one of this clock, or is the same. */
+/* Returns whether the set has a version whose clock equals or supersedes
+ * `clock`. */
 static bool is_old(const struct siblings *set, const struct vclock *clock)
 {
     for (const struct version_held *v = set->versions; v; v = v->next) {
@@ -107,7 +109,8 @@ static bool is_old(const struct siblings *set, const struct vclock *clock)
     return false;
 }
 
-/* Adds a version that is not old, and takes it over. */
+/* Adds a version, takes ownership of it, and drops the versions that it
+ * supersedes. The new version must not be obsolete. */
 static void insert(struct siblings *set, struct version_held *version)
 {
     struct version_held **link = &set->versions;
@@ -143,7 +146,8 @@ int siblings_merge(struct siblings *into, const struct siblings *from)
     struct version_held *added = NULL;
     if (!into || !from)
         return DYN_EINVAL;
-    /* None of them makes another one old: they are concurrent. */
+    /* The versions in `from` are concurrent, so adding one cannot make another
+     * obsolete. */
     for (const struct version_held *v = from->versions; v; v = v->next) {
         struct version_held *version;
         if (is_old(into, v->clock))
@@ -227,7 +231,8 @@ int siblings_put(struct siblings *set, const struct vclock *context,
     code = vclock_raise(clock, node, counter + 1, time_ms);
     if (code == DYN_OK && most > 0)
         code = vclock_truncate(clock, most);
-    /* Without its own pair it looks as old as what it is to replace. */
+    /* Reject the put if its own entry was truncated, because the new version
+     * would look as old as the versions that it should supersede. */
     if (code == DYN_OK && vclock_counter(clock, node) == 0)
         code = DYN_EEXIST;
     if (code == DYN_OK)
@@ -236,9 +241,9 @@ int siblings_put(struct siblings *set, const struct vclock *context,
     return code;
 }
 
-/* ---- Bytes ---- */
+/* ---- Encoding ---- */
 
-/* As by memcmp, a prefix first. */
+/* Compares two byte strings in memcmp order, with a prefix sorting first. */
 static int order_of(const uint8_t *a, size_t a_size, const uint8_t *b,
                     size_t b_size)
 {
@@ -246,7 +251,8 @@ static int order_of(const uint8_t *a, size_t a_size, const uint8_t *b,
     return order != 0 ? order : (a_size > b_size) - (a_size < b_size);
 }
 
-/* The version that stands after `last`, or first if that is NULL. */
+/* Returns the version that follows `last` in encoding order, or the first
+ * version if `last` is NULL. */
 static const struct version_held *after(const struct siblings *set,
                                         const struct version_held *last)
 {
@@ -291,7 +297,7 @@ int siblings_encode(const struct siblings *set, uint8_t *bytes, size_t capacity,
     return DYN_OK;
 }
 
-/* Takes a length and as many bytes from the beginning of *from. */
+/* Consumes a length-prefixed byte string from the start of *from. */
 static bool take(struct slice *from, struct slice *taken)
 {
     if (from->size < 4)
@@ -304,8 +310,9 @@ static bool take(struct slice *from, struct slice *taken)
     return true;
 }
 
-/* Adds the version that stands at the beginning of *from. `last`: the bytes of
- * the clock before, NULL if there is none; becomes this one's. */
+/* Decodes the version at the start of *from and adds it to the set. *last holds
+ * the previous version's encoded clock (with a NULL pointer for the first
+ * version), and is updated to this version's clock. */
 static int take_version(struct siblings *set, struct slice *from,
                         struct slice *last)
 {

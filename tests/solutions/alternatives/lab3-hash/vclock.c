@@ -1,7 +1,7 @@
-/* vclock.c with a hash table: pairs lie in slots of an open-addressing table
- * with linear probing, at most half full; a slot without a pair has the counter
- * 0. Nothing is in order: pairs are sorted where they are listed or encoded, in
- * the caller's own array, so that neither needs memory. */
+/* vclock.c: an implementation based on an open-addressing hash table with
+ * linear probing. The table is at most half full, and a counter of 0 marks an
+ * empty slot. Entries are sorted only when they are listed or encoded. Sorting
+ * happens in the caller's array, so neither operation allocates memory. */
 #include "dynamo/vclock.h"
 
 #include "dynamo/bytes.h"
@@ -16,7 +16,7 @@ enum { SLOTS_MIN = 8, HEAD_SIZE = 4, PAIR_SIZE = 20 };
 struct vclock {
     struct vclock_pair *slots;
     size_t slot_count; /* 0 or a power of two */
-    size_t count;      /* of pairs */
+    size_t count;      /* number of entries */
 };
 
 /* ---- The table ---- */
@@ -32,8 +32,8 @@ static size_t home_of(const struct vclock *clock, node_id node)
     return mixed & (clock->slot_count - 1);
 }
 
-/* The node's slot, or the empty one in which it would be; NULL in a table
- * without slots. */
+/* Returns the node's slot, or the empty slot where the node would be inserted.
+ * Returns NULL if the table has no slots. */
 static struct vclock_pair *slot_of(const struct vclock *clock, node_id node)
 {
     if (clock->slot_count == 0)
@@ -44,14 +44,14 @@ static struct vclock_pair *slot_of(const struct vclock *clock, node_id node)
     return &clock->slots[at];
 }
 
-/* The node's pair or NULL. */
+/* Returns the node's entry, or NULL if it has none. */
 static struct vclock_pair *find(const struct vclock *clock, node_id node)
 {
     struct vclock_pair *slot = slot_of(clock, node);
     return slot && slot->counter > 0 ? slot : NULL;
 }
 
-/* Makes room for `count` pairs. */
+/* Grows the table so that it can hold `count` entries. */
 static int reserve(struct vclock *clock, size_t count)
 {
     struct vclock larger = {.slot_count = SLOTS_MIN, .count = clock->count};
@@ -73,7 +73,8 @@ static int reserve(struct vclock *clock, size_t count)
     return DYN_OK;
 }
 
-/* Sets the pair of a node, for which there is room. */
+/* Inserts or replaces a node's entry. The caller must have reserved space for
+ * it. */
 static void set(struct vclock *clock, struct vclock_pair pair)
 {
     struct vclock_pair *slot = slot_of(clock, pair.node);
@@ -82,7 +83,8 @@ static void set(struct vclock *clock, struct vclock_pair pair)
     *slot = pair;
 }
 
-/* Empties a slot, and moves up the pairs that were pushed beyond it. */
+/* Clears a slot and shifts back the entries that probing had placed after
+ * it. */
 static void empty(struct vclock *clock, size_t hole)
 {
     size_t mask = clock->slot_count - 1;
@@ -172,7 +174,8 @@ static int by_node(const void *a, const void *b)
     return (x->node > y->node) - (x->node < y->node);
 }
 
-/* Restores a heap, the highest node first, that is wrong at most at `at`. */
+/* Sifts the entry at index `at` down in a max-heap that is ordered by node
+ * ID. */
 static void sift(struct vclock_pair *heap, size_t count, size_t at)
 {
     for (;;) {
@@ -216,7 +219,7 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
 
 /* ---- Order ---- */
 
-/* a <= b */
+/* Returns whether a <= b. */
 static bool covered(const struct vclock *a, const struct vclock *b)
 {
     for (size_t i = 0; i < a->slot_count; i++)
@@ -259,9 +262,10 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
     return DYN_OK;
 }
 
-/* ---- Bytes ---- */
+/* ---- Encoding ---- */
 
-/* Big-endian nodes are in order as bytes, too. */
+/* Compares two encoded entries by node ID. Big-endian IDs sort correctly with
+ * memcmp. */
 static int by_node_bytes(const void *a, const void *b)
 {
     return memcmp(a, b, sizeof(node_id));
@@ -362,8 +366,8 @@ static void append(struct vclock_history *history, node_id node,
         (struct vclock_write){node, time_ms, read};
 }
 
-/* A history of `most` writes through as many nodes, 1 .. most, each of which has
- * read the one before: the last one's clock is full. */
+/* Starts a history with a chain of `most` writes through nodes 1 .. most. Each
+ * write reads the previous one, so the clock of the last write is full. */
 static int start(struct vclock_history *history, size_t most)
 {
     if (!history || most < 1 || most > VCLOCK_PAIRS_MAX)
@@ -374,7 +378,8 @@ static int start(struct vclock_history *history, size_t most)
     return DYN_OK;
 }
 
-/* The last of them and one more, which pushes out node 1. */
+/* Extends the chain by one write through a new node, which truncates the entry
+ * of node 1. That write and its predecessor then appear to be concurrent. */
 int vclock_false_conflict(struct vclock_history *history, size_t most)
 {
     int code = start(history, most);
@@ -386,8 +391,9 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
     return DYN_OK;
 }
 
-/* Two that have both read the last of them: one through a node whose clock is
- * so slow that its own pair is pushed out, one through node 1. */
+/* Adds two writes that both read the end of the chain. The first goes through a
+ * node whose clock is so far behind that its own entry is truncated, and the
+ * second goes through node 1. */
 int vclock_lost_write(struct vclock_history *history, size_t most)
 {
     int code = start(history, most);

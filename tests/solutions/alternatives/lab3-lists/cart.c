@@ -1,12 +1,9 @@
-/* cart.c: shopping carts that merge.
+/* cart.c: mergeable shopping carts. See dynamo/cart.h for the interface.
  *
- * Interface: dynamo/cart.h, which says what every function owes its caller.
- *
- * A cart is a binary search tree of its items, each subtree with its size, so
- * that the n-th item is found from the top. It is a treap: an item's priority
- * is a hash of its name, and no item has one of a higher priority below it, so
- * the tree is flat in whatever order items come.
- */
+ * A cart is a binary search tree of items. Each tree node stores the size of
+ * its subtree, so the n-th item can be found in one descent. The tree is a
+ * treap whose priorities are hashes of the item names, so it stays balanced
+ * regardless of the insertion order. */
 #include "dynamo/cart.h"
 
 #include "dynamo/err.h"
@@ -17,7 +14,7 @@
 
 struct item {
     struct item *left, *right;
-    size_t weight; /* how many items there are from here down */
+    size_t weight; /* number of items in this subtree */
     uint64_t priority;
     uint32_t count;
     size_t size;
@@ -45,7 +42,7 @@ static bool is_name(struct slice name)
     return true;
 }
 
-/* As by memcmp, a prefix first. */
+/* Compares two names in memcmp order, with a prefix sorting first. */
 static int order(struct slice a, struct slice b)
 {
     int sign = memcmp(a.data, b.data, a.size < b.size ? a.size : b.size);
@@ -58,7 +55,7 @@ static struct slice name_of(const struct item *item)
     return (struct slice){item->name, item->size};
 }
 
-/* FNV-1a, stirred. */
+/* Hashes a name with FNV-1a, followed by a mixing step. */
 static uint64_t priority_of(struct slice name)
 {
     uint64_t hash = UINT64_C(14695981039346656037);
@@ -117,7 +114,8 @@ static struct item *find(struct item *tree, struct slice name)
     return tree;
 }
 
-/* Makes one tree of two, all of whose items ascend from left to right. */
+/* Joins two trees. Every item in `left` must sort before every item in
+ * `right`. */
 static struct item *join(struct item *left, struct item *right)
 {
     if (left == NULL || right == NULL)
@@ -132,8 +130,8 @@ static struct item *join(struct item *left, struct item *right)
     return right;
 }
 
-/* Makes two trees of one: what is below the name, and what is above it. The
- * name itself is not in the tree. */
+/* Splits a tree into the items below `name` and the items above it. The name
+ * itself must not be in the tree. */
 static void split(struct item *tree, struct slice name, struct item **below,
                   struct item **above)
 {
@@ -250,8 +248,8 @@ int cart_at(const struct cart *cart, size_t index, struct slice *item,
 
 /* ---- Reconciliation ---- */
 
-/* Collects copies of the items of a tree that the cart lacks, in a list that is
- * linked by `right`. False: no memory. */
+/* Copies the items of `tree` that the cart lacks into a list that is linked
+ * through `right`. Returns false if out of memory. */
 static bool collect_missing(const struct item *tree, const struct cart *cart,
                             struct item **list)
 {
@@ -269,7 +267,8 @@ static bool collect_missing(const struct item *tree, const struct cart *cart,
            collect_missing(tree->right, cart, list);
 }
 
-/* Raises the counts of the cart's items to those that the tree has. */
+/* Raises each item's count in the cart to its count in `tree`, if that is
+ * higher. */
 static void raise_counts(struct cart *cart, const struct item *tree)
 {
     struct item *held;
@@ -309,10 +308,10 @@ int cart_merge(struct cart *into, const struct cart *from)
     return DYN_OK;
 }
 
-/* ---- Bytes ---- */
+/* ---- Encoding ---- */
 
-/* Takes "name=count" from the front of *rest, and a space if more has to
- * follow. False: it does not begin so. */
+/* Consumes "name=count" from the start of *rest, plus the separating space if
+ * another item follows. Returns false if the input is malformed. */
 static bool take_item(struct slice *rest, struct slice *name, uint32_t *count)
 {
     const uint8_t *at = rest->data, *end = rest->data + rest->size;
@@ -339,7 +338,7 @@ static bool take_item(struct slice *rest, struct slice *name, uint32_t *count)
     return true;
 }
 
-/* Whether cart_encode can have written the bytes. */
+/* Returns whether the input is a valid encoding of a cart. */
 static bool is_cart(struct slice rest)
 {
     struct slice last = {NULL, 0}, name;
@@ -355,7 +354,8 @@ static bool is_cart(struct slice rest)
     return true;
 }
 
-/* The decimal digits of a number, of which *count are in use, at the end. */
+/* The decimal digits of a number, stored in the last `count` bytes of the
+ * array. */
 struct digits {
     uint8_t byte[10];
     size_t count;
@@ -373,7 +373,8 @@ static struct digits digits_of(uint32_t number)
     return digits;
 }
 
-/* The length of a tree's items, each with a space after it. */
+/* Returns the encoded length of a tree's items, including a space after each
+ * item. */
 static size_t tree_length(const struct item *tree)
 {
     if (tree == NULL)
@@ -382,7 +383,8 @@ static size_t tree_length(const struct item *tree)
            digits_of(tree->count).count + 1;
 }
 
-/* Writes that, but for the space that would reach the end. */
+/* Encodes a tree's items, omitting the space after the last item of the
+ * cart. */
 static uint8_t *write_tree(const struct item *tree, uint8_t *at,
                            const uint8_t *end)
 {
@@ -411,7 +413,7 @@ int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
         return DYN_EINVAL;
     size = tree_length(cart->root);
     if (size > 0)
-        size--; // no space after the last
+        size--; // no space after the last item
     *length = size;
     if (size > capacity)
         return DYN_ERANGE;
@@ -429,8 +431,8 @@ int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length)
     return cart_reconcile(cart, &value, 1);
 }
 
-/* Adds the items of encoded bytes that is_cart has found good, as by
- * cart_merge. */
+/* Merges an encoded cart into `cart`, as cart_merge would. The input must
+ * already have been validated by is_cart. */
 static int merge_bytes(struct cart *cart, struct slice rest)
 {
     struct slice name;
@@ -451,7 +453,7 @@ static int merge_bytes(struct cart *cart, struct slice rest)
     return DYN_OK;
 }
 
-/* Nothing is made before all values have been looked at. */
+/* Validates all values before it allocates anything. */
 int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
 {
     struct cart *opened = NULL;
@@ -476,10 +478,11 @@ int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
     return DYN_OK;
 }
 
-/* ---- What comes back ---- */
+/* ---- Resurfacing items ---- */
 
-/* Two clients have read a cart with a book. One adds a pen, and so puts a cart
- * with a book; the other removes the book. Neither has seen the other. */
+/* Two clients read a cart that contains a book. One client adds a pen and
+ * writes a cart that still contains the book, while the other concurrently
+ * removes the book. */
 int cart_resurfacing(struct cart_history *history)
 {
     enum { BOOK = 1, PEN = 2 };

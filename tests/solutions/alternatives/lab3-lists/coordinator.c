@@ -1,25 +1,26 @@
 /* coordinator.c: Dynamo's get and put on N replicas.
  *
- * Interface: dynamo/coordinator.h, and the contract of a node, dynamo/program.h.
+ * See dynamo/coordinator.h for the interface and dynamo/program.h for the node
+ * callbacks.
  *
- * What a node has begun and not ended is a task, of one of three manners:
+ * Each operation in progress is a task of one of three kinds (`struct manner`):
  *
- *   reading   a get: asks the replicas for their sets, merges, answers, repairs
- *   writing   a put of a key of which this node is a replica: the version is
- *             made and stored; the others are to take it over
- *   handing   a put of any other key: looks for a replica, and hands it the put
+ *     reading   A get. Queries the replicas, merges their sets, replies to the
+ *               client and performs read repair.
+ *     writing   A put of a key for which this node is a replica. Creates and
+ *               stores the version, and sends it to the other replicas.
+ *     handing   A put of any other key. Finds a replica and forwards the put.
  *
- * A task has a number, which is the `operation` of all that it sends and the
- * argument of its timers. No two tasks of a node have the same, in whichever life.
+ * A task's number is the `operation` of its messages and the argument of its
+ * timers. Task numbers are unique per node, even across restarts.
  *
- * The store:
+ * The local store has these entries:
  *
- *   "n"               8 bytes: no life so far has used this number, or a higher
- *                     one; then the name of the rules
- *   "k" key           the set of that key, encoded
- *   "f" node (4)      8 bytes: the highest number of that node's puts that may
- *                     have been made here
- */
+ *     "n"            The lowest task number that is not reserved (8 bytes),
+ *                    followed by the name of the rules.
+ *     "k" key        The key's encoded set.
+ *     "f" node (4)   The highest number of a put forwarded by that node that
+ *                    may have been applied here (8 bytes). */
 #include "dynamo/coordinator.h"
 
 #include "dynamo/bytes.h"
@@ -34,7 +35,7 @@
 #include <string.h>
 
 enum {
-    NUMBERS_AT_ONCE = 4096, /* reserved by one write to the store */
+    NUMBERS_AT_ONCE = 4096, /* task numbers reserved per write to the store */
     DIGEST_SIZE = sizeof(struct digest),
 };
 
@@ -42,7 +43,7 @@ enum timer_kind { TIMER_AGAIN = 1, TIMER_GIVE_UP = 2 };
 
 static const struct slice nothing = {NULL, 0};
 
-/* ---- Blobs: bytes of one's own ---- */
+/* ---- Blobs: owned byte strings ---- */
 
 struct blob {
     uint8_t *data;
@@ -54,7 +55,8 @@ static struct slice view(const struct blob *blob)
     return (struct slice){blob->data, blob->size};
 }
 
-/* A copy; `data` is NULL if there is no memory, and only then. */
+/* Returns a copy of `bytes`. Its `data` is NULL only if the allocation
+ * failed. */
 static struct blob blob_of(struct slice bytes)
 {
     struct blob blob = {malloc(bytes.size + 1), bytes.size};
@@ -70,25 +72,25 @@ static bool same(struct slice a, struct slice b)
            (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);
 }
 
-/* What a rule has handed out, as a blob. */
+/* Takes ownership of a slice that was allocated by the version rules. */
 static struct blob adopt(struct slice made)
 {
     return (struct blob){(uint8_t *)made.data, made.size};
 }
 
-/* ---- The state of a node ---- */
+/* ---- Node state ---- */
 
-/* Who is to hear what becomes of a task: a client of this node, or a node that
- * has handed a put to it. */
+/* The recipient of a task's result: either a client or a node that forwarded a
+ * put. */
 struct asker {
     bool is_node;
     request_id request;
     node_id node;
-    uint64_t operation; /* of that node */
+    uint64_t operation; /* the forwarding node's operation number */
 };
 
-/* Where a get stands with one replica. */
-enum standing { SILENT = 0, STALE, LEVEL /* holds all that has been found */ };
+/* The state of one replica during a get. */
+enum standing { SILENT = 0, STALE, LEVEL /* up to date */ };
 
 struct manner;
 
@@ -99,40 +101,40 @@ struct task {
     struct asker asker;
     bool answered;
     struct blob key;
-    node_id *replicas; /* config.n of them */
+    node_id *replicas; /* N entries */
     timer_id again, give_up;
 
-    struct quorum *votes;    /* reading, writing */
-    struct blob set;         /* reading: all answers merged; writing: what was
-                                made */
-    enum standing *standing; /* reading: of each of `replicas` */
+    struct quorum *votes; /* used by reading and writing tasks */
+    struct blob set; /* the merged replies of a get, or the new set of a put */
+    enum standing *standing; /* reading: one entry per replica */
 
-    struct blob value, context; /* handing */
+    struct blob value, context; /* used by handing tasks */
     bool is_handed;
-    node_id chosen; /* once it is handed */
+    node_id chosen; /* the replica that the put was forwarded to */
 };
 
-/* How a task goes on. Each of these may end it. */
+/* The event handlers for one kind of task. Either handler may end the task. */
 struct manner {
     void (*hear)(struct node *node, struct env *env, struct task *task,
                  node_id from, const struct message *message);
     void (*again)(struct node *node, struct env *env, struct task *task);
 };
 
-/* A put that was handed to this node in this life. */
+/* A record of a put that was forwarded to this node since it last started. */
 struct memo {
     struct memo *next;
     uint64_t operation;
     bool is_over;
-    int code; /* once it is over */
+    int code; /* the result, if is_over is true */
 };
 
-/* A node that has handed puts to this one. */
+/* A node that has forwarded puts to this node. */
 struct origin {
     struct origin *next;
     node_id node;
-    uint64_t floor;     /* up to it, a put without a memo may have been made */
-    uint64_t highest;   /* what the store says of the node */
+    /* puts up to this number may have been applied even without a memo */
+    uint64_t floor;
+    uint64_t highest;   /* the highest number recorded in the store */
     struct memo *memos; /* in descending order of `operation` */
 };
 
@@ -141,7 +143,8 @@ struct node {
     uint32_t n, r, w, retry_ms, give_up_ms;
     struct ring *ring;
     const struct version_rules *rules;
-    uint64_t next_number, reserved; /* `reserved` is not to be used */
+    /* `reserved` is an exclusive upper bound */
+    uint64_t next_number, reserved;
     struct task *tasks;
     struct origin *origins;
 };
@@ -171,7 +174,8 @@ static struct store_key key_of_set(struct slice key)
     return made;
 }
 
-/* What is held of a key, borrowed; no bytes if nothing is. */
+/* Returns the stored set of a key (borrowed), or zero bytes if there is
+ * none. */
 static struct slice load(struct env *env, struct slice key)
 {
     struct store_key at = key_of_set(key);
@@ -188,7 +192,8 @@ static int save(struct env *env, struct slice key, struct slice set)
     return env_put(env, key_view(&at), set);
 }
 
-/* Merges a set into what is held. After DYN_OK that is stored. */
+/* Merges a set into the stored set of a key. On DYN_OK, the result has been
+ * stored. */
 static int save_merged(struct node *node, struct env *env, struct slice key,
                        struct slice set)
 {
@@ -199,7 +204,8 @@ static int save_merged(struct node *node, struct env *env, struct slice key,
     if (code != DYN_OK)
         return code;
     made = adopt(merged);
-    // To merge nothing into nothing leaves a key that was never stored.
+    // Merging zero bytes must not create an entry for a key that was never
+    // stored.
     if (!same(held, merged) && set.size > 0)
         code =
             merged.size > STORE_VALUE_MAX ? DYN_ERANGE : save(env, key, merged);
@@ -233,7 +239,8 @@ static int save_highest(struct env *env, node_id node, uint64_t highest)
 
 /* ---- Contexts ---- */
 
-/* The MD5 of a key and the bytes of a clock. False: no memory. */
+/* Computes the checksum of a key and an encoded clock. Returns false if out of
+ * memory. */
 static bool seal_of(struct slice key, struct slice clock, struct digest *seal)
 {
     size_t size = 4 + key.size + clock.size;
@@ -270,8 +277,8 @@ static int context_seal(struct slice key, const struct vclock *clock,
     return DYN_OK;
 }
 
-/* The clock of a context, which the caller closes. DYN_ECORRUPT: it is none of
- * that key. */
+/* Decodes the clock in a context. The caller must close it. Returns
+ * DYN_ECORRUPT if the context is not valid for this key. */
 static int context_open(struct slice key, struct slice context,
                         struct vclock **clock)
 {
@@ -290,7 +297,7 @@ static int context_open(struct slice key, struct slice context,
     return vclock_decode(clock, bytes.data, bytes.size);
 }
 
-/* ---- Puts that were handed to this node ---- */
+/* ---- Forwarded puts ---- */
 
 static struct origin *origin_add(struct node *node, node_id name,
                                  uint64_t highest)
@@ -315,7 +322,8 @@ static struct origin *origin_find(struct node *node, node_id name)
     return origin;
 }
 
-/* The memo of a put; or where it would stand, which is NULL or another's. */
+/* Returns the link that points to a put's memo, or the link at which that memo
+ * would be inserted. */
 static struct memo **memo_place(struct origin *origin, uint64_t operation)
 {
     struct memo **at = &origin->memos;
@@ -332,8 +340,9 @@ static struct memo *memo_find(struct origin *origin, uint64_t operation)
     return memo != NULL && memo->operation == operation ? memo : NULL;
 }
 
-/* Forgets puts that are over and have FORWARDS_KEPT later ones. From then on it
- * is only known of them, and of whatever is earlier, that they may be. */
+/* Discards the memos of finished puts that have at least FORWARDS_KEPT later
+ * memos. The floor is raised, so those puts and all earlier puts without a memo
+ * are treated as possibly applied. */
 static void memos_forget(struct origin *origin)
 {
     struct memo **at = &origin->memos;
@@ -365,7 +374,8 @@ static bool is_among(const node_id *nodes, size_t count, node_id name,
     return false;
 }
 
-/* The replicas of a key, allocated; NULL: no memory. */
+/* Returns a newly allocated array of the key's replicas, or NULL if out of
+ * memory. */
 static node_id *replicas_of(const struct node *node, struct slice key)
 {
     node_id *list = malloc(node->n * sizeof *list);
@@ -378,7 +388,8 @@ static node_id *replicas_of(const struct node *node, struct slice key)
     return list;
 }
 
-/* DYN_OK, and in *is whether this node is a replica of the key; DYN_ENOMEM. */
+/* Sets *is to whether this node is a replica of the key. Returns DYN_OK or
+ * DYN_ENOMEM. */
 static int is_replica(const struct node *node, struct slice key, bool *is)
 {
     node_id *replicas = replicas_of(node, key);
@@ -405,7 +416,8 @@ static void task_free(struct task *task)
     free(task);
 }
 
-/* A number for a task, above all that this node has ever sent. */
+/* Allocates a task number that is higher than any number this node has ever
+ * sent. */
 static int number_take(struct node *node, struct env *env, uint64_t *number)
 {
     if (node->next_number == node->reserved) {
@@ -420,7 +432,8 @@ static int number_take(struct node *node, struct env *env, uint64_t *number)
     return DYN_OK;
 }
 
-/* A task with no number yet, and that does not run; NULL: no memory. */
+/* Allocates a task without numbering or starting it. Returns NULL if out of
+ * memory. */
 static struct task *task_new(const struct node *node,
                              const struct manner *manner, struct asker asker,
                              struct slice key, uint32_t needed)
@@ -441,7 +454,8 @@ static struct task *task_new(const struct node *node,
     return task;
 }
 
-/* From here on it is the node's: it has its number and its timers. */
+/* Assigns the task's number and starts its timers. On success, the node owns
+ * the task. */
 static int task_begin(struct node *node, struct env *env, struct task *task)
 {
     int code = number_take(node, env, &task->number);
@@ -505,8 +519,9 @@ static void send(struct env *env, const struct task *task, node_id to,
     env_send(env, to, &message);
 }
 
-/* Sends that to the replicas that have not voted. This node is sent sets, as all are;
- * what it holds it has looked up itself. */
+/* Sends a request to every replica that has not replied. This node sends
+ * "merge" to itself like to any other replica, but reads its own set directly
+ * instead of sending "versions?". */
 static void send_to_silent(struct node *node, struct env *env,
                            const struct task *task, enum message_kind kind)
 {
@@ -515,7 +530,7 @@ static void send_to_silent(struct node *node, struct env *env,
     node_id *silent = malloc((count + 1) * sizeof *silent);
 
     if (silent == NULL)
-        return; // as if the messages were lost
+        return; // behave as if the messages had been lost
     quorum_silent(votes, silent, count);
     for (size_t i = 0; i < count; i++)
         if (silent[i] != node->self || kind == MESSAGE_MERGE)
@@ -523,7 +538,8 @@ static void send_to_silent(struct node *node, struct env *env,
     free(silent);
 }
 
-/* Says what became of a put, or of a get that found nothing to say. */
+/* Sends a reply that consists of a result code only, for a put or a failed
+ * get. */
 static void answer(struct node *node, struct env *env, struct asker asker,
                    struct slice key, int code)
 {
@@ -562,7 +578,8 @@ static void task_answer(struct node *node, struct env *env, struct task *task,
 
 /* ---- Reading ---- */
 
-/* Answers a get, if its answers say enough; the last one always does. */
+/* Replies to a get if the replies so far are sufficient, which is always the
+ * case once every replica has replied. */
 static void reading_answer(struct node *node, struct env *env,
                            struct task *task)
 {
@@ -574,7 +591,8 @@ static void reading_answer(struct node *node, struct env *env,
 
     code = node->rules->read(view(&task->set), &values, &count, &clock);
     if (code == DYN_OK && count > REPLY_VALUES_MAX) {
-        // More than can be said. Those still to come may have replaced some.
+        // There are too many values for a reply. Wait for the remaining
+        // replicas, whose versions may supersede some of these values.
         if (!all_have_voted(task)) {
             free(values);
             vclock_close(clock);
@@ -603,12 +621,12 @@ static void reading_answer(struct node *node, struct env *env,
     free(values);
     vclock_close(clock);
 
-    // Remembered for so long, for read repair.
+    // Keep the task for another retry_ms so that late replies can be repaired.
     env_cancel(env, task->again);
     task->again = env_timer(env, node->retry_ms, TIMER_AGAIN, task->number);
 }
 
-/* Read repair: brings those that have answered something else up to date. */
+/* Performs read repair by sending the merged set to every stale replica. */
 static void reading_repair(struct node *node, struct env *env,
                            struct task *task)
 {
@@ -625,7 +643,7 @@ static void reading_repair(struct node *node, struct env *env,
     }
 }
 
-/* Takes a replica's answer into account. It may end the task. */
+/* Processes a replica's reply to a get. May end the task. */
 static void reading_count(struct node *node, struct env *env, struct task *task,
                           node_id from, struct slice versions)
 {
@@ -635,7 +653,7 @@ static void reading_count(struct node *node, struct env *env, struct task *task,
     if (!is_among(task->replicas, node->n, from, &index) ||
         task->standing[index] != SILENT)
         return;
-    // As a set would be encoded: no bytes are an empty set as well.
+    // Normalise the reply, because zero bytes also represent an empty set.
     if (node->rules->merge(versions, nothing, &answered) != DYN_OK)
         return;
     if (node->rules->merge(view(&task->set), answered, &merged) != DYN_OK) {
@@ -698,13 +716,13 @@ static void reading_begin(struct node *node, struct env *env,
         return;
     }
     send_to_silent(node, env, task, MESSAGE_ASK_VERSIONS);
-    // Of no effect if this node is no replica.
+    // This call has no effect if this node is not a replica.
     reading_count(node, env, task, node->self, load(env, key));
 }
 
 /* ---- Writing ---- */
 
-/* Notes that a replica holds what was made. It may end the task. */
+/* Records that a replica has stored the new set. May end the task. */
 static void writing_count(struct node *node, struct env *env, struct task *task,
                           node_id from)
 {
@@ -722,7 +740,8 @@ static void writing_hear(struct node *node, struct env *env, struct task *task,
         writing_count(node, env, task, from);
 }
 
-/* Once more after the answer, and then it is left to read repair. */
+/* Retransmits the set. After the client has its reply, there is one last retry,
+ * and replicas that still miss the set are left to read repair. */
 static void writing_again(struct node *node, struct env *env, struct task *task)
 {
     send_to_silent(node, env, task, MESSAGE_MERGE);
@@ -734,8 +753,9 @@ static void writing_again(struct node *node, struct env *env, struct task *task)
 
 static const struct manner writing = {writing_hear, writing_again};
 
-/* A put of a key of which this node is a replica. All that may fail is done
- * before the set is stored, and that before anything is sent. */
+/* Coordinates a put of a key for which this node is a replica. Every other step
+ * that can fail runs before the set is stored, and the set is stored before any
+ * message is sent. */
 static void writing_begin(struct node *node, struct env *env,
                           struct asker asker, struct slice key,
                           const struct vclock *context, struct slice value)
@@ -765,9 +785,10 @@ static void writing_begin(struct node *node, struct env *env,
     send_to_silent(node, env, task, MESSAGE_MERGE);
 }
 
-/* ---- Handing ---- */
+/* ---- Forwarding ---- */
 
-/* What a replica may say of a put. Anything else leaves open what it did. */
+/* Validates the result code of a forwarded put. Unexpected codes become
+ * DYN_EUNAVAILABLE, because the outcome is unknown. */
 static int put_code(int code)
 {
     switch (code) {
@@ -813,7 +834,8 @@ static const struct manner handing = {handing_hear, handing_again};
 static void handing_begin(struct node *node, struct env *env,
                           struct asker asker, const struct request *asked)
 {
-    // Nobody ever votes: all replicas stay silent until one is chosen.
+    // No votes are recorded, so every retry contacts all replicas until one is
+    // chosen.
     struct task *task = task_new(node, &handing, asker, asked->key, 1);
     int code = task == NULL ? DYN_ENOMEM : DYN_OK;
 
@@ -832,7 +854,7 @@ static void handing_begin(struct node *node, struct env *env,
     send_to_silent(node, env, task, MESSAGE_ASK_VERSIONS);
 }
 
-/* ---- What a node is asked ---- */
+/* ---- Request and message handlers ---- */
 
 void coordinator_on_request(struct node *node, struct env *env,
                             request_id request, const struct request *asked)
@@ -896,7 +918,7 @@ static void on_merge(struct node *node, struct env *env, node_id from,
         env_send(env, from, &message);
 }
 
-/* A put that another node hands to this one, perhaps not for the first time. */
+/* Handles a forwarded put, which may be a retransmission. */
 static void on_forward(struct node *node, struct env *env, node_id from,
                        const struct message *asked)
 {
@@ -920,15 +942,16 @@ static void on_forward(struct node *node, struct env *env, node_id from,
         answer(node, env, asker, asked->key, DYN_EUNAVAILABLE);
         return;
     }
-    // That is as wrong whenever it comes: it needs no memo.
+    // An invalid context is rejected the same way on every retransmission, so
+    // it needs no memo.
     code = context_open(asked->key, asked->context, &context);
     if (code != DYN_OK) {
         answer(node, env, asker, asked->key, code);
         return;
     }
 
-    // What follows is done once. The store is told so before the set is, since
-    // a crash takes the latest first.
+    // The put must be applied at most once. Its number is persisted before the
+    // set, because a crash loses the most recent writes first.
     if (origin == NULL)
         origin = origin_add(node, from, 0);
     memo = calloc(1, sizeof *memo);
@@ -979,7 +1002,7 @@ void coordinator_on_message(struct node *node, struct env *env, node_id from,
         if (task != NULL && same(view(&task->key), message->key))
             task->manner->hear(node, env, task, from, message);
         break;
-    default: // of another lab
+    default: // messages from other labs
         break;
     }
 }
@@ -1001,7 +1024,7 @@ void coordinator_on_timer(struct node *node, struct env *env, timer_id timer,
     }
 }
 
-/* ---- The life of a node ---- */
+/* ---- Opening and closing ---- */
 
 void coordinator_close(struct node *node)
 {
@@ -1047,7 +1070,8 @@ static bool is_config(const struct config *config)
            config->give_up_ms >= 1;
 }
 
-/* DYN_OK, DYN_ENOMEM, or DYN_EINVAL: there is no such ring. */
+/* Builds the node's ring. Returns DYN_OK, DYN_ENOMEM, or DYN_EINVAL if the
+ * configuration does not yield a valid ring. */
 static int open_ring(struct node *node, const struct config *config)
 {
     int code = ring_open(&node->ring, &config->ring);
@@ -1057,7 +1081,8 @@ static int open_ring(struct node *node, const struct config *config)
     return code == DYN_OK || code == DYN_ENOMEM ? code : DYN_EINVAL;
 }
 
-/* Takes one entry of the store into account. DYN_ECORRUPT: it is none. */
+/* Loads one entry of the store. Returns DYN_ECORRUPT if the entry is not
+ * valid. */
 static int load_entry(struct node *node, struct slice key, struct slice value)
 {
     size_t name = strlen(node->rules->name);
@@ -1091,7 +1116,8 @@ static int load_entry(struct node *node, struct slice key, struct slice value)
     return DYN_ECORRUPT;
 }
 
-/* Finds what earlier lives have left, and reserves numbers for this one. */
+/* Restores the node's state from the store and reserves a new block of task
+ * numbers. */
 static int load_store(struct node *node, struct env *env)
 {
     struct slice key = nothing, value;
@@ -1107,7 +1133,7 @@ static int load_store(struct node *node, struct env *env)
     if (is_new)
         node->reserved = 1;
     else if (node->reserved == 0)
-        return DYN_ECORRUPT; // the numbers are what is stored first
+        return DYN_ECORRUPT; // the "n" entry is always written first
     node->next_number = node->reserved;
     node->reserved += NUMBERS_AT_ONCE;
     return save_numbers(env, node->rules, node->reserved);
@@ -1143,16 +1169,16 @@ int coordinator_open(struct node **node, const struct config *config,
     return DYN_OK;
 }
 
-/* ---- The rules of the paper's clocks ---- */
+/* ---- Version rules for the paper's vector clocks ---- */
 
-/* The set that encoded bytes stand for: an empty one if there are none. */
+/* Decodes a set, treating zero bytes as an empty set. */
 static int set_of(struct slice bytes, struct siblings **set)
 {
     return bytes.size == 0 ? siblings_open(set)
                            : siblings_decode(set, bytes.data, bytes.size);
 }
 
-/* The bytes of a set, allocated. */
+/* Encodes a set into a newly allocated buffer. */
 static int bytes_of(const struct siblings *set, struct slice *bytes)
 {
     size_t size = 0;
@@ -1183,7 +1209,8 @@ static int put_version(struct slice set, const struct vclock *context,
     if (code == DYN_OK)
         code =
             siblings_put(held, context, node, time_ms, value, VCLOCK_PAIRS_MAX);
-    if (code == DYN_EEXIST) /* it looks as if it were replaced already */
+    /* the new version appears to be superseded already */
+    if (code == DYN_EEXIST)
         code = DYN_OK;
     if (code == DYN_OK) {
         siblings_encode(held, NULL, 0, &size);
@@ -1211,7 +1238,7 @@ static int merge_versions(struct slice a, struct slice b, struct slice *merged)
     return code;
 }
 
-/* The array has one slice more than there are values, so it is never empty. */
+/* Allocates one extra slice so that the array never has size 0. */
 static int read_versions(struct slice set, struct slice **values, size_t *count,
                          struct vclock **context)
 {
@@ -1221,7 +1248,8 @@ static int read_versions(struct slice set, struct slice **values, size_t *count,
     int code = set_of(set, &held);
 
     if (code == DYN_OK) {
-        // The values are a part of the set's bytes, so they need no more room.
+        // The encoded set contains all values, so its size is an upper bound
+        // for theirs.
         size_t head = (siblings_count(held) + 1) * sizeof value;
         struct slice *array = malloc(head + set.size);
 

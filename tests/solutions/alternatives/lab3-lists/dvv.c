@@ -1,10 +1,7 @@
-/* dvv.c: siblings told apart by dots.
+/* dvv.c: dotted version vectors. See dynamo/dvv.h for the interface.
  *
- * Interface: dynamo/dvv.h, which says what every function owes its caller.
- *
- * A set is its clock and a singly linked list of versions, which ascends by
- * their dots.
- */
+ * A set consists of a clock and a singly linked list of versions, sorted by
+ * dot. */
 #include "dynamo/dvv.h"
 
 #include "dynamo/bytes.h"
@@ -16,9 +13,8 @@
 #include <string.h>
 
 enum {
-    NUMBER_SIZE = 4, /* of a count or a length */
-    VERSION_SIZE =
-        16, /* of a version without its value: node, counter, length */
+    NUMBER_SIZE = 4,   /* size of an encoded count or length */
+    VERSION_SIZE = 16, /* size of a version's node, counter and length */
 };
 
 struct dotted {
@@ -72,7 +68,8 @@ static bool covers(const struct vclock *clock, struct dot dot)
     return dot.counter <= vclock_counter(clock, dot.node);
 }
 
-/* Where a version of that dot stands in a list, or would. */
+/* Returns the link that points to the version with this dot, or the link at
+ * which it would be inserted. */
 static struct dotted **place_of(struct dotted **first, struct dot dot)
 {
     while (*first != NULL && dot_order((*first)->dot, dot) < 0)
@@ -98,8 +95,8 @@ static void insert(struct dvv *set, struct dotted *version)
     set->count++;
 }
 
-/* Drops the versions that the clock covers, but for those that `except` holds,
- * if there is such a set. */
+/* Drops the versions that the clock covers, except those that are also in
+ * `except`. `except` may be NULL. */
 static void drop_covered(struct dvv *set, const struct vclock *clock,
                          const struct dvv *except)
 {
@@ -123,7 +120,7 @@ static bool is_value(struct slice value)
            (value.data != NULL || value.size == 0);
 }
 
-/* ---- A set with dots ---- */
+/* ---- Dotted version sets ---- */
 
 int dvv_open(struct dvv **set)
 {
@@ -153,7 +150,7 @@ void dvv_close(struct dvv *set)
     free(set);
 }
 
-/* A clock that is the merge of two. */
+/* Creates a new clock by merging two clocks. */
 static int merged_clock(const struct vclock *a, const struct vclock *b,
                         struct vclock **merged)
 {
@@ -217,8 +214,9 @@ int dvv_merge(struct dvv *into, const struct dvv *from)
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
 
-    // What may fail comes first: the clock, and copies of what is new here.
-    // (What is held here is covered here, so it is not new.)
+    // Do everything that can fail first: merge the clocks and copy the new
+    // versions. A version that `into` already holds is covered by its clock, so
+    // it is not copied.
     code = merged_clock(into->clock, from->clock, &clock);
     if (code != DYN_OK)
         return code;
@@ -278,7 +276,7 @@ int dvv_context(const struct dvv *set, struct vclock **context)
     return vclock_copy(context, set->clock);
 }
 
-/* ---- Bytes ---- */
+/* ---- Encoding ---- */
 
 int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
                size_t *length)
@@ -313,7 +311,7 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
     return DYN_OK;
 }
 
-/* Takes so many bytes from the front of *rest. */
+/* Consumes `size` bytes from the start of *rest. */
 static bool take(struct slice *rest, size_t size, struct slice *taken)
 {
     if (size > rest->size)
@@ -348,7 +346,8 @@ static bool take_version(struct slice *rest, struct dot *dot,
     return take(rest, (size_t)bytes_read(head.data + 12, NUMBER_SIZE), value);
 }
 
-/* Whether so many versions, and nothing else, may stand behind that clock. */
+/* Returns whether `rest` consists of exactly `count` valid versions for the
+ * given clock. */
 static bool are_versions(struct slice rest, size_t count,
                          const struct vclock *clock)
 {
@@ -406,16 +405,16 @@ int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length)
     return DYN_OK;
 }
 
-/* ---- The rules of dots ---- */
+/* ---- Version rules for dotted sets ---- */
 
-/* The set that encoded bytes stand for: an empty one if there are none. */
+/* Decodes a set, treating zero bytes as an empty set. */
 static int set_of(struct slice bytes, struct dvv **set)
 {
     return bytes.size == 0 ? dvv_open(set)
                            : dvv_decode(set, bytes.data, bytes.size);
 }
 
-/* The bytes of a set, allocated. */
+/* Encodes a set into a newly allocated buffer. */
 static int bytes_of(const struct dvv *set, struct slice *bytes)
 {
     size_t size = 0;
@@ -474,7 +473,7 @@ static int read_versions(struct slice set, struct slice **values, size_t *count,
     int code = set_of(set, &held);
 
     if (code == DYN_OK) {
-        // The array, and all values behind it.
+        // One allocation holds the array, followed by all values.
         size_t size = (held->count + 1) * sizeof *array, i = 0;
         uint8_t *room;
 

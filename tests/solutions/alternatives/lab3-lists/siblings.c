@@ -1,11 +1,9 @@
-/* siblings.c: what a replica holds of one key, told apart by vector clocks.
+/* siblings.c: the concurrent versions of one key. See dynamo/siblings.h for the
+ * interface.
  *
- * Interface: dynamo/siblings.h, which says what every function owes its caller.
- *
- * A set is a singly linked list of versions. A version never changes, so the
- * bytes of its clock are made once, when it is; the list ascends by them, and
- * writing a set needs no sorting and no memory.
- */
+ * A set is a singly linked list of immutable versions. Each version's clock is
+ * encoded once, when the version is created. The list is sorted by encoded
+ * clock, so encoding a set needs no sorting and no allocation. */
 #include "dynamo/siblings.h"
 
 #include "dynamo/bytes.h"
@@ -16,15 +14,15 @@
 #include <string.h>
 
 enum {
-    NUMBER_SIZE = 4, /* of a count or a length */
-    PAIR_SIZE = 20,  /* of a pair in a clock's bytes */
+    NUMBER_SIZE = 4, /* size of an encoded count or length */
+    PAIR_SIZE = 20,  /* size of an encoded clock entry */
 };
 
 struct entry {
     struct entry *next;
-    struct vclock *clock; /* the entry's own */
+    struct vclock *clock; /* owned */
     size_t clock_size, value_size;
-    uint8_t bytes[]; /* the clock's, then the value's */
+    uint8_t bytes[]; /* the encoded clock, followed by the value */
 };
 
 struct siblings {
@@ -50,7 +48,8 @@ static void entries_free(struct entry *first)
     }
 }
 
-/* A version with copies of what is given; NULL: no memory. */
+/* Creates a version with copies of the clock and value. Returns NULL if out of
+ * memory. */
 static struct entry *entry_new(const struct vclock *clock, struct slice value)
 {
     size_t clock_size = 0;
@@ -73,7 +72,7 @@ static struct entry *entry_new(const struct vclock *clock, struct slice value)
     return made;
 }
 
-/* The order of bytes as by memcmp, a prefix first. */
+/* Compares two byte strings in memcmp order, with a prefix sorting first. */
 static int bytes_order(const uint8_t *a, size_t a_size, const uint8_t *b,
                        size_t b_size)
 {
@@ -82,7 +81,7 @@ static int bytes_order(const uint8_t *a, size_t a_size, const uint8_t *b,
     return order != 0 ? order : (a_size > b_size) - (a_size < b_size);
 }
 
-/* Hangs an entry in at its place. */
+/* Inserts an entry at its sorted position. */
 static void insert(struct siblings *set, struct entry *entry)
 {
     struct entry **at = &set->first;
@@ -95,7 +94,8 @@ static void insert(struct siblings *set, struct entry *entry)
     set->count++;
 }
 
-/* Whether a version of the set replaces one with that clock, or is it. */
+/* Returns whether the set has a version whose clock equals or supersedes
+ * `clock`. */
 static bool replaces(const struct siblings *set, const struct vclock *clock)
 {
     for (const struct entry *at = set->first; at != NULL; at = at->next) {
@@ -107,7 +107,7 @@ static bool replaces(const struct siblings *set, const struct vclock *clock)
     return false;
 }
 
-/* Drops the versions that one with that clock replaces. */
+/* Drops the versions that `clock` supersedes. */
 static void drop_replaced(struct siblings *set, const struct vclock *clock)
 {
     for (struct entry **at = &set->first; *at != NULL;) {
@@ -176,8 +176,9 @@ int siblings_merge(struct siblings *into, const struct siblings *from)
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
 
-    // What may fail comes first: copies of what `into` has not, nor anything
-    // newer. These cannot replace each other, being siblings in `from`.
+    // Do everything that can fail first: copy the versions that `into` neither
+    // holds nor supersedes. These versions are siblings in `from`, so they
+    // cannot supersede each other.
     for (const struct entry *at = from->first; at != NULL; at = at->next) {
         struct slice value = {at->bytes + at->clock_size, at->value_size};
         struct entry *made;
@@ -266,8 +267,9 @@ int siblings_put(struct siblings *set, const struct vclock *context,
     if (highest == UINT64_MAX)
         return DYN_ERANGE;
 
-    /* Truncation may take the new pair as any other. An earlier siblings.h asked for that,
-     * and those who wrote it so keep their points. */
+    /* Truncation may drop the new entry like any other entry. This is
+     * deliberate: solutions that do so must still pass the graded tests, and
+     * mutants/test_hunts.py relies on this behaviour. */
     code = vclock_copy(&clock, context);
     if (code == DYN_OK)
         code = vclock_raise(clock, node, highest + 1, time_ms);
@@ -279,7 +281,7 @@ int siblings_put(struct siblings *set, const struct vclock *context,
     return code;
 }
 
-/* ---- Bytes ---- */
+/* ---- Encoding ---- */
 
 static uint8_t *write_run(uint8_t *at, const uint8_t *bytes, size_t size)
 {
@@ -312,7 +314,7 @@ int siblings_encode(const struct siblings *set, uint8_t *bytes, size_t capacity,
     return DYN_OK;
 }
 
-/* Takes a length and so many bytes from the front of *rest. */
+/* Consumes a length-prefixed byte string from the start of *rest. */
 static bool take_run(struct slice *rest, struct slice *run)
 {
     size_t size;
@@ -334,8 +336,8 @@ static bool take_version(struct slice *rest, struct slice *clock,
     return take_run(rest, clock) && take_run(rest, value);
 }
 
-/* Whether vclock_decode would take the bytes. It is asked without making a
- * clock, so that damage is found whatever memory there is. */
+/* Returns whether vclock_decode would accept the input. The check does not
+ * allocate, so corrupt input is detected even when memory is exhausted. */
 static bool is_clock(struct slice bytes)
 {
     const uint8_t *last = NULL;
@@ -356,7 +358,7 @@ static bool is_clock(struct slice bytes)
     return true;
 }
 
-/* Whether of two clocks, as bytes, a <= b. */
+/* Returns whether a <= b for two encoded clocks. */
 static bool bytes_covered(struct slice a, struct slice b)
 {
     size_t j = NUMBER_SIZE;
@@ -371,7 +373,7 @@ static bool bytes_covered(struct slice a, struct slice b)
     return true;
 }
 
-/* Whether siblings_encode can have written the bytes. */
+/* Returns whether the input is a valid encoding of a set. */
 static bool is_set(struct slice bytes)
 {
     struct slice rest, clock, value, last = {NULL, 0};
@@ -396,7 +398,7 @@ static bool is_set(struct slice bytes)
     if (rest.size > 0)
         return false;
 
-    // Each with each: they are concurrent.
+    // Check that the versions are pairwise concurrent.
     rest = bytes;
     while (rest.size > 0) {
         struct slice others, other;

@@ -1,10 +1,7 @@
-/* vclock.c: vector clocks.
+/* vclock.c: vector clocks. See dynamo/vclock.h for the interface.
  *
- * Interface: dynamo/vclock.h, which says what every function owes its caller.
- *
- * A clock is a singly linked list of pairs in no order at all. Order is made
- * only where somebody sees it: in vclock_pairs and in vclock_encode.
- */
+ * A clock is an unsorted singly linked list of entries. Entries are sorted only
+ * where their order is visible, in vclock_pairs and vclock_encode. */
 #include "dynamo/vclock.h"
 
 #include "dynamo/bytes.h"
@@ -15,9 +12,9 @@
 #include <string.h>
 
 enum {
-    HEAD_SIZE = 4,  /* the number of pairs */
-    NODE_SIZE = 4,  /* the beginning of a pair, by which pairs ascend */
-    PAIR_SIZE = 20, /* node, counter, time */
+    HEAD_SIZE = 4,  /* size of the entry count */
+    NODE_SIZE = 4,  /* size of the node ID, which is an entry's sort key */
+    PAIR_SIZE = 20, /* size of an entry: node, counter and timestamp */
 };
 
 struct link {
@@ -163,8 +160,8 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
         return clock->count;
     }
 
-    // No room for all: the smallest so far are kept in order, and each new one
-    // pushes the larger ones up, the last of them out.
+    // The array is too small for all entries. Use an insertion sort that keeps
+    // the smallest node IDs and drops the largest.
     for (const struct link *at = clock->first; at != NULL; at = at->next) {
         size_t place = stored;
 
@@ -183,7 +180,7 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
 
 /* ---- Order ---- */
 
-/* Whether a <= b. */
+/* Returns whether a <= b. */
 static bool covered(const struct vclock *a, const struct vclock *b)
 {
     for (const struct link *at = a->first; at != NULL; at = at->next)
@@ -213,7 +210,8 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
 
-    // What may fail comes first: links for the nodes that `into` lacks.
+    // Do everything that can fail first: allocate links for the nodes that
+    // `into` lacks.
     for (const struct link *at = from->first; at != NULL; at = at->next) {
         struct link *made;
 
@@ -247,7 +245,7 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
     return DYN_OK;
 }
 
-/* ---- Bytes ---- */
+/* ---- Encoding ---- */
 
 static int by_bytes(const void *a, const void *b)
 {
@@ -265,8 +263,8 @@ int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
     if (*length > capacity)
         return DYN_ERANGE;
 
-    // Big-endian numbers are ordered as their bytes are, so the pairs can be
-    // written as they come and sorted where they stand.
+    // Big-endian numbers sort correctly with memcmp, so the entries can be
+    // written in any order and then sorted in place.
     bytes_write(bytes, HEAD_SIZE, clock->count);
     end = bytes + HEAD_SIZE;
     for (const struct link *at = clock->first; at != NULL; at = at->next) {
@@ -280,7 +278,7 @@ int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
     return DYN_OK;
 }
 
-/* Whether vclock_encode can have written the bytes. */
+/* Returns whether the input is a valid encoding of a clock. */
 static bool is_clock(const uint8_t *bytes, size_t length)
 {
     const uint8_t *at, *end;
@@ -331,7 +329,7 @@ int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length)
 
 /* ---- Truncation ---- */
 
-/* Whether pair a is dropped before pair b. */
+/* Returns whether truncation drops entry a before entry b. */
 static bool drops_before(const struct vclock_pair *a,
                          const struct vclock_pair *b)
 {
@@ -340,7 +338,8 @@ static bool drops_before(const struct vclock_pair *a,
     return a->node < b->node;
 }
 
-/* Merge sort of a list, so that what is dropped first stands last. */
+/* Merge-sorts a list from the newest entry to the oldest, so that truncation
+ * removes the tail. */
 static struct link *sort_by_age(struct link *list, size_t count)
 {
     struct link *left = list, *right, **end = &list, *cut = list;
@@ -383,7 +382,8 @@ int vclock_truncate(struct vclock *clock, size_t most)
     return DYN_OK;
 }
 
-/* Adds a write that has read one earlier one, or none if `read` is negative. */
+/* Appends a write that has read write number `read`, or nothing if `read` is
+ * negative. */
 static void history_add(struct vclock_history *history, node_id node,
                         uint64_t time_ms, int read)
 {
@@ -394,8 +394,8 @@ static void history_add(struct vclock_history *history, node_id node,
     };
 }
 
-/* A chain of writes through nodes 1, 2, 3 ..., each of which has read the one
- * before, at times that ascend from 100. */
+/* Builds a chain of writes through nodes 1, 2, 3 and so on. Each write reads
+ * the previous one, and the timestamps count up from 100. */
 static void history_chain(struct vclock_history *history, size_t count)
 {
     memset(history, 0, sizeof *history);
@@ -403,8 +403,9 @@ static void history_chain(struct vclock_history *history, size_t count)
         history_add(history, (node_id)(i + 1), 100 + i, (int)i - 1);
 }
 
-/* The chain is one longer than a clock may be: the last write has seen the
- * first, and its clock has forgotten it. */
+/* The chain has one write more than a clock has entries. The last write
+ * descends from the first, but the first write's entry has been truncated from
+ * its clock. */
 int vclock_false_conflict(struct vclock_history *history, size_t most)
 {
     if (history == NULL || most < 1 || most > VCLOCK_PAIRS_MAX)
@@ -415,11 +416,11 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
     return DYN_OK;
 }
 
-/* The chain fills a clock. Two writes follow its end, and do not know each
- * other. The first is that of a new node whose time is so early that its own
- * pair, the only place where it is ahead, is dropped at once: its clock is that
- * of the chain's end. The second goes through the last node of the chain, needs
- * no new pair, and is so ahead of that. */
+/* The chain fills a clock, and two concurrent writes both read its end. The
+ * first goes through a new node with such an early timestamp that its own entry
+ * is truncated immediately, so its clock equals that of the end of the chain.
+ * The second goes through the last node of the chain and needs no new entry, so
+ * its clock supersedes the first. */
 int vclock_lost_write(struct vclock_history *history, size_t most)
 {
     if (history == NULL || most < 1 || most > VCLOCK_PAIRS_MAX)

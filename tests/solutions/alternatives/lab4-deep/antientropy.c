@@ -1,6 +1,6 @@
-/* Right, and otherwise than the reference: ranges in a list as they came, subtrees
- * breadth first, every question under a number of its own, and the question about a
- * subtree looked up by its number alone. */
+/* antientropy.c: an implementation that keeps ranges in an unsorted list and
+ * traverses subtrees breadth-first. Every request has its own operation number,
+ * which is used to look up the request when a reply arrives. */
 #include "dynamo/antientropy.h"
 
 #include "dynamo/bytes.h"
@@ -12,15 +12,15 @@
 struct range {
     struct range *next;
     struct merkle *tree;
-    node_id owners[]; /* n of them */
+    node_id owners[]; /* n entries */
 };
 
-/* A question: about a subtree, or about a key. */
+/* A request for either a subtree or a key. */
 struct question {
     struct question *next;
-    uint64_t number; /* 0: not asked yet */
+    uint64_t number; /* 0 if the request has not been sent yet */
     struct merkle_node node;
-    size_t key_size; /* 0: about the subtree */
+    size_t key_size; /* 0 for a subtree request */
     uint8_t key[KEY_SIZE_MAX];
 };
 
@@ -32,7 +32,9 @@ struct antientropy {
     bool on;
     node_id peer;
     struct range *range;
-    struct question *questions; /* the first subtree, or all keys, are open */
+    /* queue; either the first subtree request or all key requests are in
+     * flight */
+    struct question *questions;
     unsigned looks;
     uint64_t asked;
 };
@@ -61,7 +63,7 @@ static struct range *find(struct antientropy *of, const node_id *owners)
     return range;
 }
 
-/* The owners of a key, ascending, in of->list. */
+/* Stores the owners of a key in of->list, in ascending order. */
 static int list_owners(struct antientropy *of, struct slice key)
 {
     const int rv = ring_preference_list(of->config.ring, ring_position(key),
@@ -107,7 +109,7 @@ int antientropy_open(struct antientropy **antientropy,
     if (of == NULL)
         return rv;
     of->config = *config;
-    of->peer = UINT32_MAX; /* after the highest comes the lowest */
+    of->peer = UINT32_MAX; /* so that the first peer is the lowest candidate */
     of->list = calloc(config->n, sizeof *of->list);
     of->name = calloc(config->n, 4);
     if (of->list != NULL && of->name != NULL)
@@ -168,7 +170,8 @@ static void add(struct antientropy *of, const struct merkle_node *node,
     made->node = *node;
     made->key_size = key.size;
     if (key.size > 0) {
-        /* Keys are asked for before the next subtree is. */
+        /* Key requests go to the front of the queue, ahead of the next
+         * subtree. */
         memcpy(made->key, key.data, key.size);
         made->next = *at;
         *at = made;
@@ -205,7 +208,8 @@ static void send_one(struct antientropy *of, struct env *env,
     env_send(env, of->peer, &message);
 }
 
-/* Sends the first question, and if that is about a key, all others about keys. */
+/* Sends the first request in the queue. If it is a key request, also sends all
+ * other key requests. */
 static void send_open(struct antientropy *of, struct env *env)
 {
     struct question *at = of->questions;
@@ -216,7 +220,8 @@ static void send_open(struct antientropy *of, struct env *env)
     while (keys && (at = at->next) != NULL && at->key_size > 0);
 }
 
-/* Smaller names first: the range that comes after `after`. */
+/* Returns the next range after `after`, in order of name, that the peer also
+ * owns. */
 static struct range *range_after(struct antientropy *of,
                                  const struct range *after)
 {
@@ -253,7 +258,7 @@ static void go_on(struct antientropy *of, struct env *env)
             return;
         add(of, &whole, (struct slice){NULL, 0});
         if (of->questions == NULL)
-            return; /* without memory it is given up some looks later */
+            return; /* out of memory; a later round abandons the comparison */
     }
     send_open(of, env);
 }
@@ -356,7 +361,8 @@ static void describe(struct antientropy *of, struct env *env, node_id from,
     merkle_close(empty);
 }
 
-/* Takes a question that is open off the list. */
+/* Removes the outstanding request that matches a reply from the queue and
+ * copies it to *copy. */
 static bool close_question(struct antientropy *of, node_id from,
                            uint64_t operation, bool about_key,
                            struct question *copy)
@@ -379,7 +385,7 @@ static bool close_question(struct antientropy *of, node_id from,
     return true;
 }
 
-/* Puts one back that was not answered after all. */
+/* Puts a request back on the queue after its reply turned out to be invalid. */
 static void put_back(struct antientropy *of, const struct question *question)
 {
     struct question *made = malloc(sizeof *made);

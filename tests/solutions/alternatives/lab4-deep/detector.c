@@ -1,5 +1,6 @@
-/* detector.c, built otherwise: it adapts. It learns how long each node takes to answer, as
- * TCP does for its timeouts, and is as patient as that suggests. */
+/* detector.c: an adaptive failure detector. It estimates each node's response
+ * time, as TCP does for its retransmission timeout, and derives the node's
+ * timeout from that estimate. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"
@@ -9,7 +10,8 @@
 
 enum { DEVIATIONS = 4, OLD_MEAN = 7, OLD_DEVIATION = 3, PARTS = 64 };
 
-/* A node that was ever asked. Times of answers are in parts of a millisecond. */
+/* A node that has been contacted at least once. `mean` and `deviation` are in
+ * units of 1/PARTS ms. */
 struct known {
     node_id node;
     bool measured, silent;
@@ -19,7 +21,7 @@ struct known {
 
 struct detector {
     struct detector_config config;
-    struct known *known; /* by node */
+    struct known *known; /* sorted by node ID */
     size_t count, room;
 };
 
@@ -53,7 +55,7 @@ void detector_close(struct detector *detector)
     free(detector);
 }
 
-/* The first node that is not below this one. */
+/* Returns the index of the first entry whose ID is not less than `node`. */
 static size_t place_of(const struct detector *detector, node_id node)
 {
     size_t low = 0, high = detector->count;
@@ -137,7 +139,8 @@ int detector_asked(struct detector *detector, node_id node, uint64_t now_ms)
     return DYN_OK;
 }
 
-/* A node that was away for a day is not slow for the rest of the year. */
+/* Updates a node's response time estimate. The sample is capped so that one
+ * long outage does not inflate the timeout for a long time. */
 static void learn(const struct detector *detector, struct known *known,
                   uint64_t took_ms)
 {

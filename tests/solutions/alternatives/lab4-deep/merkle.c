@@ -1,5 +1,6 @@
-/* merkle.c, built otherwise: a trie that goes down until every key is alone. What
- * is called a leaf is gathered from below when somebody asks. */
+/* merkle.c: an implementation based on a trie that branches until every key has
+ * its own cell. The leaves that the contract describes are assembled on
+ * demand. */
 #include "dynamo/merkle.h"
 
 #include "dynamo/bytes.h"
@@ -16,8 +17,8 @@ struct entry {
 
 struct cell {
     size_t count;
-    struct cell *child[16]; /* none if it has an entry */
-    struct entry *entry;    /* its only key */
+    struct cell *child[16]; /* all NULL if the cell has an entry */
+    struct entry *entry;    /* the cell's only key, or NULL */
     struct digest hash;
     int is_known;
 };
@@ -90,7 +91,7 @@ int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
     made = make_entry(key, stored);
     if (made == NULL)
         return DYN_ENOMEM;
-    /* Down to where it belongs, or where another key is in its way. */
+    /* Descend to the key's position, or to a cell that holds another key. */
     cell = path[0] = &tree->top;
     while (cell->entry == NULL &&
            cell->child[step(&made->place, depth)] != NULL) {
@@ -109,7 +110,7 @@ int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
     if (other != NULL)
         while (step(&other->place, deepest) == step(&made->place, deepest))
             deepest++;
-    /* All the cells that are missing, before anything is changed. */
+    /* Allocate all new cells before modifying the tree. */
     for (uint32_t i = depth; other != NULL ? i < deepest + 2 : i < deepest + 1;
          i++) {
         struct cell *const fresh = calloc(1, sizeof *fresh);
@@ -133,7 +134,7 @@ int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
         spare = next->child[0];
         next->child[0] = NULL;
         if (other != NULL && depth < deepest)
-            next->count = 1; /* it is in this one as well */
+            next->count = 1; /* the existing key is also below this cell */
         cell->child[step(&made->place, depth)] = next;
         if (other != NULL && depth == deepest) {
             struct cell *const aside = spare;
@@ -192,7 +193,7 @@ size_t merkle_count(const struct merkle *tree)
 
 /* ---- Hashes ---- */
 
-/* A leaf as the contract sees it. */
+/* A leaf as defined by the contract. */
 struct few {
     const struct entry *entry[MERKLE_LEAF_MAX];
     size_t count;
@@ -269,7 +270,9 @@ static int lies_in(const struct digest *place, const struct merkle_node *node)
     return 1;
 }
 
-/* The cell of a subtree. A key that is alone higher up is copied to `lone`. */
+/* Returns the cell of a subtree, or NULL if there is none. If the subtree's
+ * only key is stored in a cell higher up, that cell is copied to `lone` and
+ * `lone` is returned. */
 static struct cell *cell_of(struct merkle *tree, const struct merkle_node *node,
                             struct cell *lone)
 {
@@ -359,7 +362,7 @@ int merkle_describe(struct merkle *tree, const struct merkle_node *node,
     return DYN_OK;
 }
 
-/* What the other one says of a leaf. */
+/* A leaf decoded from the peer's description. */
 struct said {
     struct entry room[MERKLE_LEAF_MAX];
     struct few few;

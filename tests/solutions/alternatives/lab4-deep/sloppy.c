@@ -1,4 +1,5 @@
-/* sloppy.c: spare nodes are counted first, then given away. */
+/* sloppy.c: an implementation that counts the available fallback nodes first
+ * and then assigns them. */
 #include "dynamo/sloppy.h"
 
 #include "dynamo/err.h"

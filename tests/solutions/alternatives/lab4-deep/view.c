@@ -1,5 +1,6 @@
-/* view.c, built otherwise: changes in a list, each a block of its own; each node that
- * was ever named in a tree, with the last thing that was said of it. */
+/* view.c: an implementation that keeps the changes in a linked list, with one
+ * allocation per change. A search tree maps every node that appears in the
+ * history to its latest change. */
 #include "dynamo/view.h"
 
 #include "dynamo/bytes.h"
@@ -24,8 +25,8 @@ struct view {
     struct named *top;
 };
 
-/* What is taken from until nothing is missing, so that a change fails before it has
- * begun. */
+/* A pool of preallocated blocks. An update fills the pool first, so it cannot
+ * run out of memory halfway through. */
 struct store {
     struct said *said;
     struct named *named;
@@ -116,8 +117,8 @@ static void name(struct view *view, const struct view_change *change,
     }
 }
 
-/* Puts a change where it belongs, at `from` or after it, if it is not there. Gives its
- * place. */
+/* Inserts a change in sorted order, searching from `from`, unless it is already
+ * present. Returns the link that points to the change. */
 static struct said **put(struct view *view, struct said **from,
                          const struct view_change *change, struct store *store)
 {
@@ -327,7 +328,7 @@ int view_hash(const struct view *view, struct digest *hash)
     return DYN_OK;
 }
 
-/* The next change of bytes that hold one. */
+/* Decodes one change. The caller has already checked the input length. */
 static struct view_change read_change(const uint8_t *bytes)
 {
     struct view_change change;

@@ -1,4 +1,5 @@
-/* detector.c, built otherwise: a list of nodes, each a block of its own. */
+/* detector.c: an implementation that keeps the nodes in a linked list, with one
+ * allocation per node. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"
@@ -13,7 +14,7 @@ struct watched {
 
 struct detector {
     struct detector_config config;
-    struct watched *first; /* by node */
+    struct watched *first; /* sorted by node ID */
 };
 
 static bool is_legal(uint32_t ms)

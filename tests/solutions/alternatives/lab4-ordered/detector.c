@@ -1,5 +1,5 @@
-/* detector.c, built otherwise: nodes in no order, and pauses computed anew from
- * how often a node was probed. */
+/* detector.c: an implementation that keeps the nodes unsorted and recomputes
+ * each backoff interval from the number of probes sent. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"
@@ -9,7 +9,7 @@
 struct asked {
     node_id node;
     unsigned probes;
-    uint64_t since, last; /* of the question; of the last probe, if any */
+    uint64_t since, last; /* times of the request and the latest probe */
 };
 
 struct detector {

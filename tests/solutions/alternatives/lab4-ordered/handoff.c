@@ -1,4 +1,5 @@
-/* handoff.c: hints, of which those that are on their way are noted by their places. */
+/* handoff.c: an implementation that tracks the hints in flight by their keys in
+ * the local store. */
 #include "dynamo/handoff.h"
 
 #include "dynamo/bytes.h"
@@ -8,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A hint that was sent since the last look, or lay where it is now when it was. */
+/* The store key of a hint that has been sent in the current round. */
 struct sent {
     struct sent *next;
-    bool open; /* not answered yet */
+    bool open; /* not acknowledged yet */
     size_t size;
     uint8_t place[];
 };
@@ -20,7 +21,7 @@ struct handoff {
     struct handoff_config config;
     node_id name;
     struct sent *sent;
-    struct slice last; /* of all places, that which was sent last */
+    struct slice last; /* store key of the most recently sent hint */
     uint8_t room[1 + 4 + KEY_SIZE_MAX];
 };
 
@@ -214,7 +215,8 @@ static bool send(struct handoff *handoff, struct env *env, struct slice place,
     return true;
 }
 
-/* All hints after the last one are gone through, one by one: slow, but simple. */
+/* Sends hints until HANDOFF_MOST are in flight. Scans every hint after the most
+ * recently sent one, which is slow but simple. */
 static void fill(struct handoff *handoff, struct env *env)
 {
     const uint8_t first[1] = {HINT_PREFIX};
@@ -247,7 +249,8 @@ void handoff_look(struct handoff *handoff, struct env *env)
     fill(handoff, env);
 }
 
-/* Whether the set's clock counts under this node's name. */
+/* Sets *ours to whether the set's clock has an entry for this node's actor
+ * ID. */
 static int counts(const struct handoff *handoff, struct slice set, bool *ours)
 {
     struct vclock *clock;

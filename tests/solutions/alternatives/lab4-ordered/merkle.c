@@ -1,7 +1,7 @@
-/* merkle.c, built otherwise: no tree of subtrees but all keys in one search tree,
- * ordered by place, that counts what is below. Places are random, so it needs no
- * balancing. Hashes of large subtrees are kept in a table on the side, as far as
- * there is memory for it. */
+/* merkle.c: an implementation that keeps all keys in one binary search tree,
+ * ordered by position and augmented with subtree sizes. Positions are uniformly
+ * distributed, so the tree needs no balancing. The hashes of large subtrees are
+ * cached in a separate hash table if memory allows. */
 #include "dynamo/merkle.h"
 
 #include "dynamo/bytes.h"
@@ -14,7 +14,7 @@
 
 struct leaf {
     struct leaf *left, *right;
-    size_t count; /* of keys, itself and all below */
+    size_t count; /* number of keys in this subtree, including this key */
     struct digest place, stored;
     size_t size;
     uint8_t key[KEY_SIZE_MAX];
@@ -80,7 +80,7 @@ void merkle_close(struct merkle *tree)
     free(tree);
 }
 
-/* ---- Subtrees as ranges of places ---- */
+/* ---- Subtrees as ranges of positions ---- */
 
 static unsigned digit(const struct digest *place, uint32_t i)
 {
@@ -113,7 +113,7 @@ static struct digest last_of(const struct merkle_node *node)
     return last;
 }
 
-/* How many keys have places before this one. */
+/* Returns the number of keys whose position is less than `place`. */
 static size_t rank(const struct leaf *leaf, const struct digest *place)
 {
     size_t before = 0;
@@ -146,7 +146,8 @@ static size_t count_below(const struct merkle *tree,
            (find(tree->all, &last) != NULL);
 }
 
-/* Those of a range, by place; the caller knows that they are few. */
+/* Collects the keys in a range of positions, in ascending order. The caller
+ * must ensure that they fit in the list. */
 static void gather(const struct leaf *leaf, const struct digest *from,
                    const struct digest *to, const struct leaf **list,
                    size_t *count)
@@ -172,7 +173,7 @@ static size_t few_below(const struct merkle *tree,
     return count;
 }
 
-/* ---- Hashes that are known ---- */
+/* ---- Hash cache ---- */
 
 static size_t chain_of(const struct merkle_node *node)
 {
@@ -261,7 +262,7 @@ static bool is_subtree(const struct merkle_node *node)
     return same_node(node, &clean);
 }
 
-/* ---- The contract ---- */
+/* ---- Public interface ---- */
 
 int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
 {
@@ -434,7 +435,7 @@ int merkle_compare(struct merkle *tree, const struct merkle_node *node,
         if (!same_node(&in, node) ||
             (i > 0 && by_bytes(&theirs[i - 1].place, &theirs[i].place) >= 0))
             break;
-        theirs[i].count = at + 2; /* where the key's bytes are */
+        theirs[i].count = at + 2; /* reused as the key's offset in the input */
         theirs[i].size = size;
         list[i] = &theirs[i];
         at += 2 + size + 16;

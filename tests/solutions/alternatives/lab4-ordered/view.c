@@ -1,6 +1,6 @@
-/* view.c, built otherwise: a view is its own encoding. Numbers that are big-endian, in
- * the order in which changes are compared, are compared as bytes are. Nothing of what
- * follows from the changes is kept. */
+/* view.c: an implementation that stores a view in its encoded form. The fields
+ * of a change are big-endian and in comparison order, so changes can be
+ * compared with memcmp. Nothing derived from the changes is cached. */
 #include "dynamo/view.h"
 
 #include "dynamo/bytes.h"
@@ -37,7 +37,8 @@ static node_id node_at(const struct view *view, size_t i)
     return (node_id)bytes_read(at(view, i) + 12, 4);
 }
 
-/* A new view with room for so many changes, none of which is written. */
+/* Allocates a view with space for `count` changes, which are left
+ * uninitialised. */
 static struct view *made_for(size_t count)
 {
     struct view *view = malloc(sizeof *view);
@@ -74,7 +75,8 @@ void view_close(struct view *view)
     free(view);
 }
 
-/* Its last change decides. */
+/* Returns whether a node is a member, which depends only on its latest
+ * change. */
 static bool is_member(const struct view *view, node_id node)
 {
     for (size_t i = view->count; i > 0; i--)
@@ -172,7 +174,7 @@ size_t view_members(const struct view *view, node_id *members, size_t capacity)
 
     if (view == NULL || (members == NULL && capacity > 0))
         return 0;
-    /* The smallest name from there on, until there is none. */
+    /* Repeatedly find the smallest node ID that is at least `from`. */
     for (;; from = next + 1) {
         next = UINT64_MAX;
         for (size_t i = 0; i < view->count; i++) {

@@ -1,5 +1,6 @@
-/* admission.c, built otherwise: every request that may still be looked at is kept in a
- * list, and a histogram is made of them when a period begins. */
+/* admission.c: an implementation that keeps every request of the current window
+ * in a list, and builds a histogram from the list at the start of each
+ * period. */
 #include "dynamo/admission.h"
 
 #include "dynamo/err.h"
@@ -14,11 +15,11 @@ struct ended {
 
 struct admission {
     struct admission_config is;
-    struct ended *list; /* the oldest first */
+    struct ended *list; /* oldest first */
     size_t count, room;
-    uint64_t now;         /* the latest period */
-    uint64_t last_with;   /* the last period, up to that one, with slices */
-    uint32_t left, whole; /* slices of it */
+    uint64_t now;         /* the current period */
+    uint64_t last_with;   /* the most recent period that had slices */
+    uint32_t left, whole; /* remaining and total slices of this period */
 };
 
 static bool within(uint64_t number, uint64_t least, uint64_t most)
@@ -54,7 +55,7 @@ void admission_close(struct admission *admission)
     free(admission);
 }
 
-/* Forgets what ended before a period's window. */
+/* Discards the requests that finished before the window of the given period. */
 static void forget(struct admission *admission, uint64_t period)
 {
     size_t old = 0;
@@ -68,7 +69,8 @@ static void forget(struct admission *admission, uint64_t period)
                 admission->count * sizeof *admission->list);
 }
 
-/* Whether what is in the list took too long. */
+/* Sets *too_long to whether the percentile of the listed requests exceeds the
+ * threshold. */
 static int took_too_long(const struct admission *admission, bool *too_long)
 {
     struct histogram *histogram;
@@ -98,7 +100,8 @@ static int advance(struct admission *admission, uint64_t period)
         bool too_long;
         int code;
 
-        /* What is too old for the next period is so for all that follow. */
+        /* A request that is too old for the next period is also too old for all
+         * later periods. */
         forget(admission, next);
         code = took_too_long(admission, &too_long);
         if (code != DYN_OK)

@@ -1,6 +1,6 @@
-/* fanout.c, built otherwise: without logarithms. The share of slow pages of twice as
- * many calls, or of one more, follows from that of so many; what is asked for is
- * found by halving. */
+/* fanout.c: an implementation without logarithms. The fraction of slow pages
+ * for 2n or n + 1 calls is derived from the fraction for n calls, as in
+ * exponentiation by squaring. The inverse functions use binary search. */
 #include "dynamo/fanout.h"
 
 #include "dynamo/err.h"
@@ -15,8 +15,9 @@ static bool is_within(uint64_t number, uint64_t most)
     return number >= 1 && number <= most;
 }
 
-/* The share of pages with a slow call, of which there is this share. Nothing is
- * taken from each other but 1 and what is added to it again. */
+/* Returns the fraction of pages with at least one slow call, given the fraction
+ * of slow calls. The result is built up by additions, which avoids cancellation
+ * for small fractions. */
 static share_t pages(share_t slow, uint32_t calls)
 {
     share_t share = 0;
@@ -29,7 +30,8 @@ static share_t pages(share_t slow, uint32_t calls)
     return share;
 }
 
-/* Whether it is no more than so many millionths, rounding aside. */
+/* Returns whether `share` is at most `per_million` millionths, allowing for
+ * rounding errors. */
 static bool is_no_more(share_t share, uint32_t per_million)
 {
     return share <= per_million / (share_t)1e6 * (1 + (share_t)1e-15);
@@ -60,7 +62,8 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
         return DYN_EINVAL;
     if (count == 0)
         return DYN_ENOENT;
-    /* How many calls may be slow, so that not too many pages are. */
+    /* Find the largest number of slow calls that keeps the fraction of slow
+     * pages within the limit. */
     for (uint64_t bit = (uint64_t)1 << 63; bit > 0; bit /= 2)
         if (slow + bit <= count &&
             is_no_more(pages((share_t)(slow + bit) / (share_t)count, calls),
@@ -74,7 +77,8 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
             high = (low + high) / 2;
     }
     (void)histogram_bounds(low, &least, &most);
-    /* As early in the bucket as is within 1 % of its last time. */
+    /* Return the lowest latency in the bucket that is within 1 % of its upper
+     * bound. */
     *us = most - most / 100 > least ? most - most / 100 : least;
     return DYN_OK;
 }

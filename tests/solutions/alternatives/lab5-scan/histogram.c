@@ -1,6 +1,6 @@
-/* histogram.c, built otherwise: counts are sums of ranges of buckets (a Fenwick
- * tree), in which a percentile is found in twelve steps. The sum of all times is
- * kept. */
+/* histogram.c: an implementation that stores the bucket counts in a Fenwick
+ * tree, which finds a percentile in twelve steps. It also keeps the sum of all
+ * latencies. */
 #include "dynamo/histogram.h"
 
 #include "dynamo/bytes.h"
@@ -11,12 +11,13 @@
 
 __extension__ typedef unsigned __int128 wide;
 
-enum { LEAVES = 4096 }; /* a power of two, no less than the buckets */
+enum { LEAVES = 4096 }; /* a power of two, at least HISTOGRAM_BUCKETS */
 
 struct histogram {
-    uint64_t least, most; /* UINT64_MAX and 0 if there is none */
-    wide sum;             /* of the times; of decoded ones about */
-    /* sums[i]: of as many buckets up to i - 1 as the lowest bit of i says. */
+    uint64_t least, most; /* UINT64_MAX and 0 if the histogram is empty */
+    wide sum;             /* sum of all latencies; approximate after decoding */
+    /* sums[i] is the total of the (i & -i) buckets that end with bucket i -
+     * 1. */
     uint64_t sums[LEAVES + 1];
 };
 
@@ -70,7 +71,7 @@ static void add(struct histogram *histogram, size_t bucket, uint64_t requests)
         histogram->sums[i] += requests;
 }
 
-/* How many are in the buckets before this one. */
+/* Returns the number of requests in all buckets below `bucket`. */
 static uint64_t before(const struct histogram *histogram, size_t bucket)
 {
     uint64_t sum = 0;
@@ -80,8 +81,8 @@ static uint64_t before(const struct histogram *histogram, size_t bucket)
     return sum;
 }
 
-/* The bucket of the request of this rank, 0 for the first. *in_bucket becomes its
- * rank in there. */
+/* Returns the bucket that contains the request with the given zero-based rank,
+ * and stores the request's rank within that bucket in *in_bucket. */
 static size_t bucket_of(const struct histogram *histogram, uint64_t rank,
                         uint64_t *in_bucket)
 {
@@ -101,7 +102,7 @@ static uint64_t in(const struct histogram *histogram, size_t bucket)
     return before(histogram, bucket + 1) - before(histogram, bucket);
 }
 
-/* ---- */
+/* ---- Recording and queries ---- */
 
 int histogram_record(struct histogram *histogram, uint64_t us,
                      uint64_t requests)
@@ -143,8 +144,8 @@ int histogram_percentile(const struct histogram *histogram,
     rank = (uint64_t)(((wide)count * per_million - 1) / 1000000);
     bucket = bucket_of(histogram, rank, &rank);
     (void)histogram_bounds(bucket, &first, &last);
-    /* As if its requests were spread evenly over the bucket, but no farther from
-     * either end than 1 % of it. */
+    /* Interpolate linearly within the bucket, but stay within 1 % of both of
+     * its bounds. */
     low = last - last / 100 > first ? last - last / 100 : first;
     high = first + first / 100 < last ? first + first / 100 : last;
     found =
@@ -190,7 +191,7 @@ int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
 
     if (histogram == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
-    /* From each bucket that is not empty to the next one. */
+    /* Count the non-empty buckets by jumping from each to the next. */
     for (seen = 0; seen < count; buckets++) {
         size_t bucket = bucket_of(histogram, seen, &rank);
 
@@ -213,7 +214,8 @@ int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
     return DYN_OK;
 }
 
-/* Reads what follows the head into an empty histogram, up to `end`. */
+/* Decodes the buckets between `at` and `end` into a histogram that has no
+ * requests yet. */
 static int read_into(struct histogram *made, const uint8_t *at,
                      const uint8_t *end)
 {
@@ -235,7 +237,8 @@ static int read_into(struct histogram *made, const uint8_t *at,
     count = histogram_count(made);
     if (count == 0)
         return made->least == 0 && made->most == 0 ? DYN_OK : DYN_ECORRUPT;
-    /* Nothing below the shortest, nothing above the longest, and both are there. */
+    /* The minimum must be in the first non-empty bucket, and the maximum in the
+     * last. */
     if (made->least > made->most || histogram_bucket(made->most) != last ||
         before(made, histogram_bucket(made->least)) > 0 ||
         in(made, histogram_bucket(made->least)) == 0 ||

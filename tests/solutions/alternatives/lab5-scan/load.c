@@ -1,6 +1,6 @@
-/* load.c, built otherwise: free connections are bits, and what is known of the
- * schedule is the next time and how many are left. A connection knows when its
- * request left, and how late. */
+/* load.c: an implementation that tracks free connections in a bitmap. The
+ * schedule consists of the next due time and the number of remaining requests.
+ * Each connection records when its request was sent and how late it was. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"
@@ -13,10 +13,10 @@ struct open_request {
 
 struct load {
     uint64_t next_us, interval_us;
-    uint64_t requests, left; /* of all, those that have not left */
+    uint64_t requests, left; /* total and unsent requests */
     uint32_t connections;
     struct histogram *times[2]; /* latency, service */
-    uint64_t *free;             /* a bit for each connection */
+    uint64_t *free;             /* one bit per connection */
     struct open_request open[];
 };
 
@@ -66,7 +66,8 @@ void load_close(struct load *load)
     free(load);
 }
 
-/* The lowest connection that is free, or how many there are. */
+/* Returns the lowest free connection, or the number of connections if none is
+ * free. */
 static uint32_t lowest_free(const struct load *load)
 {
     for (size_t i = 0; i < words(load->connections); i++)
@@ -127,7 +128,8 @@ int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
         return DYN_ENOENT;
     load->free[connection / 64] ^= (uint64_t)1 << connection % 64;
     took_us = now_us - load->open[connection].left_us;
-    /* These need no memory. */
+    /* Recording cannot fail, because this histogram implementation does not
+     * allocate. */
     (void)histogram_record(load->times[1], took_us, 1);
     (void)histogram_record(load->times[0],
                            took_us + load->open[connection].late_us, 1);

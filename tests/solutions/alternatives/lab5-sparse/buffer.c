@@ -1,4 +1,5 @@
-/* buffer.c: a log of all puts that are not on the disk; all else is read off it. */
+/* buffer.c: an implementation that keeps a log of all puts that are not yet on
+ * disk, and derives all other state from that log. */
 #include "dynamo/buffer.h"
 
 #include "dynamo/err.h"
@@ -10,11 +11,12 @@ enum state { NEW, BEGUN, WRITTEN };
 
 struct line {
     uint64_t number;
-    uint8_t *bytes; /* the key, then the value */
+    uint8_t *bytes; /* the key, followed by the value */
     size_t key_size, value_size;
     bool durable;
-    enum state state; /* WRITTEN: only the answer is missing */
-    bool replaced;    /* by a later put of its key */
+    /* WRITTEN means that only the acknowledgement is pending */
+    enum state state;
+    bool replaced; /* superseded by a later put of the same key */
 };
 
 struct buffer {
@@ -55,7 +57,7 @@ static bool is_of(const struct line *line, const uint8_t *key, size_t size)
            (size == 0 || memcmp(line->bytes, key, size) == 0);
 }
 
-/* The latest line of a key, or NULL. */
+/* Returns the latest log entry for a key, or NULL if there is none. */
 static struct line *latest(const struct buffer *buffer, struct slice key)
 {
     for (size_t i = buffer->count; i-- > 0;)
@@ -130,7 +132,8 @@ int buffer_get(const struct buffer *buffer, struct slice key,
     return DYN_OK;
 }
 
-/* The first new line of an object, which a durable one may have brought forward. */
+/* Returns the oldest pending log entry. If `durable` is true, only objects with
+ * a pending durable put are considered. */
 static const struct line *first_new(const struct buffer *buffer, bool durable)
 {
     const struct line *first = NULL;

@@ -1,4 +1,5 @@
-/* client.c: a list of nodes with what is known of each, and gets in a growing array. */
+/* client.c: an implementation that keeps the members and their state in one
+ * array, and the gets in progress in a growable array. */
 #include "dynamo/client.h"
 
 #include "dynamo/err.h"
@@ -9,25 +10,28 @@
 struct member {
     node_id name;
     uint64_t
-        missed; /* which question comes next when it went missing; 0: it did not */
+        /* number of the first poll after it went missing, or 0 if not
+         * missing */
+        missed;
 };
 
 struct get {
     uint64_t number;
     uint32_t partition, asked, answered;
     node_id
-        nodes[CLIENT_REPLICAS_MAX]; /* those that have answered come first */
+        nodes[CLIENT_REPLICAS_MAX]; /* replicas that have replied come first */
 };
 
 struct client {
     struct client_config config;
     node_id *seeds;
-    uint64_t questions, due_us; /* how many were asked; the next one's time */
+    /* number of polls sent; due time of the next poll */
+    uint64_t questions, due_us;
     uint64_t last_us;
-    bool told;               /* whether the last question has its answer */
-    struct client_view view; /* its arrays are NULL until one is known */
+    bool told;               /* whether the last poll has been answered */
+    struct client_view view; /* its arrays are NULL until a view is received */
     struct member *members;
-    int64_t *quick; /* by partition; -1: nobody */
+    int64_t *quick; /* preferred node of each partition, or -1 */
     struct get *gets;
     size_t get_count, get_room;
     uint64_t next_get;
@@ -119,7 +123,7 @@ int client_ask(struct client *client, uint64_t now_us, uint64_t random,
     return DYN_OK;
 }
 
-/* Takes a newer view, and closes up the old one. */
+/* Installs a newer view and frees the old view. */
 static int replace(struct client *client, const struct client_view *view)
 {
     const size_t places = (size_t)view->n * view->partitions;

@@ -1,4 +1,5 @@
-/* fanout.c, built otherwise: in long doubles, and bucket after bucket. */
+/* fanout.c: an implementation that computes in long double and scans the
+ * buckets linearly. */
 #include "dynamo/fanout.h"
 
 #include "dynamo/err.h"
@@ -6,7 +7,7 @@
 #include <math.h>
 #include <stddef.h>
 
-/* What rounding may add to a share that is right. */
+/* Tolerance factor for rounding errors when fractions are compared. */
 #define NEARLY (1 + 1e-15L)
 
 static int out_of(uint32_t number, uint32_t most)
@@ -14,7 +15,7 @@ static int out_of(uint32_t number, uint32_t most)
     return number == 0 || number > most;
 }
 
-/* The share of pages with a slow call. */
+/* Returns the fraction of pages with at least one slow call. */
 static long double slow_pages(long double slow_calls, uint32_t calls)
 {
     if (slow_calls >= 1)
@@ -55,7 +56,8 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
     for (size_t i = 0; histogram_bounds(i, &least, &most) == DYN_OK; i++)
         if (slow_share(call, calls, least) <= slower * NEARLY)
             break;
-    /* As late in the bucket as is within 1 % of its first time. */
+    /* Return the highest latency in the bucket that is within 1 % of its lower
+     * bound. */
     *us = most - least > least / 100 ? least + least / 100 : most;
     return DYN_OK;
 }

@@ -1,6 +1,7 @@
-/* hedge.c, built otherwise: reads are in a table, the lowest number first, and those that
- * may ask a second replica in a heap, by when and number. Its histograms may need memory
- * when they record, so that an answer may be refused: then neither has it. */
+/* hedge.c: an implementation that keeps the reads in an array sorted by number.
+ * Reads that may still be hedged are also in a heap, ordered by due time and
+ * number. Recording a latency may allocate memory, so a reply can fail with
+ * DYN_ENOMEM. In that case neither histogram is changed. */
 #include "dynamo/hedge.h"
 
 #include "dynamo/err.h"
@@ -25,7 +26,7 @@ struct hedge {
     uint32_t per_million, budget;
     uint64_t first_us;
     uint64_t begun;
-    uint64_t saved; /* thousandths */
+    uint64_t saved; /* credit, in thousandths of a hedged request */
     struct entry *table;
     size_t entries, table_room;
     struct alarm *heap;
@@ -147,7 +148,7 @@ static void drop_top(struct hedge *hedge)
     } while (best != at);
 }
 
-/* Whether a second replica may still be asked for the read. */
+/* Returns whether the read can still be hedged. */
 static bool may_ask(const struct entry *entry)
 {
     return entry != NULL && entry->state[0] == ASKED &&
@@ -224,7 +225,8 @@ int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
 
 int hedge_next(const struct hedge *hedge, uint64_t *at_us)
 {
-    /* What is stale is no change that anybody sees. */
+    /* Dropping stale heap entries has no visible effect, so it is safe to cast
+     * away const. */
     struct hedge *mine = (struct hedge *)(uintptr_t)hedge;
 
     if (hedge == NULL || at_us == NULL)
@@ -255,7 +257,7 @@ int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
     return DYN_OK;
 }
 
-/* A copy with one more. */
+/* Creates a copy of a histogram with one additional request. */
 static int with(const struct histogram *histogram, uint64_t us,
                 struct histogram **copy)
 {
@@ -271,7 +273,8 @@ static int with(const struct histogram *histogram, uint64_t us,
     return code;
 }
 
-/* Records in those that are asked for, or in none. */
+/* Records a latency in the selected histograms. On failure, neither histogram
+ * is changed. */
 static int record(struct hedge *hedge, uint64_t us, bool all, bool ones)
 {
     struct histogram *copy = NULL;
@@ -297,7 +300,8 @@ static int record(struct hedge *hedge, uint64_t us, bool all, bool ones)
 
 static bool is_answered(const struct entry *entry)
 {
-    /* A read of one replica has no second, and that counts as having answered. */
+    /* For a read with one replica, the unused second slot is marked ANSWERED
+     * and must be ignored here. */
     return entry->state[0] == ANSWERED ||
            (entry->state[1] == ANSWERED && entry->name[1] != entry->name[0]);
 }
@@ -348,7 +352,7 @@ int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
     return code;
 }
 
-/* ---- What is known ---- */
+/* ---- Statistics ---- */
 
 int hedge_coordinator(const struct hedge *hedge, uint32_t *replica)
 {

@@ -1,6 +1,6 @@
-/* histogram.c, built otherwise: only buckets that are not empty have room, in an
- * array that grows, in their order. A time's bucket is searched for, percentiles are
- * counted from the slow end. */
+/* histogram.c: a sparse implementation that stores only the non-empty buckets,
+ * in a sorted growable array. A latency's bucket is found by binary search, and
+ * percentiles are counted down from the slowest bucket. */
 #include "dynamo/histogram.h"
 
 #include "dynamo/bytes.h"
@@ -20,7 +20,7 @@ struct pair {
 struct histogram {
     struct pair *pairs;
     size_t used, room;
-    uint64_t shortest, longest; /* if there is a pair */
+    uint64_t shortest, longest; /* valid only if used > 0 */
 };
 
 int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
@@ -54,7 +54,8 @@ static uint64_t end_of(size_t bucket)
 
 size_t histogram_bucket(uint64_t us)
 {
-    size_t from = 0, to = HISTOGRAM_BUCKETS; /* in from .. to - 1 */
+    /* the result is in from .. to - 1 */
+    size_t from = 0, to = HISTOGRAM_BUCKETS;
 
     while (to - from > 1) {
         size_t half = (from + to) / 2;
@@ -99,7 +100,8 @@ uint64_t histogram_count(const struct histogram *histogram)
     return count;
 }
 
-/* Where the pair of the bucket is, or would be. */
+/* Returns the index of a bucket's entry, or its insertion point if the bucket
+ * is empty. */
 static size_t place_of(const struct histogram *histogram, size_t bucket)
 {
     size_t place = histogram->used;
@@ -177,12 +179,13 @@ int histogram_percentile(const struct histogram *histogram,
         *us = histogram->longest;
         return DYN_OK;
     }
-    /* So many may take longer. */
+    /* The number of requests that may be slower than the percentile. */
     slower = (uint64_t)((wide)histogram_count(histogram) *
                         (1000000 - per_million) / 1000000);
     for (i = histogram->used - 1; histogram->pairs[i].requests <= slower; i--)
         slower -= histogram->pairs[i].requests;
-    /* As late in the bucket as is within 1 % of its first time. */
+    /* Return the highest latency in the bucket that is within 1 % of its lower
+     * bound. */
     start = start_of(histogram->pairs[i].bucket);
     end = end_of(histogram->pairs[i].bucket);
     found = end - start > start / 100 ? start + start / 100 : end;
@@ -203,7 +206,8 @@ int histogram_mean(const struct histogram *histogram, double *us)
     for (size_t i = 0; i < histogram->used; i++) {
         const struct pair *pair = &histogram->pairs[i];
         long double start = start_of(pair->bucket), end = end_of(pair->bucket);
-        /* As far from both ends, in percent. */
+        /* The harmonic mean of the bounds has the same relative distance from
+         * both. */
         long double time = end > 0 ? 2 * start / (start + end) * end : 0;
 
         seen += pair->requests;
@@ -246,7 +250,7 @@ int histogram_merge(struct histogram *into, const struct histogram *from)
         shortest = into->shortest;
     if (into->used > 0 && into->longest > longest)
         longest = into->longest;
-    free(into->pairs); /* also those of `from`, if it is the same */
+    free(into->pairs); /* also frees the array of `from` if from == into */
     *into = (struct histogram){sum, used, room, shortest, longest};
     return DYN_OK;
 }
@@ -269,7 +273,8 @@ int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
     return DYN_OK;
 }
 
-/* Whether a histogram has these bytes, of some pairs. */
+/* Returns whether the input is a valid encoding of a histogram with `pairs`
+ * buckets. */
 static bool is_right(const uint8_t *bytes, size_t pairs)
 {
     uint64_t least = bytes_read(bytes, 8), most = bytes_read(bytes + 8, 8);

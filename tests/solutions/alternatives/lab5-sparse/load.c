@@ -1,6 +1,7 @@
-/* load.c, built otherwise: free connections are in a heap, the lowest on top, and a
- * connection knows the request on it by its number. Its histograms may need memory
- * when they record, so that an answer may be refused: then neither has it. */
+/* load.c: an implementation that keeps the free connections in a min-heap and
+ * stores the number of the request in flight on each connection. Recording a
+ * latency may allocate memory, so a reply can fail with DYN_ENOMEM. In that
+ * case neither histogram is changed. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"
@@ -9,7 +10,7 @@
 #include <stdlib.h>
 
 struct sent {
-    uint64_t request; /* or FREE */
+    uint64_t request; /* FREE if the connection is idle */
     uint64_t left_us;
 };
 
@@ -17,9 +18,9 @@ struct sent {
 
 struct load {
     struct load_config config;
-    struct sent *sent; /* by connection */
+    struct sent *sent; /* indexed by connection */
     uint32_t *heap;    /* free connections */
-    uint32_t free;     /* how many */
+    uint32_t free;     /* number of free connections */
     uint64_t departed;
     struct histogram *latency, *service;
 };
@@ -142,7 +143,7 @@ uint64_t load_late(const struct load *load, uint64_t now_us)
 
     if (load == NULL)
         return 0;
-    /* The first request whose time has not come is one of from .. to. */
+    /* Binary search in from .. to for the first request that is not due yet. */
     from = load->departed;
     to = load->config.requests;
     while (from < to) {
@@ -156,7 +157,7 @@ uint64_t load_late(const struct load *load, uint64_t now_us)
     return from - load->departed;
 }
 
-/* A copy with one more. */
+/* Creates a copy of a histogram with one additional request. */
 static int with(const struct histogram *histogram, uint64_t us,
                 struct histogram **copy)
 {

@@ -1,5 +1,6 @@
-/* race.c with an array of the gets under way, and no hedge.c: a second node is chosen
- * when it is asked, after a fixed time. */
+/* race.c: an implementation that keeps the gets in progress in an array and
+ * does not use hedge.c. The hedged request is sent after a fixed delay, and its
+ * target is chosen at that time. */
 #include "dynamo/race.h"
 
 #include "dynamo/err.h"
@@ -12,12 +13,13 @@ enum { SECOND_AFTER_US = 6000, SECONDS_AT_FIRST = 10, GETS_A_SECOND = 12 };
 
 struct get {
     uint64_t number, begun_us;
-    uint32_t nodes[RACE_REPLICAS_MAX]; /* those that were asked come first */
+    /* nodes that have been queried come first */
+    uint32_t nodes[RACE_REPLICAS_MAX];
     size_t count, asked, answers;
 };
 
 struct race {
-    struct get *gets; /* the oldest first */
+    struct get *gets; /* oldest first */
     size_t count, room;
     uint64_t begun, seconds;
     uint32_t busy[RACE_NODES_MAX];
