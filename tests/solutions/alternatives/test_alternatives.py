@@ -5,9 +5,9 @@ directory LAB-NAME holds the files that differ from the reference solution. If o
 few lines differ, a file LAB-NAME.toml describes them as edits of the reference
 solution, in the same way as a mutant:
 
-      story       how the solution differs from the reference
-      tests       the tests that `make test` runs; `make test-more` runs all tests
-      [[edit]]    file, find, replace
+    story       how the solution differs from the reference
+    tests       the tests that `make test` runs; `make test-more` runs all tests
+    [[edit]]    file, find, replace
 """
 
 from __future__ import annotations
@@ -43,9 +43,9 @@ CASES = [
 MIXED = [folder for folder in CHOSEN if folder.name.split("-")[0] in WITH_NODES]
 
 
-def test_there_are_three() -> None:
+def test_lab1_has_three_alternatives() -> None:
     rings = [folder for folder in FOLDERS if folder.name.startswith("lab1-")]
-    assert len(rings) >= 3, "Three rings beside the reference are expected here."
+    assert len(rings) >= 3, "Expected at least three alternative solutions for lab 1."
 
 
 def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None:
@@ -57,12 +57,12 @@ def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None
 
 
 @pytest.mark.parametrize("lab, folder, suite", CASES)
-def test_right_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
+def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
     workbench.must_be_made(lab)
     out = ROOT / "build" / "alternatives" / f"{lab.id}-{folder.name}-{suite}"
-    code, said = workbench.build(lab, folder, out, beside=out.parent)
-    assert code == 0, said
-    assert not said, f"It builds with warnings:\n{said}"
+    code, output = workbench.build(lab, folder, out, beside=out.parent)
+    assert code == 0, output
+    assert not output, f"The solution builds with warnings:\n{output}"
     tests = [test for test, of in lab.suites.items() if of == suite]
     results = workbench.judge(lab, out, tests)
     check_passed(results, tests)
@@ -80,9 +80,9 @@ def test_edited_reference_passes(path: Path) -> None:
     )
     for file, text in texts.items():
         (folder / file).write_text(text)
-    code, said = workbench.build(lab, folder, folder.parent)
-    assert code == 0, said
-    assert not said, f"It builds with warnings:\n{said}"
+    code, output = workbench.build(lab, folder, folder.parent)
+    assert code == 0, output
+    assert not output, f"The solution builds with warnings:\n{output}"
     tests = list(lab.suites) if THOROUGH else data["tests"]
     check_passed(workbench.judge(lab, folder.parent, tests), tests)
 
@@ -92,8 +92,8 @@ def test_edited_reference_passes(path: Path) -> None:
 def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
     lab = lab_of(folder.name)
     out = ROOT / "build" / "alternatives" / f"mixed-{folder.name}-{suite}"
-    code, said = workbench.build(lab, folder, out, beside=out.parent)
-    assert code == 0, said
+    code, output = workbench.build(lab, folder, out, beside=out.parent)
+    assert code == 0, output
     tests = list(world_tests(lab, suite))
     assert len(tests) > 3
     results = workbench.judge(lab, out, tests, peers=workbench.HOSTS / lab.id / "host")

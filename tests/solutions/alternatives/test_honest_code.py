@@ -32,7 +32,7 @@ HELPERS = r"""
 #include <strings.h>
 #include <tgmath.h>
 #ifdef __x86_64__
-#include <immintrin.h> /* which has assembler of its own */
+#include <immintrin.h> /* contains inline assembly */
 #define EIGHTFOLD(n) _mm_cvtsi128_si32(_mm_slli_epi32(_mm_set1_epi32(n), 3))
 #else
 #define EIGHTFOLD(n) ((n) * 8)
@@ -96,7 +96,7 @@ static bool works(int n)
 {
     __attribute__((cleanup(release))) char *text = malloc(16);
     const int kind = kind_of(1);
-    char room[n + 1]; /* of a length that is known when it runs */
+    char room[n + 1]; /* variable-length array */
     _Alignas(16) unsigned __attribute__((unused)) spare;
 
     if (text == NULL)
@@ -120,7 +120,7 @@ def renamed(text: str) -> str:
         text, count = re.subn(rf"\b{name}\(", f"{other}(", text)
         text = re.sub(rf"\b{name}\b(?=[,)])", other, text)
         text = re.sub(rf"^static (?=[^\n]*\b{other}\()", "", text, flags=re.MULTILINE)
-        assert count > 1, f"the reference's ring.c has no helper {name}"
+        assert count > 1, f"the reference ring.c has no helper named {name}"
     return text
 
 
