@@ -21,8 +21,8 @@ RENAMED = {
     "position_of": "open",
     "compare_positions": "send",
     "compare_tokens": "close_range",
-    "put": "write_uint",
-    "get": "read",
+    "write_number": "write_uint",
+    "read_number": "read",
 }
 HELPERS = r"""
 #include <assert.h>
