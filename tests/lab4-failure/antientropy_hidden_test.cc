@@ -1,4 +1,4 @@
-// antientropy_hidden_test.cc: the graded tests of anti-entropy that only graders have.
+// antientropy_hidden_test.cc: hidden graded tests for anti-entropy.
 #include "harness/world/lone_node.h"
 #include "lab4-failure/antientropy_model.h"
 
@@ -41,7 +41,8 @@ GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
                          "about a half-byte of 16");
     replica.ExpectNoTree(1, range, std::string(33, '\0'),
                          "about a path of 33 half-bytes");
-    // The rest is.
+    // A path of the maximum length and a hash of the wrong size both get a
+    // reply.
     Digest other = {};
     MerkleNode deep;
     other[0] = 1;
@@ -91,9 +92,10 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
                                     tree + "x", std::string("N") + tree})
         replica.ExpectNothing(replica.Answer(1, asked, none),
                               "after an answer that describes nothing");
-    // Now the right one.
+    // Now send the valid reply.
     SentMessages sent = replica.Answer(1, asked, tree);
-    std::map<std::string, uint64_t> about; // each may have a number of its own
+    // Each request may have its own operation number.
+    std::map<std::string, uint64_t> about;
     for (const auto &[to, message] : sent)
         about[message.key] = message.operation;
     t.Expect(about.size() == 2 && about.count(keys[0]) == 1 &&
@@ -158,7 +160,7 @@ GRADED_WORLD(
             const uint64_t which = t.Choose(10) < same ? 0 : t.Choose(4);
 
             if (which == 3)
-                continue; // it has none
+                continue; // This owner lacks the key.
             const std::string set = SetNumber(which * 1000 + i);
             if (owner == self)
                 replica.Merge(key, set);
@@ -167,7 +169,8 @@ GRADED_WORLD(
             all[key] = all.count(key) > 0 ? MergedSets(t, all[key], set) : set;
         }
     }
-    // Twice with each peer; what only a peer holds, it would ask about itself.
+    // Compare with each peer twice. Ranges in which only the peer holds keys
+    // are left to the peer's own comparisons.
     std::map<std::string, std::string> held = replica.holds;
     for (uint32_t look = 0; look < 2 * setup.nodes; look++) {
         const SentMessages sent = replica.Look();
@@ -197,7 +200,8 @@ GRADED_WORLD(
     replica.node.Close();
 }
 
-// What is said grows with the difference and the logarithm of what is held.
+// Traffic should be proportional to the number of differing keys and
+// logarithmic in the total number of keys.
 GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
              "The bytes that a comparison exchanges grow with the number of "
              "different keys, and hardly with the number of equal ones.")
@@ -227,7 +231,7 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
              "of 256 keys 4 that are not the same are found by at most 4,000 "
              "bytes",
              std::to_string(few));
-    // Each key's way down is one subtree longer, of 16 hashes at most.
+    // The path to each key is one level longer, which adds at most 16 hashes.
     t.Expect(many <= few + 4 * 800,
              "with 16 times as many keys, at most 800 bytes more are said for "
              "each that is not the same: " +
@@ -240,8 +244,8 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
         std::to_string(more));
 }
 
-// How the bytes grow. One replica that holds more and more keys, and a peer that lacks
-// something, has something else, or something more.
+// Measures the traffic as one replica accumulates keys. Its peer has missing
+// keys, different versions and extra keys.
 GRADED_WORLD(
     Comparison, GrowsWithTheDifferenceAndNotWithTheRange, 1, 0,
     "The bytes that two replicas exchange grow with the number of different "
@@ -305,14 +309,15 @@ GRADED_WORLD(
                    "when the node asks: for each of these keys a way down, a "
                    "leaf, and its versions");
         }
-        // Now that they are the same.
+        // Compare again, now that the replicas are identical.
         const SentMessages asked = replica.Look();
         t.Expect(!asked.empty(), "after sync_ms a comparison begins",
                  "nothing is sent");
         expect(replica.PlayPeer(asked[0].first, &theirs, asked, &trees), 0,
                WorthOf(setup.n, theirs.size(), 0, 11, 0).trees,
                "when the node asks: one hash");
-        // The other way: its answers to a node that has other versions.
+        // Reverse the roles and measure the node's replies to a peer that has
+        // different versions.
         MerkleModel asker = tree;
         for (uint64_t i = 0; i < 100; i++)
             asker.Put(ManyKey(i * (keys / 100)), "other versions");
@@ -343,7 +348,7 @@ GRADED_WORLD(NewDisk, CountsUnderANewName, 3, 0,
     }
     ExpectReplicasAgree(&world, setup, {"x"});
     world.RestartEmpty(loser);
-    // At once, by a client that has read nothing.
+    // Write without a context, before the node can recover any data.
     CutFromAll(&world, loser);
     for (uint64_t i = 0; i < puts; i++) {
         values.push_back(ValueName(puts + i));
@@ -358,7 +363,8 @@ GRADED_WORLD(NewDisk, CountsUnderANewName, 3, 0,
     world.Close();
 }
 
-// A coordinator remembers which puts of which node it has made.
+// A coordinator deduplicates forwarded puts by their sender and operation
+// number.
 GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 3, 0,
              "After a node has lost its disk, the puts that it forwards are "
              "not mistaken for earlier ones.")
@@ -384,13 +390,14 @@ GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 3, 0,
     world.Close();
 }
 
-// A coordinator that has lost its disk has forgotten which puts it has made.
+// A coordinator that has lost its disk has no record of the puts that it has
+// applied.
 GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
              "A put that was forwarded to a node before it lost its disk is "
              "not made again if it is forwarded again.")
 {
     Setup setup = RepairedStoreOf(5, 3, 2, 2);
-    setup.sync_ms = 0; // the others tell it nothing meanwhile
+    setup.sync_ms = 0; // disable anti-entropy
     setup.sloppy = static_cast<uint32_t>(t.Choose(2));
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
@@ -402,8 +409,9 @@ GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
     for (const uint32_t owner : owners)
         before.push_back(world.Stored(owner));
     const int put = world.Invoke(asked, true, "x", "a");
-    // The first node that stores anything has made the put. When others hold it too, but the
-    // client has no answer yet, that node's disk is lost.
+    // The first node to store anything is the put's coordinator. Wipe its disk
+    // after another owner has stored the put, but before the client gets a
+    // reply.
     for (uint64_t ms = 0; ms < setup.retry_ms && holders < 2; ms++) {
         world.Quiet(1);
         holders = 0;
@@ -424,7 +432,8 @@ GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
     ExpectAnswer(&world, put, DYN_EUNAVAILABLE,
                  "a coordinator that has lost its disk does not know whether "
                  "it made a put");
-    // What is forwarded to its new disk is made; the others do not hear of it first.
+    // A put that is forwarded with the new disk number must be applied. Cut off
+    // the other owners, so that the put has to go through the wiped node.
     for (const uint32_t owner : owners)
         if (owner != *maker)
             CutFrom(&world, asked, {owner});

@@ -75,7 +75,8 @@ std::string SetNumber(uint64_t number)
 
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
 {
-    // Each version was put through a node of its own, and none has seen another.
+    // Each version was written through a different node, so they are all
+    // concurrent.
     std::map<std::pair<node_id, uint64_t>, std::string> all;
     std::vector<DottedValue> versions;
 
@@ -148,7 +149,8 @@ void Replica::Merge(const std::string &key, const std::string &set)
     merge.operation = ++asked_;
     merge.key = key;
     merge.versions = set;
-    // In a line: what the test then makes of it is worth more room in a story.
+    // Log the merge as a single line, to leave space in the timeline for the
+    // steps under test.
     const size_t sent =
         node.TellMany(self == 1 ? 2 : 1, {merge},
                       "here it is sent a merge of \"" + TraceBytes(key) +
@@ -329,7 +331,8 @@ Replica::Talk Replica::PlayPeer(node_id peer,
                                 std::map<std::string, std::string> *theirs,
                                 SentMessages sent, Trees *trees)
 {
-    // Many times what it takes to ask about each key by itself.
+    // A generous limit: many times the number of messages needed to request
+    // every key individually.
     const uint64_t most = 1000 + 64 * (theirs->size() + node.Stored().size());
     Talk talk;
     size_t open = 0;
@@ -448,7 +451,7 @@ Worth WorthOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
 {
     OwnedMessage ask, tree, leaf, ask_key, key;
     Worth worth;
-    uint64_t subtrees = 1; // at a depth
+    uint64_t subtrees = 1; // number of subtrees at the current depth
 
     ask.kind = MESSAGE_ASK_TREE;
     tree.kind = leaf.kind = MESSAGE_TREE;
@@ -463,9 +466,9 @@ Worth WorthOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
     tree.tree.resize(1 + 16 * 16);
     leaf.tree.resize(3 + MERKLE_LEAF_MAX * (2 + key_size + 16));
     key.versions.resize(set_size);
-    // At each depth no more subtrees differ than keys do, and each is asked about once.
-    // Where there are as many subtrees as keys, none has more than MERKLE_LEAF_MAX keys, as
-    // their places are hashes.
+    // At each depth, at most `differ` subtrees differ, and each is requested
+    // once. Positions are hashes, so once there are as many subtrees as keys,
+    // we assume that no subtree has more than MERKLE_LEAF_MAX keys.
     for (bool deepest = false; !deepest; subtrees *= 16) {
         deepest = subtrees >= count;
         worth.trees += std::min(subtrees, differ) *
@@ -473,12 +476,12 @@ Worth WorthOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
         ask.path += '\0';
         tree.path = leaf.path = ask.path;
     }
-    // Each way ends at a leaf, whose description may be longer than 16 hashes.
+    // Each path ends at a leaf, whose description may be longer than 16 hashes.
     worth.trees += differ * BytesOf(leaf).size();
-    // Asked for, answered, and sent back.
+    // Each key needs a request, a reply and a "merge".
     worth.versions =
         differ * (BytesOf(ask_key).size() + 2 * BytesOf(key).size());
-    // If nothing differs, that is asked and told.
+    // Identical trees still need one request and one reply.
     if (differ == 0)
         worth.trees = BytesOf(ask).size() + BytesOf(tree).size();
     return worth;

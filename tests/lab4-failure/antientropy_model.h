@@ -1,5 +1,5 @@
-// antientropy_model.h: one node whose replicas a test compares with its own, and what
-// it is to say to the others.
+// antientropy_model.h: test fixture that runs anti-entropy against a single
+// node and checks the messages that the node sends.
 #pragma once
 
 #include "harness/world/lone_node.h"
@@ -20,108 +20,113 @@ extern "C" {
 namespace judge
 {
 
-// Owners, as nodes, ascending.
+// The IDs of a range's owners, in ascending order.
 using Owners = std::vector<node_id>;
 
-// The owners of a key's range, and the range's name.
+// Return the owners of a key's range, and the name of a range.
 Owners OwnersOf(const Setup &setup, const std::string &key);
 std::string RangeName(const Owners &owners);
-// "1, 2 and 5".
+// Formats a list of owners, such as "1, 2 and 5".
 std::string ShowOwners(const Owners &owners);
-// A path as messages carry it.
+// Encodes the path of a subtree for use in a message.
 std::string PathBytes(const MerkleNode &node);
 
-// One replica of whose peers the test plays all. `setup` is SyncedStoreOf some.
+// A single node under test. The test plays the role of all of its peers.
+// `setup` should come from SyncedStoreOf.
 class Replica
 {
   public:
     Replica(Trial &trial, const Setup &setup, node_id self,
             Entries stored = {});
 
-    // So many keys of the range of these owners.
+    // Returns `count` keys in the range that has these owners.
     std::vector<std::string> KeysOf(const Owners &owners, size_t count) const;
-    // Has it merge a set, as a replica does.
+    // Sends the node a "merge", as another replica would.
     void Merge(const std::string &key, const std::string &set);
-    // So many of ManyKey from `first` on, of which it holds none, whose set is
-    // SetNumber of their number.
+    // Sends the node SetNumber(i) for ManyKey(i), for `count` values of i
+    // starting at `first`. The node must not hold any of these keys yet.
     void MergeMany(uint64_t first, uint64_t count);
-    // What it says that it holds.
+    // Returns the set that the node reports in reply to "versions?".
     std::string Held(const std::string &key);
 
-    // ---- Questions about its trees ----
+    // ---- Requests to the node ----
 
-    // All that it sends when it is asked. The question's bytes are added to *bytes.
+    // Sends the node a "tree?" and returns all messages that it sends in
+    // response. Adds the size of the request to *bytes.
     SentMessages AskTree(node_id from, const std::string &range,
                          const std::string &path, const std::string &hash,
                          uint64_t *bytes = nullptr);
-    // It answers just what is expected: the description, or no bytes.
+    // Checks that the node replies to a "tree?" with exactly the description
+    // `tree`, which may be empty.
     void ExpectTree(const Owners &owners, const MerkleNode &node,
                     const Digest &hash, const std::string &tree);
     void ExpectNoTree(node_id from, const std::string &range,
                       const std::string &path, const std::string &why);
-    // The whole tree of a range, from the root down, is that of `model`.
+    // Checks the node's entire tree for a range against `model`.
     void ExpectTreeOf(const Owners &owners, const MerkleModel &model);
 
-    // ---- Its own questions ----
+    // ---- Requests from the node ----
 
-    // Lets sync_ms pass. Of what is sent, what belongs to a comparison.
+    // Advances time by sync_ms and returns the anti-entropy messages that the
+    // node sends.
     SentMessages Look();
-    // What of these belongs to a comparison.
+    // Returns the anti-entropy messages among `sent`.
     static SentMessages Compared(const SentMessages &sent);
-    // They are one "tree?" to that node.
+    // Checks that `sent` is a single "tree?" to node `to`, and returns that
+    // message.
     OwnedMessage ExpectAsked(const SentMessages &sent, node_id to,
                              const Owners &owners, const MerkleNode &node,
                              const Digest &hash, const std::string &when);
     void ExpectNothing(const SentMessages &sent, const std::string &when);
-    // Answers a "tree?".
+    // Replies to a "tree?" with the description `tree`.
     SentMessages Answer(node_id from, const OwnedMessage &asked,
                         const std::string &tree);
-    // Plays that peer, which holds these sets, from a first message on, until the
-    // node says no more. Counts what is said. `trees`: of what the peer holds, made
-    // of that if there is none, and kept up.
+    // Statistics for one comparison.
     struct Talk {
         uint64_t trees = 0, versions = 0, merges = 0;
-        uint64_t bytes = 0;         // of ranges, paths, hashes and descriptions
-        uint64_t wire = 0;          // of all messages, both ways, as encoded
-        std::set<std::string> keys; // that were asked for
+        uint64_t bytes = 0; // size of ranges, paths, hashes and descriptions
+        uint64_t wire = 0;  // encoded size of all messages in both directions
+        std::set<std::string> keys; // the keys that were requested
     };
     using Trees = std::map<Owners, MerkleModel>;
     Talk PlayPeer(node_id peer, std::map<std::string, std::string> *holds,
                   SentMessages sent, Trees *trees);
     Talk PlayPeer(node_id peer, std::map<std::string, std::string> *holds,
                   SentMessages sent);
-    // Plays a peer that asks the node about a range of which it has that tree, until
-    // it knows all that is not the same.
+    // Acts as a peer that has the given tree for a range. Requests subtrees
+    // from the node until all differing keys are found.
     Talk PlayAsker(const Owners &owners, const MerkleModel &tree);
 
     Trial *t;
     Setup setup;
     node_id self;
     LoneNode node;
-    // What it holds, as the test has told it.
+    // The sets that the test has sent to the node, indexed by key.
     std::map<std::string, std::string> holds;
 
   private:
     uint64_t asked_ = 0;
 };
 
-// The tree of the keys of a range.
+// Builds the model tree for the keys in `holds` that belong to a range.
 MerkleModel TreeOf(const Setup &setup, const Owners &owners,
                    const std::map<std::string, std::string> &holds);
 
-// The most bytes that two replicas may say to each other, as encoded, about a range of
-// n owners and `count` keys of `key_size` bytes at most, of which `differ` are not the
-// same; no set has more than `set_size` bytes.
+// An upper bound on the encoded bytes that two replicas may exchange. BudgetOf
+// computes it for a range with n owners and `count` keys, of which `differ`
+// keys differ. Keys have at most `key_size` bytes, and sets at most `set_size`
+// bytes.
 struct Worth {
-    uint64_t trees = 0;    // questions, and answers, about subtrees
-    uint64_t versions = 0; // and about keys
+    uint64_t trees = 0;    // requests and replies for subtrees
+    uint64_t versions = 0; // requests and replies for keys
 };
 Worth WorthOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
               size_t set_size);
 
-// Sets of one version each, of which no two are the same.
+// Returns a distinct single-version set for each number.
 std::string SetNumber(uint64_t number);
-// Both merged, of such sets or of what they were merged to.
+// Merges two sets. Each must come from SetNumber or from an earlier merge of
+// such sets.
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// antientropy_public_test.cc: the graded tests of anti-entropy that students are given.
+// antientropy_public_test.cc: public graded tests for anti-entropy.
 #include "harness/world/lone_node.h"
 #include "lab4-failure/antientropy_model.h"
 
@@ -11,7 +11,7 @@ namespace
 
 // ---- Part E ----
 
-// The ranges that a node of the setup has, by ascending names.
+// Returns the ranges that a node owns, in ascending order of name.
 std::vector<Owners> RangesOf(const Setup &setup, node_id self)
 {
     std::set<Owners> found;
@@ -25,7 +25,7 @@ std::vector<Owners> RangesOf(const Setup &setup, node_id self)
     return {found.begin(), found.end()};
 }
 
-// The hash of a tree that the other replica does not have.
+// A hash that matches none of the node's trees.
 const Digest other = {0xff};
 
 GRADED_WORLD(
@@ -84,8 +84,9 @@ GRADED_WORLD(Tree, IsDescribedUnlessItIsTheSame, 1, 0,
     replica.node.Close();
 }
 
-// A store of the nodes 0, 2 and 5, of which the test plays 0 and 5. All numbers name
-// nodes.
+// Checks the order of peers in a cluster of nodes 0, 2 and 5, where node 2 is
+// under test. Zero is a valid node ID, so it must not be used to mean "no
+// peer".
 void ExpectLowestPeerFirst(Trial &t)
 {
     const Setup setup = SyncedStoreOf(3, 3, 2, 2);
@@ -105,7 +106,7 @@ void ExpectLowestPeerFirst(Trial &t)
              Replica::Compared(node.Wait(setup.sync_ms))) {
             asked += std::to_string(to) + " ";
             message = question;
-            message.kind = MESSAGE_TREE; // the same here
+            message.kind = MESSAGE_TREE; // no description: the hashes match
             (void)node.Tell(to, message);
         }
     t.Expect(asked == "0 5 0 ",
@@ -127,11 +128,11 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
 
     replica.ExpectNothing(replica.Look(), "while nothing is held");
     for (size_t i = 0; i < ranges.size(); i++)
-        if (i != 1) { // of one range nothing is held here
+        if (i != 1) { // Leave one range empty.
             replica.Merge(replica.KeysOf(ranges[i], 1)[0], SetNumber(i));
             held.push_back(ranges[i]);
         }
-    // Twice around, and on.
+    // Cycle through the peers twice, and start a third cycle.
     for (const node_id peer : {1, 3, 4, 5, 1, 3, 4, 5, 1}) {
         SentMessages sent = replica.Look();
         std::string when =
@@ -152,7 +153,8 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
     replica.node.Close();
 }
 
-// What one exchange of two replicas brings, and what it costs.
+// Runs one comparison in which `differ` of the keys differ, and checks both its
+// result and its cost.
 void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
                     const std::vector<std::string> &keys, uint64_t differ)
 {
@@ -160,7 +162,8 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
     std::set<std::string> differing;
     const node_id peer = owners[0] == replica->self ? owners[1] : owners[0];
 
-    // One after the other of: nothing there, nothing here, another set there.
+    // Cycle through three kinds of difference: the peer lacks the key, the node
+    // lacks the key, and the two have different sets.
     for (size_t i = 0; i < keys.size(); i++) {
         const bool is_one = differ > 0 && i % (keys.size() / differ) == 0 &&
                             differing.size() < differ;
@@ -178,7 +181,7 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
         all[key] = all.count(key) > 0 ? MergedSets(t, all[key], set) : set;
     const MerkleModel before = TreeOf(replica->setup, owners, replica->holds);
     SentMessages sent = replica->Look();
-    // The nodes that it shares keys with take turns.
+    // Peers are chosen round-robin, so skip ahead to the peer that we want.
     for (uint32_t others = replica->setup.nodes - 1;
          others > 1 && !sent.empty() && sent[0].first != peer; others--) {
         replica->ExpectNothing(
@@ -207,7 +210,7 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
              "a set is sent to the peer at most once for each key that is not "
              "the same",
              std::to_string(talk.merges) + " are");
-    // Each needs its way down, the deepest questions ask for leaves.
+    // Each differing key needs one request per level, down to its leaf.
     uint64_t depth = 1;
     for (size_t n = keys.size(); n > MERKLE_LEAF_MAX; n /= 16)
         depth++;
@@ -233,7 +236,6 @@ GRADED_WORLD(Comparison, BringsWhatEitherLacks, 3, 0,
     replica.node.Close();
 }
 
-// A set is sent back only where the peer lacks something.
 GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
              "After merging a peer's answer, a node sends its versions back "
              "only if it holds more than that answer.")
@@ -245,10 +247,10 @@ GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
         {"b", SetNumber(3)},
         {"c", SetNumber(4)}};
 
-    replica.Merge("a", SetNumber(1)); // they have more
+    replica.Merge("a", SetNumber(1)); // the peer has more versions
     replica.Merge("b", MergedSets(t, SetNumber(3), SetNumber(5)));
-    replica.Merge("d", SetNumber(6)); // they have nothing
-    // What they had when they described it, and have no more.
+    replica.Merge("d", SetNumber(6)); // the peer lacks this key
+    // The peer's tree lists a key that the peer no longer holds.
     std::map<std::string, std::string> before = theirs;
     before["e"] = SetNumber(7);
     Replica::Trees trees = {{{1, 2, 3}, TreeOf(setup, {1, 2, 3}, before)}};
@@ -274,7 +276,8 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
     const Setup setup = SyncedStoreOf(3, 3, 2, 2);
     Replica replica(t, setup, 2);
     const Owners owners = {1, 2, 3};
-    // A node that sends anything, even if it never answers, is not suspected.
+    // Send a "pong" from each peer before every round, so that the peers are
+    // not suspected even though they never reply to requests.
     const auto look = [&] {
         OwnedMessage pong;
 
@@ -292,7 +295,7 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
                 look(), peer, owners, {}, hash,
                 i == 0 ? "at a look when no comparison is on"
                        : "at a look when the question is open");
-    // An answer makes that count begin anew.
+    // A reply resets the retry count.
     SentMessages sent = look();
     const OwnedMessage asked =
         replica.ExpectAsked(sent, 3, owners, {}, hash,
@@ -317,7 +320,8 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
                 (sent.size() == 1 ? " message" : " messages"));
     };
     expect_open(2, "when the trees differ by \"a\" and \"b\"");
-    OwnedMessage versions = sent[0].second; // of which the peer has none
+    // The peer will reply with an empty set.
+    OwnedMessage versions = sent[0].second;
     for (int i = 0; i < ANTIENTROPY_AGAIN; i++) {
         sent = look();
         expect_open(2, "again, since neither was answered");
@@ -340,13 +344,13 @@ GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
              "comparison when its peer becomes suspected.")
 {
     Setup setup = SyncedStoreOf(4, 3, 2, 2);
-    setup.sync_ms = 3 * setup.retry_ms; // more than a node's patience
+    setup.sync_ms = 3 * setup.retry_ms; // longer than the detector's timeout
     Replica replica(t, setup, 2);
     const std::vector<Owners> ranges = RangesOf(setup, 2);
 
     for (const Owners &owners : ranges)
         replica.Merge(replica.KeysOf(owners, 1)[0], SetNumber(1));
-    // 1 says nothing; then 3 does, and 4 does not; then nobody is left but 3.
+    // Nodes 1 and 4 never reply, so node 3 ends up as the only candidate.
     std::vector<node_id> asked;
     for (int look = 0; look < 6; look++) {
         SentMessages sent = replica.Look();
@@ -400,7 +404,7 @@ GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
     world.Close();
 }
 
-// A store that is not even eventually consistent has replicas that stay out of date for ever.
+// Without eventual consistency, a replica can stay stale forever.
 GRADED_WORLD(
     Replicas, AgreeInTheEndWhateverFails, 8, 80,
     "Soon after all faults have ended, all replicas of every key hold the same "
@@ -410,7 +414,8 @@ GRADED_WORLD(
         SyncedStoreOf(static_cast<uint32_t>(t.Between(3, 6)), 3, 1, 1);
 
     setup.faults = DrawFaults(t, Everything());
-    // One message in four is lost, so that something is always missed.
+    // Drop at least one message in four, so that some replica always misses a
+    // write.
     setup.faults.loss = std::max(setup.faults.loss, 250u);
     ExpectNothingIsLostInTheEnd(t, setup, {3, 4, 3, 60, false});
 }

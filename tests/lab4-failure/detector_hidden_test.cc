@@ -1,5 +1,4 @@
-// detector_hidden_test.cc: the graded tests of detector.h that only instructors
-// have.
+// detector_hidden_test.cc: hidden graded tests for detector.h.
 #include "harness/api/contract_checks.h"
 #include "lab4-failure/detector_model.h"
 
@@ -19,7 +18,8 @@ GRADED_TEST(Detector, HasNoLimitOfNodes,
     std::vector<node_id> some;
 
     for (uint32_t i = 0; i < 2000; i++) {
-        const node_id node = i * 2654435761u; // all over their range
+        // spread the IDs over all 32 bits
+        const node_id node = i * 2654435761u;
 
         model.Asked(node, i);
         t.ExpectCode(DYN_OK, seen.Asked(node, i), "detector_asked");
@@ -36,7 +36,7 @@ GRADED_TEST(Detector, HasNoLimitOfNodes,
     ExpectDetector(t, seen, &model, some, 2150);
 }
 
-// After a month of uptime a clock in ms no longer fits in 32 bits.
+// A millisecond clock overflows 32 bits after about 50 days of uptime.
 GRADED_TEST(Detector, KnowsLateTimes,
             "Times may be as late as 2^63 ms, and a node may be away for as "
             "long.")
@@ -63,7 +63,7 @@ GRADED_TEST(Detector, KnowsLateTimes,
     ExpectDetector(t, seen, &model, {}, late + 2 * DETECTOR_MS_MAX);
 }
 
-// So that many probes never come to more than their least, whatever is doubled.
+// Catches a backoff interval that overflows after many doublings.
 GRADED_TEST(DetectorProbes, GoOnForEver,
             "A node that stays silent is probed every probe_most_ms, for ever.")
 {

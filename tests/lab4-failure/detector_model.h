@@ -1,4 +1,4 @@
-// detector_model.h: detector.h in the plainest way.
+// detector_model.h: reference model for detector.h.
 #pragma once
 
 #include "lab4-failure/student_detector.h"
@@ -11,8 +11,9 @@
 namespace judge
 {
 
-// What a detector may say. Where the contract leaves it a choice, the model follows what it
-// has said, and expects it to go on accordingly.
+// Models the permitted behaviour of a detector. Where detector.h allows a
+// choice (an adaptive timeout), the model adopts the student's choice and
+// requires later results to be consistent with it.
 class DetectorModel
 {
   public:
@@ -22,12 +23,15 @@ class DetectorModel
 
     void Asked(node_id node, uint64_t now_ms);
     void Heard(node_id node, uint64_t now_ms);
-    // What is right; `seen` is, if it may be.
+    // Each of these functions returns the student's result, `seen`, if
+    // detector.h permits that result. Otherwise it returns a correct result.
     bool Suspects(node_id node, uint64_t now_ms, bool seen);
     std::vector<node_id> Due(uint64_t now_ms, size_t capacity,
                              const std::vector<node_id> &seen);
     std::optional<uint64_t> Next(std::optional<uint64_t> seen);
-    // When the node's next probe is due; it has been asked something, and was never slow.
+    // Returns the time of the node's next probe. The node must have an
+    // outstanding request, and must never have been slow enough to allow an
+    // adaptive timeout.
     uint64_t ProbeOf(node_id node) const
     {
         return open_.at(node).first_ms;
@@ -36,10 +40,11 @@ class DetectorModel
   private:
     struct Question {
         uint64_t asked_ms;
-        uint64_t first_ms, last_ms; // the next probe is due between them
-        int named;                  // probes so far
+        uint64_t first_ms, last_ms; // bounds on the time of the next probe
+        int named;                  // number of probes so far
     };
-    // When the node was suspected, or will be, if its first probe is due then.
+    // Returns the time at which a suspicion begins, given the time of its first
+    // probe.
     uint64_t SuspicionOf(uint64_t probe_ms) const
     {
         return probe_ms - config_.probe_ms;
@@ -49,13 +54,14 @@ class DetectorModel
     std::set<node_id> slow_;
 };
 
-// What the student's detector says of these nodes, and of its next probe, is what
-// the model says.
+// Checks detector_suspects for each of `nodes`, and detector_next, against the
+// model.
 void ExpectDetector(Trial &t, const StudentDetector &seen,
                     DetectorModel *expected, const std::vector<node_id> &nodes,
                     uint64_t now_ms);
 
-// detector_due names those that the model names, whose probes it takes as asked.
+// Checks detector_due against the model. Both then treat the returned nodes as
+// probed.
 void ExpectDue(Trial &t, StudentDetector *seen, DetectorModel *expected,
                uint64_t now_ms, size_t capacity);
 

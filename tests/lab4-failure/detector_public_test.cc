@@ -1,4 +1,4 @@
-// detector_public_test.cc: the graded tests of detector.h that students are given.
+// detector_public_test.cc: public graded tests for detector.h.
 #include "lab4-failure/detector_model.h"
 
 namespace judge
@@ -8,7 +8,7 @@ namespace
 
 // ---- Part A ----
 
-// A detector and its model, told the same.
+// Applies each call to both the student's detector and the model.
 struct Watch {
     Watch(Trial &trial, const detector_config &config)
         : t(&trial), seen(trial, config), model(config)
@@ -38,8 +38,8 @@ struct Watch {
     DetectorModel model;
 };
 
-// Too early, and every slow answer sends requests to the wrong nodes; too late, and
-// every request waits for one that is dead.
+// If the timeout is too short, every slow reply diverts requests to the wrong
+// nodes. If it is too long, requests keep waiting for a dead node.
 GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
             "A node is suspected when a question to it has been open for "
             "patience_ms, until a message comes from it.")
@@ -59,8 +59,8 @@ GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
     watch.Look({1}, 9200);
 }
 
-// A busy coordinator asks a dead node all the time: if each question set the clock
-// back, it would never find out.
+// A busy coordinator sends requests to a dead node constantly. If each request
+// restarted the timeout, the failure would never be detected.
 GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
             "The oldest open question counts, not a later one.")
 {
@@ -97,8 +97,8 @@ GRADED_TEST(Detector, TellsNodesApart,
 
 // ---- Probes ----
 
-// A rack that is off for a day must not be asked thousands of times a minute, and
-// must be noticed soon when it is back.
+// A rack that is down for a day must not be probed thousands of times a minute,
+// but its recovery must still be detected promptly.
 GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
             "The first probe is due probe_ms after the suspicion began, each "
             "later one after twice the time, but never more than "
@@ -115,7 +115,8 @@ GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
         watch.Look({1}, now);
         watch.Due(now);
     }
-    // From when it was named, not from when it could have been.
+    // The interval starts when detector_due returns the node, not when the
+    // probe became due.
     watch.Due(2900);
     watch.Due(2950);
     watch.Due(3199);
@@ -134,7 +135,8 @@ GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
     watch.Due(150, 2);
     watch.Due(160, 2);
     watch.Due(160, 2);
-    // Those that were named early are due again before the last one.
+    // The nodes that were probed first become due again before the last node
+    // does.
     watch.Due(255, 3);
     watch.Due(400, 1);
     watch.Due(400, 4);

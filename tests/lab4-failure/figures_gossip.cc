@@ -1,4 +1,4 @@
-// figures_gossip.cc: one node hears that another has joined; until all know.
+// figures_gossip.cc: measures how long a join takes to reach all nodes.
 #include "lab4-failure/figures_measure.h"
 #include "lab4-failure/gossip_model.h"
 
@@ -41,10 +41,11 @@ Rumour RumourOf(uint32_t nodes, uint64_t seed)
 
     setup.gossip_ms = kGossipMs;
     setup.sync_ms = 0;
-    // What is not gossip is to be rare.
+    // Keep traffic other than gossip to a minimum.
     setup.handoff_ms = setup.retry_ms = 20 * kGossipMs;
     setup.give_up_ms = 40 * kGossipMs;
-    setup.ring.tokens = 1; // a thousand nodes have a thousand rings to make
+    // Every node builds its own ring, so keep the rings small.
+    setup.ring.tokens = 1;
     setup.events_most = 20 * 1000 * 1000;
     setup.on_send = [&](uint32_t from, uint32_t to, std::string_view bytes) {
         struct message message;

@@ -1,10 +1,11 @@
-// figures_main.cc: the numbers of lab 4's figures, as JSON: what repair costs, what
-// clients are told in an outage, how long a node of many takes to come home, and how
-// long gossip takes until all nodes know of a change.
+// figures_main.cc: prints the data for lab 4's figures as JSON. It measures the
+// cost of a repair, availability during an outage, the time for one node of a
+// large cluster to catch up, and the time for gossip to spread a change.
 //
-//     lab4-figures [--runs=5] [--seed=1] [--keys=1000000] [--nodes=1000]
+//       lab4-figures [--runs=5] [--seed=1] [--keys=1000000] [--nodes=1000]
 //
-// Like an explorer it runs student code in its own process, so it judges nothing.
+// Like the explorer, this program runs student code in its own process, so it
+// is not used for grading.
 #include "lab4-failure/figures_measure.h"
 
 #include "harness/base/violation.h"
@@ -15,7 +16,8 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
-// There if a part of the program has the address sanitizer in it: a lent file.
+// Non-null if any part of the program, such as a prebuilt reference object, was
+// compiled with AddressSanitizer.
 extern "C" void __asan_init() __attribute__((weak));
 
 namespace judge
@@ -25,14 +27,17 @@ namespace
 
 using nlohmann::json;
 
-constexpr uint64_t kWholeMost = 100000; // keys of whole nodes
+// Above this number of keys, repair is measured on trees instead of complete
+// nodes.
+constexpr uint64_t kWholeMost = 100000;
 const uint64_t kKeys[] = {1000, 10000, 100000, 1000000};
 const uint32_t kNodes[] = {10, 30, 100, 300, 1000};
-constexpr uint64_t kRumours = 3; // of each number of nodes
+constexpr uint64_t kRumours = 3; // runs per cluster size
 
 struct Arguments {
     uint64_t runs = 5, seed = 1, keys = 1000000;
-    // A thousand rings of a thousand members would take minutes with it.
+    // With AddressSanitizer, building a thousand rings of a thousand members
+    // would take minutes.
     uint64_t nodes = __asan_init != nullptr ? 300 : 1000;
 };
 
@@ -57,7 +62,7 @@ json Repairs(const Arguments &arguments)
             Add(keys <= kWholeMost ? RepairOfNodes(keys) : RepairOfTrees(keys),
                 &list);
         }
-    // Both ways must say the same.
+    // Measure one size with both methods, which should give the same result.
     Add(RepairOfTrees(10000), &list);
     return list;
 }
@@ -124,7 +129,8 @@ json Scales(const Arguments &arguments)
     return list;
 }
 
-// Part F comes last: the other figures are drawn without it, too.
+// Measures gossip. Part F comes last, so a failure here is recorded in the
+// output and does not prevent the other figures from being drawn.
 json Rumours(const Arguments &arguments)
 {
     json list = json::array();
@@ -155,7 +161,8 @@ json Rumours(const Arguments &arguments)
 
 json AllOf(const Arguments &arguments)
 {
-    // The greatest world first: its peak of memory is then its own.
+    // Run the largest simulation first, so that the measured peak memory usage
+    // is its own.
     const json scales = Scales(arguments), rumours = Rumours(arguments),
                repairs = Repairs(arguments), outages = Outages(arguments);
 

@@ -1,5 +1,5 @@
-// figures_measure.h: what a student's store does when nodes fail, and what it costs to
-// mend it afterwards, in virtual time.
+// figures_measure.h: measures, in virtual time, how a student's store behaves
+// when nodes fail and what the repair costs afterwards.
 #pragma once
 
 #include <cstdint>
@@ -10,66 +10,70 @@
 namespace judge
 {
 
-// Each function throws std::runtime_error with a sentence if the store does not do what
-// is measured.
+// Each function throws std::runtime_error with an explanation if the store
+// fails at the operation being measured.
 
-// ---- Repair: two replicas of one range compare what they hold ----
+// ---- Repair: two replicas compare one range ----
 
 struct Repair {
     uint64_t keys = 0, differ = 0;
-    uint64_t bytes = 0; // of all that they say to each other, as encoded
-    uint64_t trees = 0; // of these: "tree?" and "tree"
-    uint64_t naive = 0; // what it would be if one told all keys and hashes
-    bool whole = true;  // whole nodes; else the functions of merkle.h alone
+    uint64_t bytes = 0; // encoded size of all messages
+    uint64_t trees = 0; // the share of `bytes` in "tree?" and "tree"
+    uint64_t naive = 0; // the cost of sending every key and hash instead
+    bool whole = true;  // true for complete nodes, false for merkle.h alone
 };
 
-// For 1, 10, 100, ... keys that differ, up to 1,000.
+// Measure repairs with 1, 10, 100 and 1,000 differing keys.
 std::vector<Repair> RepairOfNodes(uint64_t keys);
 std::vector<Repair> RepairOfTrees(uint64_t keys);
 
-// ---- An outage: what clients are told meanwhile ----
+// ---- Outage: availability as seen by clients ----
 
-// What happens in it; the rest of the time all is well.
+// One period of failure. Outside these periods, the cluster is healthy.
 struct Trouble {
     uint64_t from_ms = 0, until_ms = 0;
-    std::vector<uint32_t> down; // indexes of nodes; none: the cluster is halved
+    // The indexes of the crashed nodes. If empty, the cluster is partitioned
+    // into two halves.
+    std::vector<uint32_t> down;
 };
 const std::vector<Trouble> &Troubles();
-extern const uint64_t kOutageMs; // how long all of it lasts
-extern const uint64_t kInTimeMs; // what counts as answered
+extern const uint64_t kOutageMs; // duration of the whole experiment
+extern const uint64_t kInTimeMs; // deadline for a timely reply
 
 struct Served {
-    uint64_t asked = 0, in_time = 0; // operations
-    uint64_t gets = 0, stale = 0;    // gets that were answered DYN_OK, ever
+    uint64_t asked = 0, in_time = 0; // all operations, and timely successes
+    uint64_t gets = 0, stale = 0;    // successful gets, and the stale ones
 };
 
-// By seconds, of the operations that began in each.
+// Returns statistics for each second, covering the operations that started in
+// that second.
 std::vector<Served> Outage(bool sloppy, uint64_t seed);
 
-// ---- Scale: one node of many misses something ----
+// ---- Scale: one node of a large cluster catches up ----
 
 struct Homecoming {
     uint64_t nodes = 0;
-    uint64_t missed = 0;    // keys
-    uint64_t ms = 0;        // from its return until it holds them all
-    uint64_t bytes = 0;     // that all nodes have sent until then
-    uint64_t own_bytes = 0; // of these, to it and by it
+    uint64_t missed = 0;    // number of keys to recover
+    uint64_t ms = 0;        // time from restart until all keys have arrived
+    uint64_t bytes = 0;     // bytes sent by all nodes during that time
+    uint64_t own_bytes = 0; // the share of `bytes` sent to or by this node
 };
 struct Scale {
-    Homecoming hints;     // of what was put while it was down
-    Homecoming trees;     // of all that it held, when it has lost its disk
-    double seconds = 0;   // of a processor
-    uint64_t peak_mb = 0; // of its memory
+    Homecoming hints;     // recovery of the puts missed while down
+    Homecoming trees;     // recovery of all keys after losing the disk
+    double seconds = 0;   // CPU time of the simulation
+    uint64_t peak_mb = 0; // peak memory usage of the process
 };
 Scale ScaleOf(uint32_t nodes, uint64_t seed);
 
-// ---- Gossip: one node is told that another joins, and all hear of it ----
+// ---- Gossip: a join spreads from one node to all nodes ----
 
 struct Rumour {
     uint64_t nodes = 0;
-    uint64_t bytes = 0; // of all "view?" and "view" until all know
-    // How many know, at first and after each so-manieth part of a round. The last are
-    // all.
+    uint64_t bytes = 0; // total size of all "view?" and "view" messages
+    // The number of nodes that know about the join, sampled at the start and
+    // then kSamplesPerRound times per round. The last sample includes all
+    // nodes.
     std::vector<uint64_t> knowing;
 };
 extern const uint64_t kLooksInARound;

@@ -1,5 +1,6 @@
-// figures_outage.cc: what clients are told while nodes are down, one after the other,
-// then two at once, and while the cluster is halved.
+// figures_outage.cc: measures availability and stale reads while nodes crash
+// one at a time, while two nodes are down, and while the cluster is partitioned
+// into two halves.
 #include "lab4-failure/figures_measure.h"
 #include "lab4-failure/store_model.h"
 
@@ -16,10 +17,10 @@ namespace
 {
 
 constexpr uint32_t kCluster = 6;
-constexpr uint64_t kStepMs = 10; // between two operations
+constexpr uint64_t kStepMs = 10; // interval between operations
 constexpr uint64_t kAsked = 40;
 constexpr uint32_t kJitterUs = 2000;
-constexpr uint64_t kAfterMs = 3000; // until the last operation has its answer
+constexpr uint64_t kAfterMs = 3000; // time for the last operations to finish
 
 bool IsOn(const Trouble &trouble, uint64_t ms)
 {
@@ -43,13 +44,15 @@ void End(World *world, const Trouble &trouble)
         JoinAll(world);
 }
 
-// Of each key, what was put and read, as the run goes on.
+// The causal history of one key during the run.
 struct Known {
-    int last_get = -1; // whose context the next put carries
-    std::map<std::string, std::set<std::string>> covered; // by a put's value
+    int last_get = -1; // the get whose context the next put uses
+    // Maps each written value to the values that it supersedes.
+    std::map<std::string, std::set<std::string>> covered;
 };
 
-// Which acknowledged puts a get did not see, nor what replaced them.
+// Returns whether a get missed a previously acknowledged put, by returning
+// neither that put's value nor a value that supersedes it.
 bool IsStale(const Operation &get, const std::vector<const Operation *> &puts,
              const Known &known)
 {
@@ -114,7 +117,7 @@ std::vector<Served> Outage(bool sloppy, uint64_t seed)
                                                    node) > 0;
                              }))
                 up.push_back(node);
-        // A client finds a node that is up, of whichever half.
+        // The client picks any running node, on either side of a partition.
         const uint32_t node = up[trial.Choose(up.size())];
         const std::string key = "key" + std::to_string(trial.Choose(kAsked));
         Known &known = keys[key];

@@ -1,4 +1,5 @@
-// figures_repair.cc: what two replicas say to each other until they hold the same.
+// figures_repair.cc: measures the traffic that two replicas exchange until they
+// converge.
 #include "harness/world/lone_node.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/figures_measure.h"
@@ -16,14 +17,15 @@ constexpr uint64_t kDiffers[] = {1, 10, 100, 1000};
 constexpr size_t kValueSize = 100;
 constexpr uint64_t kAtATime = 10000;
 
-// The set of whoever has heard of so many versions of a key, one after the other.
+// Returns the set that results from `edition` sequential writes to a key.
 std::string SetOfEdition(uint64_t edition)
 {
     return SetOf({{1, edition, std::string(kValueSize, 'v')}});
 }
 
-// All keys with the MD5s of what is stored there, in one message of one replica; and
-// then the versions, as in anti-entropy.
+// Returns the cost of a naive repair, in which one replica sends all of its
+// keys with the MD5s of their values. The versions are then exchanged as in
+// anti-entropy.
 uint64_t Naive(uint64_t keys, const Repair &repair)
 {
     uint64_t bytes = 0;
@@ -33,7 +35,8 @@ uint64_t Naive(uint64_t keys, const Repair &repair)
     return bytes + repair.bytes - repair.trees;
 }
 
-// The keys that are to differ, and which of the two replicas is ahead there.
+// Calls `visit` for each key that should differ. `second` is true if the second
+// replica should get the newer version.
 void ForDiffering(
     uint64_t keys, uint64_t differ,
     const std::function<void(const std::string &key, bool second)> &then)
@@ -62,12 +65,14 @@ OwnedMessage MergeOf(const std::string &key, uint64_t edition)
     return merge;
 }
 
-// ---- Whole nodes ----
+// ---- Complete nodes ----
 
-// One comparison that the first node begins, until both say no more.
+// Runs one comparison, started by the first node, until no messages remain in
+// flight.
 Repair Compared(LoneNode *first, LoneNode *second, uint64_t sync_ms)
 {
-    std::deque<std::pair<node_id, OwnedMessage>> way; // to whom
+    // Each entry is a recipient and a message.
+    std::deque<std::pair<node_id, OwnedMessage>> way;
     Repair sum;
 
     for (auto &sent : first->Wait(sync_ms))
@@ -76,7 +81,7 @@ Repair Compared(LoneNode *first, LoneNode *second, uint64_t sync_ms)
         const auto [to, message] = way.front();
 
         way.pop_front();
-        // What is answered to "merge" is of no interest to anti-entropy.
+        // Probes and replies to "merge" are not part of anti-entropy.
         if (message.kind != MESSAGE_MERGED && message.kind != MESSAGE_PING &&
             message.kind != MESSAGE_PONG)
             Add(message, &sum);
@@ -112,7 +117,8 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
                          : first.Tell(2, MergeOf(key, edition)));
         });
         Repair repair = Compared(&first, &second, setup.sync_ms);
-        // Both hold the same now, so that the next look costs no key.
+        // The replicas are now identical, so the next round must not exchange
+        // any keys.
         const Repair again = Compared(&first, &second, setup.sync_ms);
         if (repair.trees == 0 || again.trees == 0)
             throw std::runtime_error("no subtree is asked about in " +
@@ -130,7 +136,7 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
     return repairs;
 }
 
-// ---- Trees alone ----
+// ---- Trees only ----
 
 namespace
 {
@@ -168,8 +174,8 @@ MerkleNode NodeOf(const merkle_node &node)
     return same;
 }
 
-// What nodes of two such trees would say. `ahead`: the keys of which the second has the
-// newer version.
+// Computes the traffic that two nodes with these trees would exchange. `ahead`
+// contains the keys for which the second tree has the newer version.
 Repair Compared(const Tree &first, const Tree &second,
                 const std::set<std::string> &ahead, uint64_t edition,
                 std::vector<std::string> *keys)

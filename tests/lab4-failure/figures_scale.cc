@@ -1,5 +1,5 @@
-// figures_scale.cc: one node of many comes back, first without what was put meanwhile,
-// then without its disk.
+// figures_scale.cc: measures how one node of a large cluster catches up, first
+// after missing some puts and then after losing its disk.
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/figures_measure.h"
 
@@ -17,12 +17,14 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kMissed = 200; // that it holds before, and misses
+// The number of keys written before the crash, and again during the downtime.
+constexpr uint64_t kMissed = 200;
 constexpr uint32_t kSyncMs = 1000;
 constexpr uint64_t kDownMs = 500, kMostMs = 120 * 1000;
-constexpr uint32_t kAway = 0; // index of the node
+constexpr uint32_t kAway = 0; // index of the node that fails
 
-// Keys of which a node is an owner. `ReplicasOf` makes the ring anew for each.
+// Returns `count` keys that a node owns. This function avoids ReplicasOf, which
+// rebuilds the ring for every key.
 std::vector<std::string> KeysOf(const Setup &setup, uint32_t owner,
                                 uint64_t count)
 {
@@ -54,9 +56,9 @@ std::vector<std::string> KeysOf(const Setup &setup, uint32_t owner,
     return keys;
 }
 
-// What repair sends, and what of that the node that was away has been told.
+// Tracks the repair traffic and the keys that the recovering node has received.
 struct Watch {
-    std::set<std::string> missing; // it has not been told
+    std::set<std::string> missing; // keys that the node has not received
     uint64_t bytes = 0, own_bytes = 0;
 
     void Sent(uint32_t from, uint32_t to, std::string_view bytes_sent)
@@ -72,7 +74,8 @@ struct Watch {
     }
 };
 
-// From now on, until the node has been told of all these keys.
+// Calls `restart` and runs the simulation until the node has received all of
+// `keys`.
 Homecoming Await(World *world, Watch *watch, uint32_t nodes,
                  const std::vector<std::string> &keys,
                  const std::function<void()> &comes_back)
@@ -133,7 +136,8 @@ Scale ScaleOf(uint32_t nodes, uint64_t seed)
 
     setup.sloppy = 1;
     setup.sync_ms = kSyncMs;
-    setup.ring.tokens = 1; // a thousand nodes have a thousand rings to make
+    // Every node builds its own ring, so keep the rings small.
+    setup.ring.tokens = 1;
     setup.events_most = 20 * 1000 * 1000;
     setup.on_send = [&](uint32_t from, uint32_t to, std::string_view bytes) {
         watch.Sent(from, to, bytes);

@@ -1,4 +1,4 @@
-// gossip_hidden_test.cc: the graded tests of gossip that only graders have.
+// gossip_hidden_test.cc: hidden graded tests for gossip.
 #include "harness/world/owned_message.h"
 #include "lab4-failure/gossip_model.h"
 
@@ -67,8 +67,8 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
     listener.node.Close();
 }
 
-// A store that breaks it: dies with all its clients' requests when one of them, or what
-// another node tells it, is too much for the machine.
+// Catches an implementation that crashes, losing all pending client requests,
+// when a single request or message exhausts its memory.
 GRADED_TEST(Membership, BearsThatThereIsNoMemory,
             "A node that gets no memory answers DYN_ENOMEM or does without; it "
             "goes on, and holds on to nothing.")
@@ -94,7 +94,7 @@ GRADED_TEST(Membership, BearsThatThereIsNoMemory,
                         {hint, versions, tree, ask, view}, {DYN_EUNAVAILABLE});
 }
 
-// ---- Whole stores ----
+// ---- Whole clusters ----
 
 GRADED_WORLD(Views, AgreeOnManyNodes, 1, 0,
              "What was said to one of 64 nodes all know after 34 rounds.")

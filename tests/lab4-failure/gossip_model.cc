@@ -45,7 +45,8 @@ namespace
 
 Setup Quietly(Setup setup)
 {
-    setup.sync_ms = 0; // what it sends is gossip, then, or about hints
+    // Disable anti-entropy, leaving only gossip and handoff messages.
+    setup.sync_ms = 0;
     return setup;
 }
 
@@ -174,7 +175,7 @@ void Listener::ExpectKnown(const std::string &when)
                "when it is asked with another hash, " + when);
 }
 
-// ---- Whole stores ----
+// ---- Whole clusters ----
 
 std::string ViewPlace()
 {
@@ -185,8 +186,9 @@ uint64_t RoundsUntilHeard(uint32_t nodes)
 {
     uint64_t rounds = 10;
 
-    // Both nodes know the news after a question, so each round at least doubles their number,
-    // except for questions that get lost.
+    // After an exchange, both nodes know about the change, so the number of
+    // informed nodes roughly doubles in each round. The extra rounds allow for
+    // lost requests.
     for (uint32_t known = 1; known < nodes; known *= 2)
         rounds += 4;
     return rounds;
@@ -195,7 +197,8 @@ uint64_t RoundsUntilHeard(uint32_t nodes)
 namespace
 {
 
-// What it keeps; `begun` if it keeps none yet.
+// Returns the node's stored view, or `initial` if the node has not stored one
+// yet.
 std::string ViewOf(const World &world, uint32_t node, const std::string &begun)
 {
     const Entries &stored = world.Stored(node);
@@ -279,7 +282,8 @@ void ExpectSettled(World *world, const Setup &setup,
     constexpr uint64_t kHomeMs = 10 * 1000;
     const std::vector<uint32_t> members = ExpectViewsAgree(world, setup);
 
-    // What is still on its way to former owners goes on to the new ones.
+    // Allow time for data that is still in flight to former owners to be passed
+    // on to the new owners.
     ExpectWithin(world, setup.give_up_ms + 2 * kHomeMs + UntilAgreedMs(setup),
                  5 * setup.sync_ms, [&] {
                      const Finding hints = NobodyKeepsHints(*world);

@@ -1,5 +1,5 @@
-// gossip_model.h: one node whose view of membership a test knows, and stores whose
-// membership changes.
+// gossip_model.h: test fixtures for gossip, both for a single node with a known
+// view and for clusters whose membership changes.
 #pragma once
 
 #include "harness/world/lone_node.h"
@@ -18,33 +18,38 @@ extern "C" {
 namespace judge
 {
 
-// A synced store of so many nodes, of which the first so many belong to it.
+// Returns the setup for a cluster with gossip, hints and anti-entropy. Nodes 1
+// to `first` are the initial members.
 Setup GossipStoreOf(uint32_t nodes, uint32_t first);
-// The view with which all nodes of a store begin (gossip.h).
+// Returns the initial view of every node (see gossip_open).
 ViewModel FirstView(const Setup &setup);
 std::string HashOf(const ViewModel &view);
 
-// One node, of which the test plays all others. `view`: what it has to know.
+// A single node under test. The test plays the role of all other nodes. `view`
+// is the view that the node is expected to have.
 struct Listener {
     Listener(Trial &trial, const Setup &setup, node_id self);
 
-    // It says what has been said to it.
+    // Submit an administrator's command to the node and check its reply.
     void Joins(node_id who, uint32_t weight = 1);
     void Leaves(node_id who);
-    // What it sends, of "view?" and "view", when it is told one of them.
+    // Send the node a "view?" or a "view", and return the gossip messages that
+    // it sends in response.
     SentMessages Ask(node_id from, const std::string &hash);
     SentMessages Hear(node_id from, const std::string &bytes);
-    // What it sends of them while so many gossip_ms pass.
+    // Advances time by `times` gossip rounds and returns the gossip messages
+    // that the node sends.
     SentMessages Look(uint64_t times);
     static SentMessages Gossip(const SentMessages &sent);
     static std::string Told(const SentMessages &sent);
 
     void ExpectNothing(const SentMessages &sent, const std::string &when);
-    // One "view" to that node, which is `view`.
+    // Checks that `sent` is a single "view" to node `to` that carries the
+    // expected view.
     void ExpectView(const SentMessages &sent, node_id to,
                     const std::string &when);
-    // It is what the node answers with, and what its store holds if there was anything
-    // to be stored.
+    // Check that the node reports the expected view when asked, and that its
+    // store holds that view, respectively.
     void ExpectKnown(const std::string &when);
     void ExpectStored(const std::string &when);
 
@@ -55,20 +60,23 @@ struct Listener {
     ViewModel view;
 };
 
-// ---- Whole stores ----
+// ---- Whole clusters ----
 
-// Where a view is kept.
+// Returns the key under which a node stores its view.
 std::string ViewPlace();
-// All nodes must know of a change after so many times gossip_ms.
+// Returns the number of gossip rounds allowed for a change to reach all nodes.
 uint64_t RoundsUntilHeard(uint32_t nodes);
-// Says it to the node of index `told` while nothing fails.
+// Submit a command to the node with index `receiver` in a healthy cluster, and
+// check that it succeeds.
 void SayJoins(World *world, uint32_t told, node_id who);
 void SayLeaves(World *world, uint32_t told, node_id who);
-// Runs until all nodes keep the same view, or none yet; for RoundsUntilHeard at most.
-// Returns its members, as indexes, which must follow from the administrator's commands.
+// Runs the simulation until all nodes have the same view, for at most
+// MaxGossipRounds rounds. Checks the members against the administrator's
+// commands and returns their indexes.
 std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup);
-// The same, and runs until keys with new owners have moved. Then all owners of a key hold the
-// same, and no other node holds anything of it.
+// Like ExpectViewsAgree, but also waits for keys to move to their new owners.
+// All owners of a key must then hold the same set, and no other node may hold
+// the key.
 void ExpectSettled(World *world, const Setup &setup,
                    const std::vector<std::string> &keys);
 

@@ -1,4 +1,4 @@
-// gossip_public_test.cc: the graded tests of gossip that students are given.
+// gossip_public_test.cc: public graded tests for gossip.
 #include "harness/world/lone_node.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/gossip_model.h"
@@ -16,8 +16,8 @@ namespace
 
 // ---- Part F ----
 
-// A node that begins with another view than the others places keys elsewhere until the
-// first change.
+// A node that starts with a different view than the others places keys on the
+// wrong nodes.
 GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
              "A node that was never told anything has the view in which the "
              "seeds have joined, also if it is none of them.")
@@ -33,7 +33,8 @@ GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
     }
 }
 
-// What is forgotten in a crash was promised to the administrator.
+// A change that was acknowledged to the administrator must not be lost in a
+// crash.
 GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
              "A join or a leave that was said to a node is in its view and in "
              "its store, also after a crash; what is refused is not.")
@@ -96,8 +97,9 @@ void ExpectSilenceOfTheOnlyOne(Trial &t)
     listener.node.Close();
 }
 
-// A node that is never asked learns nothing. Nodes that ask in a fixed order ask the same
-// node at the same time, and all learn the same.
+// A node that is never contacted may miss changes. If all nodes chose their
+// peers in a fixed order, they would contact the same node at the same time,
+// and changes would spread slowly.
 GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
              "Every gossip_ms a node asks one other node, drawn among members "
              "and seeds, and sends the hash of its view.")
@@ -127,7 +129,7 @@ GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
     }
     std::string seen;
     bool fair = asked.size() == 4 && in_a_row > kLooks / 8;
-    // Five standard deviations.
+    // The tolerance is about five standard deviations.
     for (const node_id node : {1, 3, 4, 6})
         fair = fair && asked[node] > 400 && asked[node] < 600;
     for (const auto &[node, times] : asked)
@@ -194,8 +196,8 @@ GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
     listener.node.Close();
 }
 
-// A node that takes every message for a change starts its comparisons again each time, and
-// never finishes one.
+// Catches an implementation that reports every message as a view change. Such a
+// node keeps restarting its anti-entropy comparisons and never finishes one.
 void ExpectComparedMeanwhile(Trial &t)
 {
     Replica replica(t, GossipStoreOf(3, 3), 2);
@@ -211,9 +213,9 @@ void ExpectComparedMeanwhile(Trial &t)
     replica.node.Close();
 }
 
-// A node that is not told goes on placing keys by the members it knew before.
-// How often the node hands one of these keys to a node from `first` on, while the others
-// answer its pings: they have heard of each view that it names.
+// Counts the messages in which the node hands off one of `keys` to a node with
+// ID `first` or higher. The other nodes reply to every ping and confirm the
+// view that it names.
 size_t CountHanded(Listener *listener, const std::set<std::string> &keys,
                    node_id first)
 {
@@ -294,7 +296,8 @@ GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
     listener.node.Close();
 }
 
-// What a node tells before it is stored, others know and it does not, after a crash.
+// If a node sends a change before storing it, a crash can leave other nodes
+// with a change that this node has lost.
 GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
              "Whatever a node has told of its view, it still knows when it "
              "begins again, wherever the power failed.")
@@ -320,7 +323,7 @@ GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
     t.Expect(told, "a view that lacks something is answered", "it is not");
 }
 
-// ---- Whole stores ----
+// ---- Whole clusters ----
 
 GRADED_WORLD(Views, AgreeSoon, 2, 0,
              "What was said to one node all nodes know after some multiple of "
@@ -375,11 +378,11 @@ GRADED_WORLD(Membership, TakesPutsWhileItChanges, 2, 0,
 
     setup.n = 2;
     setup.r = 1;
-    setup.gossip_ms = 400; // so that it takes a while
+    setup.gossip_ms = 400; // slow down the spread of changes
     World world(t, setup);
     std::vector<std::string> keys;
 
-    // Two at once, so that most owners of some keys are others than before.
+    // Make two changes at once, so that some keys get a majority of new owners.
     for (const std::pair<node_id, node_id> &pair :
          {std::pair<node_id, node_id>{5, 6}, {1, 2}}) {
         for (const node_id node : {pair.first, pair.second}) {
@@ -422,7 +425,8 @@ GRADED_WORLD(Membership, LosesNothingWhateverFails, 6, 30,
 
     setup.r = setup.w = 1;
     setup.faults = DrawFaults(t, EverythingAndJoins());
-    // One leaves at most, so that the owners of a key are not all others at once.
+    // Only one node leaves, so that a key does not lose all of its owners at
+    // once.
     for (node_id who = first + 1; who <= first + 2; who++)
         commands.push_back({t.Choose(500),
                             static_cast<uint32_t>(t.Choose(setup.nodes)), who,

@@ -1,4 +1,4 @@
-// handoff_hidden_test.cc: the graded tests of hinted handoff that only instructors have.
+// handoff_hidden_test.cc: hidden graded tests for hinted handoff.
 #include "harness/world/lone_node.h"
 #include "lab4-failure/store_model.h"
 
@@ -11,8 +11,9 @@ namespace
 
 // ---- Part C ----
 
-// A node that has used up all names keeps a hint with the last one. With the first name again
-// it could not tell its new dots from its old ones.
+// A node that has used up its actor IDs must keep any hint that contains its
+// last ID. If it wrapped around to the first ID, its new dots would collide
+// with its old dots.
 void ExpectNamesRunOut(Trial &t)
 {
     const Setup setup = SloppyStoreOf(6, 3, 2, 1);
@@ -64,7 +65,7 @@ GRADED_WORLD(HandoffOpen, RefusesWhatItCannotName, 1, 0,
     ExpectNamesRunOut(t);
 }
 
-// A node that was away also hands off the hints that it keeps.
+// A node must also hand off its hints after it recovers from a crash.
 GRADED_WORLD(Handoff, ComesToAnEndWhileNodesCrash, 4, 100,
              "Every hint reaches its owner in the end, however often owners "
              "and holders crash.")
@@ -88,7 +89,8 @@ GRADED_WORLD(SloppyStore, LosesNothingOnManyNodes, 6, 200,
     ExpectNothingIsLostInTheEnd(t, setup, {5, 8, 3, 40, false});
 }
 
-// Of "x"; empty if there is none.
+// Returns the stored hint for key "x" and the given owner, or an empty string
+// if there is none.
 std::string HintFor(const Entries &stored, node_id owner)
 {
     const auto at = stored.find(HintPlace(owner, "x"));
@@ -96,8 +98,8 @@ std::string HintFor(const Entries &stored, node_id owner)
     return at == stored.end() ? "" : at->second;
 }
 
-// A store that breaks it: carries each put twice while nothing fails, the second time
-// as hints.
+// Catches an implementation that sends every put twice in a healthy cluster,
+// the second time as hints.
 void ExpectNoHintForWhoHasIt(Trial &t)
 {
     const Setup setup = SloppyStoreOf(5, 3, 2, 2);
@@ -120,8 +122,8 @@ void ExpectNoHintForWhoHasIt(Trial &t)
     node.Close();
 }
 
-// One node may be asked in the place of two owners. Then all have answered, but no node
-// keeps the put for the second owner.
+// The same node can be the target for two owners in turn. Every target has then
+// replied, but no node holds the put for the second owner.
 GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
              "When a put ends, each owner of its key has confirmed it, or some "
              "node keeps a hint for that owner. After the answer, the put is "
@@ -131,11 +133,11 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
     const Setup setup = SloppyStoreOf(5, 3, 2, 2);
     Setup whole = setup;
     whole.n = 5;
-    std::vector<node_id> list; // the key's, stand-ins included
+    std::vector<node_id> list; // the key's full preference list
     for (const uint32_t node : ReplicasOf(whole, "x"))
         list.push_back(node + 1);
-    const node_id gone = list[1 + t.Choose(2)]; // says nothing
-    LoneNode lone(t, NodeOf(setup, list[3]));   // the first stand-in
+    const node_id gone = list[1 + t.Choose(2)]; // never replies
+    LoneNode lone(t, NodeOf(setup, list[3]));   // the first fallback node
     std::set<node_id> hold;
     bool answered = false;
     const auto play = [&](SentMessages sent) {
@@ -144,7 +146,8 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
             OwnedMessage answer = message;
 
             answered = answered || message.kind == MESSAGE_FORWARDED;
-            // What is handed off has a number with the highest bit.
+            // Handoff messages have the highest bit of the operation number
+            // set.
             t.Expect(!answered || message.operation >> 63 != 0 ||
                          (message.kind != MESSAGE_MERGE &&
                           message.kind != MESSAGE_HINT),
@@ -166,7 +169,8 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
         }
     };
 
-    for (uint64_t put = 1; put <= 2; put++) { // by the second, it suspects
+    // `gone` is suspected by the time of the second put.
+    for (uint64_t put = 1; put <= 2; put++) {
         OwnedMessage message;
 
         message.kind = MESSAGE_STAND_IN;
@@ -193,7 +197,7 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
     lone.Close();
 }
 
-// Replicas, and nodes that stand in for them, of all sizes that a quorum may have.
+// Exercises replicas and fallback nodes with a range of quorum sizes.
 GRADED_WORLD(SloppySizes, MayBeAny, 9, 200,
              "With any N, R and W, no acknowledged put is lost.")
 {

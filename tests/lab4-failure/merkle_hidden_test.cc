@@ -1,4 +1,4 @@
-// merkle_hidden_test.cc: the graded tests of merkle.h that only instructors have.
+// merkle_hidden_test.cc: hidden graded tests for merkle.h.
 #include "harness/api/contract_checks.h"
 #include "lab4-failure/merkle_model.h"
 
@@ -36,7 +36,7 @@ GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
     twin.Put("large", std::string(1 << 20, 'v'));
     twin.Remove({"k\0a", 3});
     twin.ExpectRoot("after that");
-    // Sixteen of the longest.
+    // A full leaf in which every key has the maximum length.
     MerkleTwin full(t);
     for (char c = 'a'; c < 'a' + 16; c++)
         full.Put(std::string(256, c), "v");
@@ -85,8 +85,8 @@ GRADED_TEST(MerkleExchange, CostsLittleAmongManyKeys,
     ExpectCheapExchange(t, 200000, 10);
 }
 
-// A node whose disk was lost has nothing, and gets all, a description after the
-// other.
+// A node that has lost its disk starts with an empty tree, and must discover
+// every key from the descriptions.
 GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
             "If one tree is empty, an exchange finds every key of the other, "
             "whichever of them asks.")

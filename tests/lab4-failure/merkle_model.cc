@@ -230,7 +230,7 @@ int MerkleModel::Compare(const MerkleNode &node, const std::string &description,
     return DYN_OK;
 }
 
-// ---- Both ----
+// ---- The student's tree and the model together ----
 
 void MerkleTwin::Put(const std::string &key, const std::string &stored)
 {
@@ -240,7 +240,8 @@ void MerkleTwin::Put(const std::string &key, const std::string &stored)
 
 void MerkleTwin::PutMany(uint64_t first, uint64_t count, uint64_t edition)
 {
-    // Few enough in a call that even a slow tree is not taken for one that hangs.
+    // Limit the batch size, so that a slow tree is not mistaken for a hung
+    // tree.
     const uint64_t at_once = 5000;
 
     model.PutMany(first, count, edition);
@@ -264,7 +265,7 @@ void MerkleTwin::ExpectHash(const MerkleNode &node, const std::string &what)
     t->ExpectCode(DYN_OK, tree.Hash(node, &seen), "merkle_hash");
     if (seen == right)
         return;
-    // Where to look: the smallest subtree in which it goes wrong.
+    // Find the smallest subtree with a wrong hash, to help with debugging.
     MerkleNode wrong = node;
     for (bool deeper = model.Describe(wrong)[0] == 'N'; deeper;) {
         deeper = false;
@@ -355,7 +356,8 @@ void ExpectCheapExchange(Trial &t, uint64_t count, uint64_t differ)
 
     ours.PutMany(0, count, 1);
     MerkleModel theirs = ours.model;
-    // One after the other of: another version, one too many, one too few.
+    // Cycle through three kinds of difference: a different value, a key that
+    // only our tree has, and a key that was removed from their tree.
     for (uint64_t i = 0; i < differ; i++) {
         const uint64_t number = i * (count / differ);
 
@@ -376,7 +378,7 @@ void ExpectCheapExchange(Trial &t, uint64_t count, uint64_t differ)
         &ours);
     const std::set<std::string> found(exchange.keys.begin(),
                                       exchange.keys.end());
-    // A node for each half-byte until the subtrees have 16 keys, and a leaf.
+    // For each differing key, allow one inner node per level plus one leaf.
     const double deep = std::log(static_cast<double>(count)) / std::log(16.0);
     const auto most = static_cast<uint64_t>(
         static_cast<double>(differ) *

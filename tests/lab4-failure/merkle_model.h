@@ -1,4 +1,4 @@
-// merkle_model.h: merkle.h in the plainest way.
+// merkle_model.h: reference model for merkle.h.
 #pragma once
 
 #include "harness/base/bytes.h"
@@ -17,7 +17,7 @@ class MerkleModel
 {
   public:
     void Put(const std::string &key, const std::string &stored);
-    // What merkle_put_many puts.
+    // Inserts the same keys and values as the host's merkle_put_many.
     void PutMany(uint64_t first, uint64_t count, uint64_t edition);
     int Remove(const std::string &key);
     size_t Count() const
@@ -34,29 +34,30 @@ class MerkleModel
         std::string key;
         Digest stored;
     };
-    using Keys = std::map<Digest, Key>; // by place
+    using Keys = std::map<Digest, Key>; // indexed by position
     Keys keys_;
-    // Of subtrees with many keys, since the last change.
+    // Cached hashes of inner nodes. Every update clears the cache.
     mutable std::map<std::pair<uint32_t, Digest>, Digest> known_;
 
-    // Those of a subtree: first, and one past the last.
+    // Returns the half-open range of the keys in a subtree.
     std::pair<Keys::const_iterator, Keys::const_iterator>
     Below(const MerkleNode &node) const;
-    // No more than that many.
+    // Returns the number of keys in the range, but stops counting at `limit`.
     static size_t CountUpTo(Keys::const_iterator from, Keys::const_iterator to,
                             size_t most);
 };
 
-// The subtrees of a node that are one half-byte deeper.
+// Returns the 16 subtrees that are one hex digit deeper than `node`.
 std::vector<MerkleNode> ChildrenOf(const MerkleNode &node);
-// The one of that depth in which a key is.
+// Returns the subtree at the given depth that contains `key`.
 MerkleNode NodeOfKey(const std::string &key, uint32_t depth);
 
-// "key-17", and what merkle_put_many stores there.
+// Return the key (such as "key-17") and the value that merkle_put_many uses for
+// a number.
 std::string ManyKey(uint64_t number);
 std::string ManyStored(uint64_t number, uint64_t edition);
 
-// A student's tree and the model, told the same.
+// Applies each call to both the student's tree and the model.
 struct MerkleTwin {
     explicit MerkleTwin(Trial &trial) : t(&trial), tree(trial)
     {
@@ -64,10 +65,11 @@ struct MerkleTwin {
     void Put(const std::string &key, const std::string &stored);
     void PutMany(uint64_t first, uint64_t count, uint64_t edition);
     void Remove(const std::string &key);
-    // merkle_hash gives what the contract says; `what` is hashed.
+    // Checks merkle_hash against the model. `what` names the subtree in the
+    // failure message.
     void ExpectHash(const MerkleNode &node, const std::string &what);
     void ExpectRoot(const std::string &when);
-    // merkle_describe does; gives the description.
+    // Checks merkle_describe against the model and returns the description.
     std::string ExpectDescription(const MerkleNode &node);
     MerkleDifference ExpectDifference(const MerkleNode &node,
                                       const std::string &description);
@@ -77,19 +79,19 @@ struct MerkleTwin {
     MerkleModel model;
 };
 
-// What two replicas say to each other, from the whole tree down: the other one
-// describes what it is asked for, `ours` compares.
+// The result of a top-down comparison of two trees. In ExchangeAll, the peer
+// describes each requested subtree and `ours` compares it.
 struct Exchange {
-    std::vector<std::string> keys; // that are not the same
-    uint64_t bytes = 0;            // of all descriptions
+    std::vector<std::string> keys; // the keys that differ
+    uint64_t bytes = 0;            // total size of all descriptions
     uint64_t descriptions = 0;
 };
 Exchange
 ExchangeAll(const std::function<std::string(const MerkleNode &)> &describe,
             MerkleTwin *ours);
 
-// A tree of `count` keys and another one, in which `differ` are not the same: the
-// exchange finds them, within the bytes that they are worth.
+// Builds two trees of `count` keys that differ in `differ` keys. Checks that an
+// exchange finds those keys within a byte budget proportional to `differ`.
 void ExpectCheapExchange(Trial &t, uint64_t count, uint64_t differ);
 
 } // namespace judge

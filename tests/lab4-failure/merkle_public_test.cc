@@ -1,4 +1,4 @@
-// merkle_public_test.cc: the graded tests of merkle.h that students are given.
+// merkle_public_test.cc: public graded tests for merkle.h.
 #include "harness/api/contract_checks.h"
 #include "lab4-failure/merkle_model.h"
 
@@ -37,8 +37,9 @@ GRADED_TEST(Merkle, HasEachKeyOnce,
 
 // ---- Part D: hashes ----
 
-// Two replicas are never told the same writes in the same order: one lost a message,
-// another was repaired. What they hold now must be all that counts.
+// Two replicas rarely receive the same writes in the same order, because
+// messages are lost and later repaired. The hash must depend only on the
+// current contents.
 GRADED_PROPERTY(MerkleHash, FollowsFromTheKeysAlone, 60,
                 "The hash of a tree depends only on the keys and values that "
                 "it holds now, not on earlier puts and removes.")
@@ -63,7 +64,7 @@ GRADED_PROPERTY(MerkleHash, FollowsFromTheKeysAlone, 60,
             twin.PutMany(number, t.Between(1, 3), t.Choose(3));
             break;
         default:
-            // Half-way: what was computed now must not be believed later.
+            // Hash the tree midway, to catch cached hashes that later go stale.
             twin.ExpectRoot("half-way");
         }
     }
@@ -81,13 +82,13 @@ GRADED_TEST(
         twin.ExpectRoot("with " + std::to_string(i + 1) + " keys");
     }
     for (uint64_t i = 20; i > 0; i--) {
-        // Not in the order in which they came.
+        // Remove the keys in a different order than they were inserted.
         twin.Remove(ManyKey(i * 7 % 20));
         twin.ExpectRoot("with " + std::to_string(i - 1) + " keys again");
     }
 }
 
-// So many keys, the first ones, whose places begin with the same `depth` half-bytes.
+// Returns `count` keys whose positions share their first `depth` hex digits.
 std::vector<std::string> Neighbours(size_t count, uint32_t depth)
 {
     const MerkleNode node = NodeOfKey("neighbour", depth);
@@ -123,7 +124,8 @@ GRADED_TEST(MerkleHash, GoesAsDeepAsItMust,
     }
 }
 
-// A subtree to look at: of a key that is there or not, at any depth.
+// Chooses a random subtree at any depth, on the path to a key that may or may
+// not be in the tree.
 MerkleNode ChooseNode(Trial &t, uint64_t keys)
 {
     const uint32_t depths[] = {0, 1, 2, 3, 4, 5, 31, 32};
@@ -206,7 +208,7 @@ GRADED_PROPERTY(
 
     if (keys > 0)
         ours.PutMany(0, keys, 1);
-    // Nearly the same, or of quite another size.
+    // The other tree is either nearly identical or has an unrelated size.
     const uint64_t same = t.Choose(2) == 0 ? keys : sizes[t.Choose(8)];
     if (same > 0)
         theirs.PutMany(0, same, 1);
@@ -225,7 +227,7 @@ GRADED_PROPERTY(
     theirs.ExpectDifference(node, ours.model.Describe(node));
 }
 
-// A node that sends such bytes is broken or hostile.
+// A faulty or malicious peer could send any of these descriptions.
 GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
             "Bytes that describe no such subtree are refused with "
             "DYN_ECORRUPT, and change nothing.")
@@ -241,10 +243,11 @@ GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
     one.Put("tea", "black");
     seventeen.PutMany(0, 17, 1);
     const std::string good = two.Describe({}), inner = seventeen.Describe({});
-    const size_t half = 3 + (good.size() - 3) / 2; // both keys are as long
+    // Both keys have the same length.
+    const size_t half = 3 + (good.size() - 3) / 2;
     std::string many = "L" + BigEndian(17, 2), longest(257, 'k');
 
-    // More keys than a leaf has, and nothing else wrong.
+    // A description whose only defect is that it has too many keys for a leaf.
     std::map<Digest, std::string> sorted;
     for (uint64_t i = 0; i < 17; i++)
         sorted[Md5(ManyKey(i))] = ManyKey(i);
@@ -279,7 +282,7 @@ GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
         for (const MerkleTwin *twin : {&small, &large})
             t.ExpectCode(DYN_ECORRUPT, twin->tree.Compare({}, bytes, &none),
                          "merkle_compare with bytes " + what);
-    // Right bytes, in the wrong place.
+    // Well-formed descriptions that are invalid for the given subtree.
     MerkleNode other = NodeOfKey("tea", 2);
     other.path[0] ^= 1;
     t.ExpectCode(DYN_ECORRUPT,
@@ -292,7 +295,7 @@ GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
     large.ExpectDifference({}, inner);
 }
 
-// What a replica does with all of this.
+// Combines describing and comparing in the same way as anti-entropy does.
 GRADED_PROPERTY(
     MerkleExchange, FindsEveryKeyThatDiffers, 25,
     "An exchange finds each key that differs exactly once, and no other key.")
@@ -332,7 +335,8 @@ GRADED_PROPERTY(
     }
 }
 
-// A replica that missed one write of a hundred thousand must not be sent them all.
+// A replica that missed one write out of a hundred thousand must not be sent
+// all of them.
 GRADED_TEST(
     MerkleExchange, CostsWhatDiffers,
     "The bytes of an exchange grow with the number of different keys and with "
@@ -344,8 +348,8 @@ GRADED_TEST(
     ExpectCheapExchange(t, 30000, 20);
 }
 
-// Each put of the store changes a tree: to hash all keys anew each time would cost
-// more than the put.
+// Every put updates a tree. Rehashing all keys each time would cost more than
+// the put itself.
 GRADED_TEST(MerkleCost, DoesNotGrowWithTheKeys,
             "A change, and the hash of the whole tree after it, call md5 at "
             "most 64 times, however many keys there are.")

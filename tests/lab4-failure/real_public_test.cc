@@ -1,4 +1,5 @@
-// Failure handling on real processes: TCP, disks, SIGKILL, SIGSTOP and partitions.
+// real_public_test.cc: public graded tests of failure handling on real
+// processes, with TCP, disks, SIGKILL, SIGSTOP and partitions.
 #include "check/causal.h"
 #include "harness/scenario/real_test.h"
 #include "harness/scenario/replicas.h"
@@ -10,7 +11,8 @@ namespace judge
 namespace
 {
 
-// On the stepped clock. The reference needs less than a tenth of this time.
+// The time allowed for a repair, measured on the stepped clock. The reference
+// solution needs less than a tenth of it.
 constexpr uint32_t kRepairMs = 8000;
 
 RealSetup FailureStore(uint32_t nodes, uint32_t sloppy)
@@ -22,7 +24,8 @@ RealSetup FailureStore(uint32_t nodes, uint32_t sloppy)
     return setup;
 }
 
-// Kills one owner of the key and pauses another. Returns the owner that is still running.
+// Kills one owner of the key and pauses another. Returns the owner that is
+// still running.
 node_id StartOutage(RealTest &store, const std::string &key)
 {
     const std::vector<node_id> owners = OwnersOf(store, key);
@@ -32,7 +35,8 @@ node_id StartOutage(RealTest &store, const std::string &key)
     return owners[2];
 }
 
-// Without stand-ins, two failed owners make a key unwritable although most nodes are healthy.
+// Without fallback nodes, two failed owners make a key unwritable even though
+// most nodes are healthy.
 GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
             "While one owner of a key is killed and another is paused, real "
             "nodes accept a put, and store it on W disks.")
@@ -43,7 +47,8 @@ GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
     const std::vector<std::string> values = {store.RandomValue("a")};
     std::vector<node_id> holders;
 
-    // Handoff is switched off here, so a stand-in stores the put as its own (failure.c).
+    // Hinted handoff is disabled here, so a fallback node stores the put as its
+    // own data (see dynamo_node.c).
     const int put = store.Put(survivor, key, values[0]);
     for (const node_id node : store.Nodes())
         if (ReplicasAt(store, node, {key})[0].values == values)
@@ -56,7 +61,8 @@ GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
         "a get finds a put that the same nodes have acknowledged");
 }
 
-// If a hint is not persisted, or is never sent, its owner never receives the put.
+// If a hint is not persisted, or is never sent, its owner never receives the
+// put.
 GRADED_REAL(
     RealHandoff, DeliversHintsAfterARestart,
     "Hints survive SIGKILL of the real nodes that hold them. When the owners "
@@ -72,7 +78,8 @@ GRADED_REAL(
     std::vector<node_id> running;
 
     store.Put(survivor, key, value);
-    // After retry_ms, the coordinator keeps a hint for the replica that nobody confirmed.
+    // After retry_ms, the coordinator stores a hint for the replica that no
+    // node acknowledged.
     store.Advance(2 * setup.retry_ms);
     for (const node_id node : store.Nodes())
         if (store.IsRunning(node))
@@ -89,7 +96,8 @@ GRADED_REAL(
         [](const History &history) { return NothingIsLost(history, {}); });
 }
 
-// Keys that nobody reads are never repaired by reads, so they lose their copies one by one.
+// Read repair never reaches keys that are not read, so without anti-entropy
+// those keys gradually lose their replicas.
 GRADED_REAL(RealReplicas, ConvergeWithoutReads,
             "After a partition and a crash, anti-entropy alone makes the disks "
             "of real replicas agree, and loses no acknowledged put.")
@@ -106,7 +114,7 @@ GRADED_REAL(RealReplicas, ConvergeWithoutReads,
     std::vector<int> puts;
 
     store.Isolate({first});
-    // More keys than fit in one leaf of the Merkle tree.
+    // Write more keys than fit in one leaf of the Merkle tree.
     while (keys.size() < 20) {
         keys.push_back("key" + std::to_string(keys.size()));
         puts.push_back(store.BeginPut(second, keys.back(), "a"));
@@ -119,7 +127,7 @@ GRADED_REAL(RealReplicas, ConvergeWithoutReads,
     store.SetCut(first, third, false);
     store.SetCut(third, first, false);
     store.Put(first, "both", right);
-    // With all nodes restarted, the trees must be rebuilt from the disks.
+    // Restarting all nodes forces them to rebuild their trees from disk.
     store.KillAndRestart({first, third});
     store.Heal();
     store.ExpectWithin(kRepairMs,

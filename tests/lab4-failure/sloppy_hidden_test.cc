@@ -1,4 +1,4 @@
-// sloppy_hidden_test.cc: the graded tests of sloppy quorums that only instructors have.
+// sloppy_hidden_test.cc: hidden graded tests for sloppy quorums.
 #include "lab4-failure/sloppy_model.h"
 
 namespace judge

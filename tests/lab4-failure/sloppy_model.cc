@@ -11,7 +11,7 @@ void ExpectTargets(Trial &t, const std::vector<node_id> &list,
 
     for (size_t i = list.size(); i-- > n;)
         if (!suspected[i])
-            stand_ins.push_back(list[i]); // the nearest is the last
+            stand_ins.push_back(list[i]); // in reverse order of preference
     for (size_t i = 0; i < n; i++) {
         expected.push_back({list[i], list[i]});
         if (suspected[i] && !stand_ins.empty()) {

@@ -1,4 +1,4 @@
-// sloppy_model.h: what sloppy_targets must say, as a model of it.
+// sloppy_model.h: reference model for sloppy_targets.
 #pragma once
 
 #include "lab4-failure/student_sloppy.h"
@@ -6,7 +6,7 @@
 namespace judge
 {
 
-// Calls it, and expects of it what sloppy.h says.
+// Calls the student's sloppy_targets and checks the result against sloppy.h.
 void ExpectTargets(Trial &t, const std::vector<node_id> &list,
                    const std::vector<bool> &suspected, size_t n);
 

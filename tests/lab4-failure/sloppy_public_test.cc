@@ -1,4 +1,4 @@
-// sloppy_public_test.cc: the graded tests of sloppy quorums that students are given.
+// sloppy_public_test.cc: public graded tests for sloppy quorums.
 #include "harness/api/contract_checks.h"
 #include "harness/world/lone_node.h"
 #include "lab4-failure/sloppy_model.h"
@@ -74,7 +74,8 @@ GRADED_TEST(BadInput, SloppyTargetsRefuseWhatIsOutOfRange,
                  "sloppy_targets for more replicas than nodes");
 }
 
-// What Dynamo is for: the cart takes an item whatever is on fire.
+// This is Dynamo's main goal: a customer can add an item to a cart even while
+// nodes are failing.
 GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
              "A put succeeds, and a get finds it, while W and R healthy nodes "
              "can be reached, whichever they are.")
@@ -100,8 +101,9 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
     world.Close();
 }
 
-// A node that stands in for an owner which it does not suspect itself is none of those
-// that it asks. A store that breaks it: gives up a put which W nodes hold.
+// If a fallback node does not itself suspect the owner that it replaces, it is
+// not among its own targets. Catches an implementation that then fails a put
+// even though W nodes have stored it.
 GRADED_WORLD(StandIn, CountsItself, 1, 0,
              "A put that a stand-in coordinates is answered when W nodes hold "
              "it. The stand-in itself counts.")
@@ -128,7 +130,8 @@ GRADED_WORLD(StandIn, CountsItself, 1, 0,
     node.Close();
 }
 
-// What a stand-in takes for its own it never hands to the owner.
+// If a fallback node stored repaired versions as its own data, it would never
+// hand them off to the owner.
 GRADED_WORLD(
     StandIn, IsRepairedByAHint, 1, 0,
     "If a stand-in lacks versions that other nodes have, a get sends them to "
@@ -137,14 +140,15 @@ GRADED_WORLD(
     const Setup setup = HintlessStoreOf(6, 3, 2, 1);
     Setup whole = setup;
     whole.n = 6;
-    std::vector<node_id> list; // the key's, stand-ins included
+    std::vector<node_id> list; // the key's full preference list
     for (const uint32_t node : ReplicasOf(whole, "x"))
         list.push_back(node + 1);
     const node_id gone = list[t.Choose(3)], stand_in = list[3];
     const std::string set = SetOf({{list[4], 1, "a"}});
     LoneNode lone(t, NodeOf(setup, list[5]));
-    // All that are asked hold the set, but for `gone`, which says nothing, and the
-    // stand-in, which holds nothing. Some may be asked later than others.
+    // Plays the other nodes. `gone` never replies, the fallback node has no
+    // versions, and every other node has the set. The coordinator need not
+    // contact all of them at once.
     std::set<node_id> asked;
     SentMessages repairs;
     const auto answer = [&](SentMessages sent) {
@@ -165,14 +169,15 @@ GRADED_WORLD(
             sent.insert(sent.end(), more.begin(), more.end());
         }
     };
-    // Asks until nodes are suspected, as soon as its detector does that.
+    // Repeats the get until the condition holds, because the time until a node
+    // is suspected depends on the student's detector.
     const auto get_until = [&](auto is_so) {
         for (int tries = 0; tries < 10 && (tries == 0 || !is_so()); tries++) {
             asked.clear();
             repairs.clear();
             answer(lone.Get("x"));
             for (int waits = 0; waits < 4; waits++)
-                answer(lone.Wait(setup.retry_ms)); // no other answers come
+                answer(lone.Wait(setup.retry_ms)); // no further replies arrive
         }
         return is_so();
     };
@@ -229,7 +234,8 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
     world.Close();
 }
 
-// The trade: available on both sides, and consistent on neither.
+// The trade-off of sloppy quorums: both sides stay available, but they are not
+// consistent with each other.
 GRADED_WORLD(
     SloppyStore, GivesUpFreshReadsInAPartition, 4, 0,
     "Puts and gets succeed on both sides of a partition. Neither side sees the "
@@ -239,7 +245,8 @@ GRADED_WORLD(
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
-    // Two owners and a stranger here; one and two there.
+    // One side has two owners and one other node. The other side has one owner
+    // and two other nodes.
     const std::vector<uint32_t> here = {owners[0], owners[1], others[0]},
                                 there = {owners[2], others[1], others[2]};
     const uint64_t ms = UntilServedMs(setup, 3);
@@ -260,7 +267,7 @@ GRADED_WORLD(
     world.Quiet(UntilFoundUpMs(setup));
     const std::string both =
         "the puts of both sides are there when the partition is over";
-    // The first get repairs what it reads.
+    // The first round of gets triggers read repair.
     for (uint32_t node = 0; node < setup.nodes; node++)
         (void)world.Invoke(node, false, "x", "");
     world.Quiet(ms);

@@ -18,7 +18,8 @@ namespace judge
 namespace
 {
 
-// A node's answers to "versions?" tell of what it keeps for others, too.
+// Returns the values that a node reports for each key in reply to "versions?".
+// These include the values in its hints.
 std::vector<std::vector<std::string>>
 ValuesHeld(const NodeSetup &node, const Entries &disk,
            const std::vector<std::string> &keys)
@@ -82,14 +83,16 @@ Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
 
 uint64_t UntilAgreedMs(const Setup &setup)
 {
-    // Two replicas agree when they have compared, and three when each has compared with each
-    // twice. Before that, nodes that were down must be found to be up again.
+    // Allows enough comparisons for each replica to compare with every other
+    // replica twice, which three replicas need in order to converge. Before
+    // that, the failure detectors must notice the nodes that have recovered.
     return (3 * setup.nodes + 4) * setup.sync_ms + UntilFoundUpMs(setup);
 }
 
 uint64_t UntilFoundUpMs(const Setup &setup)
 {
-    return 21 * setup.retry_ms; // the longest pause, and the answer's way
+    // The maximum probe interval, plus time for the reply.
+    return 21 * setup.retry_ms;
 }
 
 void ExpectReplicasAgree(World *world, const Setup &setup,
@@ -147,8 +150,9 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
 
 uint64_t UntilServedMs(const Setup &setup, uint32_t down)
 {
-    // The node's patience is twice retry_ms, that of a detector that adapts a multiple of it,
-    // and it is looked at every retry_ms.
+    // A node's timeout is twice retry_ms, and an adaptive detector may multiply
+    // it by DETECTOR_PATIENCE_MOST. The coordinator consults the detector every
+    // retry_ms.
     constexpr uint64_t kPatience = 2 * DETECTOR_PATIENCE_MOST;
 
     return (down + 1) * (kPatience + 2) * setup.retry_ms;
@@ -159,7 +163,7 @@ uint64_t UntilServedMs(const Setup &setup, uint32_t down)
 namespace
 {
 
-// Whose the first of a store's hints is, of which key, and what it brings.
+// Describes the owner, key and versions of the first hint in a store.
 std::string FirstHint(const Entries &stored)
 {
     const auto [place, set] =
@@ -283,7 +287,7 @@ std::vector<std::string> KeysPut(const World &world)
     return {keys.begin(), keys.end()};
 }
 
-// Reads every key through every node. When the first of these gets began.
+// Reads every key through every node. Returns the start time of the first get.
 uint64_t ReadAll(World *world, const Setup &setup)
 {
     uint64_t began = kNever;
@@ -309,7 +313,8 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
                                  const std::vector<AdminCommand> &commands)
 {
     constexpr uint64_t kHomeMs = 60 * 1000;
-    // Probes wait for a clock that was set back, by so much at most (StrikeSkew).
+    // The most that a clock can be set back (see StrikeSkew). Probes are
+    // delayed by the same amount.
     constexpr uint64_t kSetBackMs = 3000;
 
     setup.read_at_the_end = false;
@@ -317,8 +322,8 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
     AddShoppers(t, &world, setup, shoppers);
     world.Administrator(commands);
     world.Run();
-    // A node that was cut off for long still suspects others, and would read from their
-    // stand-ins.
+    // A node that was partitioned for a long time still suspects other nodes,
+    // and would read from their fallback nodes.
     world.Quiet(kSetBackMs + UntilFoundUpMs(setup));
     PutValue(&world, 0, kAfterwards, "new", -1,
              UntilServedMs(setup, setup.nodes), kCalm);
@@ -329,7 +334,7 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
         if (setup.sync_ms > 0) {
             ExpectReplicasAgree(&world, setup, KeysPut(world));
         } else {
-            (void)ReadAll(&world, setup); // gets repair what they read
+            (void)ReadAll(&world, setup); // triggers read repair
         }
     }
     const uint64_t agreed = ReadAll(&world, setup);

@@ -1,4 +1,5 @@
-// store_model.h: what tests of lab 4's whole node set up and look at.
+// store_model.h: cluster setups and checks for tests that run lab 4's complete
+// node.
 #pragma once
 
 #include "harness/api/stored_hints.h"
@@ -19,42 +20,49 @@ extern "C" {
 namespace judge
 {
 
-// Keys of which no two are the same. Every fourth is as long as a key may be.
+// Returns a distinct key for each number. Every fourth key has the maximum
+// length.
 std::string KeyNumber(uint64_t number);
 
-// Lab 4's node, with sloppy quorums and hints.
+// Returns the setup for a cluster of lab 4 nodes with sloppy quorums and hinted
+// handoff.
 Setup SloppyStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
-// The same, where nobody keeps hints: who stands in holds what it is given as its own.
+// Like SloppyStoreOf, but without hints. A fallback node stores the versions
+// that it receives as its own data.
 Setup HintlessStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 
-// A strict store without hints, in which replicas compare what they hold.
+// Returns a setup with strict quorums and anti-entropy, but without hints.
 Setup SyncedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
-// The same with hints.
+// Like SyncedStoreOf, but with hints.
 Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
-// How long it may take until all replicas agree when nothing fails any more.
+// Returns the time allowed for all replicas to converge once the faults have
+// ended.
 uint64_t UntilAgreedMs(const Setup &setup);
-// Whether all owners of each key hold the same set, encoded, which is none of no
-// bytes. Only these nodes, as indexes, belong to the store; if that can change
-// (gossip_ms), no node that is no owner holds anything.
+// Checks that all owners of each key hold the same non-empty encoded set.
+// `members` lists the indexes of the cluster's members. If the membership can
+// change (gossip_ms > 0), also checks that only a key's owners hold the key.
 Finding ReplicasAgree(const World &world, const Setup &setup,
                       const std::vector<uint32_t> &members,
                       const std::vector<std::string> &keys);
-// Runs until all nodes' replicas agree, as long as that may take.
+// Runs the simulation until all replicas agree. Fails the test if that takes
+// longer than ConvergenceMs.
 void ExpectReplicasAgree(World *world, const Setup &setup,
                          const std::vector<std::string> &keys);
 
-// How long it may take until others stand in for nodes that are down: as many as may
-// be found to be down one after the other.
+// Returns the time allowed for fallback nodes to take over from `down` failed
+// nodes. The failures may be detected one after another.
 uint64_t UntilServedMs(const Setup &setup, uint32_t down);
-// How long it may take until all nodes know that a node that was down is up again.
+// Returns the time allowed for all nodes to detect that a failed node has
+// recovered.
 uint64_t UntilFoundUpMs(const Setup &setup);
 
 // ---- Hints ----
 
 Finding NobodyKeepsHints(const World &world);
-// Runs until nobody does, for `ms` at most.
+// Runs the simulation until no node has any hints. Fails the test if that takes
+// longer than `ms`.
 void ExpectHintsComeHome(World *world, uint64_t ms);
-// The operation's number for a set that is handed off.
+// Returns the operation number that handoff.h specifies for handing off a set.
 uint64_t HandoffNumber(const std::string &set);
 
 // ---- Sets ----
@@ -65,20 +73,25 @@ struct DottedValue {
     std::string value;
 };
 
-// A set that has seen these versions and no others, encoded (dvv.h); they ascend.
+// Encodes a set (dvv.h) whose clock covers exactly these versions. The versions
+// must be in ascending order.
 std::string SetOf(const std::vector<DottedValue> &versions);
-// Its versions. None: bytes that end too soon.
+// Decodes the versions of a set. Returns nullopt if the encoding is truncated.
 std::optional<std::vector<DottedValue>> ReadSet(const std::string &set);
-// The versions of a set that the code under test has encoded.
+// Decodes the versions of a set that the student's code encoded. Fails the test
+// if the encoding is truncated.
 std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set);
 
 // ---- Runs ----
 
-// A whole run of shoppers under faults. Then all is healed, and every hint comes home.
-// Replicas that compare what they hold (sync_ms) must agree before any get; otherwise every
-// key is read through every node first. Then everything acknowledged must be there, and
-// nothing that was not put. Where the membership changes (gossip_ms), an administrator gives
-// these commands meanwhile, and all keys must have moved to their owners.
+// Runs shoppers under faults, heals the cluster, and waits until every hint is
+// delivered. Then checks that every acknowledged put is present and that no
+// value appears that was never written.
+//
+// With anti-entropy (sync_ms > 0), the replicas must converge before the final
+// gets. Without it, every key is first read through every node to trigger read
+// repair. With gossip (gossip_ms > 0), an administrator issues `commands`
+// during the run, and all keys must end up on their owners.
 void ExpectNothingIsLostInTheEnd(
     Trial &t, Setup setup, const Shoppers &shoppers,
     const std::vector<AdminCommand> &commands = {});

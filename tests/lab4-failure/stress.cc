@@ -1,13 +1,17 @@
-// stress.cc: the program lab4-stress: lab 4's store for a long time, in a process
-// that holds simulator and nodes together.
+// stress.cc: lab4-stress, a long-running randomised test of lab 4's store. The
+// simulator and the nodes run in a single process.
 //
-//     lab4-stress --lab=FILE [--seed=1] [--cases=10000]
+//       lab4-stress --lab=FILE [--seed=1] [--cases=10000]
 //
-// Random faults, those of disks among them, and clients, `cases` seeds from `seed` on:
-// first seven nodes with sloppy quorums, then as many without, then as many that compare
-// what they hold, then as many of which two join meanwhile and one leaves. In the end all
-// is healed, every hint must be home, what was acknowledged be there, and of the last two
-// kinds all replicas agree before anybody reads. Exit status 1 when it is not.
+// Runs random clients and faults, including disk faults, on seven nodes. It
+// tries `cases` consecutive seeds, starting at `seed`, in each of four
+// configurations: sloppy quorums, strict quorums, anti-entropy, and changing
+// membership (two nodes join and one leaves).
+//
+// After the cluster has healed, every hint must be delivered and every
+// acknowledged put must be present. In the last two configurations, the
+// replicas must also converge before the final gets. Exits with status 1 if a
+// check fails.
 #include "harness/runner/stress.h"
 #include "harness/base/options.h"
 #include "lab4-failure/gossip_model.h"
@@ -34,7 +38,8 @@ void RunStrict(Trial &t)
 
     setup.sloppy = 0;
     setup.faults = DrawFaults(t, EverythingAndDisks());
-    // R + W > N holds only while no disk is lost; otherwise the store is right in the end.
+    // R + W > N guarantees fresh reads only if no disk is lost. Otherwise the
+    // store is only eventually consistent.
     if (setup.faults.wipes == 0)
         ExpectShoppersLoseNothing(t, setup, {kClients, 12, 3, 60, false});
     else

@@ -1,5 +1,5 @@
-// student_detector.h: detector.h as a test sees it, with the student's code far
-// away.
+// student_detector.h: test-side proxy for detector.h. The student's code runs
+// in the host process.
 #pragma once
 
 #include "harness/api/student_object.h"
@@ -16,22 +16,24 @@ extern "C" {
 namespace judge
 {
 
-std::string ShowNodes(const std::vector<node_id> &nodes); // "1, 4"; "no node"
+// Formats a list of nodes, such as "1, 4" or "no nodes".
+std::string ShowNodes(const std::vector<node_id> &nodes);
 
 class StudentDetector : public StudentThing
 {
   public:
-    // detector_open, which must succeed.
+    // Calls detector_open and fails the test unless it succeeds.
     StudentDetector(Trial &t, const detector_config &config);
-    // The code of detector_open, which must not succeed.
+    // Calls detector_open and returns its result code. Use this function for
+    // calls that are expected to fail.
     static int Refused(Trial &t, const detector_config &config);
 
     int Asked(node_id node, uint64_t now_ms);
     int Heard(node_id node, uint64_t now_ms);
     bool Suspects(node_id node, uint64_t now_ms) const;
-    // The nodes are those of a call that succeeds.
+    // Sets *nodes only if the call succeeds.
     int Due(uint64_t now_ms, size_t capacity, std::vector<node_id> *nodes);
-    // nullopt: there is none.
+    // Returns nullopt if no probe is scheduled.
     std::optional<uint64_t> Next() const;
 
   private:

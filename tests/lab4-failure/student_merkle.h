@@ -1,4 +1,5 @@
-// student_merkle.h: merkle.h as a test sees it, with the student's code far away.
+// student_merkle.h: test-side proxy for merkle.h. The student's code runs in
+// the host process.
 #pragma once
 
 #include "harness/api/student_object.h"
@@ -32,27 +33,31 @@ struct MerkleDifference {
 };
 
 std::string Brief(const Digest &digest); // "00ff12ab...", or "0"
-// "'L' and 1 key 'tea' 1ffd9e75...", "'N' and the hashes ..."; as bytes if it is
-// no description.
+// Formats a description, such as "'L' and 1 key 'tea' 1ffd9e75..." or "'N' and
+// the hashes ...". An invalid description is shown as raw bytes.
 std::string ShowDescription(const std::string &bytes);
-std::string Show(const Digest &digest);   // "00ff...", or "16 bytes of 0"
+std::string Show(const Digest &digest);   // "00ff...", or "16 zero bytes"
 std::string Show(const MerkleNode &node); // "the whole tree", "subtree 3f0"
 std::string Show(const MerkleDifference &difference);
 
 class StudentMerkle : public StudentThing
 {
   public:
-    explicit StudentMerkle(Trial &t); // merkle_open, which must succeed
-    static int Open(Trial &t);        // its code
+    // Calls merkle_open and fails the test unless it succeeds.
+    explicit StudentMerkle(Trial &t);
+    // Calls merkle_open and returns its result code.
+    static int Open(Trial &t);
 
     int Put(const std::string &key, const std::string &stored);
-    // Many calls of it, until one fails: the code of that one.
+    // Calls merkle_put for `count` keys. Stops at the first error and returns
+    // it.
     int PutMany(uint64_t first, uint64_t count, uint64_t edition);
     int Remove(const std::string &key);
     uint64_t Count() const;
-    // Results are those of a call that succeeds.
+    // Sets *hash only if the call succeeds.
     int Hash(const MerkleNode &node, Digest *hash) const;
-    // The same where it is no step of the test: nothing is expected of it.
+    // Like Hash, but does not check the result or record a step in the failure
+    // report.
     Digest QuietHash(const MerkleNode &node) const;
     Encoded Describe(const MerkleNode &node, uint64_t capacity) const;
     int Compare(const MerkleNode &node, const std::string &description,
@@ -66,7 +71,7 @@ class StudentMerkle : public StudentThing
     }
 };
 
-// How often the student's code has called md5.
+// Returns the number of times that the student's code has called md5.
 uint64_t Md5Calls(Trial &t);
 
 void ExpectMerkleNullsRefused(Trial &t);

@@ -1,4 +1,5 @@
-// student_sloppy.h: sloppy.h as a test sees it, with the student's code far away.
+// student_sloppy.h: test-side proxy for sloppy.h. The student's code runs in
+// the host process.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -14,11 +15,13 @@ extern "C" {
 namespace judge
 {
 
-// "1, 4 for 2": whom to ask, and whose places they hold.
+// Formats a list of targets. In "1, 4 for 2", node 4 is the fallback node for
+// owner 2.
 std::string ShowTargets(const std::vector<target> &targets);
 
-// sloppy_targets, whose targets are those of a call that succeeds. Which pointer is
-// NULL: 0 none, 1 list, 2 suspected, 3 targets.
+// Calls sloppy_targets and sets *targets if the call succeeds. `null` selects
+// the argument to pass as NULL: 0 for none, 1 for list, 2 for suspected, 3 for
+// targets.
 int SloppyTargets(Trial &t, const std::vector<node_id> &list,
                   const std::vector<bool> &suspected, size_t n,
                   std::vector<target> *targets, int null = 0);

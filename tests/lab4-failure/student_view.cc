@@ -33,7 +33,8 @@ std::string ShowConfig(const ring_config &config)
     return text + ", seed " + std::to_string(config.seed);
 }
 
-// [code, made, members, places, encoding]
+// Parses the host's reply, which has the form [code, made, members, places,
+// encoding].
 int AnswerRing(Trial &t, const json &answer, const std::string &function,
                SeenRing *placement)
 {
@@ -53,7 +54,8 @@ int AnswerRing(Trial &t, const json &answer, const std::string &function,
     return code;
 }
 
-// A view as a step tells it: bytes that are one are told as changes.
+// Formats an encoded view for the failure report: as a list of changes if it is
+// well formed, and as raw bytes otherwise.
 std::string ShowEncoding(const std::string &bytes)
 {
     const size_t head = 4, each = 21;
@@ -195,8 +197,9 @@ uint64_t StudentView::ListMembers(uint64_t capacity,
     return count;
 }
 
-// What is listed is not looked at where there is another number of it: more would
-// be what the room held before.
+// Uses a slightly larger array than necessary, so that the report can show a
+// few surplus changes. If even that array is too small, only the count is
+// reported.
 Changes StudentView::AllChanges(size_t count) const
 {
     Changes changes;

@@ -1,4 +1,5 @@
-// student_view.h: view.h as a test sees it, with the student's code far away.
+// student_view.h: test-side proxy for view.h. The student's code runs in the
+// host process.
 #pragma once
 
 #include "harness/api/student_object.h"
@@ -17,7 +18,7 @@ extern "C" {
 namespace judge
 {
 
-// As in the contract, but with an order.
+// Mirrors struct view_change and adds comparison operators.
 struct Change {
     uint64_t stamp = 0;
     node_id by = 0, node = 0;
@@ -44,29 +45,32 @@ using Changes = std::vector<Change>;
 std::string Show(const Change &change);   // "3 by 1: 5 joins, weight 2"
 std::string Show(const Changes &changes); // "[1 by 2: 7 leaves; ...]"
 
-// What can be seen of a ring from outside, whatever its strategy.
+// The observable state of a ring, for any strategy.
 struct SeenRing {
     std::vector<node_id> members;
-    std::vector<node_id> places; // first nodes, evenly over the circle
-    std::string encoding;        // under strategy 3
+    // The first node at each of several evenly spaced positions on the ring.
+    std::vector<node_id> places;
+    std::string encoding; // only for strategy 3
 };
 
 class StudentView : public StudentThing
 {
   public:
-    explicit StudentView(Trial &t); // view_open, which must succeed
-    static int Open(Trial &t);      // its code
-    // The code; a view only if it succeeds.
+    // Calls view_open and fails the test unless it succeeds.
+    explicit StudentView(Trial &t);
+    static int Open(Trial &t); // Calls view_open and returns its result code.
+    // Calls view_decode and returns its result code. Sets *view only on
+    // success.
     static int Decode(Trial &t, const std::string &bytes,
                       std::optional<StudentView> *view);
 
     int Join(node_id by, node_id node, uint32_t weight);
     int Leave(node_id by, node_id node);
     int Merge(const StudentView &from);
-    // How many there are; those that there is room for.
+    // Return the total count, and store as many entries as fit in `capacity`.
     uint64_t ListChanges(uint64_t capacity, Changes *changes) const;
     uint64_t ListMembers(uint64_t capacity, std::vector<node_id> *nodes) const;
-    // All of them, which are `count` if all is well.
+    // Return all entries. `count` is the expected number of entries.
     Changes AllChanges(size_t count) const;
     std::vector<node_id> AllMembers(size_t count) const;
 
@@ -74,7 +78,7 @@ class StudentView : public StudentThing
     {
         return EncodeInto(capacity);
     }
-    std::string Bytes() const; // with as much room as they need
+    std::string Bytes() const; // encodes into a buffer that is large enough
     int Hash(std::string *hash) const;
     int Ring(const ring_config &config, SeenRing *placement) const;
 
@@ -86,7 +90,8 @@ class StudentView : public StudentThing
     }
 };
 
-// A ring that is told these changes by ring_join and ring_leave, in this order.
+// Builds a ring by calling ring_join and ring_leave for these changes, in
+// order.
 SeenRing RingOf(Trial &t, const ring_config &config, const Changes &changes);
 
 void ExpectViewNullsRefused(Trial &t);

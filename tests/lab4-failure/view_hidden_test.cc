@@ -1,4 +1,4 @@
-// view_hidden_test.cc: the graded tests of view.h that only instructors have.
+// view_hidden_test.cc: hidden graded tests for view.h.
 #include "harness/api/contract_checks.h"
 #include "lab4-failure/student_detector.h"
 #include "lab4-failure/view_model.h"
@@ -20,7 +20,8 @@ GRADED_TEST(View, HasNoLimitOfChanges,
 
     for (uint32_t i = 0; i < all; i++) {
         ViewTwin &view = i % 2 == 0 ? one : two;
-        const node_id node = i * 2654435761u; // all over their range
+        // Spread the IDs over all 32 bits.
+        const node_id node = i * 2654435761u;
 
         t.ExpectCode(DYN_OK, view.view.Join(i % 2, node, 1 + i % 3),
                      "view_join");
@@ -82,7 +83,8 @@ GRADED_TEST(View, KnowsTheLargestNumbers,
     for (ViewTwin *each : {&view, &other}) {
         each->Join(1, 13, 1);
         each->Leave(1, high);
-        // What is listed first is returned first.
+        // If several errors apply, the error that view.h lists first is
+        // returned.
         each->Join(1, 13, 0);
         each->Join(1, 12, 1);
         each->Leave(1, 13);
@@ -138,7 +140,8 @@ GRADED_TEST(
         t, "view_open", [&] { return StudentView::Open(t); }, [] {});
 }
 
-// A ring without some of the members places keys where no other node looks.
+// A ring that is missing some members places keys where no other node expects
+// them.
 GRADED_TEST(
     ViewRing, IsWholeOrNone,
     "If view_ring runs out of memory, it returns DYN_ENOMEM and no ring.")

@@ -11,7 +11,7 @@ namespace judge
 namespace
 {
 
-// A change of a view's bytes has this size.
+// The size of one encoded change, in bytes.
 const size_t kChangeBytes = 21;
 
 uint64_t ReadNumber(const std::string &bytes, size_t at, size_t size)
@@ -32,7 +32,8 @@ bool IsSound(const Change &change)
     return change.stamp >= 1 && (join || leave);
 }
 
-// "the 4 changes of view 0 at the end", and where a long list goes wrong.
+// Compares two lists of changes. For a long list, the failure message also
+// points out the first difference. `of` names the view.
 void ExpectSameChanges(Trial &t, const Changes &seen, const Changes &right,
                        const std::string &of)
 {
@@ -54,7 +55,8 @@ void ExpectSameChanges(Trial &t, const Changes &seen, const Changes &right,
         t.Fail("the changes of " + of + ": " + Show(right), Show(seen) + where);
 }
 
-// "5 weight 2, 7 weight 1", of a ring's encoding.
+// Formats the members and weights in an encoded ring, such as "5 weight 2, 7
+// weight 1".
 std::string ShowWeights(const std::string &encoding)
 {
     const size_t head = 20, each = 8;
@@ -127,7 +129,7 @@ std::optional<ViewModel> ViewModel::Read(const std::string &bytes)
         listed.push_back(change);
         made.changes_.insert(change);
     }
-    // Each once, and in order.
+    // The changes must be in strictly ascending order.
     if (made.All() != listed)
         return std::nullopt;
     return made;
@@ -224,7 +226,7 @@ std::vector<node_id> RingMembers(const ring_config &config,
     return members;
 }
 
-// ---- Both ----
+// ---- The student's view and the model together ----
 
 ViewTwin::ViewTwin(Trial &trial, const Changes &changes)
     : t(&trial), view(DecodedView(trial, changes)),

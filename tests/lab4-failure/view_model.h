@@ -1,4 +1,5 @@
-// view_model.h: view.h in the plainest way: a set, gone through for each question.
+// view_model.h: reference model for view.h. It keeps a set of changes and scans
+// the set for every query.
 #pragma once
 
 #include "lab4-failure/student_view.h"
@@ -14,7 +15,7 @@ namespace judge
 class ViewModel
 {
   public:
-    // What the bytes say; nullopt if they are damaged.
+    // Decodes a view. Returns nullopt if the encoding is invalid.
     static std::optional<ViewModel> Read(const std::string &bytes);
 
     int Join(node_id by, node_id node, uint32_t weight);
@@ -36,30 +37,31 @@ class ViewModel
     int Add(Change change);
 };
 
-// The bytes of any changes, right or not, in any order.
+// Encodes a list of changes as given, without validating or sorting it.
 std::string ViewBytesOf(const Changes &changes);
 
-// The members that a ring has which was told these changes.
+// Returns the members of a ring after applying these changes to it.
 std::vector<node_id> RingMembers(const ring_config &config,
                                  const Changes &changes);
 
-// A student's view and the model, told the same.
+// Applies each call to both the student's view and the model.
 struct ViewTwin {
     explicit ViewTwin(Trial &trial) : t(&trial), view(trial)
     {
     }
-    // The view that the student's view_decode makes of these changes, as of another
-    // node's.
+    // Creates the student's view by passing the encoded changes to view_decode,
+    // as if they came from another node.
     ViewTwin(Trial &trial, const Changes &changes);
 
     void Join(node_id by, node_id node, uint32_t weight = 1);
     void Leave(node_id by, node_id node);
     void Merge(const ViewTwin &from);
-    // The view is what the contract says, in all that can be seen of it but rings.
+    // Checks the view's changes, members, encoding and hash against the model.
     void ExpectRight(const std::string &when) const;
-    // Its changes and members alone.
+    // Checks only the changes and the members.
     void ExpectChanges(const std::string &when) const;
-    // view_ring makes the ring that the changes make.
+    // Checks that view_ring builds the same ring as applying the changes
+    // directly.
     void ExpectRing(const ring_config &config) const;
 
     Trial *t;

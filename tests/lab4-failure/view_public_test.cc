@@ -1,4 +1,4 @@
-// view_public_test.cc: the graded tests of view.h that students are given.
+// view_public_test.cc: public graded tests for view.h.
 #include "harness/api/contract_checks.h"
 #include "lab4-failure/student_detector.h"
 #include "lab4-failure/view_model.h"
@@ -13,8 +13,8 @@ namespace
 
 // ---- Part F: changes ----
 
-// A change that is stamped below one that its node knew of is undone by what it was
-// to undo.
+// If a change had a lower stamp than a change that its node already knew about,
+// the older change would override the newer one.
 GRADED_TEST(View, StampsWhatIsSaidAfterAllThatIsKnown,
             "A change gets the stamp 1 in an empty view, otherwise one more "
             "than the highest stamp, whichever node gave that one.")
@@ -60,12 +60,13 @@ GRADED_TEST(View, LetsNobodyJoinOrLeaveTwice,
 
 // ---- Part F: members ----
 
-// Nodes that take different members for the store's write where others do not read.
+// If nodes disagree about the membership, some of them write to replicas that
+// the others do not read.
 GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
             "The members are the nodes that remain after all changes were "
             "applied in order; a change without effect is skipped.")
 {
-    // What two nodes say of node 5 without having heard of each other.
+    // Two nodes issue concurrent changes for node 5.
     for (const auto &[first, second] :
          {std::pair<node_id, node_id>{3, 9}, {9, 3}}) {
         ViewTwin one(t), two(t);
@@ -84,7 +85,8 @@ GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
         two.Merge(one);
         two.ExpectChanges("after 5 joined again");
     }
-    // A join and a leave of one stamp, each said after another change.
+    // A join and a leave get the same stamp, because each follows one other
+    // change on its own node.
     for (const auto &[first, second] :
          {std::pair<node_id, node_id>{3, 9}, {9, 3}}) {
         ViewTwin one(t), two(t);
@@ -136,7 +138,8 @@ GRADED_TEST(ViewMembers, AreListedAsFarAsThereIsRoom,
 
 // ---- Part F: merging ----
 
-// Something is said to the node of this view: of four others.
+// Issues a random valid join or leave, at node `by`, for one of the nodes 5 to
+// 8.
 void SaySomething(Trial &t, ViewTwin *view, node_id by)
 {
     const node_id node = static_cast<node_id>(t.Between(5, 8));
@@ -150,7 +153,8 @@ void SaySomething(Trial &t, ViewTwin *view, node_id by)
         view->Join(by, node, static_cast<uint32_t>(t.Between(1, 3)));
 }
 
-// A change that a merge loses is lost for ever: nodes that know it do not send it again.
+// A merge must not drop any change, or the nodes would never converge on the
+// same view.
 GRADED_PROPERTY(ViewMerge, HasTheChangesOfBoth, 60,
                 "A merged view has each change of both views once, in order. "
                 "The other view stays as it was.")
@@ -177,7 +181,7 @@ GRADED_PROPERTY(ViewMerge, HasTheChangesOfBoth, 60,
     one.ExpectChanges("after one more change");
 }
 
-// Gossip reaches nodes in any order, by any way, and many times.
+// Gossip delivers changes in any order, along any path, and more than once.
 GRADED_PROPERTY(
     ViewMerge, IsTheSameInAnyOrder, 40,
     "Views with the same changes have the same members, bytes and hash, in "
@@ -200,7 +204,7 @@ GRADED_PROPERTY(
         back.Merge(said[i - 1]);
         back.Merge(said[t.Choose(count)]);
     }
-    // By way of the others.
+    // Pass the changes along a chain of views.
     for (size_t i = 1; i < count; i++)
         said[i].Merge(said[i - 1]);
     forth.ExpectRight("merged from the first view to the last");
@@ -250,7 +254,8 @@ ring_config ChooseRing(Trial &t)
             partitions[t.Choose(3)], t.Choose(3)};
 }
 
-// Under strategy 3 the table of owners depends on the order of joins and leaves.
+// With strategy 3, the assignment of partitions depends on the order of joins
+// and leaves.
 GRADED_PROPERTY(ViewRing, IsMadeByTheChangesInTheirOrder, 40,
                 "view_ring builds the ring by ring_join or ring_leave for each "
                 "change, in order.")
@@ -274,7 +279,8 @@ GRADED_PROPERTY(ViewRing, IsMadeByTheChangesInTheirOrder, 40,
     views[0].ExpectChanges("after its ring was made");
 }
 
-// Else one join too many would leave the store without any ring.
+// If view_ring failed instead, a single join that does not fit would leave the
+// cluster without a ring.
 GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
             "A join or leave that the ring refuses is skipped; the other "
             "changes make the ring.")
@@ -284,14 +290,15 @@ GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
     view.ExpectRing({RING_PARTITIONS, 0, 2, 1});
     view.Join(1, 5, 1);
     view.Join(1, 6, 1);
-    // Of two partitions there is none for a third.
+    // Two partitions are not enough for a third node.
     view.Join(1, 7, 1);
     view.ExpectRing({RING_PARTITIONS, 0, 2, 1});
     view.Leave(1, 7);
     view.Leave(1, 5);
     view.Join(1, 8, 1);
     view.ExpectRing({RING_PARTITIONS, 0, 2, 1});
-    // RING_TOKENS_MAX is 65,536; of two joins of node 9 the later one fits.
+    // Node 9 joins twice. Only the later join stays within RING_TOKENS_MAX
+    // (65,536).
     other.Join(2, 9, 1);
     other.Join(2, 8, 4);
     view.Join(1, 9, RING_WEIGHT_MAX);
@@ -308,20 +315,21 @@ GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
 
 // ---- Part F: bytes ----
 
-// Nodes of several makers gossip with each other.
+// The encoding is fixed so that different implementations can gossip with each
+// other.
 GRADED_TEST(
     ViewBytes, AreThoseOfTheContract,
     "A view's bytes are the number of its changes and then the changes, in "
     "order. They decode to the same view, and their MD5 is its hash.")
 {
-    // 2 changes, worked out by hand.
+    // The encoding of two changes, computed by hand.
     const unsigned char bytes[] = {0, 0, 0, 2,             //
                                    0, 0, 0, 0, 0, 0, 0, 1, // stamp
                                    0, 0, 0, 7, 0, 1, 2, 3, // by, node
-                                   1, 0, 0, 4, 0,          // joins, weight
+                                   1, 0, 0, 4, 0,          // VIEW_JOIN, weight
                                    0, 0, 0, 0, 0, 0, 0, 2, //
                                    0, 0, 0, 7, 0, 1, 2, 3, //
-                                   2, 0, 0, 0, 0};         // leaves
+                                   2, 0, 0, 0, 0};         // VIEW_LEAVE, weight
     const std::string right(bytes, bytes + sizeof bytes);
     ViewTwin view(t), empty(t);
 
@@ -354,7 +362,7 @@ int DecodeView(Trial &t, const std::string &bytes)
     return StudentView::Decode(t, bytes, &view);
 }
 
-// A node that sends such bytes is broken or hostile.
+// A faulty or malicious peer could send any of these encodings.
 GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
             "view_decode refuses bytes that view_encode cannot have written.")
 {
@@ -364,11 +372,11 @@ GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
     const auto counting = [&](uint64_t count) {
         return BigEndian(count, 4) + good.substr(4);
     };
-    // A change instead of the first.
+    // Replaces the first change.
     const auto with = [&](uint64_t stamp, uint32_t kind, uint32_t weight) {
         return ViewBytesOf({{stamp, 2, 7, kind, weight}, leave});
     };
-    // And one after it that does not come after it.
+    // Replaces the second change, to test the ordering rules.
     const auto followed = [&](const Change &change) {
         return ViewBytesOf({join, change});
     };
@@ -431,7 +439,7 @@ GRADED_TEST(BadInput, ViewRefusesWhatIsOutOfRange,
     view.Join(1, 5, UINT32_MAX);
     view.ExpectChanges("after three refusals");
     view.Join(1, 5, RING_WEIGHT_MAX);
-    // Before it is said that 5 is a member.
+    // DYN_EINVAL for the weight takes precedence over DYN_EEXIST.
     view.Join(1, 5, 0);
     for (const ring_config &config :
          {ring_config{RING_PARTITIONS, 1, 0, 1},

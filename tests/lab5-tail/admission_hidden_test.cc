@@ -1,4 +1,4 @@
-// admission_hidden_test.cc: the graded tests of admission.h that only instructors have.
+// admission_hidden_test.cc: hidden graded tests for admission.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 
@@ -21,7 +21,8 @@ GRADED_TEST(Admission, KnowsTheLargestNumbers,
 
     admission.Slices(begin);
     admission.Note(begin, 2 * uint64_t{ADMISSION_US_MAX});
-    // A few periods a call, as code that merges a whole window for each is slow but right.
+    // Advance only a few periods per call, because an implementation that
+    // merges the whole window for each period is slow but correct.
     for (uint64_t periods = 1; periods <= 700;
          periods += periods < 580 ? 20 : 1)
         admission.Slices(begin + periods * ADMISSION_US_MAX);

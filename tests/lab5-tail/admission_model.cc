@@ -26,7 +26,8 @@ void AdmissionModel::ComeTo(uint64_t period)
         const uint32_t before = slices_;
         const HistogramModel looked_at = Before(period_ + 1);
 
-        // Nothing ended in the window, and nothing will before `period`.
+        // Skip ahead, because the window stays empty until `period` and the
+        // number of slices is already at its maximum.
         if (looked_at.Count() == 0 && slices_ == config_.most) {
             period_ = period;
             taken_ = 0;
@@ -92,7 +93,7 @@ std::string AdmissionModel::Why(uint64_t now_us)
     return "in period " + std::to_string(period_) + "; " + why_;
 }
 
-// ---- The twin ----
+// ---- The student's controller and the model together ----
 
 void AdmissionTwin::Note(uint64_t now_us, uint64_t us)
 {
@@ -131,15 +132,17 @@ void AdmissionTwin::Slices(uint64_t now_us)
               std::to_string(slices));
 }
 
-// ---- A disk that is shared ----
+// ---- A shared disk ----
 
 Shared Share(Trial &t, StudentAdmission *admission, const Sharing &sharing)
 {
     Shared shared;
-    uint64_t free_us = 0; // when the disk has done all it got
-    uint64_t begun = 0;   // slices
-    std::vector<uint64_t> busy_us(sharing.tasks, 0);  // until when each task is
-    std::queue<std::pair<uint64_t, uint64_t>> ending; // when, what it took
+    uint64_t free_us = 0; // when the disk will have drained its queue
+    uint64_t begun = 0;   // number of slices started
+    // When each task's current slice finishes.
+    std::vector<uint64_t> busy_us(sharing.tasks, 0);
+    // The finish time and latency of each foreground request in progress.
+    std::queue<std::pair<uint64_t, uint64_t>> ending;
 
     for (uint64_t i = 0; i < sharing.requests; i++) {
         const uint64_t now = i * sharing.every_us;

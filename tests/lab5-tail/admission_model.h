@@ -1,4 +1,5 @@
-// admission_model.h: admission.h in the plainest way, and a disk to share.
+// admission_model.h: reference model for admission.h, and a simulation of a
+// disk that foreground and background work share.
 #pragma once
 
 #include "lab5-tail/histogram_model.h"
@@ -21,7 +22,8 @@ class AdmissionModel
     void Note(uint64_t now_us, uint64_t us);
     bool Take(uint64_t now_us);
     uint32_t Slices(uint64_t now_us);
-    // How the period of now came to its slices, in words.
+    // Explains the number of slices in the current period, for failure
+    // messages.
     std::string Why(uint64_t now_us);
 
   private:
@@ -33,22 +35,23 @@ class AdmissionModel
     void ComeTo(uint64_t period);
 
     admission_config config_;
-    std::map<uint64_t, HistogramModel> ended_; // by period
+    std::map<uint64_t, HistogramModel> ended_; // request latencies by period
     uint64_t period_ = 0;
     uint32_t slices_ = 1, taken_ = 0, none_ = 0;
     std::string why_ = "it is period 0";
 };
 
-// An admission and its model, told the same; each call is looked at.
+// Applies each call to both the student's controller and the model, and
+// compares the results.
 struct AdmissionTwin {
     AdmissionTwin(Trial &trial, const admission_config &config)
         : t(&trial), seen(trial, config), model(config)
     {
     }
     void Note(uint64_t now_us, uint64_t us);
-    // Whether a slice may begin.
+    // Returns whether a slice may start.
     bool Take(uint64_t now_us);
-    // Takes until none is left.
+    // Calls admission_take until no slices are left.
     void TakeAll(uint64_t now_us);
     void Slices(uint64_t now_us);
 
@@ -57,20 +60,23 @@ struct AdmissionTwin {
     AdmissionModel model;
 };
 
-// A disk that does one thing after the other: requests of the foreground, which come
-// at equal times, and slices of background work, as many as are admitted.
-struct Shared : Latencies { // of the foreground
-    uint64_t done_us = 0;   // when the last slice was; 0: never
+// The results of SimulateSharedDisk. The latencies are those of the foreground
+// requests.
+struct Shared : Latencies {
+    // when the last slice finishes, or 0 if it never started
+    uint64_t done_us = 0;
 };
 
 struct Sharing {
-    uint64_t requests, every_us, takes_us; // of the foreground
-    uint64_t slices, slice_us;             // of the background
-    size_t tasks; // each waits for its slice before it wants another
+    uint64_t requests, every_us, takes_us; // foreground requests
+    uint64_t slices, slice_us;             // background work
+    // Number of background tasks. Each task runs one slice at a time.
+    size_t tasks;
 };
 
-// Each task begins its next slice as soon as it may; where `admission` is NULL, it may
-// always.
+// Simulates a FIFO disk that serves evenly spaced foreground requests along
+// with slices of background work. Each task starts its next slice as soon as
+// the controller admits it. If `admission` is NULL, every slice is admitted.
 Shared Share(Trial &t, StudentAdmission *admission, const Sharing &sharing);
 
 } // namespace judge

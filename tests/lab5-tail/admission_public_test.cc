@@ -1,4 +1,4 @@
-// admission_public_test.cc: the graded tests of admission.h that students are given.
+// admission_public_test.cc: public graded tests for admission.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 
@@ -40,7 +40,7 @@ GRADED_TEST(Admission, HalvesThemWhenItIsNot,
         admission.Note(100 * i + 30, 3000);
         admission.Slices(100 * i + 100);
     }
-    // What reaches the threshold does not exceed it.
+    // A latency that equals the threshold does not exceed it.
     admission.Note(2110, 1000);
     admission.Slices(2200);
     admission.Note(2210, 1001);
@@ -55,7 +55,8 @@ GRADED_TEST(AdmissionWindow, IsThePeriodsBefore,
 
     for (uint64_t now = 0; now < 700; now += 100)
         admission.Slices(now);
-    // Of period 6, so that 7 and 8 look at it, and 6 and 9 do not.
+    // This request finishes in period 6, so it is in the windows of periods 7
+    // and 8, but not of periods 6 and 9.
     admission.Note(650, 5000);
     admission.Slices(660);
     for (uint64_t now = 700; now < 1200; now += 100)
@@ -76,13 +77,14 @@ GRADED_TEST(AdmissionWindow, IsWatchedAtItsPercentile,
 
     for (uint64_t now = 0; now < 500; now += 100)
         admission.Slices(now);
-    // 18 quick ones and 2 slow ones: the 90th percentile is quick.
+    // With 18 fast requests and 2 slow requests, the 90th percentile is below
+    // the threshold.
     for (uint64_t i = 0; i < 18; i++)
         admission.Note(500 + i, 100);
     admission.Note(600, 9000);
     admission.Note(610, 9000);
     admission.Slices(700);
-    // With a third it is not.
+    // A third slow request pushes the percentile above the threshold.
     admission.Note(720, 9000);
     admission.Slices(800);
     admission.Slices(900);
@@ -119,7 +121,7 @@ GRADED_TEST(AdmissionPatience, IsNotWithoutEnd,
         eager.Note(100 * i, 400);
         eager.Slices(100 * i + 60);
     }
-    // Well again.
+    // The slow requests stop.
     for (uint64_t i = 14; i < 18; i++)
         admission.Slices(100 * i + 50);
 }
@@ -132,15 +134,16 @@ GRADED_TEST(AdmissionTime, MayPassWithoutACall,
 
     admission.Slices(35);
     admission.Note(39, 500);
-    admission.Slices(52); // two periods further
+    admission.Slices(52); // two periods later
     admission.Slices(400);
     admission.Take(400);
-    // More than 2^32 periods, and ten.
+    // Skip more than 2^32 periods.
     admission.TakeAll(42949672960100);
     admission.TakeAll(42949672960111);
 }
 
-// The background has more to do than the disk can while clients wait for it.
+// Without admission control, the background work would saturate the disk and
+// delay the foreground requests.
 GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
             "Background work is held back enough that most requests stay fast, "
             "and it still finishes.")
@@ -180,7 +183,8 @@ GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
         switch (t.Choose(5)) {
         case 0:
         case 1:
-            // None so near the threshold that 1 % matters.
+            // Avoid latencies so close to the threshold that the histogram's 1
+            // % error matters.
             admission.Note(now, t.Choose(2) == 0 ? t.Between(1, 80)
                                                  : t.Between(120, 1000));
             break;

@@ -1,4 +1,4 @@
-// buffer_hidden_test.cc: the graded tests of buffer.h that only instructors have.
+// buffer_hidden_test.cc: hidden graded tests for buffer.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/buffer_model.h"
 
@@ -95,7 +95,7 @@ GRADED_TEST(
         }
         buffer.Next();
     }
-    buffer.WriteOne(); // the one that is under way
+    buffer.WriteOne(); // finishes the write in progress
     while (buffer.Next())
         buffer.WriteOne();
     buffer.Written();

@@ -134,7 +134,7 @@ std::string BufferModel::WhyAnswer() const
     return "no durable put waits that was not answered";
 }
 
-// ---- The twin ----
+// ---- The student's buffer and the model together ----
 
 namespace
 {

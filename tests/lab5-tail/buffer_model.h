@@ -1,4 +1,4 @@
-// buffer_model.h: buffer.h in the plainest way.
+// buffer_model.h: reference model for buffer.h.
 #pragma once
 
 #include "lab5-tail/student_buffer.h"
@@ -13,7 +13,7 @@
 namespace judge
 {
 
-// Remembers all puts, and asks each time what follows from them.
+// Records every put and derives each result from that history.
 class BufferModel
 {
   public:
@@ -26,7 +26,7 @@ class BufferModel
     int Written();
     std::optional<uint64_t> Answer();
     uint64_t AtRisk() const;
-    // What is new, in words.
+    // Explain the results of Next and Answer, for failure messages.
     std::string WhyNext() const;
     std::string WhyAnswer() const;
 
@@ -38,24 +38,26 @@ class BufferModel
     };
     struct Object {
         std::vector<OnePut> puts;
-        size_t begun = 0, written = 0; // so many, the first, are
+        // The number of puts covered by started writes and by finished writes.
+        size_t begun = 0, written = 0;
         bool IsNew() const
         {
             return begun < puts.size();
         }
         bool HasNewDurable() const;
     };
-    // Of the new ones, the one that is to be written first; end() if there is none.
+    // Returns the dirty object to write next, or end() if there is none.
     std::map<std::string, Object>::const_iterator First() const;
 
     uint32_t most_;
     uint64_t next_ = 0;
-    std::map<std::string, Object> objects_; // in the buffer
+    std::map<std::string, Object> objects_; // the buffered objects
     std::optional<std::string> writing_;
-    std::set<uint64_t> answers_; // that may be given
+    std::set<uint64_t> answers_; // durable puts ready to be acknowledged
 };
 
-// A buffer and its model, told the same; each call is looked at.
+// Applies each call to both the student's buffer and the model, and compares
+// the results.
 struct BufferTwin {
     BufferTwin(Trial &trial, uint32_t most)
         : t(&trial), seen(trial, most), model(most)
@@ -64,13 +66,14 @@ struct BufferTwin {
     void Put(const std::string &key, const std::string &value,
              bool durable = false);
     void Get(const std::string &key) const;
-    // Whether a write has begun.
+    // Returns whether a write was started.
     bool Next();
     void Written();
-    // Whether somebody was answered.
+    // Returns whether a put was acknowledged.
     bool Answer();
     void AtRisk() const;
-    // Writes one object from beginning to end, and answers the clients that wait for it.
+    // Starts and finishes one write, and then acknowledges all durable puts
+    // that are ready.
     void WriteOne();
 
     Trial *t;

@@ -1,4 +1,4 @@
-// buffer_public_test.cc: the graded tests of buffer.h that students are given.
+// buffer_public_test.cc: public graded tests for buffer.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/buffer_model.h"
 
@@ -25,7 +25,7 @@ GRADED_TEST(Buffer, HasWhatWasPutUntilTheDiskHasIt,
     buffer.Get("tea");
     buffer.Next();
     buffer.Get("tea");
-    buffer.Next(); // one is under way
+    buffer.Next(); // a write is already in progress
     buffer.Written();
     buffer.Get("tea");
     buffer.Get("pot");
@@ -67,7 +67,7 @@ GRADED_TEST(Buffer, GivesAKeyOnePlace,
     buffer.Put("cup", "5");
     buffer.Put("tea", "6");
     buffer.Next();
-    buffer.Put("cup", "7"); // tea is there until it is written
+    buffer.Put("cup", "7"); // "tea" keeps its slot until the write finishes
     buffer.Written();
     buffer.Put("cup", "8");
     buffer.Put("tea", "9");
@@ -84,7 +84,7 @@ GRADED_TEST(BufferWrites, BeginWithTheOldest,
     for (const char *key : {"a", "b", "c", "a", "d", "b"})
         buffer.Put(key, "1");
     buffer.Next();
-    buffer.Put("a", "2"); // new again, after all others
+    buffer.Put("a", "2"); // dirty again, so it goes to the back of the queue
     buffer.Put("b", "2");
     buffer.Written();
     for (int i = 0; i < 5; i++)
@@ -101,7 +101,7 @@ GRADED_TEST(BufferDurable, IsAnsweredWhenTheDiskHasIt,
     buffer.Answer();
     buffer.Next();
     buffer.Answer();
-    buffer.Put("tea", "black", true); // after the write began
+    buffer.Put("tea", "black", true); // after the write started
     buffer.Put("tea", "white");
     buffer.Written();
     buffer.Answer();
@@ -124,12 +124,14 @@ GRADED_TEST(BufferDurable, GoesFirst,
     buffer.Put("d", "1", true);
     buffer.Put("d", "2");
     buffer.Next();
-    buffer.Put("b", "3"); // not durable, and b's durable one is on its way
+    // This put is not durable, and the durable put of "b" is already being
+    // written.
+    buffer.Put("b", "3");
     for (int i = 0; i < 5; i++) {
         buffer.Written();
         buffer.Next();
     }
-    // Several are to be answered: in their order.
+    // Several puts are ready, and must be acknowledged in order.
     while (buffer.Answer())
         continue;
 }
@@ -163,23 +165,26 @@ GRADED_TEST(BufferRisk, IsWhatWasAnsweredAndIsNotOnTheDisk,
     buffer.WriteOne();
     buffer.AtRisk();
     buffer.Put("c", "1");
-    buffer.Put("c", "2", true); // neither is on the disk, and one was answered
+    // Neither put is on disk, and the first has been acknowledged.
+    buffer.Put("c", "2", true);
     buffer.AtRisk();
     buffer.Put("d", "1", true);
     buffer.AtRisk();
-    buffer.Put("d", "1"); // the same value, and answered
+    buffer.Put("d", "1"); // the same value, but acknowledged immediately
     buffer.AtRisk();
 }
 
-// The disk is what buffer_next said was written, and nothing else.
+// The simulated disk contains exactly the values that buffer_next returned for
+// completed writes.
 GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
                 "After a crash at any moment, the disk has every durable put "
                 "that was answered, or a later one of its key. Exactly the "
                 "objects that were at risk have lost an answered put.")
 {
     StudentBuffer buffer(t, 4);
-    std::map<std::string, uint64_t> disk, promised, answered; // key: number + 1
-    std::vector<std::string> keys; // of the puts, by number
+    // Each map holds a put number plus one for each key, so that 0 means none.
+    std::map<std::string, uint64_t> disk, promised, answered;
+    std::vector<std::string> keys; // the key of each put, by put number
     std::optional<Stored> writing;
     const auto raise = [](uint64_t *number, uint64_t to) {
         *number = std::max(*number, to);

@@ -1,4 +1,4 @@
-// client_hidden_test.cc: the graded tests of client.h that only instructors have.
+// client_hidden_test.cc: hidden graded tests for client.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/client_model.h"
 
@@ -24,7 +24,8 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     client.Ask(late - CLIENT_US_MAX, UINT64_MAX);
     client.Next();
     client.Learn(RoundView(UINT64_MAX, nodes, 1000, CLIENT_REPLICAS_MAX));
-    client.Answer(client.Get(998), UINT32_MAX); // quick, and its second replica
+    // Make a replica with the highest possible ID the preferred coordinator.
+    client.Answer(client.Get(998), UINT32_MAX);
     client.Coordinator(998);
     const uint64_t get = client.Get(999);
     for (uint32_t i = 0; i < CLIENT_REPLICAS_MAX; i++)
@@ -64,7 +65,8 @@ GRADED_TEST(
     client.Coordinator(3);
 }
 
-// What a client is lent belongs to somebody else when the call is over.
+// The client must copy each view, because it only borrows the view's arrays for
+// the duration of the call.
 GRADED_PROPERTY(ClientView, MayGrowAndShrink, 20,
                 "The store may have more or fewer nodes and replicas with each "
                 "view.")

@@ -151,7 +151,7 @@ std::string ClientModel::WhyCoordinator(uint32_t partition) const
     return text;
 }
 
-// ---- The twin ----
+// ---- The student's client and the model together ----
 
 bool ClientTwin::Ask(uint64_t now_us, uint64_t random)
 {
@@ -237,7 +237,7 @@ void ClientTwin::Coordinator(uint32_t partition) const
                   "node " + std::to_string(node));
 }
 
-// ---- A store that is asked in two ways ----
+// ---- Client-driven and server-driven coordination ----
 
 StoreView RoundView(uint64_t stamp, const std::vector<uint32_t> &nodes,
                     uint32_t partitions, uint32_t n)
@@ -262,8 +262,9 @@ TwoWays AskInTwoWays(Trial &t, uint64_t gets)
                  "client_learn");
     for (uint64_t i = 0; i < gets; i++) {
         const auto partition = static_cast<uint32_t>(chance() % nodes);
-        std::vector<uint64_t> takes_us; // each node, for whatever it is asked
-        std::vector<std::pair<uint64_t, uint32_t>> answers; // when, of whom
+        std::vector<uint64_t> takes_us; // service time of each node
+        // Each entry is the arrival time of a reply and the node that sent it.
+        std::vector<std::pair<uint64_t, uint32_t>> answers;
         BegunGet get = {};
         bool over = false;
 
@@ -275,7 +276,8 @@ TwoWays AskInTwoWays(Trial &t, uint64_t gets)
         t.Expect(get.nodes.size() == n, "that all 3 replicas are asked",
                  std::to_string(get.nodes.size()) + " nodes are");
         for (const uint32_t node : get.nodes) {
-            // A host may be hostile: nodes are indexes of arrays.
+            // The host is untrusted, so validate the node before using it as an
+            // index.
             t.Expect(node < nodes, "that members are asked, nodes 0 to 4",
                      "node " + std::to_string(node));
             answers.emplace_back(2 * hop_us + takes_us[node], node);
@@ -291,7 +293,8 @@ TwoWays AskInTwoWays(Trial &t, uint64_t gets)
         t.Expect(over, "that the get is over when R replicas have answered",
                  "it continues after " + std::to_string(answers.size()) +
                      " answers");
-        // The drawn node does the same for the client, and is asked itself first.
+        // With server-driven coordination, the get first goes to a random node,
+        // which then queries the replicas.
         const uint64_t drawn = chance() % nodes;
         std::vector<uint64_t> asked_us;
         for (uint32_t replica = 0; replica < n; replica++) {

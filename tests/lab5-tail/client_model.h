@@ -1,4 +1,5 @@
-// client_model.h: client.h in the plainest way, and a store that is asked in two ways.
+// client_model.h: reference model for client.h, and a simulation that compares
+// client-driven with server-driven coordination.
 #pragma once
 
 #include "lab5-tail/histogram_model.h"
@@ -21,14 +22,14 @@ class ClientModel
     {
     }
     std::optional<uint32_t> Ask(uint64_t now_us, uint64_t random);
-    uint64_t Next() const; // 0: now
+    uint64_t Next() const; // 0 means immediately
     void Learn(const StoreView &view);
     int Missing(uint32_t node);
     int Get(uint32_t partition, BegunGet *begun);
     int Answered(uint64_t get, uint32_t node, bool *over);
     int GiveUp(uint64_t get);
     int Coordinator(uint32_t partition, uint32_t *node) const;
-    // Why a node is due to be asked at that time, in words.
+    // Explain the results of Ask and Coordinator, for failure messages.
     std::string WhyAsk() const;
     std::string WhyCoordinator(uint32_t partition) const;
 
@@ -42,32 +43,35 @@ class ClientModel
         return missing_.count(node) > 0;
     }
     std::vector<uint32_t> ReplicasOf(uint32_t partition) const;
-    // Missing, and not when the last question was asked.
+    // Returns whether a node was marked missing after the last poll and is
+    // still missing.
     bool IsSuspect() const;
 
     ClientConfig config_;
     std::optional<StoreView> view_;
-    std::map<uint32_t, bool> missing_; // whether a question was asked since
+    // Maps each missing node to whether a poll was sent after it was marked.
+    std::map<uint32_t, bool> missing_;
     std::optional<uint64_t> asked_us_;
     bool told_ = false;
     uint64_t next_ = 0;
-    std::map<uint64_t, Getting> gets_; // under way
+    std::map<uint64_t, Getting> gets_; // gets in progress
     std::map<uint32_t, uint32_t>
-        quick_; // of partitions: the node that answered first
+        quick_; // partition -> latest node to reply first
 };
 
-// A client and its model, told the same; each call is looked at.
+// Applies each call to both the student's client and the model, and compares
+// the results.
 struct ClientTwin {
     ClientTwin(Trial &trial, const ClientConfig &config)
         : t(&trial), seen(trial, config), model(config)
     {
     }
-    // Whether somebody was to be asked.
+    // Returns whether a poll was due.
     bool Ask(uint64_t now_us, uint64_t random);
     void Next() const;
     void Learn(const StoreView &view);
     void Missing(uint32_t node);
-    // The get's number.
+    // Returns the get's number.
     uint64_t Get(uint32_t partition);
     void Answer(uint64_t get, uint32_t node);
     void GiveUp(uint64_t get);
@@ -78,7 +82,8 @@ struct ClientTwin {
     ClientModel model;
 };
 
-// A view in which partition p is on the nodes p, p + 1, ... of those that there are.
+// Builds a view in which partition p is on nodes[p], nodes[p + 1] and so on,
+// wrapping around at the end of the list.
 StoreView RoundView(uint64_t stamp, const std::vector<uint32_t> &nodes,
                     uint32_t partitions, uint32_t n);
 
@@ -86,8 +91,9 @@ struct TwoWays {
     Latencies by_client, by_server;
 };
 
-// Gets of a store of five nodes, N=3 and R=2, some of which are slow now and then: each
-// is asked by the client, and, with the same luck, of a node that a load balancer draws.
+// Simulates gets on five nodes that occasionally stall, with N = 3 and R = 2.
+// Each get is run twice with the same service times: once coordinated by the
+// client, and once by a node that a load balancer picks at random.
 TwoWays AskInTwoWays(Trial &t, uint64_t gets);
 
 } // namespace judge

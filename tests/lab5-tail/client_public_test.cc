@@ -1,4 +1,4 @@
-// client_public_test.cc: the graded tests of client.h that students are given.
+// client_public_test.cc: public graded tests for client.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/client_model.h"
 
@@ -53,7 +53,8 @@ GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
     client.Next();
 }
 
-// An answer may tell what was so before the node went missing.
+// The reply to an outstanding poll may describe the cluster as it was before
+// the node went missing.
 GRADED_TEST(
     Client, AsksAgainWhenANodeIsMissingSinceItAsked,
     "When a node turns out to be missing while a question for a view is open, "
@@ -74,7 +75,7 @@ GRADED_TEST(
     client.Learn(RoundView(4, {1, 2, 4}, 4, 2));
     client.Next();
     client.Ask(1030, 2);
-    client.Ask(2100, 2); // nobody is missing any more
+    client.Ask(2100, 2); // no node is missing now
 }
 
 GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
@@ -94,7 +95,8 @@ GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
     client.Missing(2);
     client.Next();
     client.Ask(10, 0);
-    client.Learn(RoundView(4, nodes, 4, 2)); // newer: nobody is missing
+    // A newer view clears the set of missing nodes.
+    client.Learn(RoundView(4, nodes, 4, 2));
     client.Next();
     client.Missing(2);
     client.Next();
@@ -155,11 +157,11 @@ GRADED_TEST(ClientGet, IsOverWhenRReplicasHaveAnswered,
     client.Learn(RoundView(1, {1, 2, 3, 4, 5}, 5, 3));
     const uint64_t get = client.Get(2);
     client.Answer(get, 4);
-    client.Answer(get, 4); // twice
-    client.Answer(get, 1); // not asked
+    client.Answer(get, 4); // duplicate reply
+    client.Answer(get, 1); // node 1 was not queried
     client.Answer(get + 1, 5);
     client.Answer(get, 3);
-    client.Answer(get, 5); // it is over
+    client.Answer(get, 5); // the get is already complete
     const uint64_t given_up = client.Get(4);
     client.Answer(given_up, 5);
     client.GiveUp(given_up);
@@ -243,7 +245,7 @@ GRADED_TEST(
     client.Coordinator(0);
     learn(4, here);
     client.Coordinator(0);
-    // The quick node is still a member, and holds other partitions.
+    // The preferred node is still a member, but holds only other partitions.
     learn(5, RoundView(5, {1, 2, 4, 5, 3}, 5, 2));
     client.Coordinator(0);
     client.Coordinator(3);
@@ -253,7 +255,7 @@ GRADED_TEST(
     client.Coordinator(0);
 }
 
-// One request in a hundred meets a node that does nothing for 30 ms.
+// One request in a hundred hits a node that stalls for 30 ms.
 GRADED_TEST(
     ClientTail, IsLessThanHalfOfThatBehindALoadBalancer,
     "If nodes are slow now and then, gets that the client coordinates take "
@@ -370,7 +372,7 @@ GRADED_TEST(ClientInput, IsRefusedOutOfRange,
           RoundView(5, FirstNodes(CLIENT_NODES_MAX + 1), 3, 2),
           RoundView(5, {1, 2, 3}, CLIENT_PARTITIONS_MAX + 1, 2)})
         t.ExpectCode(DYN_EINVAL, client.seen.Learn(view), "client_learn");
-    client.Next(); // the question has no answer
+    client.Next(); // the poll is still unanswered
     client.Learn(right);
     for (const uint64_t stamp : {4, 6})
         t.ExpectCode(DYN_EINVAL,

@@ -1,4 +1,4 @@
-// fanout_hidden_test.cc: the graded tests of fanout.h that only instructors have.
+// fanout_hidden_test.cc: hidden graded tests for fanout.h.
 #include "lab5-tail/fanout_model.h"
 
 namespace judge

@@ -10,7 +10,7 @@ __extension__ typedef unsigned __int128 Wide;
 namespace
 {
 
-// What a calculation in doubles may be off by where two numbers are compared.
+// The relative tolerance for floating-point comparisons.
 constexpr double kRounding = 1e-9;
 
 std::string Pages(uint32_t calls)
@@ -19,8 +19,9 @@ std::string Pages(uint32_t calls)
            (calls == 1 ? " call" : " calls");
 }
 
-// Whether of so many slow calls in a million follows this very share of slow pages:
-// (1 - slow)^calls is 1 - share. Of more than six calls none does.
+// Returns whether `slow` slow calls per million produce exactly `per_million`
+// slow pages per million. That is impossible for pages with more than six
+// calls.
 bool IsTheVeryShare(uint32_t slow, uint32_t calls, uint32_t per_million)
 {
     Wide fast = 1000000 - slow, right = 1000000 - per_million;

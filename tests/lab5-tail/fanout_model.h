@@ -1,4 +1,5 @@
-// fanout_model.h: what fanout.h owes, from every time that was recorded.
+// fanout_model.h: checks the functions in fanout.h against exact results
+// computed from the recorded latencies.
 #pragma once
 
 #include "lab5-tail/histogram_model.h"
@@ -6,11 +7,13 @@
 namespace judge
 {
 
-// fanout_over is right to a millionth of the share.
+// Checks that fanout_over has a relative error of at most one part in a
+// million.
 void ExpectPagesOver(const HistogramTwin &call, uint32_t calls, uint64_t us);
 
-// fanout_percentile is within 1 % of the exact time; where the share is that of a
-// recorded time to the last digits, of that time or the next one.
+// Checks that fanout_percentile is within 1 % of the exact latency. If the
+// requested fraction falls on the boundary between two recorded latencies,
+// either latency is accepted.
 void ExpectPagePercentile(const HistogramTwin &call, uint32_t calls,
                           uint32_t per_million);
 

@@ -1,4 +1,4 @@
-// fanout_public_test.cc: the graded tests of fanout.h that students are given.
+// fanout_public_test.cc: public graded tests for fanout.h.
 #include "lab5-tail/fanout_model.h"
 
 namespace judge
@@ -14,7 +14,8 @@ GRADED_TEST(FanoutOver, IsTheShareOfPagesWithASlowCall,
 {
     HistogramTwin call(t), half(t);
 
-    // One in a thousand: 9.5 % of pages of a hundred calls.
+    // If one call in a thousand is slow, 9.5 % of pages with a hundred calls
+    // are slow.
     call.Record(10000, 999);
     call.Record(400000, 1);
     for (const uint32_t calls : {1, 2, 10, 100, 1000, 1000000})
@@ -27,7 +28,8 @@ GRADED_TEST(FanoutOver, IsTheShareOfPagesWithASlowCall,
             ExpectPagesOver(half, calls, us);
 }
 
-// 1 - (1 - p) has hardly a digit left that is right where p is small.
+// For a tiny p, computing 1 - (1 - p)^n directly loses almost all significant
+// digits.
 GRADED_TEST(FanoutOver, IsExactWhereHardlyAnyPageIsSlow,
             "The share of slow pages is exact to one part in a million of "
             "itself, however small it is.")
@@ -54,7 +56,7 @@ GRADED_TEST(FanoutPercentile, IsThatOfTheSlowestCall,
     one.Record(1000003, 5);
     ExpectPagePercentile(one, 1, 500000);
     ExpectPagePercentile(one, 1000, 1);
-    days.Record(uint64_t{1} << 40); // twelve days
+    days.Record(uint64_t{1} << 40); // more than twelve days
     ExpectPagePercentile(days, 10, 999999);
 }
 
@@ -81,8 +83,10 @@ GRADED_TEST(FanoutBudget, IsWhatThePageAllowsItsCalls,
     for (const uint32_t calls : {1, 2, 10, 100, 1000, 1000000})
         for (const uint32_t share : {1, 100, 1000, 50000, 500000, 999999})
             ExpectBudget(t, calls, share);
-    // Whole numbers, which a calculation in doubles may fall short of: 8,000 calls
-    // in a million make 15,936 pages of two slow, neither more nor less.
+    // The exact results for these limits are integers, which a floating-point
+    // calculation may narrowly miss. For example, with two calls per page,
+    // 8,000 slow calls per million produce exactly 15,936 slow pages per
+    // million.
     for (const uint32_t share : {1999, 15936, 91791, 112636, 750000, 999856})
         ExpectBudget(t, 2, share);
 }

@@ -1,4 +1,4 @@
-// hedge_hidden_test.cc: the graded tests of hedge.h that only instructors have.
+// hedge_hidden_test.cc: hidden graded tests for hedge.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/hedge_model.h"
 
@@ -9,7 +9,7 @@ namespace
 
 // ---- Part D ----
 
-const uint32_t kBudget = 1000; // one second request for each read
+const uint32_t kBudget = 1000; // one hedged request per read
 
 GRADED_TEST(Hedge, KnowsTheLargestNumbers,
             "Times, replicas' names, delays and budgets may be as large as the "
@@ -73,7 +73,8 @@ GRADED_TEST(
     hedge.ExpectFirst();
 }
 
-// Delays are taken when reads begin, so that a later one may be over earlier.
+// Each delay is fixed when its read starts, so the delay of a later read may
+// expire first.
 GRADED_PROPERTY(
     HedgeDelay, MayBeShorterForALaterRead, 20,
     "A read keeps the delay that it began with, whatever is learned "
@@ -142,7 +143,8 @@ GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
     hedge.Next();
     hedge.ExpectLatency();
     hedge.ExpectFirst();
-    // Nor does a read that is refused bring credit: this one has half of what it needs.
+    // A failed hedge_begin must not add credit. With a budget of 600, counting
+    // this read twice would pay for a hedged request.
     HedgeTwin poor(t, {950000, 50, 600});
     uint64_t first = 0;
     FailEach(

@@ -12,7 +12,7 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kSecondCosts = 1000; // of the credit
+constexpr uint64_t kSecondCosts = 1000; // credit used by one hedged request
 
 std::string ShowSecond(const std::optional<Second> &second)
 {
@@ -147,7 +147,7 @@ std::string HedgeModel::Why(uint64_t now_us) const
                           : "these may ask a second replica: " + reads);
 }
 
-// ---- The twin ----
+// ---- The student's hedge object and the model together ----
 
 uint64_t HedgeTwin::Begin(uint64_t now_us,
                           const std::vector<uint32_t> &replicas)
@@ -261,12 +261,12 @@ void HedgeTwin::ExpectFirst() const
                 "until it was given up without that");
 }
 
-// ---- A population of reads ----
+// ---- Simulated workloads ----
 
 namespace
 {
 
-// Replicas, and the answers that are on their way.
+// A discrete-event simulation of the replicas and the replies in flight.
 class Playing
 {
   public:
@@ -286,9 +286,11 @@ class Playing
 
   private:
     using ReplicaAnswer =
-        std::tuple<uint64_t, uint64_t, uint32_t>; // at, read, replica
+        // arrival time, read, replica
+        std::tuple<uint64_t, uint64_t, uint32_t>;
 
-    // What happens next: a read begins, an answer comes, or a second is asked.
+    // Processes the next event, which is a new read, a reply or a hedged
+    // request.
     void Step()
     {
         const uint64_t begins =
@@ -358,7 +360,8 @@ class Playing
             t_.Expect(due->read < begun_ && !answered_[due->read],
                       "that hedge_due names a read that has no answer yet",
                       "read " + std::to_string(due->read));
-            // A host may be hostile: replicas are indexes of arrays.
+            // The host is untrusted, so validate the replica before using it as
+            // an index.
             t_.Expect(due->replica == (due->read + 1) % 3,
                       "that read " + std::to_string(due->read) +
                           " asks its second replica, " +

@@ -1,4 +1,5 @@
-// hedge_model.h: hedge.h in the plainest way, and replicas to ask.
+// hedge_model.h: reference model for hedge.h, and a simulation of replicas that
+// serve hedged reads.
 #pragma once
 
 #include "lab5-tail/histogram_model.h"
@@ -20,12 +21,14 @@ class HedgeModel
     explicit HedgeModel(const hedge_config &config) : config_(config)
     {
     }
-    // Whether delays are taken from what is known.
+    // Returns whether there are enough samples to compute the delay from a
+    // percentile.
     bool Learned() const
     {
         return first_.Count() >= HEDGE_LEARNED;
     }
-    // `delay_us` is what the student's histogram says, if enough is known.
+    // The caller supplies `delay_us`, because a percentile from the student's
+    // histogram may differ from the exact value by 1 %.
     uint64_t Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
                    uint64_t delay_us);
     std::optional<Second> Due(uint64_t now_us);
@@ -44,41 +47,44 @@ class HedgeModel
     {
         return first_;
     }
-    // Which read Next returns, or why none, in words.
+    // Explains the result of Next, for failure messages.
     std::string WhyNext() const;
-    // Which node is due to be asked, or why none is, in words.
+    // Explains the result of Due, for failure messages.
     std::string Why(uint64_t now_us) const;
 
   private:
     struct Read {
         uint64_t begun_us, due_us;
-        std::vector<uint32_t> replicas; // the first, and the second if any
-        bool asked = false;             // the second
+        std::vector<uint32_t> replicas; // the first two replicas, at most
+        bool asked = false;             // whether the hedged request was sent
         bool answered[2] = {false, false};
     };
     using Reads = std::map<uint64_t, Read>;
 
-    Reads::const_iterator Waiting() const; // the next to ask a second replica
-    // "read 3, which began at 20 us and has a delay of 50 us"
+    // Returns the read that is next in line for a hedged request.
+    Reads::const_iterator Waiting() const;
+    // Formats a read, such as "read 3, which started at 20 us with a delay of
+    // 50 us".
     static std::string InWords(uint64_t number, const Read &read);
 
     hedge_config config_;
     uint64_t next_ = 0, credit_ = 0;
-    Reads reads_; // under way
+    Reads reads_; // reads in progress
     std::optional<uint32_t> coordinator_;
     HistogramModel latency_, first_;
 };
 
-// A hedge and its model, told the same; each call is looked at.
+// Applies each call to both the student's hedge object and the model, and
+// compares the results.
 struct HedgeTwin {
     HedgeTwin(Trial &trial, const hedge_config &hedge)
         : t(&trial), config(hedge), seen(trial, hedge), model(hedge)
     {
     }
     uint64_t Begin(uint64_t now_us, const std::vector<uint32_t> &replicas);
-    // Asks once. False: no node is due.
+    // Calls hedge_due once. Returns whether a hedged request was due.
     bool Due(uint64_t now_us);
-    // Asks until no node is due.
+    // Calls hedge_due until no hedged request is due.
     void AskAll(uint64_t now_us);
     void Next() const;
     void Answer(uint64_t read, uint32_t replica, uint64_t now_us);
@@ -93,20 +99,22 @@ struct HedgeTwin {
     HedgeModel model;
 };
 
-// What a population of reads met.
+// The results of simulating a workload.
 struct Played : Latencies {
-    uint64_t seconds = 0; // second requests
+    uint64_t seconds = 0; // number of hedged requests
 };
 
-// Reads of three replicas, 0 to 2, which are asked first in turn.
+// A series of reads from replicas 0 to 2, which take turns being the first
+// replica.
 struct Population {
     uint64_t reads, interval_us;
-    // What a replica takes for a request that comes now, in us: asked once for each.
+    // Returns the latency, in microseconds, of a request that reaches a replica
+    // at `now_us`. Called once per request.
     std::function<uint64_t(uint64_t read, uint32_t replica, uint64_t now_us)>
         service;
 };
 
-// Nobody is asked twice where `hedge` is NULL.
+// Simulates a workload. If `hedge` is NULL, no hedged requests are sent.
 Played Play(Trial &t, StudentHedge *hedge, const Population &population);
 
 } // namespace judge

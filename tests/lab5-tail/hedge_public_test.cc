@@ -1,4 +1,4 @@
-// hedge_public_test.cc: the graded tests of hedge.h that students are given.
+// hedge_public_test.cc: public graded tests for hedge.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/hedge_model.h"
 
@@ -13,7 +13,7 @@ namespace
 
 // ---- Part D ----
 
-const uint32_t kAll = 1000; // a budget of one second request for each read
+const uint32_t kAll = 1000; // one hedged request per read
 
 GRADED_TEST(Hedge, AsksASecondReplicaAfterTheDelay,
             "A read without an answer at the end of its delay asks its second "
@@ -51,8 +51,8 @@ GRADED_TEST(Hedge, AsksFirstForTheReadWhoseDelayWasOverFirst,
     hedge.Answer(1, 1, 900);
     hedge.AskAll(1010);
     hedge.AskAll(4000);
-    // One more begins with the first delay, and then the 50th percentile is 30 us: a
-    // read that begins later may ask earlier.
+    // Start one more read with the initial delay, and then bring the median
+    // down to 30 us. A read that starts later then becomes eligible first.
     slow = hedge.Begin(5000, {1, 2});
     std::vector<uint64_t> reads;
     for (uint64_t i = 0; i < HEDGE_LEARNED; i++)
@@ -72,7 +72,7 @@ GRADED_TEST(HedgeBudget, IsWhatReadsHaveSaved,
     HedgeTwin hedge(t, {950000, 10, 300});
 
     for (uint64_t i = 0; i < 9; i++) {
-        // Reads that have no second replica save as much.
+        // Reads without a second replica add credit too.
         if (i % 3 == 1)
             hedge.Begin(100 * i, {1});
         else
@@ -97,7 +97,7 @@ GRADED_TEST(HedgeBudget, IsNotSavedForEver,
         hedge.Begin(100 * i, {1, 2});
     hedge.AskAll(5000);
     hedge.Next();
-    // Of ten and a half nothing was left either.
+    // No fraction of a request above the cap may have been saved either.
     hedge.Begin(6000, {1, 2});
     hedge.AskAll(7000);
 }
@@ -117,7 +117,7 @@ GRADED_TEST(HedgeDelay, IsWhatMostFirstRequestsTook,
         now += 20 * i;
         hedge.Answer(read, 1, now);
     }
-    // Each has the delay of its own beginning.
+    // Each read uses the delay that applied when it started.
     hedge.Begin(now, {1, 2});
     hedge.Next();
     std::vector<uint64_t> reads;
@@ -127,7 +127,8 @@ GRADED_TEST(HedgeDelay, IsWhatMostFirstRequestsTook,
         hedge.Answer(read, 2, now + 3);
     hedge.Begin(now + 3, {1, 2});
     hedge.Next();
-    // For one of the two only, though both have waited for as long.
+    // Only one of the two reads is due, although both have waited about equally
+    // long.
     hedge.AskAll(*hedge.model.Next());
     hedge.AskAll(now + 4000);
 }
@@ -180,9 +181,9 @@ GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
     HedgeTwin hedge(t, {950000, 50, kAll});
 
     hedge.Begin(0, {5, 6});
-    hedge.Answer(0, 6, 10); // not asked
+    hedge.Answer(0, 6, 10); // replica 6 has not been queried yet
     hedge.Answer(0, 7, 10);
-    hedge.Answer(1, 5, 10); // not begun
+    hedge.Answer(1, 5, 10); // read 1 has not started
     hedge.AskAll(50);
     hedge.Answer(0, 5, 60);
     hedge.Answer(0, 5, 61);
@@ -222,9 +223,10 @@ GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
     hedge.ExpectFirst();
 }
 
-// The caller asks at each first answer, and keeps the replica in the context of that
-// read. A store that names another replica sends the write after the read to a node that
-// may not have what was read, or not even hold the key.
+// The caller calls hedge_coordinator after each first reply and saves the
+// result in that read's context. Catches an implementation that returns a
+// different replica, which may lack the value that was read or may not hold the
+// key at all.
 GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
             "hedge_coordinator names the replica that gave the latest first "
             "answer: it is to coordinate the write after that read.")
@@ -240,7 +242,8 @@ GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
     hedge.Coordinator();
     hedge.Answer(0, 6, 75);
     hedge.Coordinator();
-    // Second answers, which are later, and nobody's first.
+    // These replies are more recent, but neither is the first reply to its
+    // read.
     hedge.Answer(1, 5, 80);
     hedge.Coordinator();
     hedge.Answer(0, 5, 95);
@@ -248,7 +251,7 @@ GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
     hedge.Begin(100, {0, 1});
     hedge.Answer(2, 0, 110);
     hedge.Coordinator();
-    // Two keys that have no replica in common, read at the same time.
+    // Read two keys that have no replica in common at the same time.
     hedge.Begin(200, {1, 2, 3});
     hedge.Begin(200, {7, 8, 9});
     hedge.Answer(3, 1, 210);
@@ -257,7 +260,7 @@ GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
     hedge.Coordinator();
 }
 
-// One request in a hundred meets a replica that does nothing for a fifth of a second.
+// One request in a hundred hits a replica that stalls for 200 ms.
 GRADED_TEST(HedgeTail, IsCutToAFifthByOneRequestInTwenty,
             "If replicas are slow now and then, second requests make the "
             "99.9th percentile five times shorter, for 5 % more requests.")
@@ -287,13 +290,14 @@ GRADED_TEST(HedgeTail, IsCutToAFifthByOneRequestInTwenty,
                  std::to_string(with.seconds) + " second requests");
 }
 
-// Each request makes all that come after it wait.
+// The replicas are overloaded, so each extra request delays all later requests.
 GRADED_TEST(HedgeTail, IsNotFedByItself,
             "If replicas are slow because they are overloaded, second requests "
             "stay within their budget.")
 {
     std::mt19937_64 chance(6);
-    std::vector<uint64_t> free_us(3, 0); // when a replica has done all it got
+    // When each replica will have drained its queue.
+    std::vector<uint64_t> free_us(3, 0);
     const Population population = {
         2000, 1000, [&](uint64_t, uint32_t replica, uint64_t now_us) {
             uint64_t &free = free_us[replica];
@@ -375,7 +379,7 @@ GRADED_TEST(HedgeInput, IsRefusedOutOfRange,
          {std::vector<uint32_t>{}, std::vector<uint32_t>{3, 3}, many})
         t.ExpectCode(DYN_EINVAL, hedge.seen.Begin(0, replicas, &read),
                      "hedge_begin");
-    // None of them has got a number, or added to the credit.
+    // The rejected calls must not have used up a read number or added credit.
     hedge.Begin(10, {1, 2, 2, 1});
     hedge.Next();
     hedge.Answer(0, 1, 20);

@@ -1,5 +1,4 @@
-// histogram_hidden_test.cc: the graded tests of histogram.h that only instructors
-// have.
+// histogram_hidden_test.cc: hidden graded tests for histogram.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/histogram_model.h"
 
@@ -67,7 +66,8 @@ GRADED_TEST(Histogram, KnowsTheLargestNumbers,
     again.ExpectRight("as it was decoded");
 }
 
-// A store that keeps every time runs out of memory, and the sooner the busier it is.
+// A histogram that stores every sample eventually runs out of memory,
+// especially under heavy load.
 GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
             "A histogram of many times is as exact as one of a few, and counts "
             "them without keeping them.")
@@ -84,7 +84,8 @@ GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
         }
         twin.RecordAll(times);
     }
-    // Half of what all times need leaves more than 100 bytes for each bucket.
+    // The limit is half of the memory needed to store every sample, which still
+    // allows more than 100 bytes per bucket.
     const uint64_t held = t.HeldBytes();
     t.Expect(
         held < 400000,

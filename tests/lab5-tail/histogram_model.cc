@@ -19,7 +19,7 @@ uint64_t BucketOf(uint64_t us)
 
     if (us < HISTOGRAM_SINGLE)
         return us;
-    // Halve until it has seven bits.
+    // Halve the value until it fits in seven bits.
     for (; us >= HISTOGRAM_SINGLE; us /= 2)
         bucket += HISTOGRAM_HALVES;
     return bucket - HISTOGRAM_HALVES + us - HISTOGRAM_HALVES;

@@ -1,4 +1,5 @@
-// histogram_model.h: every time that was recorded, and what follows from them.
+// histogram_model.h: reference model for histogram.h. It stores every recorded
+// latency and computes exact results.
 #pragma once
 
 #include "lab5-tail/student_histogram.h"
@@ -12,7 +13,7 @@
 namespace judge
 {
 
-uint64_t BucketOf(uint64_t us); // by the contract
+uint64_t BucketOf(uint64_t us); // as specified in histogram.h
 uint64_t LeastOf(uint64_t bucket);
 uint64_t MostOf(uint64_t bucket);
 
@@ -26,7 +27,7 @@ class HistogramModel
         return count_;
     }
     uint64_t Over(uint64_t us) const;
-    // There is a request.
+    // The following four functions require a non-empty histogram.
     uint64_t Percentile(uint32_t per_million) const;
     double Mean() const;
     uint64_t Least() const
@@ -37,46 +38,49 @@ class HistogramModel
     {
         return times_.rbegin()->first;
     }
-    std::string Bytes() const; // of the contract
-    // Whether a histogram has these bytes; what it holds is told by them alone.
+    std::string Bytes() const; // the encoding specified in histogram.h
+    // Returns whether `bytes` is the valid encoding of some histogram.
     static bool IsRight(const std::string &bytes);
 
-    // The shortest time such that at least this share of pages are done by then,
-    // give or take so much of the share of pages that are not.
+    // Returns the smallest recorded latency that at most the fraction `slower`
+    // of pages exceed, where each page makes `calls` calls.
     uint64_t Page(uint32_t calls, double slower) const;
-    // The share of calls in buckets above that of `us`.
+    // Returns the fraction of requests in buckets above the bucket that
+    // contains `us`.
     double ShareOver(uint64_t us) const;
 
   private:
-    std::map<uint64_t, uint64_t> times_; // us, requests
+    std::map<uint64_t, uint64_t> times_; // latency in us -> request count
     uint64_t count_ = 0;
 };
 
-// What each of some requests took, sorted.
+// A sorted list of request latencies.
 struct Latencies {
     std::vector<uint64_t> latencies_us;
 
-    uint64_t Percentile(uint32_t per_million) const; // 0 if there are none
+    uint64_t Percentile(uint32_t per_million) const; // 0 if the list is empty
 };
 
-// A share of pages of which a call is so slow as this share of calls.
+// Returns the fraction of pages that have at least one slow call, given the
+// fraction of calls that are slow.
 double PagesOf(double calls_over, uint32_t calls);
 
-// Seen and expected differ by no more than 1 % of what is expected.
+// Returns whether `seen` is within 1 % of `expected`.
 bool IsNear(uint64_t seen, uint64_t expected);
 
-// It has as many requests as the model, and its shortest, middle and longest times to
-// 1 %. `what` is the histogram, `of` what its times are.
+// Checks that a histogram has the same count as the model, and that its
+// minimum, median, 99th percentile and maximum are within 1 %. For the failure
+// message, `what` names the histogram and `interval` says what it measures.
 void ExpectTimes(Trial &t, const StudentHistogram &seen,
                  const HistogramModel &right, const std::string &what,
                  const std::string &of);
 
-// A histogram and its model, told the same.
+// Applies each call to both the student's histogram and the model.
 struct HistogramTwin {
     explicit HistogramTwin(Trial &trial) : t(&trial), seen(trial)
     {
     }
-    // The histogram that was decoded from the bytes of a model.
+    // Creates the student's histogram by decoding the encoding of `source`.
     HistogramTwin(Trial &trial, const HistogramModel &of);
 
     void Record(uint64_t us, uint64_t requests = 1);
@@ -85,11 +89,11 @@ struct HistogramTwin {
 
     void ExpectCount(const std::string &when) const;
     void ExpectPercentile(uint32_t per_million) const;
-    // At these shares and both ends.
+    // Checks the given percentiles, as well as the minimum and the maximum.
     void ExpectPercentiles(const std::vector<uint32_t> &shares) const;
     void ExpectMean() const;
     void ExpectOver(uint64_t us) const;
-    // All that can be seen of it.
+    // Checks the count, percentiles, mean and encoding against the model.
     void ExpectRight(const std::string &when) const;
 
     Trial *t;
@@ -97,7 +101,7 @@ struct HistogramTwin {
     HistogramModel model;
 };
 
-// The shares that are mostly asked for.
+// Commonly used percentiles, in millionths.
 extern const std::vector<uint32_t> kShares;
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// histogram_public_test.cc: the graded tests of histogram.h that students are given.
+// histogram_public_test.cc: public graded tests for histogram.h.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
 #include "lab5-tail/histogram_model.h"
@@ -14,7 +14,7 @@ void ExpectBucket(Trial &t, uint64_t us)
 {
     const uint64_t right = BucketOf(us), seen = StudentBucket(t, us);
 
-    // The function has no error codes, but its stub returns this one.
+    // histogram_bucket has no error codes, but its stub returns DYN_ETODO.
     if (seen == static_cast<uint64_t>(DYN_ETODO))
         t.ExpectCode(DYN_OK, DYN_ETODO, "histogram_bucket");
     t.Expect(seen == right,
@@ -78,7 +78,7 @@ GRADED_TEST(Histogram, CountsRequests,
     twin.ExpectCount("in all");
 }
 
-// Code that counts a billion requests one by one takes longer than the requests.
+// A loop that counts a billion requests one by one would be far too slow.
 GRADED_TEST(Histogram, TakesTheSameTimeForAnyNumbers,
             "histogram_record takes the same time whatever the numbers are, "
             "also for 2^60 requests at once.")
@@ -90,8 +90,8 @@ GRADED_TEST(Histogram, TakesTheSameTimeForAnyNumbers,
     twin.ExpectCount("after both");
 }
 
-// What an engineer is woken for is the slowest in a thousand; one request more or
-// less decides about which that is.
+// Alerts are based on the slowest request in a thousand, so an off-by-one error
+// in the rank can change the result drastically.
 GRADED_TEST(HistogramPercentile, IsTheShortestTimeThatEnoughDoNotExceed,
             "A percentile is the shortest recorded time such that at least "
             "that share of all requests took no longer.")
@@ -114,7 +114,7 @@ GRADED_TEST(HistogramPercentile, IsTheShortestTimeThatEnoughDoNotExceed,
     for (const uint32_t share : {1u, 499999u, 500000u, 500001u})
         two.ExpectPercentile(share);
     million.Record(30, 499999);
-    million.Record(50, 500000); // one less than a million in all
+    million.Record(50, 500000); // 999,999 requests in total
     for (const uint32_t share : {499999u, 500000u})
         million.ExpectPercentile(share);
 }
@@ -135,7 +135,7 @@ GRADED_TEST(HistogramPercentile, LiesBetweenTheShortestAndTheLongest,
     three.ExpectPercentiles(kShares);
 }
 
-// Times as stores have them: many near one, and a tail over some orders of
+// Generates up to `max_count` random latencies that span many orders of
 // magnitude.
 std::vector<Recorded> DrawTimes(Trial &t, uint64_t most)
 {
@@ -168,7 +168,7 @@ GRADED_PROPERTY(HistogramMean, IsExactToOnePercent, 30,
 
     twin.RecordAll(DrawTimes(t, 40));
     twin.ExpectMean();
-    // Whose average is no whole number.
+    // The mean of these latencies is not an integer.
     two.RecordAll({{1, 1}, {2, 1}});
     two.ExpectMean();
 }
@@ -191,8 +191,8 @@ GRADED_TEST(HistogramOver, CountsTheBucketsAbove,
         twin.ExpectOver(us);
 }
 
-// The percentile of a store is that of all its requests, not the average of those
-// of its nodes.
+// A cluster's percentile must be computed from all of its requests, not by
+// averaging the percentiles of its nodes.
 GRADED_TEST(HistogramMerge, IsAsIfAllHadBeenRecordedThere,
             "A merged histogram has the requests of both. The other histogram "
             "stays as it was.")
@@ -272,7 +272,8 @@ int DecodeHistogram(Trial &t, const std::string &bytes)
     return StudentHistogram::Decode(t, bytes, &histogram);
 }
 
-// The bytes of these ends and buckets.
+// Encodes a histogram with the given minimum, maximum and buckets, without
+// validating them.
 std::string BytesOf(uint64_t least, uint64_t most,
                     const std::vector<Recorded> &buckets)
 {

@@ -1,4 +1,4 @@
-// load_hidden_test.cc: the graded tests of load.h that only instructors have.
+// load_hidden_test.cc: hidden graded tests for load.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/load_model.h"
 
@@ -22,7 +22,7 @@ GRADED_TEST(Load, KnowsTheLargestNumbers,
     load.SendAll(begin);
     for (const uint64_t requests : {many - 1, many})
         load.Late(begin + requests * LOAD_US_MAX);
-    // Up to those whose times, from the first on, are beyond 2^32 us.
+    // Send enough requests for their offsets from begin_us to exceed 2^32 us.
     for (int i = 0; i < 1300; i++)
         load.Due(begin + many * LOAD_US_MAX);
     load.Answer(1, begin + many * LOAD_US_MAX);
@@ -62,7 +62,7 @@ GRADED_TEST(LoadMemory, ChangesNothingWhereThereIsNone,
             return StudentLoad::Open(t, {0, 100, 10, 20}, &made);
         },
         [] {});
-    // It got all that it needs.
+    // The generator from the successful call must be fully functional.
     t.Expect(made->Due(0).has_value(), "request 0 leaves at 0 us",
              "nothing leaves");
     t.ExpectCode(DYN_OK, made->Answered(0, 50), "load_answered");

@@ -50,7 +50,7 @@ uint64_t LoadModel::Late(uint64_t now_us) const
 
     if (now_us < config_.begin_us)
         return 0;
-    // All that were meant to leave by now.
+    // Find the first request that is not due yet.
     request = std::max(
         next_, std::min(config_.requests,
                         (now_us - config_.begin_us) / config_.interval_us + 1));

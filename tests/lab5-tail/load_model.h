@@ -1,4 +1,4 @@
-// load_model.h: load.h in the plainest way.
+// load_model.h: reference model for load.h.
 #pragma once
 
 #include "lab5-tail/histogram_model.h"
@@ -24,7 +24,8 @@ class LoadModel
     }
     std::optional<Departure> Due(uint64_t now_us);
     std::optional<uint64_t> Next() const;
-    bool Answered(uint32_t connection, uint64_t now_us); // false: none is on it
+    // Returns false if no request is in flight on the connection.
+    bool Answered(uint32_t connection, uint64_t now_us);
     uint64_t Late(uint64_t now_us) const;
     bool IsBusy(uint32_t connection) const
     {
@@ -43,7 +44,9 @@ class LoadModel
     struct Sent {
         uint64_t request, left_us;
     };
-    uint32_t FirstFree() const; // or how many connections there are
+    // Returns the lowest free connection, or the number of connections if all
+    // are busy.
+    uint32_t FirstFree() const;
 
     load_config config_;
     uint64_t next_ = 0;
@@ -51,20 +54,21 @@ class LoadModel
     HistogramModel latency_, service_;
 };
 
-// A load and its model, told the same; each call is looked at.
+// Applies each call to both the student's load generator and the model, and
+// compares the results.
 struct LoadTwin {
     LoadTwin(Trial &trial, const load_config &config)
         : t(&trial), seen(trial, config), model(config)
     {
     }
-    // Asks once. False: nothing leaves.
+    // Calls load_due once. Returns whether there was a request to send.
     bool Due(uint64_t now_us);
-    // Asks until nothing leaves.
+    // Calls load_due until there is nothing left to send.
     void SendAll(uint64_t now_us);
     void Next() const;
     void Answer(uint32_t connection, uint64_t now_us);
     void Late(uint64_t now_us) const;
-    // What was measured.
+    // Check the two histograms against the model.
     void ExpectLatency() const;
     void ExpectService() const;
 

@@ -1,4 +1,4 @@
-// load_public_test.cc: the graded tests of load.h that students are given.
+// load_public_test.cc: public graded tests for load.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/load_model.h"
 
@@ -11,7 +11,7 @@ namespace
 
 // ---- Part B ----
 
-// A caller is never there at the very microsecond.
+// A real caller is always slightly late, and the delays must not accumulate.
 GRADED_TEST(Load, KeepsToTheTimesAtWhichRequestsAreMeantToLeave,
             "Request i is due at begin_us + i * interval_us, however late the "
             "requests before it were sent.")
@@ -125,8 +125,8 @@ GRADED_TEST(LoadService, CountsFromWhenARequestLeft,
     load.ExpectLatency();
 }
 
-// A store that answers in their order, one at a time, in 50 us, and does nothing
-// for a while in between.
+// Simulates a store that serves requests in FIFO order, takes 50 us for each,
+// and stalls once.
 GRADED_TEST(LoadLatency, TellsOfAStall,
             "While a store stalls, requests keep coming. This one needs 50 us "
             "for each, and does nothing from 40,000 to 50,000 us, a tenth of "
@@ -136,7 +136,7 @@ GRADED_TEST(LoadLatency, TellsOfAStall,
     const load_config config = {0, 100, 1000, 4};
     LoadTwin load(t, config);
     std::queue<uint32_t> open;
-    uint64_t done_us = 0; // when the store has done all that it got before
+    uint64_t done_us = 0; // when the store finishes its current request
 
     for (uint64_t now = 0; now < 150000; now += 50) {
         if (!open.empty() && now >= done_us) {

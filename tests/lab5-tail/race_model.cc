@@ -13,11 +13,11 @@ namespace judge
 namespace
 {
 
-constexpr double kServiceUs = 1000, kServiceOfOldUs = 1600, // means
-    kBetweenStopsUs = 3000000;
+constexpr double kServiceUs = 1000, kServiceOfOldUs = 1600,
+                 kBetweenStopsUs = 3000000;
 constexpr uint64_t kStopLeastUs = 50000, kStopMostUs = 150000;
 
-// 0 <= u < 1, of any number.
+// Maps a random 64-bit number to the interval [0, 1).
 double Uniform(uint64_t random)
 {
     return static_cast<double>(random >> 11) * 0x1p-53;
@@ -130,7 +130,7 @@ void Raced::Add(const Raced &other)
 namespace
 {
 
-// "3, 4 or 5".
+// Formats a list of alternatives, such as "3, 4 or 5".
 std::string AnyOf(const std::vector<uint32_t> &nodes)
 {
     std::string text = std::to_string(nodes.front());
@@ -162,7 +162,7 @@ class Racing
     struct Asked {
         uint32_t node;
         uint64_t at_us;
-        uint64_t before; // requests that the node had not answered yet
+        uint64_t before; // number of requests already queued at the node
     };
     struct Get {
         uint64_t begun_us;
@@ -170,9 +170,10 @@ class Racing
         size_t answers = 0;
     };
     using ReplicaAnswer =
-        std::tuple<uint64_t, uint64_t, uint32_t>; // at, get, node
+        std::tuple<uint64_t, uint64_t, uint32_t>; // arrival time, get, node
 
-    // What happens next: a get begins, an answer comes, or the client's time has come.
+    // Processes the next event, which is a new get, a reply or the client's
+    // wake-up time.
     void Step()
     {
         const uint64_t begins = Begins();
@@ -198,7 +199,8 @@ class Racing
             Begin();
     }
 
-    // When the next get does.
+    // Returns the start time of the next get, or UINT64_MAX if no get can start
+    // yet.
     uint64_t Begins() const
     {
         if (begun_ == race_.gets)
@@ -261,7 +263,8 @@ class Racing
         next_us_ = requests.next_us;
     }
 
-    // A host may be hostile: neither number is used before it is known to be one.
+    // The host is untrusted, so validate the get and the node before using
+    // them.
     void Ask(uint64_t number, uint32_t node)
     {
         const auto get = gets_.find(number);
@@ -286,7 +289,7 @@ class Racing
         coming_.emplace(store_.Answers(number, node, now_), number, node);
     }
 
-    // Where the time of a get went that is answered now.
+    // Explains the latency of a get that has just received its first reply.
     std::string InWords(uint64_t number, const Get &get) const
     {
         std::string text = "get " + std::to_string(number) + " took " +
@@ -313,7 +316,7 @@ class Racing
     std::priority_queue<ReplicaAnswer, std::vector<ReplicaAnswer>,
                         std::greater<>>
         coming_;
-    std::map<uint64_t, Get> gets_; // that may still be answered by somebody
+    std::map<uint64_t, Get> gets_; // gets that still have replies to come
     std::vector<uint64_t> busy_ = std::vector<uint64_t>(store_.Nodes());
     std::optional<uint64_t> next_us_;
     Raced raced_;

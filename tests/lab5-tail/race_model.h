@@ -1,4 +1,5 @@
-// race_model.h: the store on which clients race, and a race on it.
+// race_model.h: the simulated store for the latency race, and the code that
+// runs a client against it.
 #pragma once
 
 #include "lab5-tail/histogram_model.h"
@@ -11,27 +12,30 @@
 namespace judge
 {
 
-// Nodes that do one request after another. What happens on them was drawn before: a
-// request takes a node as long whoever asks it when, and it stops at the same moments in
-// every race. Clients see where keys are; nothing else must follow from that, nor be found
-// by trying all that it can be.
+// A cluster of nodes that each serve requests in FIFO order. All randomness is
+// fixed in advance, so service times and pauses are the same for every client.
+// Clients can see where keys are placed. The other random values use separate
+// 64-bit seeds, so a client can neither derive them from the placement nor find
+// them by brute force.
 class RaceStore
 {
   public:
     static constexpr uint32_t kNodes = 9, kReplicas = 3;
 
-    // A key is held by so many of its nodes.
+    // Each key is stored on `replicas` of the `nodes` nodes.
     explicit RaceStore(Trial &t, uint32_t nodes = kNodes,
                        uint32_t replicas = kReplicas);
     uint32_t Nodes() const
     {
         return static_cast<uint32_t>(nodes_.size());
     }
-    // The nodes that hold the key of a get.
+    // Returns the replicas of a get's key.
     std::vector<uint32_t> NodesOf(uint64_t get) const;
-    // When a node answers a request that comes now; times do not go back.
+    // Queues a request at a node and returns the time of the reply. `now_us`
+    // must not decrease from one call to the next.
     uint64_t Answers(uint64_t get, uint32_t node, uint64_t now_us);
-    // How long a node stood still between these times, which have passed.
+    // Returns the total time for which a node was paused during an interval in
+    // the past.
     uint64_t Stopped(uint32_t node, uint64_t from_us, uint64_t to_us) const;
 
   private:
@@ -39,9 +43,9 @@ class RaceStore
         uint64_t at_us = 0, for_us = 0;
     };
     struct Node {
-        uint64_t state;       // of its stops
-        uint64_t free_us = 0; // when all that came before is done
-        // The last is the next one, or the one it is in.
+        uint64_t state;       // PRNG state for generating pauses
+        uint64_t free_us = 0; // when the node will have drained its queue
+        // All pauses so far. The last entry is the current or the next pause.
         std::vector<Stop> stops;
     };
 
@@ -49,31 +53,31 @@ class RaceStore
 
     uint32_t replicas_;
     uint64_t places_, times_;
-    uint32_t old_; // the node that takes longer
+    uint32_t old_; // the slow node
     std::vector<Node> nodes_;
 };
 
-// Gets begin after each other in equal times, or so many at first, and one more whenever
-// one is answered.
+// The workload of a race. If `users` is 0, a get starts every `every_us` (open
+// loop). Otherwise `users` gets are kept in progress (closed loop).
 struct Race {
     uint64_t gets, every_us, users = 0;
 };
 
 struct Raced : Latencies {
     uint64_t requests = 0;
-    uint64_t took_us = 0; // until all gets had their answers
+    uint64_t took_us = 0; // time until the last get completed
     uint64_t slowest_us = 0;
-    std::string slowest; // what became of that get, in words
+    std::string slowest; // a description of the slowest get
 
-    // How many were answered within that time.
+    // Returns the number of gets with a latency of at most `us`.
     uint64_t Within(uint64_t us) const;
     void Add(const Raced &other);
 };
 
 std::string ShowMs(uint64_t us); // "3.1 ms"
 
-// Nobody chooses where `client` is NULL: gets ask the first of their nodes. Rules that a
-// client must keep are checked on the way.
+// Runs a race and checks that the client follows the rules in race.h. If
+// `client` is NULL, every get queries only its first replica.
 Raced Run(Trial &t, StudentRace *client, RaceStore store, const Race &race);
 
 } // namespace judge

@@ -1,4 +1,5 @@
-// race_public_test.cc: the graded tests of race.h, which measure besides.
+// race_public_test.cc: graded tests for race.h, which also record the metrics
+// for the ranking.
 #include "lab5-tail/race_model.h"
 
 #include <string>
@@ -10,13 +11,14 @@ namespace
 
 // ---- Part H ----
 
-constexpr uint64_t kGets = 8000; // of each of kStores
+constexpr uint64_t kGets = 8000; // per store
 constexpr int kStores = 3;
-constexpr Race kCalm = {kGets, 250}; // half of what a store can do
+constexpr Race kCalm = {kGets, 250}; // half of the store's capacity
 constexpr Race kBusy = {kGets, 0, 100};
 constexpr uint64_t kSoonUs = 25000;
 
-// A client that asks the first node, and the student's, on the same stores.
+// Results for the baseline client, which queries only the first replica, and
+// for the student's client, on identical stores.
 struct Both {
     Raced simple, seen;
 };

@@ -1,9 +1,11 @@
-// Your load.c, client.c and hedge.c as clients of real node processes, one of which is paused with
-// SIGSTOP. The nodes run a built-in program, so none of these tests depends on an earlier lab.
+// real_public_test.cc: runs the student's load.c, client.c and hedge.c against
+// real node processes, some of which are paused with SIGSTOP. The nodes run a
+// built-in program, so these tests do not depend on earlier labs.
 //
-// The requests, replies and pauses are real, but the clock that your code sees is stepped: it
-// advances by one tick after every running node has replied. The speed of the machine therefore
-// cannot change a verdict. `make measure-lab5` uses the real clock.
+// The requests, replies and pauses are real, but the student's code sees a
+// stepped clock, which advances by one tick after every running node has
+// replied. The speed of the machine therefore cannot affect the results. `make
+// measure-lab5` uses the real clock.
 #include "harness/api/graded_test.h"
 #include "harness/cluster/hosted_node.h"
 #include "harness/cluster/real_cluster.h"
@@ -20,7 +22,8 @@ namespace
 
 constexpr uint64_t kMs = 1000, kTickUs = 10 * kMs;
 
-// Nodes, and the requests that are in flight to them.
+// A cluster of real nodes, together with the requests that are in flight to
+// them.
 class Nodes
 {
   public:
@@ -42,7 +45,8 @@ class Nodes
         in_flight_.push_back({id, node});
     }
 
-    // Waits for all replies of the running nodes, and returns them in the order of the requests.
+    // Waits for all replies from the running nodes, and returns them in the
+    // order of the requests.
     std::vector<Reply> Collect()
     {
         std::vector<Reply> replies;
@@ -102,7 +106,7 @@ std::string KeyOf(uint64_t request)
     return "request" + std::to_string(request);
 }
 
-// Runs the load to its end, including the pause.
+// Runs the load to completion, pausing and resuming the node along the way.
 void RunLoad(Trial &t, StudentLoad &load, Nodes &nodes)
 {
     uint64_t sent = 0;
@@ -130,7 +134,8 @@ void RunLoad(Trial &t, StudentLoad &load, Nodes &nodes)
     }
 }
 
-// A generator that skips requests during a stall also skips the worst latencies.
+// A generator that skips requests during a stall never samples the worst
+// latencies.
 GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
             "Every request reaches a real node and is counted exactly once, "
             "even if the node is "
@@ -160,7 +165,8 @@ GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
     }
 }
 
-// Coordinated omission: only four requests are in flight during the pause, but fifty are due.
+// Coordinated omission: fifty requests become due during the pause, but only
+// four are in flight.
 GRADED_REAL(
     RealLoad, ShowsAPauseInTheHighPercentiles,
     "If a real node is paused for 500 ms of one second, the slowest tenth of "
@@ -185,7 +191,8 @@ GRADED_REAL(
 
 // ---- Part C ----
 
-// A client that waits for all replicas, or sends its puts to a fixed one, stalls with that node.
+// A client that waits for all replicas, or always sends its puts to the same
+// replica, stalls whenever that replica does.
 GRADED_REAL(
     RealClient, DoesNotWaitForAPausedReplica,
     "With N = 3 and R = 2, a get completes while any one real node is paused, "
@@ -198,7 +205,8 @@ GRADED_REAL(
                  "client_learn");
     Nodes nodes(3);
     BegunGet get = {};
-    // Reports replies until the get is complete. Later replies are dropped, as a caller would.
+    // Reports replies until the get is complete, and drops later replies as a
+    // real caller would.
     const auto completes = [&] {
         bool over = false;
 
@@ -245,8 +253,9 @@ GRADED_REAL(
 
 // ---- Part D ----
 
-// The credit pays for a second request for every second read. While node 1 is paused, every read
-// wants one, so exactly half of them must be rescued.
+// The budget allows a hedged request for every other read. While node 1 is
+// paused, every read needs a hedged request, so exactly half of the reads must
+// complete.
 GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
             "While its first replica is paused, a read gets its reply from a "
             "second real node, "

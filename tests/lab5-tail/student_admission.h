@@ -1,4 +1,5 @@
-// student_admission.h: admission.h as a test sees it, with the student's code far away.
+// student_admission.h: test-side proxy for admission.h. The student's code runs
+// in the host process.
 #pragma once
 
 #include "lab5-tail/student_histogram.h"
@@ -16,9 +17,9 @@ namespace judge
 class StudentAdmission : public StudentThing
 {
   public:
-    // admission_open, which must succeed.
+    // Calls admission_open and fails the test unless it succeeds.
     StudentAdmission(Trial &t, const admission_config &config);
-    // The code of admission_open, which need not.
+    // Calls admission_open and returns its result code.
     static int Open(Trial &t, const admission_config &config,
                     std::optional<StudentAdmission> *admission = nullptr);
 

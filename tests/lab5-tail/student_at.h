@@ -1,4 +1,4 @@
-// student_at.h: the time of a call, as the steps of a test end with it.
+// student_at.h: formats the time that ends a step in a failure report.
 #pragma once
 
 #include <cstdint>

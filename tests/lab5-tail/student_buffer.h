@@ -1,4 +1,5 @@
-// student_buffer.h: buffer.h as a test sees it, with the student's code far away.
+// student_buffer.h: test-side proxy for buffer.h. The student's code runs in
+// the host process.
 #pragma once
 
 #include "harness/api/student_object.h"
@@ -21,18 +22,19 @@ struct Stored {
 class StudentBuffer : public StudentThing
 {
   public:
-    // buffer_open, which must succeed.
+    // Calls buffer_open and fails the test unless it succeeds.
     StudentBuffer(Trial &t, uint32_t most);
-    // The code of buffer_open, which need not.
+    // Calls buffer_open and returns its result code.
     static int Open(Trial &t, uint32_t most,
                     std::optional<StudentBuffer> *buffer = nullptr);
 
     int Put(const Stored &object, bool durable, uint64_t *put);
-    // nullopt: DYN_ENOENT. Anything else these must not return.
+    // Return nullopt for DYN_ENOENT. Any other error fails the test.
     std::optional<std::string> Get(const std::string &key) const;
     std::optional<Stored> Next();
     std::optional<uint64_t> Answer();
-    // What was lent for a write must still be there when it ends.
+    // Calls buffer_written, and checks that the key and value borrowed from
+    // buffer_next were still intact.
     int Written();
     uint64_t AtRisk() const;
 

@@ -1,4 +1,5 @@
-// student_client.h: client.h as a test sees it, with the student's code far away.
+// student_client.h: test-side proxy for client.h. The student's code runs in
+// the host process.
 #pragma once
 
 #include "harness/api/student_object.h"
@@ -25,28 +26,29 @@ struct StoreView {
     uint64_t stamp;
     std::vector<uint32_t> nodes;
     uint32_t partitions, n;
-    std::vector<uint32_t> replicas; // partitions * n
+    std::vector<uint32_t> replicas; // partitions * n entries
 };
 
-// What client_get gave.
+// The results of client_get.
 struct BegunGet {
     uint64_t get;
     std::vector<uint32_t> nodes;
 };
 
-// "nodes 1, 2 and 3", or how many if they are many.
+// Formats a list of nodes, such as "nodes 1, 2 and 3". A long list is
+// summarised.
 std::string ShowNodes(const std::vector<uint32_t> &nodes);
 
 class StudentClient : public StudentThing
 {
   public:
-    // client_open, which must succeed.
+    // Calls client_open and fails the test unless it succeeds.
     StudentClient(Trial &t, const ClientConfig &config);
-    // The code of client_open, which need not.
+    // Calls client_open and returns its result code.
     static int Open(Trial &t, const ClientConfig &config,
                     std::optional<StudentClient> *client = nullptr);
 
-    // nullopt: DYN_ENOENT. Anything else it must not return.
+    // Returns nullopt for DYN_ENOENT. Any other error fails the test.
     std::optional<uint32_t> Ask(uint64_t now_us, uint64_t random);
     uint64_t Next() const;
     int Learn(const StoreView &view);

@@ -1,4 +1,5 @@
-// student_hedge.h: hedge.h as a test sees it, with the student's code far away.
+// student_hedge.h: test-side proxy for hedge.h. The student's code runs in the
+// host process.
 #pragma once
 
 #include "lab5-tail/student_histogram.h"
@@ -22,24 +23,24 @@ struct Second {
 class StudentHedge : public StudentThing
 {
   public:
-    // hedge_open, which must succeed.
+    // Calls hedge_open and fails the test unless it succeeds.
     StudentHedge(Trial &t, const hedge_config &config);
-    // The code of hedge_open, which need not.
+    // Calls hedge_open and returns its result code.
     static int Open(Trial &t, const hedge_config &config,
                     std::optional<StudentHedge> *hedge = nullptr);
 
     int Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
               uint64_t *read);
-    // nullopt: DYN_ENOENT. Anything else it must not return.
+    // Return nullopt for DYN_ENOENT. Any other error fails the test.
     std::optional<Second> Due(uint64_t now_us);
     std::optional<uint64_t> Next() const;
     int Answered(uint64_t read, uint32_t replica, uint64_t now_us);
     int GiveUp(uint64_t read, uint64_t now_us);
-    // nullopt: DYN_ENOENT. Anything else it must not return.
+    // Returns nullopt for DYN_ENOENT. Any other error fails the test.
     std::optional<uint32_t> Coordinator() const;
     StudentHistogram Latency() const;
     StudentHistogram First() const;
-    // What histogram_percentile says of hedge_first.
+    // Returns the result of histogram_percentile on hedge_first.
     uint64_t Delay(uint32_t per_million) const;
 
   private:

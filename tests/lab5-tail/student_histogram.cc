@@ -155,7 +155,7 @@ int StudentHistogram::Percentile(uint32_t per_million, uint64_t *us) const
 namespace
 {
 
-// [code, number, untouched]
+// Makes a call whose reply has the form [code, number, untouched].
 int AnswerReal(Trial &t, const std::string &text, const std::string &function,
                const json &arguments, double *number)
 {

@@ -1,5 +1,5 @@
-// student_histogram.h: histogram.h and fanout.h as a test sees them, with the
-// student's code far away.
+// student_histogram.h: test-side proxy for histogram.h and fanout.h. The
+// student's code runs in the host process.
 #pragma once
 
 #include "harness/api/student_object.h"
@@ -18,32 +18,36 @@ extern "C" {
 namespace judge
 {
 
-// A time in us, and how many requests took it.
+// A latency in microseconds and the number of requests with that latency.
 using Recorded = std::pair<uint64_t, uint64_t>;
 
 std::string ShowUs(uint64_t us);             // "20 us"
 std::string ShowShare(uint32_t per_million); // "99.9 %"
 std::string ShowReal(double number, int digits = 17);
-// "[20 us, 3 times 40 us]"
+// Formats a list of samples, such as "[20 us, 3 x 40 us]".
 std::string ShowTimes(const std::vector<Recorded> &times);
 
 class StudentHistogram : public StudentThing
 {
   public:
-    // histogram_open, which must succeed.
+    // Calls histogram_open and fails the test unless it succeeds.
     explicit StudentHistogram(Trial &t);
-    // The code of histogram_open, which need not.
+    // Calls histogram_open and returns its result code.
     static int Open(Trial &t);
-    // nullopt in *histogram: it was not made.
+    // Calls histogram_decode and returns its result code. Sets *histogram only
+    // on success.
     static int Decode(Trial &t, const std::string &bytes,
                       std::optional<StudentHistogram> *histogram);
-    // One that is there already: a copy by histogram_open and histogram_merge of
-    // the first or second that `function` gives of a load or hedge.
+    // Copies a histogram that belongs to a load generator or hedge object,
+    // using histogram_open and histogram_merge. `owner` is the object's handle,
+    // and `second` selects the second of the two histograms that the host's
+    // `function` provides.
     static StudentHistogram Of(Trial &t, const std::string &function, int owner,
                                bool second, const std::string &text);
 
     int Record(uint64_t us, uint64_t requests);
-    // One call for each, up to the first that fails, whose code it is.
+    // Calls histogram_record for each entry. Stops at the first error and
+    // returns it.
     int RecordAll(const std::vector<Recorded> &times);
     uint64_t Count() const;
     uint64_t Over(uint64_t us) const;
@@ -54,7 +58,7 @@ class StudentHistogram : public StudentThing
     {
         return EncodeInto(capacity);
     }
-    // By histogram_encode, which must succeed.
+    // Calls histogram_encode and fails the test unless it succeeds.
     std::string Bytes() const;
 
     int FanoutOver(uint32_t calls, uint64_t us, double *share) const;
@@ -68,7 +72,7 @@ class StudentHistogram : public StudentThing
         : StudentThing(t, "histogram", "histogram")
     {
     }
-    // [code, us, untouched]
+    // Makes a call whose reply has the form [code, us, untouched].
     int AnswerUs(const std::string &text, const std::string &function,
                  const nlohmann::json &arguments, uint64_t *us) const;
 };

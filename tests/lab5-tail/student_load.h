@@ -1,4 +1,5 @@
-// student_load.h: load.h as a test sees it, with the student's code far away.
+// student_load.h: test-side proxy for load.h. The student's code runs in the
+// host process.
 #pragma once
 
 #include "lab5-tail/student_histogram.h"
@@ -22,13 +23,13 @@ struct Departure {
 class StudentLoad : public StudentThing
 {
   public:
-    // load_open, which must succeed.
+    // Calls load_open and fails the test unless it succeeds.
     StudentLoad(Trial &t, const load_config &config);
-    // The code of load_open, which need not.
+    // Calls load_open and returns its result code.
     static int Open(Trial &t, const load_config &config,
                     std::optional<StudentLoad> *load = nullptr);
 
-    // nullopt: DYN_ENOENT. Anything else it must not return.
+    // Return nullopt for DYN_ENOENT. Any other error fails the test.
     std::optional<Departure> Due(uint64_t now_us);
     std::optional<uint64_t> Next() const;
     int Answered(uint32_t connection, uint64_t now_us);

@@ -1,4 +1,5 @@
-// student_race.h: race.h as a test sees it, with the student's code far away.
+// student_race.h: test-side proxy for race.h. The student's code runs in the
+// host process.
 #pragma once
 
 #include "harness/api/student_object.h"
@@ -18,26 +19,28 @@ namespace judge
 class StudentRace : public StudentThing
 {
   public:
-    // The nodes that a client asks at a moment, and when it wants to ask again.
+    // The requests that the client sends after an event, and the time at which
+    // it wants to be woken up next.
     struct Requests {
         struct Ask {
             uint64_t get;
             uint32_t node;
         };
-        std::vector<Ask> asks; // nothing in them is to be believed
+        std::vector<Ask> asks; // untrusted; must be validated before use
         std::optional<uint64_t> next_us;
     };
 
-    // race_open, which must succeed.
+    // Calls race_open and fails the test unless it succeeds.
     StudentRace(Trial &t, uint32_t nodes);
 
-    // Something happens; then race_ask until there is no node to ask, and race_next.
+    // Each of these functions reports an event, calls race_ask until it returns
+    // no node, and then calls race_next.
     Requests Begin(uint64_t now_us, uint64_t get,
                    const std::vector<uint32_t> &nodes);
     Requests Answered(uint64_t now_us, uint64_t get, uint32_t node);
     Requests TimePasses(uint64_t now_us);
 
-    // race_close(NULL), which does nothing.
+    // Calls race_close(NULL), which must do nothing.
     static void CloseNull(Trial &t);
 
   private:

@@ -1,4 +1,5 @@
-// unit_model.cc: models and what calls the student's functions, compiled as one.
+// unit_model.cc: unity build of the reference models and the proxies for the
+// student's code.
 #include "admission_model.cc"
 #include "buffer_model.cc"
 #include "client_model.cc"
