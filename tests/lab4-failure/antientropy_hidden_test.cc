@@ -17,30 +17,33 @@ namespace
 // ---- Part E ----
 
 GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
-             "A node does not answer a question about an invalid range, or "
-             "about one that it or the asking node does not own.")
+             "A node does not reply to \"tree?\" if the range or path is "
+             "invalid, or unless both it and the sender own the range.")
 {
     const Setup setup = SyncedStoreOf(5, 3, 2, 2);
     Replica replica(t, setup, 2);
     const std::string range = RangeName({1, 2, 3}),
-                      half = std::string(1, '\x0f');
+                      digit = std::string(1, '\x0f');
 
     replica.Merge(replica.KeysOf(OwnersOf(setup, ManyKey(0)), 1)[0],
                   SetNumber(1));
-    replica.ExpectNoTree(4, range, "", "to a node that is no owner");
+    replica.ExpectNoTree(4, range, "", "if the sender does not own the range");
     replica.ExpectNoTree(3, RangeName({1, 3, 4}), "",
-                         "by a node that is no owner");
-    replica.ExpectNoTree(1, RangeName({1, 2}), "", "about too few owners");
+                         "if it does not own the range");
+    replica.ExpectNoTree(1, RangeName({1, 2}), "",
+                         "if the range has too few owners");
     replica.ExpectNoTree(1, RangeName({1, 2, 3, 4}), "",
-                         "about too many owners");
+                         "if the range has too many owners");
     replica.ExpectNoTree(1, RangeName({2, 1, 3}), "",
-                         "about owners that do not ascend");
-    replica.ExpectNoTree(1, RangeName({1, 2, 2}), "", "about an owner twice");
-    replica.ExpectNoTree(1, range.substr(1), "", "about a name cut short");
+                         "if the owners are not in ascending order");
+    replica.ExpectNoTree(1, RangeName({1, 2, 2}), "",
+                         "if the range lists an owner twice");
+    replica.ExpectNoTree(1, range.substr(1), "",
+                         "if the range's name is truncated");
     replica.ExpectNoTree(1, range, std::string(1, '\x10'),
-                         "about a half-byte of 16");
+                         "if the path contains the digit 16");
     replica.ExpectNoTree(1, range, std::string(33, '\0'),
-                         "about a path of 33 half-bytes");
+                         "if the path has 33 digits");
     // A path of the maximum length and a hash of the wrong size both get a
     // reply.
     Digest other = {};
@@ -49,16 +52,18 @@ GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
     deep.depth = 32;
     deep.path.fill(0xff);
     replica.ExpectTree({1, 2, 3}, deep, other, MerkleModel().Describe(deep));
-    const SentMessages sent = replica.AskTree(1, range, half, "short");
+    const SentMessages sent = replica.AskTree(1, range, digit, "short");
     t.Expect(sent.size() == 1 && !sent[0].second.tree.empty(),
-             "an invalid hash equals no other",
-             sent.empty() ? "no answer" : "no bytes");
+             "the reply describes the subtree, because a hash of the wrong "
+             "size never matches",
+             sent.empty() ? "no reply"
+                          : "an empty description, or more than one message");
     replica.node.Close();
 }
 
 GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
-             "An answer that is invalid or was not asked for changes nothing; "
-             "keys outside the range are skipped.")
+             "A node ignores invalid and unsolicited replies, and skips keys "
+             "that are outside the range.")
 {
     const Setup setup = SyncedStoreOf(4, 3, 2, 2);
     Replica replica(t, setup, 2);
@@ -70,42 +75,42 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
     replica.Merge(keys[0], SetNumber(1));
     const Digest hash = TreeOf(setup, owners, replica.holds).Hash({});
     const OwnedMessage asked = replica.ExpectAsked(
-        replica.Look(), 1, owners, {}, hash, "at the first look");
+        replica.Look(), 1, owners, {}, hash, "in the first round");
     theirs.Put(keys[1], "another");
     theirs.Put(foreign, "of another range");
     const std::string tree = theirs.Describe({});
     OwnedMessage wrong = asked;
     wrong.operation++;
     replica.ExpectNothing(replica.Answer(1, wrong, tree),
-                          "after an answer to another operation");
+                          "after a \"tree\" with the wrong operation number");
     wrong = asked;
     wrong.range = RangeName({1, 2, 4});
     replica.ExpectNothing(replica.Answer(1, wrong, tree),
-                          "after an answer about another range");
+                          "after a \"tree\" for a different range");
     wrong = asked;
     wrong.path = std::string(1, '\0');
     replica.ExpectNothing(replica.Answer(1, wrong, MerkleModel().Describe({})),
-                          "after an answer about another subtree");
+                          "after a \"tree\" for a different subtree");
     replica.ExpectNothing(replica.Answer(3, asked, tree),
-                          "after an answer of another node");
+                          "after a \"tree\" from a different node");
     for (const std::string &none : {std::string("L"), std::string("X"),
                                     tree + "x", std::string("N") + tree})
         replica.ExpectNothing(replica.Answer(1, asked, none),
-                              "after an answer that describes nothing");
+                              "after a \"tree\" with an invalid description");
     // Now send the valid reply.
     SentMessages sent = replica.Answer(1, asked, tree);
     // Each request may have its own operation number.
-    std::map<std::string, uint64_t> about;
+    std::map<std::string, uint64_t> operations;
     for (const auto &[to, message] : sent)
-        about[message.key] = message.operation;
-    t.Expect(about.size() == 2 && about.count(keys[0]) == 1 &&
-                 about.count(keys[1]) == 1 && sent.size() == 2,
-             "the two keys of the range are asked for, and not one of another "
-             "range",
+        operations[message.key] = message.operation;
+    t.Expect(operations.size() == 2 && operations.count(keys[0]) == 1 &&
+                 operations.count(keys[1]) == 1 && sent.size() == 2,
+             "the node requests the two keys that are in the range, but not "
+             "the key from another range",
              std::to_string(sent.size()) + " messages");
     replica.ExpectNothing(replica.Answer(1, asked, tree),
-                          "after the same answer once more");
-    const uint64_t operation = about[keys[1]];
+                          "after a duplicate of the same \"tree\"");
+    const uint64_t operation = operations[keys[1]];
     const auto versions = [&](node_id from, uint64_t number,
                               const std::string &key, const std::string &set) {
         OwnedMessage message;
@@ -118,29 +123,33 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
     };
     const std::string set = SetNumber(7);
     replica.ExpectNothing(versions(3, operation, keys[1], set),
-                          "after versions of another node");
+                          "after a \"versions\" from a different node");
     replica.ExpectNothing(versions(1, operation + 1, keys[1], set),
-                          "after versions of another operation");
+                          "after a \"versions\" with the wrong operation "
+                          "number");
     replica.ExpectNothing(versions(1, operation, keys[2], set),
-                          "after versions of a key that was not asked for");
+                          "after a \"versions\" for a key that was not "
+                          "requested");
     replica.ExpectNothing(versions(1, operation, keys[1], "no set"),
-                          "after invalid versions");
+                          "after a \"versions\" with an invalid set");
     for (const size_t i : {1, 2})
         t.Expect(replica.Held(keys[i]).empty(),
-                 "nothing is held of \"" + keys[i] + "\"", "something is");
+                 "the node holds no versions of \"" + keys[i] + "\"",
+                 "the node has stored versions of that key");
     replica.ExpectNothing(
         versions(1, operation, keys[1], set),
-        "when the peer has all that is held here, and another "
-        "key is open");
+        "if the peer already has all of this node's versions and another "
+        "request is still outstanding");
     t.Expect(replica.Held(keys[1]) == set,
-             "the versions of the answer are stored", "it is not");
+             "the node stores the versions from the reply",
+             "the node's set differs from the set in the reply");
     replica.node.Close();
 }
 
 GRADED_WORLD(
     Comparison, IsRightForAnyTwoReplicas, 8, 0,
-    "After two replicas have compared with each other, both hold the same "
-    "versions, and neither was asked for a key that was equal on both.")
+    "After a comparison, both replicas hold the same versions, and no key "
+    "was requested that was already identical on both.")
 {
     const Setup setup =
         SyncedStoreOf(static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
@@ -172,7 +181,7 @@ GRADED_WORLD(
     // Compare with each peer twice. Ranges in which only the peer holds keys
     // are left to the peer's own comparisons.
     std::map<std::string, std::string> held = replica.holds;
-    for (uint32_t look = 0; look < 2 * setup.nodes; look++) {
+    for (uint32_t round = 0; round < 2 * setup.nodes; round++) {
         const SentMessages sent = replica.Look();
 
         if (sent.empty())
@@ -181,21 +190,23 @@ GRADED_WORLD(
         auto before = peers;
         for (const std::string &key :
              replica.PlayPeer(sent[0].first, &peers, sent).keys) {
-            t.Expect(held[key] != before[key],
-                     "\"" + key + "\" is not asked for: both hold the same",
-                     "it is");
+            t.Expect(
+                held[key] != before[key],
+                "\"" + key +
+                    "\" is not requested, because both nodes hold the same set",
+                "the key was requested");
             held[key] = peers[key];
         }
     }
     for (const auto &[key, set] : replica.holds) {
         t.Expect(replica.Held(key) == all[key],
-                 "all versions of \"" + key + "\" are held here",
-                 "not all are");
+                 "the node holds all versions of \"" + key + "\"",
+                 "the node holds a different set");
         for (const node_id owner : OwnersOf(setup, key))
             t.Expect(owner == self || theirs[owner][key] == all[key],
                      "node " + std::to_string(owner) +
-                         " has been sent all versions of \"" + key + "\"",
-                     "it has not");
+                         " has received all versions of \"" + key + "\"",
+                     "that node does not hold the merged set");
     }
     replica.node.Close();
 }
@@ -203,8 +214,8 @@ GRADED_WORLD(
 // Traffic should be proportional to the number of differing keys and
 // logarithmic in the total number of keys.
 GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
-             "The bytes that a comparison exchanges grow with the number of "
-             "different keys, and hardly with the number of equal ones.")
+             "The traffic of a comparison grows with the number of differing "
+             "keys, and only slightly with the number of identical keys.")
 {
     const auto bytes = [&](size_t count, size_t differ) {
         const Setup setup = SyncedStoreOf(3, 3, 2, 2);
@@ -219,7 +230,7 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
         }
         const Replica::Talk talk = replica.PlayPeer(1, &theirs, replica.Look());
         t.Expect(talk.keys.size() == differ,
-                 std::to_string(differ) + " keys are asked for",
+                 std::to_string(differ) + " keys are requested",
                  std::to_string(talk.keys.size()));
         replica.node.Close();
         return talk.bytes;
@@ -228,18 +239,18 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
                    more = bytes(4096, 16);
 
     t.Expect(few <= 4000,
-             "of 256 keys 4 that are not the same are found by at most 4,000 "
-             "bytes",
+             "finding 4 differing keys among 256 takes at most 4,000 bytes",
              std::to_string(few));
     // The path to each key is one level longer, which adds at most 16 hashes.
     t.Expect(many <= few + 4 * 800,
-             "with 16 times as many keys, at most 800 bytes more are said for "
-             "each that is not the same: " +
+             "16 times as many keys add at most 800 bytes per differing key, "
+             "for a limit of " +
                  std::to_string(few + 4 * 800),
-             std::to_string(many) + " bytes after " + std::to_string(few));
+             std::to_string(many) + " bytes, up from " + std::to_string(few));
     t.Expect(
         more <= 4 * many + 1000,
-        "for 4 times the difference, at most 4 times the bytes are said: " +
+        "4 times as many differing keys take at most about 4 times as many "
+        "bytes, for a limit of " +
             std::to_string(4 * many + 1000),
         std::to_string(more));
 }
@@ -248,8 +259,8 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
 // keys, different versions and extra keys.
 GRADED_WORLD(
     Comparison, GrowsWithTheDifferenceAndNotWithTheRange, 1, 0,
-    "The bytes that two replicas exchange grow with the number of different "
-    "keys and with the logarithm of all keys, not with the number of all keys.")
+    "The traffic between two replicas grows with the number of differing "
+    "keys, and only logarithmically with the total number of keys.")
 {
     const Setup setup = SyncedStoreOf(3, 3, 2, 2);
     const Owners owners = {1, 2, 3};
@@ -259,20 +270,20 @@ GRADED_WORLD(
     MerkleModel &tree = trees[owners];
     uint64_t count = 0, edition = 1;
     const auto expect = [&](const Replica::Talk &talk, uint64_t differ,
-                            uint64_t most, const std::string &what) {
-        const std::string of = "of " + std::to_string(theirs.size()) +
-                               " keys of a range " + std::to_string(differ) +
-                               " are not the same: ";
+                            uint64_t max_bytes, const std::string &what) {
+        const std::string prefix = "when " + std::to_string(differ) +
+                                   " of the " + std::to_string(theirs.size()) +
+                                   " keys in a range differ, ";
 
-        t.Expect(talk.keys.size() == differ, of + "they are found",
-                 std::to_string(talk.keys.size()) + " are");
-        t.Expect(talk.wire <= most,
-                 of + "at most " + std::to_string(most) +
-                     " bytes are said, in all messages, " + what,
-                 std::to_string(talk.wire) + " bytes, in " +
-                     std::to_string(talk.trees) +
-                     " questions about trees and " +
-                     std::to_string(talk.versions) + " about keys");
+        t.Expect(talk.keys.size() == differ,
+                 prefix + "exactly those keys are found",
+                 std::to_string(talk.keys.size()) + " keys were found");
+        t.Expect(talk.wire <= max_bytes,
+                 prefix + "all messages together take at most " +
+                     std::to_string(max_bytes) + " bytes " + what,
+                 std::to_string(talk.wire) + " bytes, for " +
+                     std::to_string(talk.trees) + " \"tree?\" and " +
+                     std::to_string(talk.versions) + " \"versions?\" requests");
     };
 
     for (const uint64_t keys : {1000, 6000, 36000}) {
@@ -297,8 +308,8 @@ GRADED_WORLD(
                 }
             }
             const SentMessages asked = replica.Look();
-            t.Expect(!asked.empty(), "after sync_ms a comparison begins",
-                     "nothing is sent");
+            t.Expect(!asked.empty(), "a comparison starts after sync_ms",
+                     "the node sent no request");
             const Replica::Talk talk =
                 replica.PlayPeer(asked[0].first, &theirs, asked, &trees);
             for (const std::string &key : talk.keys)
@@ -306,16 +317,16 @@ GRADED_WORLD(
             const Worth worth =
                 WorthOf(setup.n, theirs.size(), differ, 11, set_size);
             expect(talk, differ, worth.trees + worth.versions,
-                   "when the node asks: for each of these keys a way down, a "
-                   "leaf, and its versions");
+                   "if the node starts the comparison (one path, one leaf "
+                   "and the versions for each differing key)");
         }
         // Compare again, now that the replicas are identical.
         const SentMessages asked = replica.Look();
-        t.Expect(!asked.empty(), "after sync_ms a comparison begins",
-                 "nothing is sent");
+        t.Expect(!asked.empty(), "a comparison starts after sync_ms",
+                 "the node sent no request");
         expect(replica.PlayPeer(asked[0].first, &theirs, asked, &trees), 0,
                WorthOf(setup.n, theirs.size(), 0, 11, 0).trees,
-               "when the node asks: one hash");
+               "if the node starts the comparison (a single hash)");
         // Reverse the roles and measure the node's replies to a peer that has
         // different versions.
         MerkleModel asker = tree;
@@ -323,7 +334,7 @@ GRADED_WORLD(
             asker.Put(ManyKey(i * (keys / 100)), "other versions");
         expect(replica.PlayAsker(owners, asker), 100,
                WorthOf(setup.n, theirs.size(), 100, 11, 0).trees,
-               "when the node is asked about subtrees");
+               "if the peer starts the comparison");
     }
     replica.node.Close();
 }
@@ -331,61 +342,61 @@ GRADED_WORLD(
 // ---- Part G ----
 
 GRADED_WORLD(NewDisk, CountsUnderANewName, 3, 0,
-             "After a node has lost its disk, its new versions differ from all "
-             "that it made before, so no put is lost.")
+             "After a node loses its disk, its new versions never reuse the "
+             "dots of its earlier versions, so no put is lost.")
 {
     Setup setup = RepairedStoreOf(5, 3, 1, 1);
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const uint32_t loser = owners[t.Choose(3)];
+    const uint32_t wiped = owners[t.Choose(3)];
     const uint64_t puts = t.Between(1, 3);
-    const std::string rule = "a put succeeds when nothing fails";
+    const std::string rule = "a put succeeds in a healthy cluster";
     std::vector<std::string> values;
 
     for (uint64_t i = 0; i < puts; i++) {
         values.push_back(ValueName(i));
-        PutValue(&world, loser, "x", values.back(), -1, setup.give_up_ms, rule);
+        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
     }
     ExpectReplicasAgree(&world, setup, {"x"});
-    world.RestartEmpty(loser);
+    world.RestartEmpty(wiped);
     // Write without a context, before the node can recover any data.
-    CutFromAll(&world, loser);
+    CutFromAll(&world, wiped);
     for (uint64_t i = 0; i < puts; i++) {
         values.push_back(ValueName(puts + i));
-        PutValue(&world, loser, "x", values.back(), -1, setup.give_up_ms, rule);
+        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
     }
     JoinAll(&world);
     ExpectReplicasAgree(&world, setup, {"x"});
     for (uint32_t node = 0; node < setup.nodes; node++)
-        GetValues(
-            &world, node, "x", values, setup.give_up_ms,
-            "every value that was put is there, because none was replaced");
+        GetValues(&world, node, "x", values, setup.give_up_ms,
+                  "a get returns every value that was put, because none was "
+                  "overwritten");
     world.Close();
 }
 
 // A coordinator deduplicates forwarded puts by their sender and operation
 // number.
 GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 3, 0,
-             "After a node has lost its disk, the puts that it forwards are "
-             "not mistaken for earlier ones.")
+             "After a node loses its disk, the puts that it forwards are not "
+             "mistaken for duplicates of earlier puts.")
 {
     Setup setup = RepairedStoreOf(5, 3, 2, 2);
     World world(t, setup);
-    const uint32_t loser =
+    const uint32_t wiped =
         OthersThan(setup, ReplicasOf(setup, "x"))[t.Choose(2)];
-    const std::string rule = "a put succeeds when nothing fails";
+    const std::string rule = "a put succeeds in a healthy cluster";
     std::vector<std::string> values;
 
     for (uint64_t disk = 0; disk < 3; disk++) {
         for (uint64_t i = 0; i < 1 + t.Choose(3); i++) {
             values.push_back(ValueName(values.size()));
-            PutValue(&world, loser, "x", values.back(), -1, setup.give_up_ms,
+            PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms,
                      rule);
         }
-        GetValues(
-            &world, loser, "x", values, setup.give_up_ms,
-            "every value that was put is there, because none was replaced");
-        world.RestartEmpty(loser);
+        GetValues(&world, wiped, "x", values, setup.give_up_ms,
+                  "a get returns every value that was put, because none was "
+                  "overwritten");
+        world.RestartEmpty(wiped);
     }
     world.Close();
 }
@@ -393,8 +404,8 @@ GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 3, 0,
 // A coordinator that has lost its disk has no record of the puts that it has
 // applied.
 GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
-             "A put that was forwarded to a node before it lost its disk is "
-             "not made again if it is forwarded again.")
+             "If a put was forwarded to a node before the node lost its "
+             "disk, a retry of that put is not applied a second time.")
 {
     Setup setup = RepairedStoreOf(5, 3, 2, 2);
     setup.sync_ms = 0; // disable anti-entropy
@@ -403,7 +414,7 @@ GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     const uint32_t asked = OthersThan(setup, owners)[t.Choose(2)];
     std::vector<Entries> before;
-    std::optional<uint32_t> maker;
+    std::optional<uint32_t> coordinator;
     size_t holders = 0;
 
     for (const uint32_t owner : owners)
@@ -417,36 +428,40 @@ GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
         holders = 0;
         for (size_t i = 0; i < owners.size(); i++)
             if (world.Stored(owners[i]) != before[i]) {
-                maker = maker.value_or(owners[i]);
+                coordinator = coordinator.value_or(owners[i]);
                 holders++;
             }
     }
     t.Expect(holders >= 2 && OperationOf(world, put).returned == kNever,
-             "a put that was forwarded to an owner of its key is stored there "
-             "and then by the others, and answered after that",
-             std::to_string(holders) + " owners have stored something");
-    world.RestartEmpty(*maker);
+             "a forwarded put is stored by the coordinating owner, then by "
+             "the other owners, and only then acknowledged",
+             std::to_string(holders) + " owners have stored data");
+    world.RestartEmpty(*coordinator);
     world.Quiet(setup.give_up_ms + 10);
     GetValues(&world, asked, "x", {"a"}, setup.give_up_ms,
-              "a put is one write, however often it is sent", {put});
+              "a put creates only one version, no matter how often it is "
+              "retried",
+              {put});
     ExpectAnswer(&world, put, DYN_EUNAVAILABLE,
-                 "a coordinator that has lost its disk does not know whether "
-                 "it made a put");
+                 "a coordinator that has lost its disk replies "
+                 "DYN_EUNAVAILABLE, because it cannot tell whether it "
+                 "already applied the put");
     // A put that is forwarded with the new disk number must be applied. Cut off
     // the other owners, so that the put has to go through the wiped node.
     for (const uint32_t owner : owners)
-        if (owner != *maker)
+        if (owner != *coordinator)
             CutFrom(&world, asked, {owner});
     PutValue(
         &world, asked, "x", "b", -1, setup.give_up_ms,
-        "a put succeeds when one owner of its key can be reached, and that "
-        "one reaches the others");
+        "a put succeeds if one owner is reachable and that owner can reach "
+        "the other owners");
     world.Close();
 }
 
 GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
-             "A node's answers carry the number of its disk. It does not make "
-             "a put that was forwarded to another disk.")
+             "A node's \"versions\" replies carry its disk number. The node "
+             "does not apply a forwarded put that carries a different disk "
+             "number.")
 {
     Setup setup = RepairedStoreOf(5, 3, 1, 1);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
@@ -459,27 +474,27 @@ GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
         message.operation = operation;
         message.disk = disk;
         const OwnedMessage answer =
-            lone.Ask(asker, message, "a put that is forwarded is answered");
-        t.Expect(answer.kind == MESSAGE_FORWARDED &&
-                     answer.operation == operation &&
-                     answer.code == DYN_EUNAVAILABLE,
-                 "\"forwarded\", " + CodeName(DYN_EUNAVAILABLE) + ", to " +
-                     (message.kind == MESSAGE_FORWARD ? "\"forward\""
-                                                      : "\"stand in\"") +
-                     " that was meant for its disk " +
-                     std::to_string(std::max<uint64_t>(disk, 1)) +
-                     ", and now it has its disk 3",
-                 std::string("\"") + message_label(answer.kind) + "\", " +
-                     CodeName(answer.code));
+            lone.Ask(asker, message, "the node replies to a forwarded put");
+        t.Expect(
+            answer.kind == MESSAGE_FORWARDED && answer.operation == operation &&
+                answer.code == DYN_EUNAVAILABLE,
+            "\"forwarded\" with " + CodeName(DYN_EUNAVAILABLE) +
+                " in reply to " +
+                (message.kind == MESSAGE_FORWARD ? "\"forward\""
+                                                 : "\"stand in\"") +
+                " for disk " + std::to_string(std::max<uint64_t>(disk, 1)) +
+                ", because the node's current disk is 3",
+            std::string("\"") + message_label(answer.kind) + "\" with " +
+                CodeName(answer.code));
     };
 
     message.kind = MESSAGE_ASK_VERSIONS;
     message.operation = 7;
     message.key = "x";
     const OwnedMessage held =
-        lone.Ask(asker, message, "a replica answers \"versions?\"");
-    t.Expect(held.disk == 3, "\"versions\" carries disk 3",
-             "it carries disk " + std::to_string(held.disk));
+        lone.Ask(asker, message, "a replica replies to \"versions?\"");
+    t.Expect(held.disk == 3, "the \"versions\" reply carries disk number 3",
+             "the reply carries disk number " + std::to_string(held.disk));
     for (const message_kind kind : {MESSAGE_FORWARD, MESSAGE_STAND_IN}) {
         message.kind = kind;
         message.value = "a";
@@ -489,20 +504,20 @@ GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
     }
     message.kind = MESSAGE_ASK_VERSIONS;
     message.operation = 10;
-    t.Expect(lone.Ask(asker, message, "a replica answers \"versions?\"")
+    t.Expect(lone.Ask(asker, message, "a replica replies to \"versions?\"")
                  .versions.empty(),
-             "nothing was made of them", "something was");
+             "the rejected puts create no versions",
+             "the node holds versions of the key");
     message.kind = MESSAGE_FORWARD;
     message.operation = 11;
     message.value = "b";
     message.disk = 3;
-    const OwnedMessage made =
-        lone.Ask(asker, message, "a put that is forwarded is answered");
-    t.Expect(
-        made.kind == MESSAGE_FORWARDED && made.code == DYN_OK,
-        "\"forwarded\", DYN_OK, to \"forward\" that was meant for its disk 3",
-        std::string("\"") + message_label(made.kind) + "\", " +
-            CodeName(made.code));
+    const OwnedMessage accepted =
+        lone.Ask(asker, message, "the node replies to a forwarded put");
+    t.Expect(accepted.kind == MESSAGE_FORWARDED && accepted.code == DYN_OK,
+             "\"forwarded\" with DYN_OK in reply to \"forward\" for disk 3",
+             std::string("\"") + message_label(accepted.kind) + "\" with " +
+                 CodeName(accepted.code));
     lone.Close();
 }
 

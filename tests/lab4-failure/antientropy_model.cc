@@ -93,7 +93,7 @@ std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
 namespace
 {
 
-std::string Told(const std::pair<node_id, OwnedMessage> &sent)
+std::string ShowSent(const std::pair<node_id, OwnedMessage> &sent)
 {
     const OwnedMessage &message = sent.second;
     std::string text = std::string("\"") + message_label(message.kind) +
@@ -105,28 +105,29 @@ std::string Told(const std::pair<node_id, OwnedMessage> &sent)
         for (size_t at = 0; at + 4 <= message.range.size(); at += 4)
             owners.push_back(static_cast<node_id>(
                 FromBigEndian(message.range.substr(at, 4))));
-        text += ", range of " + ShowOwners(owners) + ", path of " +
-                std::to_string(message.path.size()) + " half-bytes";
+        text += " for the range of nodes " + ShowOwners(owners) +
+                ", with a path of " + std::to_string(message.path.size()) +
+                " hex digits";
     } else {
-        text += " about \"" + message.key + "\"";
+        text += " for key \"" + message.key + "\"";
     }
     return text;
 }
 
-std::string Told(const SentMessages &sent)
+std::string ShowSent(const SentMessages &sent)
 {
     std::string text;
 
     for (const auto &one : sent)
-        text += (text.empty() ? "" : "; ") + Told(one);
-    return text.empty() ? "nothing" : text;
+        text += (text.empty() ? "" : "; ") + ShowSent(one);
+    return text.empty() ? "no message" : text;
 }
 
 } // namespace
 
-Replica::Replica(Trial &trial, const Setup &what, node_id which, Entries stored)
-    : t(&trial), setup(what), self(which),
-      node(trial, NodeOf(what, which), std::move(stored))
+Replica::Replica(Trial &trial, const Setup &cluster, node_id id, Entries stored)
+    : t(&trial), setup(cluster), self(id),
+      node(trial, NodeOf(cluster, id), std::move(stored))
 {
 }
 
@@ -153,10 +154,10 @@ void Replica::Merge(const std::string &key, const std::string &set)
     // steps under test.
     const size_t sent =
         node.TellMany(self == 1 ? 2 : 1, {merge},
-                      "here it is sent a merge of \"" + TraceBytes(key) +
-                          "\": " + SetText(Slice(set)));
-    t->Expect(sent == 1, "\"merge\" is answered",
-              std::to_string(sent) + " messages are sent");
+                      "the test sends the node a \"merge\" for \"" +
+                          TraceBytes(key) + "\": " + SetText(Slice(set)));
+    t->Expect(sent == 1, "the node sends exactly one reply to \"merge\"",
+              std::to_string(sent) + " messages were sent");
     const auto before = holds.find(key);
     holds[key] =
         before == holds.end() ? set : MergedSets(*t, before->second, set);
@@ -173,10 +174,12 @@ void Replica::MergeMany(uint64_t first, uint64_t count)
         merges[i].versions = holds[merges[i].key] = SetNumber(first + i);
     }
     const size_t sent = node.TellMany(self == 1 ? 2 : 1, merges,
-                                      "here it is sent a merge of " +
+                                      "the test sends the node a \"merge\" "
+                                      "for each of " +
                                           std::to_string(count) + " keys");
-    t->Expect(sent == count, "each \"merge\" is answered",
-              std::to_string(sent) + " messages are sent after " +
+    t->Expect(sent == count,
+              "the node sends exactly one reply to each \"merge\"",
+              std::to_string(sent) + " messages were sent in reply to " +
                   std::to_string(count));
 }
 
@@ -187,7 +190,7 @@ std::string Replica::Held(const std::string &key)
     ask.kind = MESSAGE_ASK_VERSIONS;
     ask.operation = ++asked_;
     ask.key = key;
-    return node.Ask(self == 1 ? 2 : 1, ask, "\"versions?\" is answered")
+    return node.Ask(self == 1 ? 2 : 1, ask, "the node replies to \"versions?\"")
         .versions;
 }
 
@@ -215,24 +218,24 @@ void Replica::ExpectTree(const Owners &owners, const MerkleNode &where,
     const SentMessages sent =
         AskTree(from, range, path, std::string(hash.begin(), hash.end()));
     const std::string about = "the range of nodes " + ShowOwners(owners) +
-                              ", " + Show(where) + ", asked about by node " +
+                              ", " + Show(where) + ", requested by node " +
                               std::to_string(from);
 
     t->Expect(sent.size() == 1 && sent[0].first == from &&
                   sent[0].second.kind == MESSAGE_TREE &&
                   sent[0].second.operation == asked_ + (uint64_t{1} << 63) &&
                   sent[0].second.range == range && sent[0].second.path == path,
-              "\"tree?\" is answered \"tree\" at once, with its operation, "
-              "range and path: " +
+              "the node immediately replies to \"tree?\" with a \"tree\" "
+              "that has the same operation, range and path: " +
                   about,
-              Told(sent));
+              ShowSent(sent));
     if (sent[0].second.tree != tree)
-        t->Fail(about + ": " +
-                    (tree.empty() ? "no bytes, for the hashes are the same"
-                                  : ShowDescription(tree)),
-                sent[0].second.tree.empty()
-                    ? "no bytes"
-                    : ShowDescription(sent[0].second.tree));
+        t->Fail(
+            about + ": " +
+                (tree.empty() ? "an empty description, because the hashes match"
+                              : ShowDescription(tree)),
+            sent[0].second.tree.empty() ? "an empty description"
+                                        : ShowDescription(sent[0].second.tree));
 }
 
 void Replica::ExpectNoTree(node_id from, const std::string &range,
@@ -240,7 +243,8 @@ void Replica::ExpectNoTree(node_id from, const std::string &range,
 {
     const SentMessages sent = AskTree(from, range, path, std::string(16, 'h'));
 
-    t->Expect(sent.empty(), "\"tree?\" is not answered " + why, Told(sent));
+    t->Expect(sent.empty(), "the node does not reply to \"tree?\" " + why,
+              ShowSent(sent));
 }
 
 void Replica::ExpectTreeOf(const Owners &owners, const MerkleModel &model)
@@ -282,27 +286,30 @@ OwnedMessage Replica::ExpectAsked(const SentMessages &sent, node_id to,
                                   const Digest &hash, const std::string &when)
 {
     const std::string rule = when + ", node " + std::to_string(self) +
-                             " asks node " + std::to_string(to) +
-                             " about the range of nodes " + ShowOwners(owners) +
-                             ", " + Show(where) + ", and asks nothing else";
+                             " sends node " + std::to_string(to) +
+                             " a \"tree?\" for the range of nodes " +
+                             ShowOwners(owners) + ", " + Show(where) +
+                             ", and sends no other request";
 
     t->Expect(sent.size() == 1 && sent[0].first == to &&
                   sent[0].second.kind == MESSAGE_ASK_TREE &&
                   sent[0].second.range == RangeName(owners) &&
                   sent[0].second.path == PathBytes(where),
-              rule, Told(sent));
+              rule, ShowSent(sent));
     t->Expect(sent[0].second.hash == std::string(hash.begin(), hash.end()),
-              "it says its own hash of that subtree, " + Show(hash),
+              "the \"tree?\" carries the sender's hash of the subtree, " +
+                  Show(hash),
               ShowBytes(sent[0].second.hash));
     t->Expect(sent[0].second.operation >> 63 != 0,
-              "the operation has the highest bit set",
+              "the operation number has its highest bit set",
               std::to_string(sent[0].second.operation));
     return sent[0].second;
 }
 
 void Replica::ExpectNothing(const SentMessages &sent, const std::string &when)
 {
-    t->Expect(sent.empty(), "nothing is sent " + when, Told(sent));
+    t->Expect(sent.empty(), "no anti-entropy message is sent " + when,
+              ShowSent(sent));
 }
 
 SentMessages Replica::Answer(node_id from, const OwnedMessage &asked,
@@ -333,24 +340,26 @@ Replica::Talk Replica::PlayPeer(node_id peer,
 {
     // A generous limit: many times the number of messages needed to request
     // every key individually.
-    const uint64_t most = 1000 + 64 * (theirs->size() + node.Stored().size());
+    const uint64_t max_messages =
+        1000 + 64 * (theirs->size() + node.Stored().size());
     Talk talk;
-    size_t open = 0;
+    size_t outstanding = 0;
 
     while (!sent.empty()) {
-        t->Expect(talk.trees + talk.versions + talk.merges + sent.size() < most,
-                  "a comparison ends",
-                  "after " + std::to_string(talk.trees) +
-                      " questions about trees and " +
+        t->Expect(talk.trees + talk.versions + talk.merges + sent.size() <
+                      max_messages,
+                  "the comparison terminates",
+                  "after " + std::to_string(talk.trees) + " \"tree?\" and " +
                       std::to_string(talk.versions) +
-                      " about keys it still asks: " + Told(sent));
+                      " \"versions?\" requests, the node is still sending: " +
+                      ShowSent(sent));
         const auto [to, message] = sent.front();
         OwnedMessage answer;
         SentMessages more;
 
         sent.erase(sent.begin());
-        t->Expect(to == peer, "one peer is talked to at a time",
-                  Told({{to, message}}));
+        t->Expect(to == peer, "a comparison involves only one peer",
+                  ShowSent({{to, message}}));
         talk.wire += BytesOf(message).size();
         answer.operation = message.operation;
         answer.key = message.key;
@@ -388,7 +397,7 @@ Replica::Talk Replica::PlayPeer(node_id peer,
             talk.versions++;
             talk.keys.insert(message.key);
             talk.wire += BytesOf(answer).size();
-            open--;
+            outstanding--;
             more = Compared(node.Tell(peer, answer));
         } else {
             const auto found = theirs->find(message.key);
@@ -403,11 +412,11 @@ Replica::Talk Replica::PlayPeer(node_id peer,
             talk.merges++;
         }
         for (const auto &one : more)
-            open += one.second.kind == MESSAGE_ASK_VERSIONS;
-        t->Expect(open <= 2 * MERKLE_LEAF_MAX,
+            outstanding += one.second.kind == MESSAGE_ASK_VERSIONS;
+        t->Expect(outstanding <= 2 * MERKLE_LEAF_MAX,
                   "at most " + std::to_string(2 * MERKLE_LEAF_MAX) +
-                      " keys are asked for at a time",
-                  std::to_string(open));
+                      " \"versions?\" requests are outstanding at a time",
+                  std::to_string(outstanding));
         sent.insert(sent.end(), more.begin(), more.end());
     }
     return talk;
@@ -431,14 +440,15 @@ Replica::Talk Replica::PlayAsker(const Owners &owners, const MerkleModel &tree)
         talk.trees++;
         t->Expect(sent.size() == 1 && sent[0].first == from &&
                       sent[0].second.kind == MESSAGE_TREE,
-                  "\"tree?\" about " + Show(where) + " is answered \"tree\"",
-                  Told(sent));
+                  "the node replies with \"tree\" to a \"tree?\" for " +
+                      Show(where),
+                  ShowSent(sent));
         const std::string &bytes = sent[0].second.tree;
         talk.wire += BytesOf(sent[0].second).size();
         if (bytes.empty())
             continue;
         t->Expect(tree.Compare(where, bytes, &difference) == DYN_OK,
-                  "the answer describes " + Show(where),
+                  "the reply is a valid description of " + Show(where),
                   ShowDescription(bytes));
         ask.insert(ask.end(), difference.nodes.begin(), difference.nodes.end());
         talk.keys.insert(difference.keys.begin(), difference.keys.end());

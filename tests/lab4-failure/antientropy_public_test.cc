@@ -30,8 +30,9 @@ const Digest other = {0xff};
 
 GRADED_WORLD(
     Tree, IsOfWhatTheNodeHolds, 1, 0,
-    "For each of its ranges, a node has a Merkle tree of the keys that it "
-    "holds for itself. The tree is always up to date, even after a crash.")
+    "For each range that it owns, a node keeps a Merkle tree of the keys "
+    "that it holds as an owner. The tree is always up to date, even after a "
+    "crash.")
 {
     const Setup setup = SyncedStoreOf(5, 3, 2, 2);
     Replica replica(t, setup, 2);
@@ -64,8 +65,9 @@ GRADED_WORLD(
 }
 
 GRADED_WORLD(Tree, IsDescribedUnlessItIsTheSame, 1, 0,
-             "A \"tree?\" whose hash equals the node's own is answered with no "
-             "bytes. A node without keys in a range describes an empty tree.")
+             "A node replies to \"tree?\" with an empty description if the "
+             "hash matches its own. A node that has no keys in a range "
+             "describes an empty tree.")
 {
     const Setup setup = SyncedStoreOf(5, 3, 2, 2);
     Replica replica(t, setup, 3);
@@ -100,25 +102,26 @@ void ExpectLowestPeerFirst(Trial &t)
     message.operation = 1;
     message.key = "a";
     message.versions = SetNumber(1);
-    (void)node.Ask(5, message, "\"merge\" is answered");
-    for (int look = 0; look < 3; look++)
-        for (const auto &[to, question] :
+    (void)node.Ask(5, message, "the node replies to \"merge\"");
+    for (int round = 0; round < 3; round++)
+        for (const auto &[to, request] :
              Replica::Compared(node.Wait(setup.sync_ms))) {
             asked += std::to_string(to) + " ";
-            message = question;
+            message = request;
             message.kind = MESSAGE_TREE; // no description: the hashes match
             (void)node.Tell(to, message);
         }
     t.Expect(asked == "0 5 0 ",
-             "node 2 of the nodes 0, 2 and 5 compares with the lowest first, "
-             "then with the next: 0 5 0",
+             "in a cluster of nodes 0, 2 and 5, node 2 chooses its peers "
+             "round-robin, starting with the lowest ID: 0 5 0",
              asked);
     node.Close();
 }
 
 GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
-             "Every sync_ms a node compares its ranges with the next of the "
-             "other owners, the lowest first, one range after the other.")
+             "Every sync_ms, a node picks the next co-owner in round-robin "
+             "order, starting with the lowest ID, and compares their shared "
+             "ranges one at a time.")
 {
     ExpectLowestPeerFirst(t);
     const Setup setup = SyncedStoreOf(5, 3, 2, 2);
@@ -126,7 +129,7 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
     const std::vector<Owners> ranges = RangesOf(setup, 2);
     std::vector<Owners> held;
 
-    replica.ExpectNothing(replica.Look(), "while nothing is held");
+    replica.ExpectNothing(replica.Look(), "while the node holds no keys");
     for (size_t i = 0; i < ranges.size(); i++)
         if (i != 1) { // Leave one range empty.
             replica.Merge(replica.KeysOf(ranges[i], 1)[0], SetNumber(i));
@@ -136,7 +139,7 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
     for (const node_id peer : {1, 3, 4, 5, 1, 3, 4, 5, 1}) {
         SentMessages sent = replica.Look();
         std::string when =
-            "after " + std::to_string(setup.sync_ms) + " ms more";
+            "after another " + std::to_string(setup.sync_ms) + " ms";
 
         for (const Owners &owners : held) {
             if (std::find(owners.begin(), owners.end(), peer) == owners.end())
@@ -145,10 +148,10 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
                 sent, peer, owners, {},
                 TreeOf(setup, owners, replica.holds).Hash({}), when);
             sent = replica.Answer(peer, asked, "");
-            when = "after the answer that the range before is the same";
+            when = "after a reply that the previous range matches";
         }
-        replica.ExpectNothing(sent, "when all ranges that both own have been "
-                                    "compared, until the next look");
+        replica.ExpectNothing(
+            sent, "between the last shared range and the next round");
     }
     replica.node.Close();
 }
@@ -165,16 +168,16 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
     // Cycle through three kinds of difference: the peer lacks the key, the node
     // lacks the key, and the two have different sets.
     for (size_t i = 0; i < keys.size(); i++) {
-        const bool is_one = differ > 0 && i % (keys.size() / differ) == 0 &&
-                            differing.size() < differ;
+        const bool differs = differ > 0 && i % (keys.size() / differ) == 0 &&
+                             differing.size() < differ;
         const uint64_t kind = differing.size() % 3;
 
-        if (is_one)
+        if (differs)
             differing.insert(keys[i]);
-        if (!is_one || kind != 1)
+        if (!differs || kind != 1)
             replica->Merge(keys[i], SetNumber(i));
-        if (!is_one || kind != 0)
-            theirs[keys[i]] = SetNumber(is_one ? i + 1000000 : i);
+        if (!differs || kind != 0)
+            theirs[keys[i]] = SetNumber(differs ? i + 1000000 : i);
     }
     all = theirs;
     for (const auto &[key, set] : replica->holds)
@@ -186,45 +189,48 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
          others > 1 && !sent.empty() && sent[0].first != peer; others--) {
         replica->ExpectNothing(
             replica->Answer(sent[0].first, sent[0].second, ""),
-            "when the one range that both own is the same");
+            "after a reply that the only shared range matches");
         sent = replica->Look();
     }
     (void)replica->ExpectAsked(sent, peer, owners, {}, before.Hash({}),
                                "after sync_ms");
     const Replica::Talk talk = replica->PlayPeer(peer, &theirs, sent);
     t.Expect(talk.keys == differing,
-             "just the keys are asked for that are not the same, " +
+             "the node requests exactly the keys that differ, of which there "
+             "are " +
                  std::to_string(differing.size()),
-             std::to_string(talk.keys.size()) + " keys are asked for");
+             std::to_string(talk.keys.size()) + " keys were requested");
     for (const std::string &key : keys) {
         t.Expect(replica->Held(key) == all[key],
-                 "afterwards the node holds both sets of \"" + key +
-                     "\", merged",
-                 "it holds something else");
+                 "after the comparison, the node holds the merge of both "
+                 "sets for \"" +
+                     key + "\"",
+                 "the node holds a different set");
         t.Expect(theirs[key] == all[key],
-                 "afterwards the peer has been sent all versions of \"" + key +
-                     "\" that it lacked",
-                 "it has not");
+                 "after the comparison, the peer has received all versions "
+                 "of \"" +
+                     key + "\" that it lacked",
+                 "the peer does not hold the merged set");
     }
     t.Expect(talk.merges <= differing.size(),
-             "a set is sent to the peer at most once for each key that is not "
-             "the same",
-             std::to_string(talk.merges) + " are");
+             "the node sends at most one \"merge\" for each key that differs",
+             std::to_string(talk.merges) + " \"merge\" messages were sent");
     // Each differing key needs one request per level, down to its leaf.
     uint64_t depth = 1;
     for (size_t n = keys.size(); n > MERKLE_LEAF_MAX; n /= 16)
         depth++;
-    const uint64_t most = 1 + 2 * differ * depth;
-    t.Expect(talk.trees <= most,
-             "of " + std::to_string(keys.size()) + " keys " +
-                 std::to_string(differ) + " are found by " +
-                 std::to_string(most) + " questions at most",
+    const uint64_t max_requests = 1 + 2 * differ * depth;
+    t.Expect(talk.trees <= max_requests,
+             "at most " + std::to_string(max_requests) +
+                 " \"tree?\" requests are needed when " +
+                 std::to_string(differ) + " of " + std::to_string(keys.size()) +
+                 " keys differ",
              std::to_string(talk.trees));
 }
 
 GRADED_WORLD(Comparison, BringsWhatEitherLacks, 3, 0,
-             "A comparison descends where hashes differ, and ends with both "
-             "holding all versions of every key.")
+             "A comparison descends into the subtrees whose hashes differ. "
+             "Afterwards, both nodes hold all versions of every key.")
 {
     const Setup setup = SyncedStoreOf(3, 3, 2, 2);
     Replica replica(t, setup, static_cast<node_id>(t.Between(1, 3)));
@@ -237,8 +243,8 @@ GRADED_WORLD(Comparison, BringsWhatEitherLacks, 3, 0,
 }
 
 GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
-             "After merging a peer's answer, a node sends its versions back "
-             "only if it holds more than that answer.")
+             "After merging a peer's reply, a node sends its own set back "
+             "only if it has versions that the reply lacked.")
 {
     const Setup setup = SyncedStoreOf(3, 3, 2, 2);
     Replica replica(t, setup, 2);
@@ -256,29 +262,31 @@ GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
     Replica::Trees trees = {{{1, 2, 3}, TreeOf(setup, {1, 2, 3}, before)}};
     const Replica::Talk talk =
         replica.PlayPeer(1, &theirs, replica.Look(), &trees);
-    t.Expect(talk.merges == 2, "two sets are sent, of \"b\" and \"d\"",
+    t.Expect(talk.merges == 2,
+             "the node sends two \"merge\" messages, for \"b\" and \"d\"",
              std::to_string(talk.merges));
     t.Expect(theirs["b"] == MergedSets(t, SetNumber(3), SetNumber(5)) &&
                  theirs["d"] == SetNumber(6),
-             "the peer has all versions that this node holds",
-             "it lacks something");
+             "the peer has received all versions that this node holds",
+             "the peer's set for \"b\" or \"d\" is wrong or missing");
     for (const auto &[key, set] : theirs)
         t.Expect(replica.Held(key) == set,
-                 "\"" + key + "\" is held here as the peer holds it",
-                 "another set is");
+                 "the node and its peer hold the same set for \"" + key + "\"",
+                 "the two sets differ");
     replica.node.Close();
 }
 
 GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
-             "A question without an answer is repeated at each of the next "
-             "ANTIENTROPY_AGAIN looks; then the next peer's turn comes.")
+             "An unanswered request is retransmitted in each of the next "
+             "ANTIENTROPY_AGAIN rounds. After that, the node moves on to the "
+             "next peer.")
 {
     const Setup setup = SyncedStoreOf(3, 3, 2, 2);
     Replica replica(t, setup, 2);
     const Owners owners = {1, 2, 3};
     // Send a "pong" from each peer before every round, so that the peers are
     // not suspected even though they never reply to requests.
-    const auto look = [&] {
+    const auto round = [&] {
         OwnedMessage pong;
 
         pong.kind = MESSAGE_PONG;
@@ -292,17 +300,16 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
     for (const node_id peer : {1, 3, 1})
         for (int i = 0; i <= ANTIENTROPY_AGAIN; i++)
             (void)replica.ExpectAsked(
-                look(), peer, owners, {}, hash,
-                i == 0 ? "at a look when no comparison is on"
-                       : "at a look when the question is open");
+                round(), peer, owners, {}, hash,
+                i == 0
+                    ? "in a round with no comparison in progress"
+                    : "in a round in which the request is still outstanding");
     // A reply resets the retry count.
-    SentMessages sent = look();
-    const OwnedMessage asked =
-        replica.ExpectAsked(sent, 3, owners, {}, hash,
-                            "at a look when a comparison was "
-                            "given up");
-    (void)look();
-    (void)look();
+    SentMessages sent = round();
+    const OwnedMessage asked = replica.ExpectAsked(
+        sent, 3, owners, {}, hash, "in the round that abandons a comparison");
+    (void)round();
+    (void)round();
     MerkleModel theirs;
     theirs.Put("b", "another");
     sent = replica.Answer(3, asked, theirs.Describe({}));
@@ -314,34 +321,35 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
         t.Expect(
             versions == open && sent.size() == open,
             std::to_string(open) +
-                (open == 1 ? " key is asked for " : " keys are asked for ") +
+                (open == 1 ? " key is requested " : " keys are requested ") +
                 when,
-            std::to_string(versions) + ", by " + std::to_string(sent.size()) +
+            std::to_string(versions) + " requested, in a total of " +
+                std::to_string(sent.size()) +
                 (sent.size() == 1 ? " message" : " messages"));
     };
-    expect_open(2, "when the trees differ by \"a\" and \"b\"");
+    expect_open(2, "when the trees differ in \"a\" and \"b\"");
     // The peer will reply with an empty set.
     OwnedMessage versions = sent[0].second;
     for (int i = 0; i < ANTIENTROPY_AGAIN; i++) {
-        sent = look();
-        expect_open(2, "again, since neither was answered");
+        sent = round();
+        expect_open(2, "again, because neither request was answered");
     }
     versions.kind = MESSAGE_VERSIONS;
     (void)replica.node.Tell(3, versions);
     for (int i = 0; i < ANTIENTROPY_AGAIN; i++) {
-        sent = look();
-        expect_open(1, "again, after the answer about the other: each answer "
-                       "restarts the count");
+        sent = round();
+        expect_open(1, "again after the reply for the other key, because each "
+                       "reply resets the retry count");
     }
-    sent = look();
+    sent = round();
     (void)replica.ExpectAsked(sent, 1, owners, {}, hash,
-                              "at a look when a comparison was given up");
+                              "in the round that abandons a comparison");
     replica.node.Close();
 }
 
 GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
-             "A node does not compare with a suspected peer, and gives up a "
-             "comparison when its peer becomes suspected.")
+             "A node does not start a comparison with a suspected peer, and "
+             "abandons a comparison if its peer becomes suspected.")
 {
     Setup setup = SyncedStoreOf(4, 3, 2, 2);
     setup.sync_ms = 3 * setup.retry_ms; // longer than the detector's timeout
@@ -352,7 +360,7 @@ GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
         replica.Merge(replica.KeysOf(owners, 1)[0], SetNumber(1));
     // Nodes 1 and 4 never reply, so node 3 ends up as the only candidate.
     std::vector<node_id> asked;
-    for (int look = 0; look < 6; look++) {
+    for (int round = 0; round < 6; round++) {
         SentMessages sent = replica.Look();
 
         for (size_t answered = 0; !sent.empty(); answered++) {
@@ -360,9 +368,12 @@ GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
             if (sent[0].first != 3)
                 break;
             t.Expect(answered < ranges.size(),
-                     "at a look node 3 is asked once about each range",
-                     "it is asked again after " + std::to_string(answered) +
-                         " answers, and holds the same versions as this node");
+                     "in one round, node 3 receives only one request for "
+                     "each range",
+                     "node 3 received another request after " +
+                         std::to_string(answered) +
+                         " replies, although it holds the same versions as "
+                         "this node");
             sent = replica.Answer(3, sent[0].second, "");
         }
     }
@@ -371,19 +382,20 @@ GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
         if (i == 0 || asked[i] != asked[i - 1] || asked[i] != 3)
             seen += std::to_string(asked[i]) + " ";
     t.Expect(seen == "1 3 4 3 ",
-             "of three peers, of which 1 and 4 do not answer, these are asked "
-             "one after the other: 1, 3, 4, and then 3 alone",
+             "if peers 1 and 4 never reply, the node contacts 1, 3 and 4 in "
+             "that order, and from then on only 3",
              seen);
     replica.node.Close();
 }
 
 GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
-             "A replica that was down or cut off while keys were put holds "
-             "them all soon after its return, without hints and without a get.")
+             "A replica that was down or partitioned during some puts "
+             "receives all of them soon after it recovers, without hints and "
+             "without any get.")
 {
     Setup setup = SyncedStoreOf(5, 3, 1, 1);
     World world(t, setup);
-    const uint32_t away = static_cast<uint32_t>(t.Choose(5));
+    const uint32_t absent = static_cast<uint32_t>(t.Choose(5));
     const bool dies = t.Choose(2) == 0;
     std::vector<std::string> keys;
 
@@ -391,15 +403,16 @@ GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
         keys.push_back(KeyNumber(i));
     for (size_t i = 0; i < keys.size(); i++) {
         if (i == 5 && dies)
-            world.Crash(away);
+            world.Crash(absent);
         else if (i == 5)
-            CutFromAll(&world, away);
-        PutValue(&world, (away + 1) % 5, keys[i], ValueName(i), -1,
-                 setup.give_up_ms + 10, "a put that W nodes can take succeeds");
+            CutFromAll(&world, absent);
+        PutValue(&world, (absent + 1) % 5, keys[i], ValueName(i), -1,
+                 setup.give_up_ms + 10,
+                 "a put succeeds if W owners are reachable");
     }
     JoinAll(&world);
     if (dies)
-        world.Restart(away);
+        world.Restart(absent);
     ExpectReplicasAgree(&world, setup, keys);
     world.Close();
 }
@@ -407,8 +420,8 @@ GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
 // Without eventual consistency, a replica can stay stale forever.
 GRADED_WORLD(
     Replicas, AgreeInTheEndWhateverFails, 8, 80,
-    "Soon after all faults have ended, all replicas of every key hold the same "
-    "versions (eventual consistency), and no acknowledged put is lost.")
+    "Soon after all faults have ended, all replicas of every key hold the "
+    "same versions (eventual consistency), and no acknowledged put is lost.")
 {
     Setup setup =
         SyncedStoreOf(static_cast<uint32_t>(t.Between(3, 6)), 3, 1, 1);
@@ -424,21 +437,22 @@ GRADED_WORLD(
 
 GRADED_WORLD(
     NewDisk, IsFilledByTheOthers, 3, 0,
-    "A node that returns with an empty disk soon holds all keys that it owns.")
+    "A node that restarts with an empty disk soon recovers all keys that it "
+    "owns.")
 {
     Setup setup = RepairedStoreOf(5, 3, 2, 2);
     World world(t, setup);
-    const uint32_t loser = static_cast<uint32_t>(t.Choose(5));
+    const uint32_t wiped = static_cast<uint32_t>(t.Choose(5));
     std::vector<std::string> keys;
 
     for (int i = 0; i < 20; i++) {
         keys.push_back("key" + std::to_string(i));
         PutValue(&world, static_cast<uint32_t>(t.Choose(5)), keys.back(),
                  ValueName(static_cast<uint64_t>(i)), -1, setup.give_up_ms,
-                 "a put succeeds when nothing fails");
+                 "a put succeeds in a healthy cluster");
     }
     ExpectReplicasAgree(&world, setup, keys);
-    world.RestartEmpty(loser);
+    world.RestartEmpty(wiped);
     ExpectReplicasAgree(&world, setup, keys);
     world.Close();
 }

@@ -10,7 +10,8 @@ namespace
 // ---- Part A ----
 
 GRADED_TEST(Detector, HasNoLimitOfNodes,
-            "Any number of nodes may be silent at the same time.")
+            "The detector can track any number of unresponsive nodes at the "
+            "same time.")
 {
     const detector_config config = {100, 50, 400};
     StudentDetector seen(t, config);
@@ -38,8 +39,8 @@ GRADED_TEST(Detector, HasNoLimitOfNodes,
 
 // A millisecond clock overflows 32 bits after about 50 days of uptime.
 GRADED_TEST(Detector, KnowsLateTimes,
-            "Times may be as late as 2^63 ms, and a node may be away for as "
-            "long.")
+            "The detector handles times up to 2^63 ms, and outages that last "
+            "equally long.")
 {
     const uint64_t late = (1ull << 63) - 4 * DETECTOR_MS_MAX;
     const detector_config config = {DETECTOR_MS_MAX, DETECTOR_MS_MAX,
@@ -65,7 +66,8 @@ GRADED_TEST(Detector, KnowsLateTimes,
 
 // Catches a backoff interval that overflows after many doublings.
 GRADED_TEST(DetectorProbes, GoOnForEver,
-            "A node that stays silent is probed every probe_most_ms, for ever.")
+            "A node that never replies is probed every probe_most_ms "
+            "indefinitely.")
 {
     const detector_config config = {10, 3, DETECTOR_MS_MAX};
     StudentDetector seen(t, config);

@@ -7,12 +7,13 @@ namespace judge
 
 void DetectorModel::Asked(node_id node, uint64_t now_ms)
 {
-    const uint64_t least = now_ms + config_.patience_ms + config_.probe_ms,
-                   more = uint64_t{config_.patience_ms} *
-                          (DETECTOR_PATIENCE_MOST - 1);
+    const uint64_t earliest = now_ms + config_.patience_ms + config_.probe_ms,
+                   slack = uint64_t{config_.patience_ms} *
+                           (DETECTOR_PATIENCE_MOST - 1);
 
     open_.insert(
-        {node, {now_ms, least, least + (slow_.count(node) ? more : 0), 0}});
+        {node,
+         {now_ms, earliest, earliest + (slow_.count(node) ? slack : 0), 0}});
 }
 
 void DetectorModel::Heard(node_id node, uint64_t now_ms)
@@ -91,18 +92,19 @@ void ExpectDetector(Trial &t, const StudentDetector &seen,
                    right = expected->Suspects(node, now_ms, suspected);
 
         t.Expect(suspected == right,
-                 std::string("at ") + std::to_string(now_ms) + " node " +
+                 std::string("at ") + std::to_string(now_ms) + " ms, node " +
                      std::to_string(node) + " is " + (right ? "" : "not ") +
                      "suspected",
-                 right ? "it is not" : "it is");
+                 right ? "the node is not suspected" : "the node is suspected");
     }
     const std::optional<uint64_t> next = seen.Next(),
                                   right = expected->Next(next);
 
     t.Expect(next == right,
-             right ? "the next probe is due at " + std::to_string(*right)
-                   : "no probe will be due (DYN_ENOENT)",
-             next ? std::to_string(*next) : "DYN_ENOENT");
+             right
+                 ? "the next probe is due at " + std::to_string(*right) + " ms"
+                 : "DYN_ENOENT, because no probe is scheduled",
+             next ? std::to_string(*next) + " ms" : "DYN_ENOENT");
 }
 
 void ExpectDue(Trial &t, StudentDetector *seen, DetectorModel *expected,
@@ -113,8 +115,8 @@ void ExpectDue(Trial &t, StudentDetector *seen, DetectorModel *expected,
     t.ExpectCode(DYN_OK, seen->Due(now_ms, capacity, &nodes), "detector_due");
     const std::vector<node_id> due = expected->Due(now_ms, capacity, nodes);
     t.Expect(nodes == due,
-             "the probes that are due at " + std::to_string(now_ms) + ": " +
-                 ShowNodes(due),
+             "the nodes that are due for a probe at " + std::to_string(now_ms) +
+                 " ms: " + ShowNodes(due),
              ShowNodes(nodes));
 }
 

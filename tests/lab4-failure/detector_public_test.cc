@@ -41,8 +41,9 @@ struct Watch {
 // If the timeout is too short, every slow reply diverts requests to the wrong
 // nodes. If it is too long, requests keep waiting for a dead node.
 GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
-            "A node is suspected when a question to it has been open for "
-            "patience_ms, until a message comes from it.")
+            "A node is suspected once a request to it has been outstanding "
+            "for patience_ms, and stays suspected until a message arrives "
+            "from it.")
 {
     Watch watch(t, {100, 50, 400});
 
@@ -62,7 +63,8 @@ GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
 // A busy coordinator sends requests to a dead node constantly. If each request
 // restarted the timeout, the failure would never be detected.
 GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
-            "The oldest open question counts, not a later one.")
+            "The timeout runs from the oldest outstanding request to a node. "
+            "Later requests do not restart it.")
 {
     Watch watch(t, {100, 50, 400});
 
@@ -76,7 +78,8 @@ GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
 }
 
 GRADED_TEST(Detector, TellsNodesApart,
-            "An answer of one node clears no suspicion of another.")
+            "A message from one node does not affect whether any other node "
+            "is suspected.")
 {
     Watch watch(t, {100, 50, 400});
     const std::vector<node_id> all = {1, 2, 3, 4, 7};
@@ -100,9 +103,8 @@ GRADED_TEST(Detector, TellsNodesApart,
 // A rack that is down for a day must not be probed thousands of times a minute,
 // but its recovery must still be detected promptly.
 GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
-            "The first probe is due probe_ms after the suspicion began, each "
-            "later one after twice the time, but never more than "
-            "probe_most_ms.")
+            "The first probe is due probe_ms after the suspicion began. The "
+            "interval then doubles with each probe, up to probe_most_ms.")
 {
     Watch watch(t, {100, 50, 300});
 
@@ -124,8 +126,8 @@ GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
 }
 
 GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
-            "Probes are named in ascending order of the node, as many as "
-            "there is room for; the others stay due.")
+            "detector_due lists nodes in ascending order of ID, up to the "
+            "given capacity. Nodes that do not fit remain due.")
 {
     Watch watch(t, {100, 50, 400});
 
@@ -143,8 +145,8 @@ GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
 }
 
 GRADED_TEST(DetectorProbes, BeginAnewOnceTheNodeWasHeard,
-            "A node that has answered is no longer probed. If it falls silent "
-            "again, its probes start over.")
+            "A node that has replied is no longer probed. If it stops "
+            "replying again, the backoff restarts from probe_ms.")
 {
     Watch watch(t, {100, 50, 400});
 
@@ -164,8 +166,8 @@ GRADED_TEST(DetectorProbes, BeginAnewOnceTheNodeWasHeard,
 }
 
 GRADED_TEST(DetectorProbes, AreToldBeforeTheyAreDue,
-            "detector_next gives the time of the next probe of any node, even "
-            "if that time has passed.")
+            "detector_next reports the time of the earliest pending probe "
+            "across all nodes, even if that time has passed.")
 {
     Watch watch(t, {100, 50, 400});
 
@@ -184,8 +186,9 @@ GRADED_TEST(DetectorProbes, AreToldBeforeTheyAreDue,
 }
 
 GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 60,
-                "After any questions, answers and probes, the detector "
-                "suspects and probes as detector.h says.")
+                "After any sequence of requests, replies and probes, the "
+                "detector suspects and probes the nodes that detector.h "
+                "specifies.")
 {
     const uint32_t probe = static_cast<uint32_t>(t.Between(1, 40));
     Watch watch(t, {static_cast<uint32_t>(t.Between(1, 60)), probe,
@@ -213,30 +216,30 @@ GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 60,
 }
 
 GRADED_TEST(BadInput, DetectorRefusesWhatIsOutOfRange,
-            "NULL pointers and numbers that are out of their ranges are "
-            "refused with DYN_EINVAL, and nothing changes.")
+            "NULL pointers and out-of-range values are rejected with "
+            "DYN_EINVAL and leave the detector unchanged.")
 {
-    const uint32_t most = DETECTOR_MS_MAX;
+    const uint32_t max_ms = DETECTOR_MS_MAX;
     const detector_config bad[] = {
-        {0, 50, 400},        {100, 0, 400},
-        {100, 50, 0},        {100, 50, 49},
-        {most + 1, 50, 400}, {100, most + 1, most + 1},
-        {100, 50, most + 1}, {UINT32_MAX, UINT32_MAX, UINT32_MAX}};
+        {0, 50, 400},          {100, 0, 400},
+        {100, 50, 0},          {100, 50, 49},
+        {max_ms + 1, 50, 400}, {100, max_ms + 1, max_ms + 1},
+        {100, 50, max_ms + 1}, {UINT32_MAX, UINT32_MAX, UINT32_MAX}};
     std::vector<node_id> nodes;
 
     for (const detector_config &config : bad)
         t.ExpectCode(DYN_EINVAL, StudentDetector::Refused(t, config),
                      "detector_open");
-    Watch watch(t, {1, 1, 1}), wide(t, {most, most, most});
+    Watch watch(t, {1, 1, 1}), wide(t, {max_ms, max_ms, max_ms});
     watch.Asked(1, 0);
     t.ExpectCode(DYN_EINVAL, watch.seen.Due(10, 0, &nodes),
-                 "detector_due without room for any node");
+                 "detector_due with a capacity of 0");
     watch.Due(10);
     wide.Asked(1, 1);
-    wide.Look({1}, most);
-    wide.Look({1}, 1 + most);
-    wide.Due(2 * most);
-    wide.Due(2 * most + 1);
+    wide.Look({1}, max_ms);
+    wide.Look({1}, 1 + max_ms);
+    wide.Due(2 * max_ms);
+    wide.Due(2 * max_ms + 1);
     ExpectDetectorNullsRefused(t);
 }
 

@@ -18,7 +18,8 @@ namespace
 
 constexpr uint32_t kGossipMs = 1000; // as in the paper
 
-uint64_t Knowing(const World &world, uint32_t nodes, const std::string &view)
+uint64_t CountInformed(const World &world, uint32_t nodes,
+                       const std::string &view)
 {
     uint64_t knowing = 0;
 
@@ -59,24 +60,24 @@ Rumour RumourOf(uint32_t nodes, uint64_t seed)
 
     world.Quiet(kGossipMs + 50); // just after a round
     if (world.SayJoins(told, nodes) != DYN_OK)
-        throw std::runtime_error("a node does not take it that another joins");
+        throw std::runtime_error("a node did not accept a join command");
     const Entries stored = world.Stored(told);
     const auto view = stored.find(ViewPlace());
     if (view == stored.end())
-        throw std::runtime_error("a node that has answered DYN_OK to a join "
-                                 "has not stored its view");
+        throw std::runtime_error(
+            "a node replied DYN_OK to a join but did not store its view");
     rumour.nodes = nodes;
     rumour.bytes = 0;
-    rumour.knowing.push_back(Knowing(world, nodes, view->second));
-    for (uint64_t look = 0; rumour.knowing.back() < nodes; look++) {
-        if (look == kLooksInARound * RoundsUntilHeard(nodes))
+    rumour.knowing.push_back(CountInformed(world, nodes, view->second));
+    for (uint64_t sample = 0; rumour.knowing.back() < nodes; sample++) {
+        if (sample == kLooksInARound * RoundsUntilHeard(nodes))
             throw std::runtime_error(
-                "in a store of " + std::to_string(nodes) + " nodes " +
+                "in a cluster of " + std::to_string(nodes) + " nodes, only " +
                 std::to_string(rumour.knowing.back()) +
-                " have heard of a join after " +
+                " knew about a join after " +
                 std::to_string(RoundsUntilHeard(nodes)) + " rounds");
         world.Quiet(kGossipMs / kLooksInARound);
-        rumour.knowing.push_back(Knowing(world, nodes, view->second));
+        rumour.knowing.push_back(CountInformed(world, nodes, view->second));
     }
     world.Close();
     return rumour;

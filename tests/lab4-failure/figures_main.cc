@@ -29,10 +29,10 @@ using nlohmann::json;
 
 // Above this number of keys, repair is measured on trees instead of complete
 // nodes.
-constexpr uint64_t kWholeMost = 100000;
+constexpr uint64_t kMaxKeysOnNodes = 100000;
 const uint64_t kKeys[] = {1000, 10000, 100000, 1000000};
 const uint32_t kNodes[] = {10, 30, 100, 300, 1000};
-constexpr uint64_t kRumours = 3; // runs per cluster size
+constexpr uint64_t kGossipRuns = 3; // runs per cluster size
 
 struct Arguments {
     uint64_t runs = 5, seed = 1, keys = 1000000;
@@ -59,7 +59,8 @@ json Repairs(const Arguments &arguments)
     for (const uint64_t keys : kKeys)
         if (keys <= arguments.keys) {
             ShowProgress("repair, " + std::to_string(keys) + " keys");
-            Add(keys <= kWholeMost ? RepairOfNodes(keys) : RepairOfTrees(keys),
+            Add(keys <= kMaxKeysOnNodes ? RepairOfNodes(keys)
+                                        : RepairOfTrees(keys),
                 &list);
         }
     // Measure one size with both methods, which should give the same result.
@@ -105,11 +106,11 @@ json Outages(const Arguments &arguments)
 json Scales(const Arguments &arguments)
 {
     json list = json::array();
-    const auto home = [](const Homecoming &it) {
-        return json{{"missed", it.missed},
-                    {"ms", it.ms},
-                    {"bytes", it.bytes},
-                    {"own_bytes", it.own_bytes}};
+    const auto to_json = [](const Homecoming &recovery) {
+        return json{{"missed", recovery.missed},
+                    {"ms", recovery.ms},
+                    {"bytes", recovery.bytes},
+                    {"own_bytes", recovery.own_bytes}};
     };
 
     for (const uint32_t nodes : kNodes)
@@ -123,8 +124,8 @@ json Scales(const Arguments &arguments)
                              scale.seconds,
                              static_cast<unsigned>(scale.peak_mb));
             list.push_back({{"nodes", nodes},
-                            {"hints", home(scale.hints)},
-                            {"trees", home(scale.trees)}});
+                            {"hints", to_json(scale.hints)},
+                            {"trees", to_json(scale.trees)}});
         }
     return list;
 }
@@ -134,12 +135,12 @@ json Scales(const Arguments &arguments)
 json Rumours(const Arguments &arguments)
 {
     json list = json::array();
-    std::string lacks;
+    std::string problem;
 
     try {
         for (const uint32_t nodes : kNodes)
-            for (uint64_t run = 0; nodes <= arguments.nodes && run < kRumours;
-                 run++) {
+            for (uint64_t run = 0;
+                 nodes <= arguments.nodes && run < kGossipRuns; run++) {
                 ShowProgress("gossip, " + std::to_string(nodes) +
                              " nodes, run " + std::to_string(run + 1));
                 const Rumour rumour =
@@ -150,13 +151,13 @@ json Rumours(const Arguments &arguments)
                                 {"knowing", rumour.knowing}});
             }
     } catch (const Violation &violation) {
-        lacks = violation.seen;
+        problem = violation.seen;
     } catch (const std::runtime_error &error) {
-        lacks = error.what();
+        problem = error.what();
     }
-    if (!lacks.empty())
+    if (!problem.empty())
         list.clear();
-    return {{"looks", kLooksInARound}, {"runs", list}, {"lacks", lacks}};
+    return {{"looks", kLooksInARound}, {"runs", list}, {"lacks", problem}};
 }
 
 json AllOf(const Arguments &arguments)

@@ -18,11 +18,11 @@ namespace
 
 constexpr uint32_t kCluster = 6;
 constexpr uint64_t kStepMs = 10; // interval between operations
-constexpr uint64_t kAsked = 40;
+constexpr uint64_t kKeyCount = 40;
 constexpr uint32_t kJitterUs = 2000;
 constexpr uint64_t kAfterMs = 3000; // time for the last operations to finish
 
-bool IsOn(const Trouble &trouble, uint64_t ms)
+bool IsActive(const Trouble &trouble, uint64_t ms)
 {
     return trouble.from_ms <= ms && ms < trouble.until_ms;
 }
@@ -45,24 +45,24 @@ void End(World *world, const Trouble &trouble)
 }
 
 // The causal history of one key during the run.
-struct Known {
+struct KeyHistory {
     int last_get = -1; // the get whose context the next put uses
     // Maps each written value to the values that it supersedes.
-    std::map<std::string, std::set<std::string>> covered;
+    std::map<std::string, std::set<std::string>> superseded;
 };
 
 // Returns whether a get missed a previously acknowledged put, by returning
 // neither that put's value nor a value that supersedes it.
 bool IsStale(const Operation &get, const std::vector<const Operation *> &puts,
-             const Known &known)
+             const KeyHistory &history)
 {
     std::set<std::string> seen;
 
     for (const std::string &value : get.values) {
-        const auto found = known.covered.find(value);
+        const auto found = history.superseded.find(value);
 
         seen.insert(value);
-        if (found != known.covered.end())
+        if (found != history.superseded.end())
             seen.insert(found->second.begin(), found->second.end());
     }
     return std::any_of(puts.begin(), puts.end(), [&](const Operation *put) {
@@ -93,7 +93,7 @@ std::vector<Served> Outage(bool sloppy, uint64_t seed)
 {
     Setup setup = SloppyStoreOf(kCluster, 3, 2, 2);
     Trial trial(nullptr, Choices(seed));
-    std::map<std::string, Known> keys;
+    std::map<std::string, KeyHistory> keys;
     std::vector<Served> seconds(kOutageMs / 1000);
 
     setup.sloppy = sloppy ? 1 : 0;
@@ -111,7 +111,7 @@ std::vector<Served> Outage(bool sloppy, uint64_t seed)
         for (uint32_t node = 0; node < kCluster; node++)
             if (std::none_of(Troubles().begin(), Troubles().end(),
                              [&](const Trouble &trouble) {
-                                 return IsOn(trouble, ms) &&
+                                 return IsActive(trouble, ms) &&
                                         std::count(trouble.down.begin(),
                                                    trouble.down.end(),
                                                    node) > 0;
@@ -119,35 +119,36 @@ std::vector<Served> Outage(bool sloppy, uint64_t seed)
                 up.push_back(node);
         // The client picks any running node, on either side of a partition.
         const uint32_t node = up[trial.Choose(up.size())];
-        const std::string key = "key" + std::to_string(trial.Choose(kAsked));
-        Known &known = keys[key];
+        const std::string key = "key" + std::to_string(trial.Choose(kKeyCount));
+        KeyHistory &history = keys[key];
 
-        for (int op = known.last_get + 1;
+        for (int op = history.last_get + 1;
              op < static_cast<int>(world.Operations().size()); op++) {
             const Operation &operation = OperationOf(world, op);
 
             if (operation.key == key && !operation.is_put &&
                 Succeeded(operation))
-                known.last_get = op;
+                history.last_get = op;
         }
         if (trial.Choose(2) == 0) {
             (void)world.Invoke(node, false, key, "");
         } else {
             const std::string value = ValueName(ms / kStepMs);
-            std::set<std::string> &covered = known.covered[value];
+            std::set<std::string> &superseded = history.superseded[value];
 
-            if (known.last_get < 0) {
+            if (history.last_get < 0) {
                 (void)world.Invoke(node, true, key, value);
             } else {
                 const std::vector<std::string> found =
-                    OperationOf(world, known.last_get).values;
+                    OperationOf(world, history.last_get).values;
 
-                (void)world.PutAfter(node, key, value, known.last_get);
+                (void)world.PutAfter(node, key, value, history.last_get);
                 for (const std::string &read : found) {
-                    const std::set<std::string> below = known.covered[read];
+                    const std::set<std::string> below =
+                        history.superseded[read];
 
-                    covered.insert(read);
-                    covered.insert(below.begin(), below.end());
+                    superseded.insert(read);
+                    superseded.insert(below.begin(), below.end());
                 }
             }
         }

@@ -15,7 +15,7 @@ namespace
 
 constexpr uint64_t kDiffers[] = {1, 10, 100, 1000};
 constexpr size_t kValueSize = 100;
-constexpr uint64_t kAtATime = 10000;
+constexpr uint64_t kBatchSize = 10000;
 
 // Returns the set that results from `edition` sequential writes to a key.
 std::string SetOfEdition(uint64_t edition)
@@ -39,10 +39,10 @@ uint64_t Naive(uint64_t keys, const Repair &repair)
 // replica should get the newer version.
 void ForDiffering(
     uint64_t keys, uint64_t differ,
-    const std::function<void(const std::string &key, bool second)> &then)
+    const std::function<void(const std::string &key, bool second)> &visit)
 {
     for (uint64_t i = 0; i < differ; i++)
-        then(ManyKey(i * (keys / differ)), i % 2 == 0);
+        visit(ManyKey(i * (keys / differ)), i % 2 == 0);
 }
 
 void Add(const OwnedMessage &message, Repair *sum)
@@ -69,25 +69,25 @@ OwnedMessage MergeOf(const std::string &key, uint64_t edition)
 
 // Runs one comparison, started by the first node, until no messages remain in
 // flight.
-Repair Compared(LoneNode *first, LoneNode *second, uint64_t sync_ms)
+Repair RunComparison(LoneNode *first, LoneNode *second, uint64_t sync_ms)
 {
     // Each entry is a recipient and a message.
-    std::deque<std::pair<node_id, OwnedMessage>> way;
+    std::deque<std::pair<node_id, OwnedMessage>> in_flight;
     Repair sum;
 
     for (auto &sent : first->Wait(sync_ms))
-        way.push_back(sent);
-    while (!way.empty()) {
-        const auto [to, message] = way.front();
+        in_flight.push_back(sent);
+    while (!in_flight.empty()) {
+        const auto [to, message] = in_flight.front();
 
-        way.pop_front();
+        in_flight.pop_front();
         // Probes and replies to "merge" are not part of anti-entropy.
         if (message.kind != MESSAGE_MERGED && message.kind != MESSAGE_PING &&
             message.kind != MESSAGE_PONG)
             Add(message, &sum);
         for (auto &sent :
              to == 1 ? first->Tell(2, message) : second->Tell(1, message))
-            way.push_back(sent);
+            in_flight.push_back(sent);
     }
     return sum;
 }
@@ -102,10 +102,10 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
     std::vector<Repair> repairs;
     uint64_t edition = 1;
 
-    for (uint64_t at = 0; at < keys; at += kAtATime) {
+    for (uint64_t at = 0; at < keys; at += kBatchSize) {
         std::vector<OwnedMessage> merges;
 
-        for (uint64_t i = at; i < std::min(keys, at + kAtATime); i++)
+        for (uint64_t i = at; i < std::min(keys, at + kBatchSize); i++)
             merges.push_back(MergeOf(ManyKey(i), edition));
         (void)first.TellMany(2, merges, "");
         (void)second.TellMany(1, merges, "");
@@ -116,18 +116,18 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
             (void)(ahead ? second.Tell(1, MergeOf(key, edition))
                          : first.Tell(2, MergeOf(key, edition)));
         });
-        Repair repair = Compared(&first, &second, setup.sync_ms);
+        Repair repair = RunComparison(&first, &second, setup.sync_ms);
         // The replicas are now identical, so the next round must not exchange
         // any keys.
-        const Repair again = Compared(&first, &second, setup.sync_ms);
+        const Repair again = RunComparison(&first, &second, setup.sync_ms);
         if (repair.trees == 0 || again.trees == 0)
-            throw std::runtime_error("no subtree is asked about in " +
+            throw std::runtime_error("no \"tree?\" was sent within " +
                                      std::to_string(setup.sync_ms) + " ms");
         if (again.bytes != again.trees)
             throw std::runtime_error(
-                "a comparison of two nodes that differ in " +
+                "after comparing two nodes that differed in " +
                 std::to_string(differ) + " of " + std::to_string(keys) +
-                " keys leaves some that are not the same");
+                " keys, some keys still differ");
         repair.keys = keys;
         repair.differ = differ;
         repair.naive = Naive(keys, repair);
@@ -176,9 +176,9 @@ MerkleNode NodeOf(const merkle_node &node)
 
 // Computes the traffic that two nodes with these trees would exchange. `ahead`
 // contains the keys for which the second tree has the newer version.
-Repair Compared(const Tree &first, const Tree &second,
-                const std::set<std::string> &ahead, uint64_t edition,
-                std::vector<std::string> *keys)
+Repair RunComparison(const Tree &first, const Tree &second,
+                     const std::set<std::string> &ahead, uint64_t edition,
+                     std::vector<std::string> *keys)
 {
     std::vector<merkle_node> left(1);
     uint64_t operation = uint64_t{1} << 63;
@@ -188,7 +188,7 @@ Repair Compared(const Tree &first, const Tree &second,
     while (!left.empty()) {
         const merkle_node node = left.back();
         merkle_difference difference = {};
-        uint8_t room[MERKLE_DESCRIPTION_MAX];
+        uint8_t buffer[MERKLE_DESCRIPTION_MAX];
         digest ours, theirs;
         OwnedMessage ask, answer;
         size_t length = 0;
@@ -196,8 +196,8 @@ Repair Compared(const Tree &first, const Tree &second,
         left.pop_back();
         if (merkle_hash(first.tree, &node, &ours) != DYN_OK ||
             merkle_hash(second.tree, &node, &theirs) != DYN_OK ||
-            merkle_describe(second.tree, &node, room, sizeof room, &length) !=
-                DYN_OK)
+            merkle_describe(second.tree, &node, buffer, sizeof buffer,
+                            &length) != DYN_OK)
             throw std::runtime_error("merkle_hash or merkle_describe fails");
         ask.kind = MESSAGE_ASK_TREE;
         answer.kind = MESSAGE_TREE;
@@ -206,9 +206,9 @@ Repair Compared(const Tree &first, const Tree &second,
         ask.path = answer.path = PathBytes(NodeOf(node));
         ask.hash = std::string(ours.byte, ours.byte + 16);
         if (!std::equal(ours.byte, ours.byte + 16, theirs.byte)) {
-            answer.tree = std::string(room, room + length);
-            if (merkle_compare(first.tree, &node, room, length, &difference) !=
-                DYN_OK)
+            answer.tree = std::string(buffer, buffer + length);
+            if (merkle_compare(first.tree, &node, buffer, length,
+                               &difference) != DYN_OK)
                 throw std::runtime_error("merkle_compare fails");
         }
         Add(ask, &sum);
@@ -219,16 +219,16 @@ Repair Compared(const Tree &first, const Tree &second,
         const std::vector<slice> differing(
             difference.keys, difference.keys + difference.key_count);
         for (const slice &name : differing) {
-            OwnedMessage question, versions;
+            OwnedMessage request, versions;
             const std::string key(View(name));
             const bool second_has = ahead.count(key) > 0;
 
-            question.kind = MESSAGE_ASK_VERSIONS;
+            request.kind = MESSAGE_ASK_VERSIONS;
             versions = MergeOf(key, second_has ? edition : 1);
             versions.kind = MESSAGE_VERSIONS;
-            question.operation = versions.operation = operation;
-            question.key = key;
-            Add(question, &sum);
+            request.operation = versions.operation = operation;
+            request.key = key;
+            Add(request, &sum);
             Add(versions, &sum);
             versions.kind = MESSAGE_MERGE;
             if (!second_has)
@@ -256,17 +256,18 @@ std::vector<Repair> RepairOfTrees(uint64_t keys)
         std::vector<std::string> found;
 
         edition++;
-        ForDiffering(keys, differ, [&](const std::string &key, bool second_is) {
-            (second_is ? second : first).Put(key, edition);
-            if (second_is)
-                ahead.insert(key);
-        });
-        Repair repair = Compared(first, second, ahead, edition, &found);
+        ForDiffering(keys, differ,
+                     [&](const std::string &key, bool second_ahead) {
+                         (second_ahead ? second : first).Put(key, edition);
+                         if (second_ahead)
+                             ahead.insert(key);
+                     });
+        Repair repair = RunComparison(first, second, ahead, edition, &found);
         if (found.size() != differ)
-            throw std::runtime_error(
-                "of " + std::to_string(keys) + " keys " +
-                std::to_string(differ) + " are not the same, and " +
-                std::to_string(found.size()) + " are found");
+            throw std::runtime_error(std::to_string(differ) + " of " +
+                                     std::to_string(keys) +
+                                     " keys differ, but the comparison found " +
+                                     std::to_string(found.size()));
         for (const std::string &key : found) {
             first.Put(key, edition);
             second.Put(key, edition);

@@ -20,8 +20,8 @@ namespace
 // The number of keys written before the crash, and again during the downtime.
 constexpr uint64_t kMissed = 200;
 constexpr uint32_t kSyncMs = 1000;
-constexpr uint64_t kDownMs = 500, kMostMs = 120 * 1000;
-constexpr uint32_t kAway = 0; // index of the node that fails
+constexpr uint64_t kDownMs = 500, kTimeoutMs = 120 * 1000;
+constexpr uint32_t kFailedNode = 0; // index of the node that fails
 
 // Returns `count` keys that a node owns. This function avoids ReplicasOf, which
 // rebuilds the ring for every key.
@@ -57,7 +57,7 @@ std::vector<std::string> KeysOf(const Setup &setup, uint32_t owner,
 }
 
 // Tracks the repair traffic and the keys that the recovering node has received.
-struct Watch {
+struct TrafficMonitor {
     std::set<std::string> missing; // keys that the node has not received
     uint64_t bytes = 0, own_bytes = 0;
 
@@ -68,40 +68,41 @@ struct Watch {
         if (from == to || message_decode(&message, Slice(bytes_sent)) != DYN_OK)
             return;
         bytes += bytes_sent.size();
-        own_bytes += from == kAway || to == kAway ? bytes_sent.size() : 0;
-        if (to == kAway && message.versions.size > 0)
+        own_bytes +=
+            from == kFailedNode || to == kFailedNode ? bytes_sent.size() : 0;
+        if (to == kFailedNode && message.versions.size > 0)
             missing.erase(std::string(View(message.key)));
     }
 };
 
 // Calls `restart` and runs the simulation until the node has received all of
 // `keys`.
-Homecoming Await(World *world, Watch *watch, uint32_t nodes,
+Homecoming Await(World *world, TrafficMonitor *monitor, uint32_t nodes,
                  const std::vector<std::string> &keys,
-                 const std::function<void()> &comes_back)
+                 const std::function<void()> &restart)
 {
-    constexpr uint64_t kLookMs = 5;
-    Homecoming home;
+    constexpr uint64_t kPollMs = 5;
+    Homecoming recovery;
 
-    *watch = Watch();
-    watch->missing.insert(keys.begin(), keys.end());
-    home.nodes = nodes;
-    home.missed = keys.size();
-    comes_back();
-    while (!watch->missing.empty()) {
-        if (home.ms >= kMostMs)
+    *monitor = TrafficMonitor();
+    monitor->missing.insert(keys.begin(), keys.end());
+    recovery.nodes = nodes;
+    recovery.missed = keys.size();
+    restart();
+    while (!monitor->missing.empty()) {
+        if (recovery.ms >= kTimeoutMs)
             throw std::runtime_error(
-                "in a cluster of " + std::to_string(nodes) + " nodes " +
-                std::to_string(watch->missing.size()) + " of " +
+                "in a cluster of " + std::to_string(nodes) + " nodes, " +
+                std::to_string(monitor->missing.size()) + " of " +
                 std::to_string(keys.size()) +
-                " keys have not come home after " +
-                std::to_string(kMostMs / 1000) + " seconds");
-        world->Quiet(kLookMs);
-        home.ms += kLookMs;
+                " keys had not reached their owner after " +
+                std::to_string(kTimeoutMs / 1000) + " seconds");
+        world->Quiet(kPollMs);
+        recovery.ms += kPollMs;
     }
-    home.bytes = watch->bytes;
-    home.own_bytes = watch->own_bytes;
-    return home;
+    recovery.bytes = monitor->bytes;
+    recovery.own_bytes = monitor->own_bytes;
+    return recovery;
 }
 
 void PutAll(World *world, const Setup &setup, Trial *trial,
@@ -121,17 +122,18 @@ void PutAll(World *world, const Setup &setup, Trial *trial,
     for (const int put : puts)
         if (!Succeeded(OperationOf(*world, put)))
             throw std::runtime_error(Told(OperationOf(*world, put)) +
-                                     " fails, though only node 1 is down");
+                                     " failed, although no node other than "
+                                     "node 1 is down");
 }
 
 } // namespace
 
 Scale ScaleOf(uint32_t nodes, uint64_t seed)
 {
-    const std::clock_t begun = std::clock();
+    const std::clock_t started = std::clock();
     Setup setup = RepairedStoreOf(nodes, 3, 2, 2);
     Trial trial(nullptr, Choices(seed));
-    Watch watch;
+    TrafficMonitor monitor;
     Scale scale;
 
     setup.sloppy = 1;
@@ -140,27 +142,28 @@ Scale ScaleOf(uint32_t nodes, uint64_t seed)
     setup.ring.tokens = 1;
     setup.events_most = 20 * 1000 * 1000;
     setup.on_send = [&](uint32_t from, uint32_t to, std::string_view bytes) {
-        watch.Sent(from, to, bytes);
+        monitor.Sent(from, to, bytes);
     };
-    std::vector<std::string> keys = KeysOf(setup, kAway, 2 * kMissed);
+    std::vector<std::string> keys = KeysOf(setup, kFailedNode, 2 * kMissed);
     const std::vector<std::string> before(keys.begin(), keys.begin() + kMissed),
         missed(keys.begin() + kMissed, keys.end());
 
     World world(trial, setup);
     PutAll(&world, setup, &trial, before);
-    world.Crash(kAway);
+    world.Crash(kFailedNode);
     world.Quiet(kDownMs);
     PutAll(&world, setup, &trial, missed);
-    scale.hints =
-        Await(&world, &watch, nodes, missed, [&] { world.Restart(kAway); });
+    scale.hints = Await(&world, &monitor, nodes, missed,
+                        [&] { world.Restart(kFailedNode); });
     world.Quiet(10 * kSyncMs);
-    scale.trees =
-        Await(&world, &watch, nodes, keys, [&] { world.RestartEmpty(kAway); });
+    scale.trees = Await(&world, &monitor, nodes, keys,
+                        [&] { world.RestartEmpty(kFailedNode); });
     world.Close();
     rusage used = {};
     getrusage(RUSAGE_SELF, &used);
     scale.peak_mb = static_cast<uint64_t>(used.ru_maxrss) / 1024;
-    scale.seconds = static_cast<double>(std::clock() - begun) / CLOCKS_PER_SEC;
+    scale.seconds =
+        static_cast<double>(std::clock() - started) / CLOCKS_PER_SEC;
     return scale;
 }
 

@@ -13,8 +13,8 @@ namespace
 // ---- Part F ----
 
 GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
-             "Whatever bytes come as a view, the node has a sound one, and no "
-             "change that it had is gone.")
+             "Whatever bytes arrive in a \"view\", the node's own view stays "
+             "valid and loses no changes.")
 {
     Listener listener(t, GossipStoreOf(6, 4), 3);
     ViewModel theirs = listener.view;
@@ -34,21 +34,23 @@ GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
         const std::optional<ViewModel> read = ViewModel::Read(bytes);
         const SentMessages sent = listener.Hear(2, bytes);
         if (!read) {
-            listener.ExpectNothing(sent, "when these bytes come: " +
+            listener.ExpectNothing(sent, "after receiving this invalid view: " +
                                              ShowBytes(bytes));
         } else {
             listener.view.Merge(*read);
             if (listener.view.Bytes() != bytes)
-                listener.ExpectView(sent, 2, "when a view lacks something");
+                listener.ExpectView(sent, 2,
+                                    "in reply to a view that lacks a change");
         }
-        listener.ExpectKnown("after bytes that may be no view");
+        listener.ExpectKnown("after receiving a possibly invalid view");
     }
-    listener.ExpectStored("after bytes that may be no view");
+    listener.ExpectStored("after receiving possibly invalid views");
     listener.node.Close();
 }
 
 GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
-             "A view may have thousands of changes, and is told as a whole.")
+             "A view may contain thousands of changes, and is still sent in "
+             "a single message.")
 {
     Listener listener(t, GossipStoreOf(6, 4), 2);
     ViewModel theirs = listener.view;
@@ -60,8 +62,9 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
     listener.Joins(6);
     listener.view.Merge(theirs);
     listener.ExpectView(listener.Hear(1, theirs.Bytes()), 1,
-                        "when a view of 3,004 changes lacks one");
-    listener.ExpectStored("after a view of 3,004 changes");
+                        "in reply to a view that has 3,004 changes but lacks "
+                        "the node's own change");
+    listener.ExpectStored("after receiving a view with 3,004 changes");
     listener.node.LiveAgain();
     listener.ExpectKnown("after a crash");
     listener.node.Close();
@@ -70,8 +73,8 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
 // Catches an implementation that crashes, losing all pending client requests,
 // when a single request or message exhausts its memory.
 GRADED_TEST(Membership, BearsThatThereIsNoMemory,
-            "A node that gets no memory answers DYN_ENOMEM or does without; it "
-            "goes on, and holds on to nothing.")
+            "If an allocation fails, the node either replies DYN_ENOMEM or "
+            "manages without the memory. It keeps running and leaks nothing.")
 {
     const Setup setup = GossipStoreOf(4, 3);
     OwnedMessage hint, versions, tree, ask, view;
@@ -97,7 +100,8 @@ GRADED_TEST(Membership, BearsThatThereIsNoMemory,
 // ---- Whole clusters ----
 
 GRADED_WORLD(Views, AgreeOnManyNodes, 1, 0,
-             "What was said to one of 64 nodes all know after 34 rounds.")
+             "A change submitted to one of 64 nodes reaches all of them "
+             "within 34 gossip rounds.")
 {
     Setup setup = GossipStoreOf(64, 60);
 
@@ -111,8 +115,8 @@ GRADED_WORLD(Views, AgreeOnManyNodes, 1, 0,
 }
 
 GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
-             "When one node after the other is replaced by a new one, until "
-             "none of the first is left, nothing is lost.")
+             "No data is lost when the original nodes are replaced one by "
+             "one until none of them remains.")
 {
     const Setup setup = GossipStoreOf(8, 4);
     World world(t, setup);
@@ -122,7 +126,7 @@ GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
         keys.push_back("key" + std::to_string(i));
         PutValue(&world, static_cast<uint32_t>(t.Choose(4)), keys.back(),
                  ValueName(i), -1, setup.give_up_ms,
-                 "a put succeeds when nothing fails");
+                 "a put succeeds in a healthy cluster");
     }
     for (node_id old = 1; old <= 4; old++) {
         const uint32_t told = static_cast<uint32_t>(t.Choose(8));
@@ -140,7 +144,8 @@ GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
     for (uint64_t i = 0; i < keys.size(); i++)
         GetValues(&world, 4 + static_cast<uint32_t>(t.Choose(4)), keys[i],
                   {ValueName(i)}, setup.give_up_ms,
-                  "what was put is found when none of the first nodes is left");
+                  "a get returns the value after all of the original nodes "
+                  "are gone");
     world.Close();
 }
 

@@ -43,7 +43,7 @@ std::string HashOf(const ViewModel &view)
 namespace
 {
 
-Setup Quietly(Setup setup)
+Setup WithoutAntiEntropy(Setup setup)
 {
     // Disable anti-entropy, leaving only gossip and handoff messages.
     setup.sync_ms = 0;
@@ -54,22 +54,22 @@ std::string ShowView(const std::string &bytes)
 {
     const std::optional<ViewModel> view = ViewModel::Read(bytes);
 
-    return view ? Show(view->All()) : "bytes that are no view";
+    return view ? Show(view->All()) : "an invalid view encoding";
 }
 
-void ExpectAnswered(Trial &t, const std::string &said, int expected,
+void ExpectAnswered(Trial &t, const std::string &command, int expected,
                     std::optional<int> seen)
 {
     t.Expect(seen == expected,
-             "it answers " + CodeName(expected) +
-                 " in the handler when it is told: " + said,
-             seen ? "it answers " + CodeName(*seen) : "no answer");
+             "the node replies " + CodeName(expected) +
+                 " immediately to the administrator's command: " + command,
+             seen ? "the node replied " + CodeName(*seen) : "no reply");
 }
 
 } // namespace
 
-Listener::Listener(Trial &trial, const Setup &of, node_id node_self)
-    : t(&trial), setup(Quietly(of)), self(node_self),
+Listener::Listener(Trial &trial, const Setup &cluster, node_id node_self)
+    : t(&trial), setup(WithoutAntiEntropy(cluster)), self(node_self),
       node(trial, NodeOf(setup, node_self)), view(FirstView(setup))
 {
 }
@@ -112,7 +112,7 @@ std::string Listener::Told(const SentMessages &sent)
         if (message.kind == MESSAGE_VIEW)
             text += ", " + ShowView(message.view);
     }
-    return text.empty() ? "nothing" : text;
+    return text.empty() ? "no message" : text;
 }
 
 SentMessages Listener::Ask(node_id from, const std::string &hash)
@@ -126,11 +126,11 @@ SentMessages Listener::Ask(node_id from, const std::string &hash)
 
 SentMessages Listener::Hear(node_id from, const std::string &bytes)
 {
-    OwnedMessage told;
+    OwnedMessage message;
 
-    told.kind = MESSAGE_VIEW;
-    told.view = bytes;
-    return Gossip(node.Tell(from, told));
+    message.kind = MESSAGE_VIEW;
+    message.view = bytes;
+    return Gossip(node.Tell(from, message));
 }
 
 SentMessages Listener::Look(uint64_t times)
@@ -140,7 +140,8 @@ SentMessages Listener::Look(uint64_t times)
 
 void Listener::ExpectNothing(const SentMessages &sent, const std::string &when)
 {
-    t->Expect(sent.empty(), "no \"view?\" and no \"view\" is sent " + when,
+    t->Expect(sent.empty(),
+              "the node sends neither \"view?\" nor \"view\" " + when,
               Told(sent));
 }
 
@@ -149,11 +150,13 @@ void Listener::ExpectView(const SentMessages &sent, node_id to,
 {
     t->Expect(sent.size() == 1 && sent[0].first == to &&
                   sent[0].second.kind == MESSAGE_VIEW,
-              "one \"view\" is sent to node " + std::to_string(to) + " " + when,
+              "exactly one \"view\" is sent to node " + std::to_string(to) +
+                  " " + when,
               Told(sent));
     if (sent[0].second.view != view.Bytes())
-        t->Fail("it carries the sender's whole view, " + Show(view.All()),
-                "it carries " + ShowView(sent[0].second.view));
+        t->Fail("the message carries the sender's whole view, " +
+                    Show(view.All()),
+                "the message carries " + ShowView(sent[0].second.view));
 }
 
 void Listener::ExpectStored(const std::string &when)
@@ -161,18 +164,18 @@ void Listener::ExpectStored(const std::string &when)
     const auto at = node.Stored().find(ViewPlace());
 
     if (at == node.Stored().end())
-        t->Fail("the view is in the store " + when + ", under GOSSIP_VIEW_KEY",
-                "there is none");
+        t->Fail("the view is stored under GOSSIP_VIEW_KEY " + when,
+                "the store has no such entry");
     else if (at->second != view.Bytes())
         t->Fail("the store holds this view " + when + ": " + Show(view.All()),
-                "it holds " + ShowView(at->second));
+                "the store holds " + ShowView(at->second));
 }
 
 void Listener::ExpectKnown(const std::string &when)
 {
     ExpectView(Ask(self % setup.nodes + 1, std::string(16, '\xff')),
                self % setup.nodes + 1,
-               "when it is asked with another hash, " + when);
+               "in reply to a \"view?\" with a different hash, " + when);
 }
 
 // ---- Whole clusters ----
@@ -199,34 +202,36 @@ namespace
 
 // Returns the node's stored view, or `initial` if the node has not stored one
 // yet.
-std::string ViewOf(const World &world, uint32_t node, const std::string &begun)
+std::string ViewOf(const World &world, uint32_t node,
+                   const std::string &initial)
 {
     const Entries &stored = world.Stored(node);
     const auto at = stored.find(ViewPlace());
 
-    return at == stored.end() ? begun : at->second;
+    return at == stored.end() ? initial : at->second;
 }
 
-void ExpectSaid(World *world, std::optional<int> code)
+void ExpectCommandAccepted(World *world, std::optional<int> code)
 {
     if (code != DYN_OK)
-        world->Break("what an administrator says is done, DYN_OK, when nothing "
-                     "fails",
-                     "he is answered " + (code ? CodeName(*code) : "nothing"));
+        world->Break(
+            "an administrator's command returns DYN_OK in a healthy cluster",
+            "the administrator received " +
+                (code ? CodeName(*code) : "no reply"));
 }
 
 Finding ViewsAgree(const World &world, const Setup &setup)
 {
-    const std::string begun = FirstView(setup).Bytes();
-    const std::string first = ViewOf(world, 0, begun);
+    const std::string initial = FirstView(setup).Bytes();
+    const std::string first = ViewOf(world, 0, initial);
 
     for (uint32_t node = 1; node < setup.nodes; node++)
-        if (const std::string view = ViewOf(world, node, begun); view != first)
-            return Broken("when nothing fails any more, all nodes soon have "
-                          "the same view",
-                          "node 1 has " + ShowView(first) + ", node " +
-                              std::to_string(node + 1) + " has " +
-                              ShowView(view));
+        if (const std::string view = ViewOf(world, node, initial);
+            view != first)
+            return Broken(
+                "once the faults have ended, all nodes soon have the same view",
+                "node 1 has " + ShowView(first) + ", but node " +
+                    std::to_string(node + 1) + " has " + ShowView(view));
     return {};
 }
 
@@ -234,12 +239,12 @@ Finding ViewsAgree(const World &world, const Setup &setup)
 
 void SayJoins(World *world, uint32_t told, node_id who)
 {
-    ExpectSaid(world, world->SayJoins(told, who));
+    ExpectCommandAccepted(world, world->SayJoins(told, who));
 }
 
 void SayLeaves(World *world, uint32_t told, node_id who)
 {
-    ExpectSaid(world, world->SayLeaves(told, who));
+    ExpectCommandAccepted(world, world->SayLeaves(told, who));
 }
 
 std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
@@ -251,13 +256,13 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
     const std::string first = ViewOf(*world, 0, FirstView(setup).Bytes());
     const std::optional<ViewModel> view = ViewModel::Read(first);
     if (!view)
-        world->Break("what is stored under GOSSIP_VIEW_KEY is a view",
+        world->Break("the value stored under GOSSIP_VIEW_KEY is a valid view",
                      ShowView(first));
     for (const node_id member : view->Members()) {
         if (member < 1 || member > setup.nodes)
-            world->Break("the members are nodes of the cluster, 1 to " +
+            world->Break("every member is one of the cluster's nodes, 1 to " +
                              std::to_string(setup.nodes),
-                         "all nodes have " + ShowView(first));
+                         "all nodes have the view " + ShowView(first));
         members.push_back(member - 1);
     }
     for (uint32_t node = 0; node < setup.nodes; node++) {
@@ -265,14 +270,16 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
 
         if (joined &&
             *joined != (std::count(members.begin(), members.end(), node) > 0))
-            world->Break("all nodes know what an administrator has said to one",
+            world->Break("a change that an administrator submits to one node "
+                         "reaches all nodes",
                          "node " + std::to_string(node + 1) + " has " +
                              (*joined ? "joined" : "left") +
-                             ", and all nodes have " + ShowView(first));
+                             ", but all nodes have the view " +
+                             ShowView(first));
     }
     if (members.empty())
-        world->Break("somebody stays a member",
-                     "all nodes have " + ShowView(first));
+        world->Break("the cluster has at least one member",
+                     "all nodes have the view " + ShowView(first));
     return members;
 }
 

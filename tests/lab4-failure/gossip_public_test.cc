@@ -19,16 +19,16 @@ namespace
 // A node that starts with a different view than the others places keys on the
 // wrong nodes.
 GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
-             "A node that was never told anything has the view in which the "
-             "seeds have joined, also if it is none of them.")
+             "A new node starts with the view in which all seeds have "
+             "joined, even if it is not a seed itself.")
 {
     for (const node_id self : {1, 3, 5}) {
         Listener listener(t, GossipStoreOf(5, 3), self);
 
         t.Expect(listener.node.Stored().count(ViewPlace()) == 0,
-                 "gossip_open leaves a store without a view as it is",
-                 "it is in the store");
-        listener.ExpectKnown("when nothing was said");
+                 "gossip_open does not store the initial view",
+                 "the store has an entry under GOSSIP_VIEW_KEY");
+        listener.ExpectKnown("before any change");
         listener.node.Close();
     }
 }
@@ -36,8 +36,9 @@ GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
 // A change that was acknowledged to the administrator must not be lost in a
 // crash.
 GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
-             "A join or a leave that was said to a node is in its view and in "
-             "its store, also after a crash; what is refused is not.")
+             "An accepted join or leave is added to the node's view, is "
+             "stored, and survives a crash. A rejected command changes "
+             "nothing.")
 {
     Listener listener(t, GossipStoreOf(6, 4), 2);
 
@@ -51,8 +52,8 @@ GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
     listener.Joins(5);
     listener.Leaves(3);
     listener.Joins(3, RING_WEIGHT_MAX + 1);
-    listener.ExpectStored("after what was refused");
-    listener.ExpectKnown("after what was refused");
+    listener.ExpectStored("after three rejected commands");
+    listener.ExpectKnown("after three rejected commands");
     listener.Joins(3, 2);
     listener.ExpectStored("after a join with weight 2");
     listener.ExpectKnown("after a join with weight 2");
@@ -60,16 +61,17 @@ GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
 }
 
 GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
-             "gossip_open gives DYN_ECORRUPT if what is stored is no view.")
+             "gossip_open returns DYN_ECORRUPT if the stored bytes are not a "
+             "valid view.")
 {
     Setup setup = GossipStoreOf(4, 3);
     ViewModel view = FirstView(setup);
 
     setup.sync_ms = 0;
     (void)view.Join(2, 4, 1);
-    const std::string sound = view.Bytes();
+    const std::string valid = view.Bytes();
     for (const std::string &bytes :
-         {sound.substr(1), sound + '\0', std::string(1, '\x01')}) {
+         {valid.substr(1), valid + '\0', std::string(1, '\x01')}) {
         Entries stored;
         const NodeSetup opened = NodeOf(setup, 2);
 
@@ -81,19 +83,21 @@ GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
         stored[ViewPlace()] = bytes;
         const int code = CodeOfOpen(opened, stored);
         t.Expect(code == DYN_ECORRUPT,
-                 "open gives DYN_ECORRUPT when GOSSIP_VIEW_KEY holds " +
+                 "opening the node returns DYN_ECORRUPT when GOSSIP_VIEW_KEY "
+                 "holds " +
                      ShowBytes(bytes),
                  CodeName(code));
     }
 }
 
-void ExpectSilenceOfTheOnlyOne(Trial &t)
+void ExpectSingleNodeSendsNothing(Trial &t)
 {
     Setup setup = GossipStoreOf(1, 1);
 
     setup.n = setup.r = setup.w = 1;
     Listener listener(t, setup, 1);
-    listener.ExpectNothing(listener.Look(10), "by a node that is the only one");
+    listener.ExpectNothing(listener.Look(10),
+                           "if it is the only node in the cluster");
     listener.node.Close();
 }
 
@@ -101,51 +105,52 @@ void ExpectSilenceOfTheOnlyOne(Trial &t)
 // peers in a fixed order, they would contact the same node at the same time,
 // and changes would spread slowly.
 GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
-             "Every gossip_ms a node asks one other node, drawn among members "
-             "and seeds, and sends the hash of its view.")
+             "Every gossip_ms, a node sends the hash of its view to one "
+             "other node, chosen at random from the members and seeds.")
 {
-    constexpr uint64_t kLooks = 2000;
-    ExpectSilenceOfTheOnlyOne(t);
+    constexpr uint64_t kRounds = 2000;
+    ExpectSingleNodeSendsNothing(t);
     Listener listener(t, GossipStoreOf(7, 4), 2);
     std::map<node_id, uint64_t> asked;
     uint64_t in_a_row = 0;
 
     listener.Joins(6);
     listener.Leaves(3);
-    const SentMessages sent = listener.Look(kLooks);
-    t.Expect(sent.size() == kLooks,
-             "one \"view?\" is sent every gossip_ms, " +
-                 std::to_string(kLooks) + " in all",
-             std::to_string(sent.size()) + " messages are");
+    const SentMessages sent = listener.Look(kRounds);
+    t.Expect(sent.size() == kRounds,
+             "one \"view?\" is sent every gossip_ms, for a total of " +
+                 std::to_string(kRounds),
+             std::to_string(sent.size()) + " messages were sent");
     for (size_t i = 0; i < sent.size(); i++) {
         const auto &[to, message] = sent[i];
 
-        t.Expect(message.kind == MESSAGE_ASK_VIEW, "what is sent is \"view?\"",
+        t.Expect(message.kind == MESSAGE_ASK_VIEW,
+                 "every message sent in a gossip round is a \"view?\"",
                  Listener::Told({sent[i]}));
         ExpectBytes(t, message.hash, HashOf(listener.view),
-                    "the hash of \"view?\"");
+                    "the hash in the \"view?\"");
         asked[to]++;
         in_a_row += i > 0 && sent[i - 1].first == to;
     }
     std::string seen;
-    bool fair = asked.size() == 4 && in_a_row > kLooks / 8;
+    bool fair = asked.size() == 4 && in_a_row > kRounds / 8;
     // The tolerance is about five standard deviations.
     for (const node_id node : {1, 3, 4, 6})
         fair = fair && asked[node] > 400 && asked[node] < 600;
     for (const auto &[node, times] : asked)
-        seen += "node " + std::to_string(node) + " is asked " +
+        seen += "node " + std::to_string(node) + " was chosen " +
                 std::to_string(times) + " times, ";
     t.Expect(fair,
-             "nodes 1, 4 and 6, which are members, and 3, which is a seed, are "
-             "asked with the same chance, about 500 times each, and often "
-             "twice in a row",
-             seen + std::to_string(in_a_row) + " times in a row");
+             "members 1, 4 and 6 and seed 3 are chosen uniformly at random: "
+             "about 500 times each, and often twice in a row",
+             seen + "and " + std::to_string(in_a_row) +
+                 " choices repeated the previous choice");
     listener.node.Close();
 }
 
 GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
-             "\"view?\" is answered by the whole view, unless the hashes are "
-             "the same.")
+             "A node replies to \"view?\" with its whole view, unless the "
+             "two hashes match.")
 {
     Listener listener(t, GossipStoreOf(5, 3), 2);
 
@@ -153,44 +158,46 @@ GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
         const std::string hash = HashOf(listener.view);
         std::string other = hash;
 
-        listener.ExpectNothing(listener.Ask(4, hash),
-                               "when both hashes are the same");
+        listener.ExpectNothing(listener.Ask(4, hash), "when the hashes match");
         other[15] = static_cast<char>(other[15] ^ 1);
         listener.ExpectView(listener.Ask(4, other), 4,
-                            "when the hash is another one");
+                            "when the hashes differ");
         listener.ExpectView(listener.Ask(3, hash.substr(0, 15)), 3,
-                            "when the hash is none");
+                            "when the hash has the wrong size");
         listener.Joins(4);
     }
     listener.node.Close();
 }
 
 GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
-             "Who gets a \"view\" merges and stores it, and answers if he then "
-             "has what was not in it.")
+             "A node that receives a \"view\" merges it and stores the "
+             "result. It replies only if the result contains changes that "
+             "the message lacked.")
 {
     Listener listener(t, GossipStoreOf(6, 4), 2);
     ViewModel theirs = listener.view;
 
     listener.ExpectNothing(listener.Hear(1, theirs.Bytes()),
-                           "when a view comes that is the same");
+                           "after receiving an identical view");
     (void)theirs.Join(1, 5, 1);
     listener.view.Merge(theirs);
     listener.ExpectNothing(
         listener.Hear(1, theirs.Bytes()),
-        "when a view comes that has more, and lacks nothing");
-    listener.ExpectStored("after a view that has more");
-    listener.ExpectKnown("after a view that has more");
+        "after receiving a view that contains all of its changes and more");
+    listener.ExpectStored("after receiving a view with new changes");
+    listener.ExpectKnown("after receiving a view with new changes");
 
     listener.Leaves(4);
     (void)theirs.Join(1, 6, 2);
     listener.view.Merge(theirs);
     listener.ExpectView(listener.Hear(1, theirs.Bytes()), 1,
-                        "when a view comes that has more, and lacks something");
-    listener.ExpectStored("after a view that has more, and lacks something");
+                        "in reply to a view that has a new change but lacks "
+                        "another");
+    listener.ExpectStored(
+        "after receiving a view that has a new change but lacks another");
 
     listener.ExpectView(listener.Hear(3, theirs.Bytes()), 3,
-                        "when a view comes that lacks something");
+                        "in reply to a view that lacks a change");
     listener.node.LiveAgain();
     listener.ExpectKnown("after a crash");
     listener.node.Close();
@@ -198,7 +205,7 @@ GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
 
 // Catches an implementation that reports every message as a view change. Such a
 // node keeps restarting its anti-entropy comparisons and never finishes one.
-void ExpectComparedMeanwhile(Trial &t)
+void ExpectComparisonCompletes(Trial &t)
 {
     Replica replica(t, GossipStoreOf(3, 3), 2);
     std::map<std::string, std::string> theirs = {{"b", SetNumber(2)}};
@@ -206,20 +213,20 @@ void ExpectComparedMeanwhile(Trial &t)
     replica.Merge("a", SetNumber(1));
     (void)replica.PlayPeer(1, &theirs, replica.Look());
     t.Expect(replica.Held("b") == theirs["b"],
-             "what another replica has said about \"b\" is held after a "
-             "comparison, during which no view has changed (does gossip_take "
-             "set *changed to false when it did not?)",
-             "it is not");
+             "an anti-entropy comparison during which the view does not "
+             "change fetches the peer's versions of \"b\" (does gossip_take "
+             "set *changed to false when the view is unchanged?)",
+             "the node does not hold the peer's versions of \"b\"");
     replica.node.Close();
 }
 
 // Counts the messages in which the node hands off one of `keys` to a node with
 // ID `first` or higher. The other nodes reply to every ping and confirm the
 // view that it names.
-size_t CountHanded(Listener *listener, const std::set<std::string> &keys,
-                   node_id first)
+size_t CountHandoffs(Listener *listener, const std::set<std::string> &keys,
+                     node_id first)
 {
-    size_t handed = 0;
+    size_t handoffs = 0;
 
     for (uint64_t ms = 0; ms < 10 * listener->setup.handoff_ms; ms += 10) {
         SentMessages sent = listener->node.Wait(10);
@@ -227,8 +234,8 @@ size_t CountHanded(Listener *listener, const std::set<std::string> &keys,
         for (size_t i = 0; i < sent.size(); i++) {
             OwnedMessage answer = sent[i].second;
 
-            handed += answer.kind == MESSAGE_MERGE && sent[i].first >= first &&
-                      keys.count(answer.key) > 0;
+            handoffs += answer.kind == MESSAGE_MERGE &&
+                        sent[i].first >= first && keys.count(answer.key) > 0;
             if (answer.kind != MESSAGE_PING)
                 continue;
             answer.kind = MESSAGE_PONG;
@@ -236,16 +243,16 @@ size_t CountHanded(Listener *listener, const std::set<std::string> &keys,
                 sent.push_back(more);
         }
     }
-    return handed;
+    return handoffs;
 }
 
 GRADED_WORLD(
     Gossip, SaysThatTheViewHasChanged, 1, 0,
-    "gossip_take says by *changed whether a view has brought changes: then "
-    "the node hands what it does not own any more to the new owners, and only "
-    "then.")
+    "gossip_take sets *changed to true if and only if the view gained "
+    "changes. The node relies on this to hand off the keys that it no longer "
+    "owns.")
 {
-    ExpectComparedMeanwhile(t);
+    ExpectComparisonCompletes(t);
     Listener listener(t, GossipStoreOf(8, 3), 2);
     ViewModel theirs = listener.view;
     std::vector<OwnedMessage> merges(20);
@@ -259,25 +266,27 @@ GRADED_WORLD(
         keys.insert(merges[i].key);
     }
     (void)listener.node.TellMany(1, merges,
-                                 "here it is told to merge 20 keys, of which "
-                                 "all three members are owners");
+                                 "the test sends the node a \"merge\" for "
+                                 "each of 20 keys, which all three members "
+                                 "own");
     for (node_id who = 4; who <= 8; who++)
         (void)theirs.Join(1, who, 20);
     listener.view.Merge(theirs);
     listener.ExpectNothing(
         listener.Hear(1, theirs.Bytes()),
-        "when a view comes that has more, and lacks nothing");
+        "after receiving a view that contains all of its changes and more");
     t.Expect(
-        CountHanded(&listener, keys, 4) > 0,
-        "within 10 times handoff_ms after a view in which nodes 4 to 8 "
-        "have joined, some of 20 keys are handed to them",
-        "none is (does gossip_take set *changed when a view brings changes?)");
+        CountHandoffs(&listener, keys, 4) > 0,
+        "within 10 times handoff_ms of learning that nodes 4 to 8 have "
+        "joined, the node hands off some of its 20 keys to them",
+        "no key was handed off (does gossip_take set *changed to true when "
+        "the view gains changes?)");
     listener.node.Close();
 }
 
 GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
-             "A \"view\" whose bytes are no view changes nothing, and is not "
-             "answered.")
+             "A \"view\" that cannot be decoded changes nothing and gets no "
+             "reply.")
 {
     Listener listener(t, GossipStoreOf(5, 4), 2);
     ViewModel theirs = listener.view;
@@ -285,49 +294,52 @@ GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
     listener.Leaves(1);
     listener.Joins(1);
     (void)theirs.Join(3, 5, 1);
-    const std::string sound = theirs.Bytes();
+    const std::string valid = theirs.Bytes();
     for (const std::string &bytes :
-         {std::string(), sound.substr(0, sound.size() - 1), sound + '\0',
-          BigEndian(6, 4) + sound.substr(4), sound.substr(0, 4)})
+         {std::string(), valid.substr(0, valid.size() - 1), valid + '\0',
+          BigEndian(6, 4) + valid.substr(4), valid.substr(0, 4)})
         listener.ExpectNothing(listener.Hear(3, bytes),
-                               "when these bytes come: " + ShowBytes(bytes));
-    listener.ExpectStored("after bytes that are no view");
-    listener.ExpectKnown("after bytes that are no view");
+                               "after receiving this invalid view: " +
+                                   ShowBytes(bytes));
+    listener.ExpectStored("after receiving invalid views");
+    listener.ExpectKnown("after receiving invalid views");
     listener.node.Close();
 }
 
 // If a node sends a change before storing it, a crash can leave other nodes
 // with a change that this node has lost.
 GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
-             "Whatever a node has told of its view, it still knows when it "
-             "begins again, wherever the power failed.")
+             "A node stores its view before sending it, so a power failure "
+             "at any point cannot lose a change that the node has sent.")
 {
-    bool told = false;
+    bool replied = false;
 
-    for (size_t effects = 0; effects < 100 && !told; effects++) {
+    for (size_t effects = 0; effects < 100 && !replied; effects++) {
         Listener listener(t, GossipStoreOf(6, 3), 2);
         ViewModel theirs = listener.view;
 
         listener.Joins(4);
         (void)theirs.Join(1, 5, 1);
         listener.node.FailAfter(effects);
-        told = !listener.Hear(1, theirs.Bytes()).empty();
+        replied = !listener.Hear(1, theirs.Bytes()).empty();
         listener.node.LiveAgain();
-        if (told) {
+        if (replied) {
             listener.view.Merge(theirs);
-            listener.ExpectKnown("after a crash just after it had told what it "
-                                 "heard");
+            listener.ExpectKnown("after a crash that immediately followed its "
+                                 "reply with the merged view");
         }
         listener.node.Close();
     }
-    t.Expect(told, "a view that lacks something is answered", "it is not");
+    t.Expect(replied,
+             "the node replies to a \"view\" that lacks one of its changes",
+             "the node did not reply");
 }
 
 // ---- Whole clusters ----
 
 GRADED_WORLD(Views, AgreeSoon, 2, 0,
-             "What was said to one node all nodes know after some multiple of "
-             "log n rounds.")
+             "A change submitted to one node reaches all n nodes within "
+             "O(log n) gossip rounds.")
 {
     const uint32_t first = static_cast<uint32_t>(t.Between(3, 30)),
                    nodes = first + 2;
@@ -344,8 +356,8 @@ GRADED_WORLD(Views, AgreeSoon, 2, 0,
 }
 
 GRADED_WORLD(Membership, MovesWhatTheStoreHolds, 2, 0,
-             "When nodes have joined and left, every key is with its new "
-             "owners, and with nobody else.")
+             "After nodes have joined and left, every key is stored on its "
+             "new owners and on no other node.")
 {
     const Setup setup = GossipStoreOf(6, 4);
     World world(t, setup);
@@ -355,7 +367,7 @@ GRADED_WORLD(Membership, MovesWhatTheStoreHolds, 2, 0,
         keys.push_back(KeyNumber(i));
         PutValue(&world, static_cast<uint32_t>(t.Choose(6)), keys.back(),
                  ValueName(i), -1, setup.give_up_ms,
-                 "a put succeeds when nothing fails");
+                 "a put succeeds in a healthy cluster");
     }
     SayJoins(&world, static_cast<uint32_t>(t.Choose(6)), 5);
     ExpectSettled(&world, setup, keys);
@@ -365,14 +377,14 @@ GRADED_WORLD(Membership, MovesWhatTheStoreHolds, 2, 0,
     for (uint64_t i = 0; i < keys.size(); i++)
         GetValues(&world, static_cast<uint32_t>(t.Choose(6)), keys[i],
                   {ValueName(i)}, setup.give_up_ms,
-                  "what was put is found where it is now");
+                  "a get returns the value from the key's new owners");
     world.Close();
 }
 
 GRADED_WORLD(Membership, TakesPutsWhileItChanges, 2, 0,
-             "Puts succeed while some nodes have heard of a change and others "
-             "have not, and are found at once and afterwards, whichever nodes "
-             "are asked.")
+             "Puts succeed while a membership change is still spreading. A "
+             "get through any node returns the value, both immediately and "
+             "later.")
 {
     Setup setup = GossipStoreOf(7, 4);
 
@@ -400,8 +412,8 @@ GRADED_WORLD(Membership, TakesPutsWhileItChanges, 2, 0,
                      "a put succeeds while the membership changes");
             GetValues(&world, static_cast<uint32_t>(t.Choose(7)), keys.back(),
                       {ValueName(keys.size())}, setup.give_up_ms,
-                      "what was put is found at once, though some nodes have "
-                      "not heard of a change yet");
+                      "a get returns the value immediately, even though some "
+                      "nodes have not learned of a membership change yet");
             world.Quiet(t.Choose(100));
         }
         (void)ExpectViewsAgree(&world, setup);
@@ -410,14 +422,14 @@ GRADED_WORLD(Membership, TakesPutsWhileItChanges, 2, 0,
     for (size_t i = 0; i < keys.size(); i++)
         GetValues(&world, static_cast<uint32_t>(t.Choose(7)), keys[i],
                   {ValueName(i + 1)}, setup.give_up_ms,
-                  "what was put is found where it is now");
+                  "a get returns the value from the key's new owners");
     world.Close();
 }
 
 GRADED_WORLD(Membership, LosesNothingWhateverFails, 6, 30,
-             "Whatever fails while nodes join and leave: when all is healed, "
-             "all have the same view, every key is with its owners, and what "
-             "was acknowledged is there.")
+             "Nodes join and leave while faults occur. Once the cluster has "
+             "healed, all nodes have the same view, every key is on its "
+             "owners, and no acknowledged put is lost.")
 {
     const uint32_t first = static_cast<uint32_t>(t.Between(4, 5));
     Setup setup = GossipStoreOf(first + 2, first);

@@ -14,13 +14,13 @@ namespace
 // A node that has used up its actor IDs must keep any hint that contains its
 // last ID. If it wrapped around to the first ID, its new dots would collide
 // with its old dots.
-void ExpectNamesRunOut(Trial &t)
+void ExpectActorIdExhaustion(Trial &t)
 {
     const Setup setup = SloppyStoreOf(6, 3, 2, 1);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     const NodeSetup node = NodeOf(setup, OthersThan(setup, owners)[0] + 1);
     const std::string name(1, static_cast<char>(NAME_KEY)),
-        place = HintPlace(owners[0] + 1, "x"),
+        store_key = HintPlace(owners[0] + 1, "x"),
         set = SetOf({{(HANDOFF_NAMES - 1) << 10 | node.self, 1, "a"}});
     LoneNode first(t, node);
     Entries stored = first.Stored();
@@ -28,23 +28,25 @@ void ExpectNamesRunOut(Trial &t)
     first.Close();
     stored[name] = "123";
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(node, stored),
-                 "open with 3 bytes under NAME_KEY");
+                 "opening a node that has 3 bytes stored under NAME_KEY");
     stored[name] = BigEndian(HANDOFF_NAMES - 1, 4);
-    stored[place] = set;
+    stored[store_key] = set;
     LoneNode last(t, node, stored);
     OwnedMessage merged;
     merged.kind = MESSAGE_MERGED;
     merged.operation = HandoffNumber(set);
     merged.key = "x";
     (void)last.Tell(owners[0] + 1, merged);
-    t.Expect(last.Stored().count(place) == 1,
-             "a node without a name left keeps the hint", "it is dropped");
+    t.Expect(last.Stored().count(store_key) == 1,
+             "a node that has used up all of its actor IDs keeps the hint",
+             "the hint was deleted");
     last.Close();
 }
 
 GRADED_WORLD(HandoffOpen, RefusesWhatItCannotName, 1, 0,
-             "open refuses a node number or disk that is out of range: the "
-             "node's names would be those of another node.")
+             "handoff_open rejects a node ID or disk number that is out of "
+             "range, because the node's actor IDs would collide with those "
+             "of another node.")
 {
     const auto code = [](node_id self, uint32_t disk) {
         Setup setup = SloppyStoreOf(3, 3, 2, 2);
@@ -57,18 +59,18 @@ GRADED_WORLD(HandoffOpen, RefusesWhatItCannotName, 1, 0,
     };
 
     t.ExpectCode(DYN_OK, code(HANDOFF_NODES - 1, HANDOFF_DISKS),
-                 "open of node 1023 with its disk 256");
-    t.ExpectCode(DYN_EINVAL, code(HANDOFF_NODES, 1), "open of node 1024");
-    t.ExpectCode(DYN_EINVAL, code(4, 0), "open of a node with its disk 0");
+                 "opening node 1023 with disk number 256");
+    t.ExpectCode(DYN_EINVAL, code(HANDOFF_NODES, 1), "opening node 1024");
+    t.ExpectCode(DYN_EINVAL, code(4, 0), "opening a node with disk number 0");
     t.ExpectCode(DYN_EINVAL, code(4, HANDOFF_DISKS + 1),
-                 "open of a node with its disk 257");
-    ExpectNamesRunOut(t);
+                 "opening a node with disk number 257");
+    ExpectActorIdExhaustion(t);
 }
 
 // A node must also hand off its hints after it recovers from a crash.
 GRADED_WORLD(Handoff, ComesToAnEndWhileNodesCrash, 4, 100,
-             "Every hint reaches its owner in the end, however often owners "
-             "and holders crash.")
+             "Every hint eventually reaches its owner, no matter how often "
+             "the owner and the node that holds the hint crash.")
 {
     Setup setup = SloppyStoreOf(5, 3, 1, 1);
 
@@ -79,8 +81,8 @@ GRADED_WORLD(Handoff, ComesToAnEndWhileNodesCrash, 4, 100,
 }
 
 GRADED_WORLD(SloppyStore, LosesNothingOnManyNodes, 6, 200,
-             "No acknowledged put is lost, even with many nodes, many clients "
-             "and more faults.")
+             "No acknowledged put is lost, even with more nodes, more "
+             "clients and more faults.")
 {
     Setup setup =
         SloppyStoreOf(static_cast<uint32_t>(t.Between(7, 9)), 3, 2, 2);
@@ -100,7 +102,7 @@ std::string HintFor(const Entries &stored, node_id owner)
 
 // Catches an implementation that sends every put twice in a healthy cluster,
 // the second time as hints.
-void ExpectNoHintForWhoHasIt(Trial &t)
+void ExpectNoHintAfterAllAcks(Trial &t)
 {
     const Setup setup = SloppyStoreOf(5, 3, 2, 2);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
@@ -117,30 +119,31 @@ void ExpectNoHintForWhoHasIt(Trial &t)
     }
     (void)node.Wait(10 * setup.retry_ms);
     t.Expect(HintsIn(node.Stored()) == 0,
-             "no hint is kept of a put that all owners have confirmed at once",
-             std::to_string(HintsIn(node.Stored())) + " are");
+             "the coordinator keeps no hint for a put that all owners "
+             "acknowledged promptly",
+             "hints in the store: " + std::to_string(HintsIn(node.Stored())));
     node.Close();
 }
 
 // The same node can be the target for two owners in turn. Every target has then
 // replied, but no node holds the put for the second owner.
 GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
-             "When a put ends, each owner of its key has confirmed it, or some "
-             "node keeps a hint for that owner. After the answer, the put is "
-             "sent to no node again.")
+             "When a put finishes, each owner of the key has either "
+             "acknowledged it or has a hint waiting on some node. The "
+             "coordinator stops retrying the put once it has replied.")
 {
-    ExpectNoHintForWhoHasIt(t);
+    ExpectNoHintAfterAllAcks(t);
     const Setup setup = SloppyStoreOf(5, 3, 2, 2);
-    Setup whole = setup;
-    whole.n = 5;
+    Setup full_list = setup;
+    full_list.n = 5;
     std::vector<node_id> list; // the key's full preference list
-    for (const uint32_t node : ReplicasOf(whole, "x"))
+    for (const uint32_t node : ReplicasOf(full_list, "x"))
         list.push_back(node + 1);
     const node_id gone = list[1 + t.Choose(2)]; // never replies
     LoneNode lone(t, NodeOf(setup, list[3]));   // the first fallback node
-    std::set<node_id> hold;
+    std::set<node_id> acknowledged;
     bool answered = false;
-    const auto play = [&](SentMessages sent) {
+    const auto deliver = [&](SentMessages sent) {
         for (size_t i = 0; i < sent.size(); i++) {
             const auto [to, message] = sent[i];
             OwnedMessage answer = message;
@@ -151,8 +154,10 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
             t.Expect(!answered || message.operation >> 63 != 0 ||
                          (message.kind != MESSAGE_MERGE &&
                           message.kind != MESSAGE_HINT),
-                     "after the answer to a put, it is sent to no node again",
-                     "node " + std::to_string(to) + " is");
+                     "the coordinator stops retrying a put once it has "
+                     "replied",
+                     "the put was sent to node " + std::to_string(to) +
+                         " after the reply");
             if (to == gone || to == list[4])
                 continue;
             if (message.kind == MESSAGE_PING)
@@ -162,7 +167,7 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
             else
                 continue;
             if (answer.kind == MESSAGE_MERGED)
-                hold.insert(to);
+                acknowledged.insert(to);
             answer.versions.clear();
             const auto more = lone.Tell(to, answer);
             sent.insert(sent.end(), more.begin(), more.end());
@@ -178,28 +183,30 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
         message.key = "x";
         message.value = ValueName(put);
         message.owner = list[0];
-        hold.clear();
+        acknowledged.clear();
         answered = false;
         const Entries before = lone.Stored();
-        play(lone.Tell(list[4], message));
+        deliver(lone.Tell(list[4], message));
         for (uint64_t ms = 0; ms < setup.give_up_ms + 1000; ms += 10)
-            play(lone.Wait(10));
+            deliver(lone.Wait(10));
         for (size_t i = 0; i < setup.n; i++)
             t.Expect(
-                hold.count(list[i]) > 0 ||
+                acknowledged.count(list[i]) > 0 ||
                     HintFor(lone.Stored(), list[i]) != HintFor(before, list[i]),
                 "node " + std::to_string(list[i]) +
-                    ", an owner of \"x\", has confirmed put " +
+                    ", an owner of \"x\", has either acknowledged put " +
                     std::to_string(put) +
-                    ", or some node keeps it in a hint, once the put is over",
-                "it has not, and there is no such hint");
+                    " or has a hint waiting for it by the time the put "
+                    "finishes",
+                "the owner did not acknowledge the put, and there is no such "
+                "hint");
     }
     lone.Close();
 }
 
 // Exercises replicas and fallback nodes with a range of quorum sizes.
 GRADED_WORLD(SloppySizes, MayBeAny, 9, 200,
-             "With any N, R and W, no acknowledged put is lost.")
+             "No acknowledged put is lost, for any values of N, R and W.")
 {
     const uint32_t n = static_cast<uint32_t>(t.Between(1, 4));
     Setup setup = SloppyStoreOf(n + static_cast<uint32_t>(t.Between(1, 3)), n,

@@ -12,8 +12,8 @@ namespace
 // ---- Part D ----
 
 GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
-            "Keys and stored values may have any bytes, and any size that "
-            "merkle.h allows.")
+            "Keys and values may contain arbitrary bytes and may have any "
+            "size that merkle.h allows.")
 {
     const std::string zeros[] = {std::string(1, '\0'),
                                  std::string(2, '\0'),
@@ -26,7 +26,7 @@ GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
 
     for (const std::string &key : zeros) {
         twin.Put(key, key);
-        twin.ExpectRoot("after " + ShowValue(key));
+        twin.ExpectRoot("after inserting " + ShowValue(key));
     }
     twin.ExpectDescription({});
     other.Put("k", {"v\0w", 3});
@@ -35,7 +35,7 @@ GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
     other.ExpectDifference({}, twin.model.Describe({}));
     twin.Put("large", std::string(1 << 20, 'v'));
     twin.Remove({"k\0a", 3});
-    twin.ExpectRoot("after that");
+    twin.ExpectRoot("after the last step");
     // A full leaf in which every key has the maximum length.
     MerkleTwin full(t);
     for (char c = 'a'; c < 'a' + 16; c++)
@@ -45,8 +45,9 @@ GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
 }
 
 GRADED_PROPERTY(MerkleCompare, BelievesNothing, 150,
-                "merkle_compare refuses invalid bytes with DYN_ECORRUPT, and "
-                "compares all others as merkle.h says.")
+                "merkle_compare rejects an invalid description with "
+                "DYN_ECORRUPT, and compares any valid description as "
+                "merkle.h specifies.")
 {
     const uint64_t sizes[] = {0, 2, 16, 17, 40};
     MerkleTwin ours(t);
@@ -79,8 +80,9 @@ GRADED_PROPERTY(MerkleCompare, BelievesNothing, 150,
 }
 
 GRADED_TEST(MerkleExchange, CostsLittleAmongManyKeys,
-            "The bytes of an exchange grow with the number of different keys "
-            "and with the logarithm of all keys, even for 200,000 keys.")
+            "The size of an exchange grows with the number of differing keys "
+            "and with the logarithm of the total number of keys, even for "
+            "200,000 keys.")
 {
     ExpectCheapExchange(t, 200000, 10);
 }
@@ -88,8 +90,8 @@ GRADED_TEST(MerkleExchange, CostsLittleAmongManyKeys,
 // A node that has lost its disk starts with an empty tree, and must discover
 // every key from the descriptions.
 GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
-            "If one tree is empty, an exchange finds every key of the other, "
-            "whichever of them asks.")
+            "If one tree is empty, an exchange finds every key of the other "
+            "tree, no matter which side starts the exchange.")
 {
     MerkleTwin full(t), empty(t);
 
@@ -100,31 +102,32 @@ GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
             [&](const MerkleNode &node) { return to->ExpectDescription(node); },
             from);
 
-        t.Expect(exchange.keys.size() == 3000, "3000 keys",
+        t.Expect(exchange.keys.size() == 3000, "the exchange finds 3000 keys",
                  std::to_string(exchange.keys.size()));
     }
 }
 
 GRADED_PROPERTY(Merkle, IsRightAfterAnyHistory, 12,
-                "A tree that grows and shrinks for long is right at any time.")
+                "A tree stays correct throughout a long sequence of "
+                "insertions and removals.")
 {
     MerkleTwin twin(t);
-    uint64_t most = 0;
+    uint64_t inserted = 0;
 
     for (uint64_t steps = t.Choose(10); steps > 0; steps--) {
         const uint64_t count = t.Between(1, 400);
 
         if (t.Choose(2) == 0) {
-            twin.PutMany(most, count, 1);
-            most += count;
+            twin.PutMany(inserted, count, 1);
+            inserted += count;
         } else {
-            const uint64_t first = t.Choose(most + 1);
+            const uint64_t first = t.Choose(inserted + 1);
 
-            for (uint64_t i = first; i < std::min(most, first + count); i++)
+            for (uint64_t i = first; i < std::min(inserted, first + count); i++)
                 twin.Remove(ManyKey(i));
         }
-        twin.ExpectRoot("after that");
-        const MerkleNode node = NodeOfKey(ManyKey(t.Choose(most + 1)),
+        twin.ExpectRoot("after the last step");
+        const MerkleNode node = NodeOfKey(ManyKey(t.Choose(inserted + 1)),
                                           static_cast<uint32_t>(t.Choose(4)));
         twin.ExpectDescription(node);
     }
@@ -137,20 +140,22 @@ GRADED_TEST(
     for (const uint64_t keys : {0, 1, 15, 16, 17, 40}) {
         MerkleTwin twin(t), other(t);
         MerkleDifference found;
-        Encoded said;
+        Encoded encoded;
         Digest hash = {};
 
         if (keys > 0)
             twin.PutMany(0, keys, 1);
         other.PutMany(0, 17, 2);
-        const auto unchanged = [&] { twin.ExpectRoot("after a failure"); };
+        const auto unchanged = [&] {
+            twin.ExpectRoot("after a failed allocation");
+        };
         FailEach(
-            t, "merkle_put of a new key",
+            t, "merkle_put with a new key",
             [&] { return twin.tree.Put("new", "v"); }, unchanged);
         twin.model.Put("new", "v");
         unchanged();
         FailEach(
-            t, "merkle_put of a key that is there",
+            t, "merkle_put with an existing key",
             [&] { return twin.tree.Put("new", "w"); }, unchanged);
         twin.model.Put("new", "w");
         unchanged();
@@ -160,10 +165,11 @@ GRADED_TEST(
         FailEachOfQuestion(
             t, "merkle_describe",
             [&] {
-                return (said = twin.tree.Describe({}, MERKLE_DESCRIPTION_MAX))
+                return (encoded =
+                            twin.tree.Describe({}, MERKLE_DESCRIPTION_MAX))
                     .code;
             },
-            unchanged, [&] { return ShowExactly(said.bytes); });
+            unchanged, [&] { return ShowExactly(encoded.bytes); });
         FailEachOfQuestion(
             t, "merkle_compare",
             [&] {

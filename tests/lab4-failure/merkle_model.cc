@@ -19,25 +19,25 @@ std::string Text(const Digest &digest)
     return {digest.begin(), digest.end()};
 }
 
-unsigned HalfByte(const Digest &place, uint32_t depth)
+unsigned Nibble(const Digest &position, uint32_t depth)
 {
-    const unsigned byte = place[depth / 2];
+    const unsigned byte = position[depth / 2];
 
     return depth % 2 == 0 ? byte / 16 : byte % 16;
 }
 
-void SetHalfByte(Digest *place, uint32_t depth, unsigned half)
+void SetNibble(Digest *position, uint32_t depth, unsigned nibble)
 {
-    unsigned char &byte = (*place)[depth / 2];
+    unsigned char &byte = (*position)[depth / 2];
 
-    byte = static_cast<unsigned char>(depth % 2 == 0 ? half * 16 + byte % 16
-                                                     : byte / 16 * 16 + half);
+    byte = static_cast<unsigned char>(depth % 2 == 0 ? nibble * 16 + byte % 16
+                                                     : byte / 16 * 16 + nibble);
 }
 
-bool IsBelow(const Digest &place, const MerkleNode &node)
+bool IsBelow(const Digest &position, const MerkleNode &node)
 {
     for (uint32_t i = 0; i < node.depth; i++)
-        if (HalfByte(place, i) != HalfByte(node.path, i))
+        if (Nibble(position, i) != Nibble(node.path, i))
             return false;
     return true;
 }
@@ -54,9 +54,9 @@ std::vector<MerkleNode> ChildrenOf(const MerkleNode &node)
 {
     std::vector<MerkleNode> children;
 
-    for (unsigned half = 0; half < 16; half++) {
+    for (unsigned nibble = 0; nibble < 16; nibble++) {
         children.push_back({node.depth + 1, node.path});
-        SetHalfByte(&children.back().path, node.depth, half);
+        SetNibble(&children.back().path, node.depth, nibble);
     }
     return children;
 }
@@ -66,7 +66,7 @@ MerkleNode NodeOfKey(const std::string &key, uint32_t depth)
     MerkleNode node{depth, Md5(key)};
 
     for (uint32_t i = depth; i < MERKLE_DEPTH_MAX; i++)
-        SetHalfByte(&node.path, i, 0);
+        SetNibble(&node.path, i, 0);
     return node;
 }
 
@@ -106,16 +106,16 @@ MerkleModel::Below(const MerkleNode &node) const
     Digest last = node.path;
 
     for (uint32_t i = node.depth; i < MERKLE_DEPTH_MAX; i++)
-        SetHalfByte(&last, i, 15);
+        SetNibble(&last, i, 15);
     return {keys_.lower_bound(node.path), keys_.upper_bound(last)};
 }
 
 size_t MerkleModel::CountUpTo(Keys::const_iterator from,
-                              Keys::const_iterator to, size_t most)
+                              Keys::const_iterator to, size_t limit)
 {
     size_t count = 0;
 
-    while (from != to && count < most) {
+    while (from != to && count < limit) {
         ++from;
         count++;
     }
@@ -195,15 +195,15 @@ int MerkleModel::Compare(const MerkleNode &node, const std::string &description,
             description.size() < at + 2 + size + 16)
             return DYN_ECORRUPT;
         const std::string key = description.substr(at + 2, size);
-        Key made = {key, {}};
+        Key entry = {key, {}};
         std::copy_n(description.begin() +
                         static_cast<std::ptrdiff_t>(at + 2 + size),
-                    16, made.stored.begin());
-        const Digest place = Md5(key);
-        if (!IsBelow(place, node) || (i > 0 && place <= last))
+                    16, entry.stored.begin());
+        const Digest position = Md5(key);
+        if (!IsBelow(position, node) || (i > 0 && position <= last))
             return DYN_ECORRUPT;
-        last = place;
-        theirs.keys_[place] = made;
+        last = position;
+        theirs.keys_[position] = entry;
         at += 2 + size + 16;
     }
     if (at != description.size())
@@ -222,10 +222,10 @@ int MerkleModel::Compare(const MerkleNode &node, const std::string &description,
             other->second.stored != it->second.stored)
             differ[it->first] = it->second.key;
     }
-    for (const auto &[place, key] : theirs.keys_)
-        if (keys_.count(place) == 0)
-            differ[place] = key.key;
-    for (const auto &[place, key] : differ)
+    for (const auto &[position, key] : theirs.keys_)
+        if (keys_.count(position) == 0)
+            differ[position] = key.key;
+    for (const auto &[position, key] : differ)
         difference->keys.push_back(key);
     return DYN_OK;
 }
@@ -242,13 +242,13 @@ void MerkleTwin::PutMany(uint64_t first, uint64_t count, uint64_t edition)
 {
     // Limit the batch size, so that a slow tree is not mistaken for a hung
     // tree.
-    const uint64_t at_once = 5000;
+    const uint64_t batch_size = 5000;
 
     model.PutMany(first, count, edition);
-    for (uint64_t done = 0; done < count; done += at_once)
+    for (uint64_t done = 0; done < count; done += batch_size)
         t->ExpectCode(DYN_OK,
                       tree.PutMany(first + done,
-                                   std::min(at_once, count - done), edition),
+                                   std::min(batch_size, count - done), edition),
                       "merkle_put");
 }
 
@@ -281,9 +281,10 @@ void MerkleTwin::ExpectHash(const MerkleNode &node, const std::string &what)
     t->Fail("the hash of " + what + ": " + Show(right) +
                 (here ? ""
                       : "\nThe smallest subtree with a wrong hash is " +
-                            Show(wrong) + "; it is to be " +
+                            Show(wrong) + ", whose hash should be " +
                             Show(model.Hash(wrong))) +
-                "\nIt follows from " + ShowDescription(model.Describe(wrong)),
+                "\nThat hash is computed from " +
+                ShowDescription(model.Describe(wrong)),
             Show(seen));
 }
 
@@ -292,8 +293,7 @@ void MerkleTwin::ExpectRoot(const std::string &when)
     const uint64_t count = tree.Count();
 
     t->Expect(count == model.Count(),
-              "the tree " + when + " has " + std::to_string(model.Count()) +
-                  " keys",
+              "the tree has " + std::to_string(model.Count()) + " keys " + when,
               std::to_string(count));
     ExpectHash({}, "the whole tree " + when);
 }
@@ -331,18 +331,19 @@ ExchangeAll(const std::function<std::string(const MerkleNode &)> &describe,
             MerkleTwin *ours)
 {
     Exchange exchange;
-    std::deque<MerkleNode> ask = {{}};
+    std::deque<MerkleNode> pending = {{}};
 
-    while (!ask.empty()) {
-        const MerkleNode node = ask.front();
+    while (!pending.empty()) {
+        const MerkleNode node = pending.front();
         const std::string description = describe(node);
         const MerkleDifference difference =
             ours->ExpectDifference(node, description);
 
-        ask.pop_front();
+        pending.pop_front();
         exchange.bytes += description.size();
         exchange.descriptions++;
-        ask.insert(ask.end(), difference.nodes.begin(), difference.nodes.end());
+        pending.insert(pending.end(), difference.nodes.begin(),
+                       difference.nodes.end());
         exchange.keys.insert(exchange.keys.end(), difference.keys.begin(),
                              difference.keys.end());
     }
@@ -369,7 +370,7 @@ void ExpectCheapExchange(Trial &t, uint64_t count, uint64_t differ)
         else
             theirs.Remove(ManyKey(number));
     }
-    ours.ExpectRoot("with its changes");
+    ours.ExpectRoot("after the changes");
     const Exchange exchange = ExchangeAll(
         [&](const MerkleNode &node) {
             ours.ExpectDescription(node);
@@ -379,19 +380,19 @@ void ExpectCheapExchange(Trial &t, uint64_t count, uint64_t differ)
     const std::set<std::string> found(exchange.keys.begin(),
                                       exchange.keys.end());
     // For each differing key, allow one inner node per level plus one leaf.
-    const double deep = std::log(static_cast<double>(count)) / std::log(16.0);
-    const auto most = static_cast<uint64_t>(
+    const double depth = std::log(static_cast<double>(count)) / std::log(16.0);
+    const auto limit = static_cast<uint64_t>(
         static_cast<double>(differ) *
-        (257 * (std::ceil(deep) + 1) + MERKLE_LEAF_MAX * 32.0));
+        (257 * (std::ceil(depth) + 1) + MERKLE_LEAF_MAX * 32.0));
 
     t.Expect(found == keys && exchange.keys.size() == keys.size(),
              "the " + std::to_string(differ) +
-                 " keys that are not the same, each once",
-             std::to_string(exchange.keys.size()) + " keys");
-    t.Expect(exchange.bytes <= most,
-             "descriptions of at most " + std::to_string(most) +
-                 " bytes, to find " + std::to_string(differ) + " keys of " +
-                 std::to_string(count),
+                 " keys that differ are each found exactly once",
+             std::to_string(exchange.keys.size()) + " keys were reported");
+    t.Expect(exchange.bytes <= limit,
+             "the descriptions total at most " + std::to_string(limit) +
+                 " bytes when " + std::to_string(differ) +
+                 " keys differ out of " + std::to_string(count),
              std::to_string(exchange.bytes) + " bytes in " +
                  std::to_string(exchange.descriptions) + " descriptions");
 }

@@ -44,7 +44,7 @@ class MerkleModel
     Below(const MerkleNode &node) const;
     // Returns the number of keys in the range, but stops counting at `limit`.
     static size_t CountUpTo(Keys::const_iterator from, Keys::const_iterator to,
-                            size_t most);
+                            size_t limit);
 };
 
 // Returns the 16 subtrees that are one hex digit deeper than `node`.

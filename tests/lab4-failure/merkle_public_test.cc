@@ -13,26 +13,26 @@ namespace
 // ---- Part D: keys ----
 
 GRADED_TEST(Merkle, HasEachKeyOnce,
-            "A key is in the tree once, however often it was put, until it is "
-            "removed.")
+            "A tree contains each key once, no matter how often the key was "
+            "put, until the key is removed.")
 {
     MerkleTwin twin(t);
 
-    twin.ExpectRoot("at the beginning");
+    twin.ExpectRoot("after merkle_open");
     twin.Put("tea", "green");
     twin.Put("cup", "");
     twin.ExpectRoot("after two puts");
     twin.Put("tea", "black");
-    twin.ExpectRoot("after 'tea' was put again");
+    twin.ExpectRoot("after 'tea' was overwritten");
     twin.Put("tea", "black");
-    twin.ExpectRoot("after the same was put again");
+    twin.ExpectRoot("after the same value was put again");
     twin.Remove("pot");
     twin.Remove("tea");
     twin.Remove("tea");
     twin.ExpectRoot("after 'tea' was removed");
     twin.Remove("cup");
     twin.Remove("cup");
-    twin.ExpectRoot("after all were removed");
+    twin.ExpectRoot("after all keys were removed");
 }
 
 // ---- Part D: hashes ----
@@ -41,17 +41,17 @@ GRADED_TEST(Merkle, HasEachKeyOnce,
 // messages are lost and later repaired. The hash must depend only on the
 // current contents.
 GRADED_PROPERTY(MerkleHash, FollowsFromTheKeysAlone, 60,
-                "The hash of a tree depends only on the keys and values that "
-                "it holds now, not on earlier puts and removes.")
+                "The hash of a tree depends only on its current keys and "
+                "values, not on the order of earlier puts and removes.")
 {
     const uint64_t sizes[] = {0, 1, 15, 16, 17, 18, 40, 300};
     MerkleTwin twin(t);
-    uint64_t most = sizes[t.Choose(8)];
+    uint64_t key_count = sizes[t.Choose(8)];
 
-    if (most > 0)
-        twin.PutMany(0, most, 1);
+    if (key_count > 0)
+        twin.PutMany(0, key_count, 1);
     for (uint64_t steps = t.Choose(12); steps > 0; steps--) {
-        const uint64_t number = t.Choose(most + 4);
+        const uint64_t number = t.Choose(key_count + 4);
 
         switch (t.Choose(4)) {
         case 0:
@@ -65,7 +65,7 @@ GRADED_PROPERTY(MerkleHash, FollowsFromTheKeysAlone, 60,
             break;
         default:
             // Hash the tree midway, to catch cached hashes that later go stale.
-            twin.ExpectRoot("half-way");
+            twin.ExpectRoot("at this point");
         }
     }
     twin.ExpectRoot("at the end");
@@ -73,23 +73,24 @@ GRADED_PROPERTY(MerkleHash, FollowsFromTheKeysAlone, 60,
 
 GRADED_TEST(
     MerkleHash, ChangesItsFormWithTheSeventeenthKey,
-    "Up to 16 keys are hashed as a leaf, and more than 16 as 16 subtrees.")
+    "A subtree with up to 16 keys is hashed as a leaf. A larger subtree is "
+    "hashed from its 16 children.")
 {
     MerkleTwin twin(t);
 
     for (uint64_t i = 0; i < 20; i++) {
         twin.PutMany(i, 1, 1);
-        twin.ExpectRoot("with " + std::to_string(i + 1) + " keys");
+        twin.ExpectRoot("after insertion " + std::to_string(i + 1));
     }
     for (uint64_t i = 20; i > 0; i--) {
         // Remove the keys in a different order than they were inserted.
         twin.Remove(ManyKey(i * 7 % 20));
-        twin.ExpectRoot("with " + std::to_string(i - 1) + " keys again");
+        twin.ExpectRoot("after removal " + std::to_string(21 - i));
     }
 }
 
 // Returns `count` keys whose positions share their first `depth` hex digits.
-std::vector<std::string> Neighbours(size_t count, uint32_t depth)
+std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth)
 {
     const MerkleNode node = NodeOfKey("neighbour", depth);
     std::vector<std::string> keys;
@@ -104,23 +105,23 @@ std::vector<std::string> Neighbours(size_t count, uint32_t depth)
 }
 
 GRADED_TEST(MerkleHash, GoesAsDeepAsItMust,
-            "A subtree of more than 16 keys has 16 subtrees, even if all its "
-            "keys are in one of them.")
+            "A subtree with more than 16 keys is split into 16 children, "
+            "even if all of its keys fall into the same child.")
 {
-    const std::vector<std::string> keys = Neighbours(18, 3);
+    const std::vector<std::string> keys = KeysWithCommonPrefix(18, 3);
     MerkleTwin twin(t);
 
     for (const std::string &key : keys) {
         twin.Put(key, "v");
-        twin.ExpectRoot("after " + ShowValue(key) +
-                        ", a neighbour of the rest");
+        twin.ExpectRoot("after inserting " + ShowValue(key) +
+                        " (all keys share a prefix of 3 hex digits)");
     }
     for (uint32_t depth = 1; depth <= 5; depth++)
         twin.ExpectHash(NodeOfKey(keys[0], depth),
                         Show(NodeOfKey(keys[0], depth)));
     for (const std::string &key : keys) {
         twin.Remove(key);
-        twin.ExpectRoot("without " + ShowValue(key));
+        twin.ExpectRoot("after removing " + ShowValue(key));
     }
 }
 
@@ -134,8 +135,8 @@ MerkleNode ChooseNode(Trial &t, uint64_t keys)
 }
 
 GRADED_PROPERTY(MerkleHash, OfASubtreeIsThatOfItsKeys, 60,
-                "The hash of a subtree covers exactly the keys whose hash "
-                "positions begin with its hex digits.")
+                "The hash of a subtree covers exactly the keys whose "
+                "positions start with the subtree's hex digits.")
 {
     const uint64_t sizes[] = {0, 1, 2, 16, 17, 60, 300, 700};
     const uint64_t keys = sizes[t.Choose(8)];
@@ -155,8 +156,8 @@ GRADED_PROPERTY(MerkleHash, OfASubtreeIsThatOfItsKeys, 60,
 // ---- Part D: comparing ----
 
 GRADED_PROPERTY(MerkleDescribe, TellsWhatIsRightBelow, 50,
-                "A subtree of at most 16 keys is described by them, a larger "
-                "one by the hashes of its 16 subtrees.")
+                "The description of a subtree lists its keys if there are at "
+                "most 16. Otherwise it lists the hashes of the 16 children.")
 {
     const uint64_t sizes[] = {0, 1, 2, 16, 17, 60, 300, 700};
     const uint64_t keys = sizes[t.Choose(8)];
@@ -169,8 +170,8 @@ GRADED_PROPERTY(MerkleDescribe, TellsWhatIsRightBelow, 50,
 }
 
 GRADED_TEST(MerkleDescribe, NeedsItsRoom,
-            "The needed length is returned even if there is too little room; "
-            "then nothing is written.")
+            "merkle_describe reports the required length even if the buffer "
+            "is too small, and writes nothing to the buffer in that case.")
 {
     MerkleTwin empty(t), leaf(t), tree(t);
 
@@ -186,10 +187,11 @@ GRADED_TEST(MerkleDescribe, NeedsItsRoom,
             const Encoded seen = twin->tree.Describe({}, capacity);
 
             t.ExpectCode(capacity < size ? DYN_ERANGE : DYN_OK, seen.code,
-                         "merkle_describe with room for " +
-                             std::to_string(capacity) + " of " +
-                             std::to_string(size) + " bytes");
-            t.Expect(seen.length == size, "the length " + std::to_string(size),
+                         "merkle_describe with a capacity of " +
+                             std::to_string(capacity) +
+                             " for a description of " + std::to_string(size) +
+                             " bytes");
+            t.Expect(seen.length == size, "*length is " + std::to_string(size),
                      std::to_string(seen.length));
             if (capacity >= size)
                 ExpectBytes(t, seen.bytes, right, "the description");
@@ -199,8 +201,8 @@ GRADED_TEST(MerkleDescribe, NeedsItsRoom,
 
 GRADED_PROPERTY(
     MerkleCompare, TellsWhatIsNotTheSame, 80,
-    "If neither tree has more than 16 keys, merkle_compare names the keys that "
-    "differ; otherwise it names the subtrees with different hashes.")
+    "If neither subtree has more than 16 keys, merkle_compare reports the "
+    "keys that differ. Otherwise it reports the children whose hashes differ.")
 {
     const uint64_t sizes[] = {0, 1, 3, 16, 17, 18, 60, 300};
     const uint64_t keys = sizes[t.Choose(8)];
@@ -229,8 +231,8 @@ GRADED_PROPERTY(
 
 // A faulty or malicious peer could send any of these descriptions.
 GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
-            "Bytes that describe no such subtree are refused with "
-            "DYN_ECORRUPT, and change nothing.")
+            "merkle_compare rejects an invalid description with DYN_ECORRUPT "
+            "and leaves the tree unchanged.")
 {
     MerkleTwin small(t), large(t);
     MerkleModel two, one, seventeen;
@@ -251,46 +253,49 @@ GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
     std::map<Digest, std::string> sorted;
     for (uint64_t i = 0; i < 17; i++)
         sorted[Md5(ManyKey(i))] = ManyKey(i);
-    for (const auto &[place, key] : sorted)
+    for (const auto &[position, key] : sorted)
         many += BigEndian(key.size(), 2) + key + std::string(16, 'h');
     std::vector<Damage> bad = {
-        {"of another kind", "M" + good.substr(1)},
-        {"of 17 keys", many},
-        {"of a key without bytes",
+        {"that has an unknown tag", "M" + good.substr(1)},
+        {"that lists 17 keys", many},
+        {"that contains an empty key",
          "L" + BigEndian(1, 2) + BigEndian(0, 2) + std::string(16, 'h')},
-        {"of a key of 257 bytes", "L" + BigEndian(1, 2) + BigEndian(257, 2) +
-                                      longest + std::string(16, 'h')},
-        {"with descending keys",
+        {"that contains a 257-byte key", "L" + BigEndian(1, 2) +
+                                             BigEndian(257, 2) + longest +
+                                             std::string(16, 'h')},
+        {"whose keys are in descending order",
          good.substr(0, 3) + good.substr(half) + good.substr(3, half - 3)},
-        {"with a key that comes twice",
+        {"that contains a duplicate key",
          good.substr(0, half) + good.substr(3, half - 3)},
-        {"with a count of 1 and two keys",
+        {"that has a count of 1 but two keys",
          "L" + BigEndian(1, 2) + good.substr(3)},
-        {"with a count of 3 and two keys",
+        {"that has a count of 3 but two keys",
          "L" + BigEndian(3, 2) + good.substr(3)},
-        {"with a count of 65535", "L" + BigEndian(65535, 2) + good.substr(3)},
-        {"of hashes, and of another kind", "M" + inner.substr(1)},
-        {"with 15 hashes", inner.substr(0, inner.size() - 16)},
-        {"with 17 hashes", inner + std::string(16, 'h')},
-        {"of hashes, cut by a byte", inner.substr(0, inner.size() - 1)}};
+        {"that has a count of 65535",
+         "L" + BigEndian(65535, 2) + good.substr(3)},
+        {"that has 16 hashes but an unknown tag", "M" + inner.substr(1)},
+        {"that has 15 hashes", inner.substr(0, inner.size() - 16)},
+        {"that has 17 hashes", inner + std::string(16, 'h')},
+        {"whose last hash is one byte short",
+         inner.substr(0, inner.size() - 1)}};
     for (size_t size = 0; size < good.size(); size++)
-        bad.push_back({"cut to " + std::to_string(size) + " of " +
+        bad.push_back({"truncated to " + std::to_string(size) + " of " +
                            std::to_string(good.size()) + " bytes",
                        good.substr(0, size)});
-    bad.push_back({"that another byte follows", good + '\0'});
+    bad.push_back({"that has a trailing byte", good + '\0'});
     for (const auto &[what, bytes] : bad)
         for (const MerkleTwin *twin : {&small, &large})
             t.ExpectCode(DYN_ECORRUPT, twin->tree.Compare({}, bytes, &none),
-                         "merkle_compare with bytes " + what);
+                         "merkle_compare with a description " + what);
     // Well-formed descriptions that are invalid for the given subtree.
     MerkleNode other = NodeOfKey("tea", 2);
     other.path[0] ^= 1;
     t.ExpectCode(DYN_ECORRUPT,
                  small.tree.Compare(other, one.Describe({}), &none),
-                 "merkle_compare with a key of another subtree");
+                 "merkle_compare with a key that is outside the subtree");
     t.ExpectCode(DYN_ECORRUPT,
                  small.tree.Compare(NodeOfKey("tea", 32), inner, &none),
-                 "merkle_compare with hashes below the deepest subtree");
+                 "merkle_compare with an 'N' description at the maximum depth");
     small.ExpectDifference({}, good);
     large.ExpectDifference({}, inner);
 }
@@ -298,7 +303,8 @@ GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
 // Combines describing and comparing in the same way as anti-entropy does.
 GRADED_PROPERTY(
     MerkleExchange, FindsEveryKeyThatDiffers, 25,
-    "An exchange finds each key that differs exactly once, and no other key.")
+    "An exchange finds each differing key exactly once, and reports no other "
+    "keys.")
 {
     const uint64_t sizes[] = {0, 3, 16, 40, 200, 1000};
     const uint64_t keys = sizes[t.Choose(6)];
@@ -330,8 +336,8 @@ GRADED_PROPERTY(
 
         t.Expect(found == differ && found.size() == exchange.keys.size(),
                  std::to_string(differ.size()) +
-                     " keys that are not the same, each once",
-                 std::to_string(exchange.keys.size()) + " keys");
+                     " differing keys are found, each exactly once",
+                 std::to_string(exchange.keys.size()) + " keys were reported");
     }
 }
 
@@ -339,8 +345,8 @@ GRADED_PROPERTY(
 // all of them.
 GRADED_TEST(
     MerkleExchange, CostsWhatDiffers,
-    "The bytes of an exchange grow with the number of different keys and with "
-    "the logarithm of all keys, not with the number of all keys.")
+    "The size of an exchange grows with the number of differing keys, and "
+    "only logarithmically with the total number of keys.")
 {
     ExpectCheapExchange(t, 1000, 1);
     ExpectCheapExchange(t, 1000, 20);
@@ -351,8 +357,9 @@ GRADED_TEST(
 // Every put updates a tree. Rehashing all keys each time would cost more than
 // the put itself.
 GRADED_TEST(MerkleCost, DoesNotGrowWithTheKeys,
-            "A change, and the hash of the whole tree after it, call md5 at "
-            "most 64 times, however many keys there are.")
+            "An update, together with the following merkle_hash of the whole "
+            "tree, calls md5 at most 64 times, regardless of the number of "
+            "keys.")
 {
     MerkleTwin twin(t);
     uint64_t count = 0;
@@ -360,7 +367,7 @@ GRADED_TEST(MerkleCost, DoesNotGrowWithTheKeys,
     for (const uint64_t more : {10, 90, 900, 29000}) {
         twin.PutMany(count, more, 1);
         count += more;
-        twin.ExpectRoot("with " + std::to_string(count) + " keys");
+        twin.ExpectRoot("after " + std::to_string(count) + " insertions");
         for (uint64_t i = 0; i < 9; i++) {
             const uint64_t before = Md5Calls(t), number = i * count / 9;
 
@@ -375,18 +382,18 @@ GRADED_TEST(MerkleCost, DoesNotGrowWithTheKeys,
             const uint64_t calls = Md5Calls(t) - before;
             t.Expect(calls <= MERKLE_MD5_MAX,
                      "at most " + std::to_string(MERKLE_MD5_MAX) +
-                         " calls of md5 for a change and the hash after it, "
-                         "with " +
+                         " calls to md5 for one update and the following "
+                         "merkle_hash, in a tree of " +
                          std::to_string(count) + " keys",
                      std::to_string(calls) + " calls");
-            twin.ExpectRoot("after that");
+            twin.ExpectRoot("after the last update");
         }
     }
 }
 
 GRADED_TEST(BadInput, MerkleRefusesWhatIsOutOfRange,
-            "NULL pointers, keys that are empty or too long, and invalid "
-            "subtrees are refused with DYN_EINVAL, and change nothing.")
+            "NULL pointers, empty or oversized keys, and invalid subtrees "
+            "are rejected with DYN_EINVAL and leave the tree unchanged.")
 {
     MerkleTwin twin(t);
     const std::string longest(256, 'k');
@@ -395,13 +402,13 @@ GRADED_TEST(BadInput, MerkleRefusesWhatIsOutOfRange,
 
     twin.PutMany(0, 20, 1);
     t.ExpectCode(DYN_EINVAL, twin.tree.Put("", "v"),
-                 "merkle_put of a key of no bytes");
+                 "merkle_put with an empty key");
     t.ExpectCode(DYN_EINVAL, twin.tree.Put(longest + "k", "v"),
-                 "merkle_put of a key of 257 bytes");
+                 "merkle_put with a 257-byte key");
     twin.Remove("");
     twin.Remove(longest + "k");
     twin.Put(longest, "v");
-    twin.ExpectRoot("after that");
+    twin.ExpectRoot("after the last step");
     MerkleNode deep, low = NodeOfKey("x", 3), last = NodeOfKey("x", 31);
     deep.depth = MERKLE_DEPTH_MAX + 1;
     low.path[1] |= 1;
@@ -410,11 +417,11 @@ GRADED_TEST(BadInput, MerkleRefusesWhatIsOutOfRange,
     root.path[15] = 1;
     for (const MerkleNode &node : {deep, low, last, root}) {
         t.ExpectCode(DYN_EINVAL, twin.tree.Hash(node, &hash),
-                     "merkle_hash of " + Show(node));
+                     "merkle_hash with " + Show(node));
         t.ExpectCode(DYN_EINVAL, twin.tree.Describe(node, 1000).code,
-                     "merkle_describe of " + Show(node));
+                     "merkle_describe with " + Show(node));
         t.ExpectCode(DYN_EINVAL, twin.tree.Compare(node, {"L\0\0", 3}, &none),
-                     "merkle_compare of " + Show(node));
+                     "merkle_compare with " + Show(node));
     }
     ExpectMerkleNullsRefused(t);
 }

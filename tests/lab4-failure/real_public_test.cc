@@ -38,8 +38,8 @@ node_id StartOutage(RealTest &store, const std::string &key)
 // Without fallback nodes, two failed owners make a key unwritable even though
 // most nodes are healthy.
 GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
-            "While one owner of a key is killed and another is paused, real "
-            "nodes accept a put, and store it on W disks.")
+            "While one owner of a key is dead and another is paused, a real "
+            "cluster accepts a put and stores it on W disks.")
 {
     RealTest store(t, FailureStore(5, 1));
     const std::string key = "key" + std::to_string(t.Choose(1000));
@@ -54,19 +54,20 @@ GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
         if (ReplicasAt(store, node, {key})[0].values == values)
             holders.push_back(node);
     if (holders.size() < 2)
-        store.Break("an acknowledged put is on W different nodes",
-                    "it is on " + Count(holders.size(), "node"), {put});
+        store.Break("an acknowledged put is stored on W different nodes",
+                    "the put is stored on " + Count(holders.size(), "node"),
+                    {put});
     store.ExpectValues(
         store.Get(survivor, key), values,
-        "a get finds a put that the same nodes have acknowledged");
+        "a get returns a put that the same nodes have acknowledged");
 }
 
 // If a hint is not persisted, or is never sent, its owner never receives the
 // put.
 GRADED_REAL(
     RealHandoff, DeliversHintsAfterARestart,
-    "Hints survive SIGKILL of the real nodes that hold them. When the owners "
-    "are back, the hints are delivered and deleted, without any client.")
+    "Hints survive SIGKILL of the real nodes that hold them. Once the owners "
+    "recover, the hints are delivered and deleted without any client request.")
 {
     RealSetup setup = FailureStore(4, 1);
 
@@ -87,10 +88,11 @@ GRADED_REAL(
     store.KillAndRestart(running);
     store.Heal();
     store.ExpectWithin(kRepairMs,
-                       "every hint is delivered to its owner, and then deleted",
+                       "every hint is delivered to its owner and then deleted",
                        [&] { return Divergence(store, {key}); });
     store.ExpectOnDisk(OwnersOf(store, key)[0], key, {value},
-                       "an owner stores the hint that it is handed");
+                       "an owner stores the versions that are handed off to "
+                       "it");
     store.Get(survivor, key);
     store.Expect(
         [](const History &history) { return NothingIsLost(history, {}); });
@@ -99,8 +101,8 @@ GRADED_REAL(
 // Read repair never reaches keys that are not read, so without anti-entropy
 // those keys gradually lose their replicas.
 GRADED_REAL(RealReplicas, ConvergeWithoutReads,
-            "After a partition and a crash, anti-entropy alone makes the disks "
-            "of real replicas agree, and loses no acknowledged put.")
+            "After a partition and a crash, anti-entropy alone makes the "
+            "replicas on disk converge, and no acknowledged put is lost.")
 {
     RealSetup setup = FailureStore(3, 0);
 

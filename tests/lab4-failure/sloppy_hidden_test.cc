@@ -9,8 +9,8 @@ namespace
 // ---- Part B ----
 
 GRADED_PROPERTY(SloppyTargets, HaveNoLimitOfNodes, 3,
-                "In a preference list of any length, the targets are the first "
-                "healthy nodes.")
+                "The targets are the first healthy nodes of the preference "
+                "list, however long the list is.")
 {
     const size_t count = 700;
     std::vector<node_id> list;

@@ -18,8 +18,8 @@ namespace
 // ---- Part B ----
 
 GRADED_TEST(SloppyTargets, AreTheOwnersWhileAllIsWell,
-            "While no owner is suspected, the targets are the first N nodes of "
-            "the preference list, each for itself.")
+            "If no owner is suspected, each of the first N nodes of the "
+            "preference list is its own target.")
 {
     ExpectTargets(t, {3, 1, 4, 2, 5}, {false, false, false, false, false}, 3);
     ExpectTargets(t, {3, 1, 4, 2, 5}, {false, false, false, true, true}, 3);
@@ -28,8 +28,8 @@ GRADED_TEST(SloppyTargets, AreTheOwnersWhileAllIsWell,
 }
 
 GRADED_TEST(SloppyTargets, StepOverThoseThatDoNotAnswer,
-            "A suspected owner is replaced by the next healthy node after the "
-            "owners. No node stands in for two owners.")
+            "A suspected owner is replaced by the next healthy node after "
+            "the owners. No node is the fallback node for two owners.")
 {
     ExpectTargets(t, {3, 1, 4, 2, 5}, {true, false, false, false, false}, 3);
     ExpectTargets(t, {3, 1, 4, 2, 5}, {false, true, true, false, false}, 3);
@@ -42,8 +42,8 @@ GRADED_TEST(SloppyTargets, StepOverThoseThatDoNotAnswer,
 }
 
 GRADED_PROPERTY(SloppyTargets, AreRightForAnySuspicion, 60,
-                "Whichever nodes are suspected, the targets of a put are those "
-                "that sloppy.h defines.")
+                "For any set of suspected nodes, sloppy_targets chooses the "
+                "targets that sloppy.h specifies.")
 {
     const size_t count = t.Between(1, 9), n = t.Between(1, count);
     std::vector<node_id> list;
@@ -57,8 +57,8 @@ GRADED_PROPERTY(SloppyTargets, AreRightForAnySuspicion, 60,
 }
 
 GRADED_TEST(BadInput, SloppyTargetsRefuseWhatIsOutOfRange,
-            "NULL pointers, and an n that is 0 or exceeds the list, are "
-            "refused with DYN_EINVAL.")
+            "sloppy_targets returns DYN_EINVAL if a pointer is NULL, or if n "
+            "is 0 or greater than the length of the list.")
 {
     const std::vector<node_id> list = {3, 1, 4};
     const std::vector<bool> suspected = {true, false, false};
@@ -67,18 +67,18 @@ GRADED_TEST(BadInput, SloppyTargetsRefuseWhatIsOutOfRange,
     for (int null = 1; null <= 3; null++)
         t.ExpectCode(DYN_EINVAL,
                      SloppyTargets(t, list, suspected, 2, &targets, null),
-                     "sloppy_targets with NULL");
+                     "sloppy_targets with a NULL argument");
     t.ExpectCode(DYN_EINVAL, SloppyTargets(t, list, suspected, 0, &targets),
-                 "sloppy_targets for no replica");
+                 "sloppy_targets with n = 0");
     t.ExpectCode(DYN_EINVAL, SloppyTargets(t, list, suspected, 4, &targets),
-                 "sloppy_targets for more replicas than nodes");
+                 "sloppy_targets with more replicas than nodes");
 }
 
 // This is Dynamo's main goal: a customer can add an item to a cart even while
 // nodes are failing.
 GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
-             "A put succeeds, and a get finds it, while W and R healthy nodes "
-             "can be reached, whichever they are.")
+             "A put succeeds as long as any W healthy nodes are reachable, "
+             "and a get returns the value as long as any R are reachable.")
 {
     const Setup setup = HintlessStoreOf(7, 3, 2, 2);
     World world(t, setup);
@@ -105,8 +105,8 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
 // not among its own targets. Catches an implementation that then fails a put
 // even though W nodes have stored it.
 GRADED_WORLD(StandIn, CountsItself, 1, 0,
-             "A put that a stand-in coordinates is answered when W nodes hold "
-             "it. The stand-in itself counts.")
+             "A fallback node that coordinates a put replies once W nodes "
+             "have stored the put, counting its own copy.")
 {
     const Setup setup = HintlessStoreOf(5, 3, 1, 1);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
@@ -124,9 +124,9 @@ GRADED_WORLD(StandIn, CountsItself, 1, 0,
         if (message.kind == MESSAGE_FORWARDED)
             code = message.code;
     t.Expect(code == DYN_OK,
-             "with W = 1 a \"stand in\" is answered DYN_OK at once: the node "
-             "that stands in holds the put, and counts itself",
-             code ? CodeName(*code) : "it waits for others");
+             "with W = 1, the node replies DYN_OK to \"stand in\" "
+             "immediately, because its own copy counts towards W",
+             code ? CodeName(*code) : "the node did not send \"forwarded\"");
     node.Close();
 }
 
@@ -134,14 +134,15 @@ GRADED_WORLD(StandIn, CountsItself, 1, 0,
 // hand them off to the owner.
 GRADED_WORLD(
     StandIn, IsRepairedByAHint, 1, 0,
-    "If a stand-in lacks versions that other nodes have, a get sends them to "
-    "it as a hint for the owner, and suspects it if no answer comes.")
+    "If a fallback node lacks versions that other nodes have, read repair "
+    "sends them as a hint for the owner. If the fallback node does not "
+    "reply, it becomes suspected.")
 {
     const Setup setup = HintlessStoreOf(6, 3, 2, 1);
-    Setup whole = setup;
-    whole.n = 6;
+    Setup full_list = setup;
+    full_list.n = 6;
     std::vector<node_id> list; // the key's full preference list
-    for (const uint32_t node : ReplicasOf(whole, "x"))
+    for (const uint32_t node : ReplicasOf(full_list, "x"))
         list.push_back(node + 1);
     const node_id gone = list[t.Choose(3)], stand_in = list[3];
     const std::string set = SetOf({{list[4], 1, "a"}});
@@ -171,27 +172,30 @@ GRADED_WORLD(
     };
     // Repeats the get until the condition holds, because the time until a node
     // is suspected depends on the student's detector.
-    const auto get_until = [&](auto is_so) {
-        for (int tries = 0; tries < 10 && (tries == 0 || !is_so()); tries++) {
+    const auto get_until = [&](auto condition) {
+        for (int tries = 0; tries < 10 && (tries == 0 || !condition());
+             tries++) {
             asked.clear();
             repairs.clear();
             answer(lone.Get("x"));
             for (int waits = 0; waits < 4; waits++)
                 answer(lone.Wait(setup.retry_ms)); // no further replies arrive
         }
-        return is_so();
+        return condition();
     };
 
     t.Expect(get_until([&] {
                  return asked.count(stand_in) > 0 && asked.count(gone) == 0;
              }),
-             "node " + std::to_string(stand_in) + " is asked in the place of " +
-                 std::to_string(gone) + ", which does not answer",
-             "it is not");
-    const std::string rule = "node " + std::to_string(stand_in) +
-                             " is sent a \"hint\" for node " +
-                             std::to_string(gone) + ", and no other repair";
-    t.Expect(!repairs.empty(), rule, "it is sent nothing");
+             "node " + std::to_string(stand_in) +
+                 " is contacted as the fallback node for node " +
+                 std::to_string(gone) + ", which does not reply",
+             "the fallback node was not contacted, or the unresponsive node "
+             "was still being contacted");
+    const std::string rule =
+        "node " + std::to_string(stand_in) + " is sent a \"hint\" for node " +
+        std::to_string(gone) + ", and no other read repair is sent";
+    t.Expect(!repairs.empty(), rule, "no read repair was sent");
     for (const auto &[to, message] : repairs) {
         t.Expect(to == stand_in && message.kind == MESSAGE_HINT &&
                      message.owner == gone,
@@ -199,18 +203,18 @@ GRADED_WORLD(
                  std::string("\"") + message_label(message.kind) +
                      "\" to node " + std::to_string(to) + ", owner " +
                      std::to_string(message.owner));
-        ExpectBytes(t, message.versions, set, "the set that the hint carries");
+        ExpectBytes(t, message.versions, set, "the set in the \"hint\"");
     }
     t.Expect(get_until([&] { return asked.count(stand_in) == 0; }),
              "node " + std::to_string(stand_in) +
-                 ", which does not answer hints, is not asked any more",
-             "it is");
+                 " is no longer contacted, because it does not reply to hints",
+             "the node is still being contacted");
     lone.Close();
 }
 
 GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
-             "Without sloppy quorums, only the owners of a key store it: a put "
-             "fails if fewer than W of them can be reached.")
+             "Without sloppy quorums, only a key's owners store the key, so "
+             "a put fails if fewer than W owners are reachable.")
 {
     Setup setup = HintlessStoreOf(6, 3, 2, 2);
 
@@ -218,7 +222,9 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
-    const std::string rule = "a strict store has no stand-ins";
+    const std::string rule =
+        "with strict quorums, an operation succeeds only if enough owners are "
+        "reachable, and no fallback nodes are used";
 
     PutValue(&world, others[0], "x", "a", -1, 60, rule);
     world.Crash(owners[1]);
@@ -238,8 +244,9 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
 // consistent with each other.
 GRADED_WORLD(
     SloppyStore, GivesUpFreshReadsInAPartition, 4, 0,
-    "Puts and gets succeed on both sides of a partition. Neither side sees the "
-    "other's puts until the partition ends; then both are there.")
+    "Puts and gets succeed on both sides of a partition. Neither side sees "
+    "the other's puts until the partition heals, after which gets return the "
+    "puts of both sides.")
 {
     Setup setup = HintlessStoreOf(6, 3, 2, 2);
     World world(t, setup);
@@ -250,7 +257,8 @@ GRADED_WORLD(
     const std::vector<uint32_t> here = {owners[0], owners[1], others[0]},
                                 there = {owners[2], others[1], others[2]};
     const uint64_t ms = UntilServedMs(setup, 3);
-    const std::string rule = "both sides of a partition are served";
+    const std::string rule =
+        "puts and gets succeed on both sides of a partition";
 
     const int old = PutValue(&world, owners[0], "x", "old", -1, 60, rule);
     const int read =
@@ -266,7 +274,7 @@ GRADED_WORLD(
     JoinAll(&world);
     world.Quiet(UntilFoundUpMs(setup));
     const std::string both =
-        "the puts of both sides are there when the partition is over";
+        "after the partition heals, a get returns the puts of both sides";
     // The first round of gets triggers read repair.
     for (uint32_t node = 0; node < setup.nodes; node++)
         (void)world.Invoke(node, false, "x", "");
@@ -277,8 +285,8 @@ GRADED_WORLD(
 }
 
 GRADED_WORLD(StrictStore, LosesNothingWhateverFails, 6, 200,
-             "Without sloppy quorums, a get returns all puts that were "
-             "acknowledged before it, as in lab 3.")
+             "Without sloppy quorums, a get reflects every put that was "
+             "acknowledged before the get began, as in lab 3.")
 {
     Setup setup =
         HintlessStoreOf(static_cast<uint32_t>(t.Between(3, 6)), 3, 2, 2);

@@ -108,7 +108,8 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
                       const std::vector<std::string> &keys)
 {
     const std::string rule =
-        "when nothing fails any more, all replicas of a key soon hold the same";
+        "once the faults have ended, all replicas of a key soon hold the "
+        "same versions";
     std::vector<std::vector<std::string>> held;
 
     for (uint32_t node = 0; node < setup.nodes; node++) {
@@ -127,23 +128,24 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
                                         ? OthersThan(setup, owners)
                                         : std::vector<uint32_t>())
             if (!held[other][i].empty())
-                return Broken("a node that no longer owns a key sends its "
+                return Broken("a node that no longer owns a key transfers its "
                               "versions to the key's owners",
-                              "of \"" + keys[i] + "\" node " +
+                              "for key \"" + keys[i] + "\", node " +
                                   std::to_string(other + 1) + " still holds " +
                                   SetText(Slice(held[other][i])));
 
         for (const uint32_t owner : owners)
             if (held[owner][i].empty())
-                return Broken(rule, "of \"" + keys[i] + "\" node " +
+                return Broken(rule, "for key \"" + keys[i] + "\", node " +
                                         std::to_string(owner + 1) +
-                                        ", an owner, holds nothing");
+                                        " is an owner but holds no versions");
             else if (held[owner][i] != first)
-                return Broken(rule, "of \"" + keys[i] + "\" node " +
+                return Broken(rule, "for key \"" + keys[i] + "\", node " +
                                         std::to_string(owners[0] + 1) +
                                         " holds " + SetText(Slice(first)) +
-                                        ", node " + std::to_string(owner + 1) +
-                                        " " + SetText(Slice(held[owner][i])));
+                                        ", but node " +
+                                        std::to_string(owner + 1) + " holds " +
+                                        SetText(Slice(held[owner][i])));
     }
     return {};
 }
@@ -153,9 +155,9 @@ uint64_t UntilServedMs(const Setup &setup, uint32_t down)
     // A node's timeout is twice retry_ms, and an adaptive detector may multiply
     // it by DETECTOR_PATIENCE_MOST. The coordinator consults the detector every
     // retry_ms.
-    constexpr uint64_t kPatience = 2 * DETECTOR_PATIENCE_MOST;
+    constexpr uint64_t kTimeoutRetries = 2 * DETECTOR_PATIENCE_MOST;
 
-    return (down + 1) * (kPatience + 2) * setup.retry_ms;
+    return (down + 1) * (kTimeoutRetries + 2) * setup.retry_ms;
 }
 
 // ---- Hints ----
@@ -166,13 +168,14 @@ namespace
 // Describes the owner, key and versions of the first hint in a store.
 std::string FirstHint(const Entries &stored)
 {
-    const auto [place, set] =
+    const auto [store_key, set] =
         *stored.lower_bound(std::string(1, static_cast<char>(HINT_PREFIX)));
 
-    if (place.size() <= 5)
-        return "under " + TraceBytes(place) + ", which names no owner and key";
-    return "for node " + std::to_string(FromBigEndian(place.substr(1, 4))) +
-           ", of \"" + TraceBytes(place.substr(5)) +
+    if (store_key.size() <= 5)
+        return "stored under " + TraceBytes(store_key) +
+               ", which is too short to contain an owner and a key";
+    return "for node " + std::to_string(FromBigEndian(store_key.substr(1, 4))) +
+           ", key \"" + TraceBytes(store_key.substr(5)) +
            "\": " + SetText(Slice(set));
 }
 
@@ -182,12 +185,13 @@ Finding NobodyKeepsHints(const World &world)
 {
     for (uint32_t node = 0; node < world.Nodes().size(); node++)
         if (const size_t kept = HintsIn(world.Stored(node)); kept > 0)
-            return Broken("when all nodes are up and the network is whole, "
-                          "every hint comes home and is dropped",
-                          "node " + std::to_string(world.Nodes()[node]) +
-                              " still keeps " + std::to_string(kept) +
-                              (kept == 1 ? " hint, " : " hints, the first ") +
-                              FirstHint(world.Stored(node)));
+            return Broken(
+                "once all nodes are up and the network has healed, every hint "
+                "is delivered to its owner and then deleted",
+                "node " + std::to_string(world.Nodes()[node]) + " still has " +
+                    std::to_string(kept) +
+                    (kept == 1 ? " hint, " : " hints; the first is ") +
+                    FirstHint(world.Stored(node)));
     return {};
 }
 
@@ -199,7 +203,7 @@ void ExpectHintsComeHome(World *world, uint64_t ms)
         if (finding.verdict == Finding::Verdict::Holds)
             return;
         finding.text =
-            std::to_string(ms) + " ms later " + std::move(finding.text);
+            std::to_string(ms) + " ms later, " + std::move(finding.text);
         if (waited >= ms)
             world->Expect(finding);
         world->Quiet(50);
@@ -219,7 +223,7 @@ uint64_t HandoffNumber(const std::string &set)
 std::string SetOf(const std::vector<DottedValue> &versions)
 {
     std::map<node_id, uint64_t> clock;
-    std::string pairs, rest;
+    std::string entries, rest;
 
     for (const DottedValue &version : versions) {
         clock[version.name] = std::max(clock[version.name], version.counter);
@@ -227,28 +231,28 @@ std::string SetOf(const std::vector<DottedValue> &versions)
                 BigEndian(version.value.size(), 4) + version.value;
     }
     for (const auto &[name, counter] : clock)
-        pairs += BigEndian(name, 4) + BigEndian(counter, 8) + BigEndian(0, 8);
-    pairs = BigEndian(clock.size(), 4) + pairs;
-    return BigEndian(pairs.size(), 4) + pairs + BigEndian(versions.size(), 4) +
-           rest;
+        entries += BigEndian(name, 4) + BigEndian(counter, 8) + BigEndian(0, 8);
+    entries = BigEndian(clock.size(), 4) + entries;
+    return BigEndian(entries.size(), 4) + entries +
+           BigEndian(versions.size(), 4) + rest;
 }
 
 std::optional<std::vector<DottedValue>> ReadSet(const std::string &set)
 {
     std::vector<DottedValue> versions;
     size_t at = 0;
-    bool whole = true;
+    bool complete = true;
     const auto take = [&](size_t size) {
-        whole = whole && size <= set.size() - at;
-        at += whole ? size : 0;
-        return whole ? set.substr(at - size, size) : "";
+        complete = complete && size <= set.size() - at;
+        at += complete ? size : 0;
+        return complete ? set.substr(at - size, size) : "";
     };
     const auto number = [&](size_t size) { return FromBigEndian(take(size)); };
 
     if (set.empty())
         return versions;
     take(number(4));
-    for (uint64_t left = number(4); whole && left > 0; left--) {
+    for (uint64_t left = number(4); complete && left > 0; left--) {
         DottedValue version;
 
         version.name = static_cast<node_id>(number(4));
@@ -256,15 +260,15 @@ std::optional<std::vector<DottedValue>> ReadSet(const std::string &set)
         version.value = take(number(4));
         versions.push_back(version);
     }
-    return whole ? std::optional(versions) : std::nullopt;
+    return complete ? std::optional(versions) : std::nullopt;
 }
 
 std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set)
 {
     const auto versions = ReadSet(set);
 
-    t.Expect(versions.has_value(), "a set as dvv.h encodes it",
-             "bytes that end too soon: " + ShowBytes(set));
+    t.Expect(versions.has_value(), "a set encoded as specified in dvv.h",
+             "a truncated encoding: " + ShowBytes(set));
     return *versions;
 }
 
@@ -274,7 +278,7 @@ namespace
 {
 
 const char *const kCalm =
-    "when all nodes are up and the network is whole, operations succeed";
+    "operations succeed once all nodes are up and the network has healed";
 
 std::vector<std::string> KeysPut(const World &world)
 {

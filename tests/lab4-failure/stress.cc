@@ -60,16 +60,16 @@ void RunJoining(Trial &t)
     constexpr uint32_t kFirst = kNodes - 2;
     Setup setup = GossipStoreOf(kNodes, kFirst);
     std::vector<AdminCommand> commands;
-    const auto say = [&](node_id who, uint32_t weight) {
+    const auto add_command = [&](node_id who, uint32_t weight) {
         commands.push_back({t.Choose(600),
                             static_cast<uint32_t>(t.Choose(kNodes)), who,
                             weight});
     };
 
     setup.faults = DrawFaults(t, EverythingAndDisks());
-    say(kFirst + 1, 1);
-    say(kFirst + 2, 1);
-    say(static_cast<node_id>(t.Between(1, kFirst)), 0);
+    add_command(kFirst + 1, 1);
+    add_command(kFirst + 2, 1);
+    add_command(static_cast<node_id>(t.Between(1, kFirst)), 0);
     ExpectNothingIsLostInTheEnd(t, setup, {kClients, 12, 3, 60, false},
                                 commands);
 }

@@ -19,18 +19,19 @@ std::string ShowNodes(const std::vector<node_id> &nodes)
             return text + ", ... " + std::to_string(nodes.size()) + " nodes";
         text += (i > 0 ? ", " : "") + std::to_string(nodes[i]);
     }
-    return nodes.empty() ? "no node" : text;
+    return nodes.empty() ? "no nodes" : text;
 }
 
 int StudentDetector::Open(const detector_config &config)
 {
-    return Make("detector_open(" + Name() + ", patience " +
-                    std::to_string(config.patience_ms) + " ms, probe " +
-                    std::to_string(config.probe_ms) + " ms, at most " +
-                    std::to_string(config.probe_most_ms) + " ms)",
-                "detector_open",
-                json::array({handle_, 0, config.patience_ms, config.probe_ms,
-                             config.probe_most_ms}));
+    return Make(
+        "detector_open(" + Name() + ", timeout " +
+            std::to_string(config.patience_ms) + " ms, first probe after " +
+            std::to_string(config.probe_ms) + " ms, probe interval at most " +
+            std::to_string(config.probe_most_ms) + " ms)",
+        "detector_open",
+        json::array({handle_, 0, config.patience_ms, config.probe_ms,
+                     config.probe_most_ms}));
 }
 
 StudentDetector::StudentDetector(Trial &t, const detector_config &config)
@@ -85,16 +86,18 @@ int StudentDetector::Due(uint64_t now_ms, size_t capacity,
 
     t_->Host().Answered(code == DYN_OK ? ShowNodes(listed) : CodeText(code));
     t_->Expect(count <= capacity,
-               "no more nodes than there is room for: " +
+               "*count does not exceed the capacity, which is " +
                    std::to_string(capacity),
                std::to_string(count));
-    t_->Expect(tidy,
-               code == DYN_OK
-                   ? "*count is stored, and nothing is written after the nodes"
-                   : "a call that fails writes nothing to its results",
-               code == DYN_OK ? "detector_due has not stored it, or has "
-                                "written there"
-                              : "detector_due has written to them");
+    t_->Expect(
+        tidy,
+        code == DYN_OK
+            ? "detector_due sets *count and writes nothing past the last node "
+              "that it lists"
+            : "a call that fails leaves its output parameters unchanged",
+        code == DYN_OK
+            ? "detector_due did not set *count, or wrote past the last node"
+            : "detector_due modified nodes[] or *count");
     if (code == DYN_OK)
         *nodes = listed;
     return code;

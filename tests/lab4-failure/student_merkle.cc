@@ -36,7 +36,7 @@ json PathOf(const MerkleNode &node)
 
 std::string Show(const Digest &digest)
 {
-    return digest == Digest{} ? "16 bytes of 0" : Hex(digest);
+    return digest == Digest{} ? "16 zero bytes" : Hex(digest);
 }
 
 std::string Brief(const Digest &digest)
@@ -65,7 +65,7 @@ std::string Show(const MerkleDifference &difference)
         text += (text.empty() ? "" : ", ") + Show(node);
     for (const std::string &key : difference.keys)
         text += (text.empty() ? "key " : ", key ") + ShowValue(key);
-    return text.empty() ? "nothing that differs" : text;
+    return text.empty() ? "no differences" : text;
 }
 
 std::string ShowDescription(const std::string &bytes)
@@ -113,10 +113,10 @@ StudentMerkle::StudentMerkle(Trial &t) : StudentThing(t, "tree", "merkle")
 
 int StudentMerkle::Open(Trial &t)
 {
-    StudentMerkle made(t, Unmade{});
+    StudentMerkle proxy(t, Unmade{});
 
-    return made.Make("merkle_open(" + made.Name() + ")", "merkle_open",
-                     json::array({made.handle_}));
+    return proxy.Make("merkle_open(" + proxy.Name() + ")", "merkle_open",
+                      json::array({proxy.handle_}));
 }
 
 int StudentMerkle::Put(const std::string &key, const std::string &stored)
@@ -142,7 +142,7 @@ int StudentMerkle::PutMany(uint64_t first, uint64_t count, uint64_t edition)
 
     t_->Host().Answered(code == DYN_OK
                             ? CodeText(code)
-                            : CodeText(code) + " of call number " +
+                            : CodeText(code) + " from call number " +
                                   std::to_string(AnswerUint(answer, 1)));
     return code;
 }
@@ -218,10 +218,10 @@ int StudentMerkle::Compare(const MerkleNode &node,
     const json &names = AnswerArray(answer, 5);
     MerkleDifference seen;
 
-    t_->Expect(listed.size() <= size_t{2} * 16, "at most 16 nodes",
+    t_->Expect(listed.size() <= size_t{2} * 16, "node_count is at most 16",
                std::to_string(listed.size() / 2));
     t_->Expect(names.size() <= size_t{2} * MERKLE_LEAF_MAX,
-               "at most " + std::to_string(2 * MERKLE_LEAF_MAX) + " keys",
+               "key_count is at most " + std::to_string(2 * MERKLE_LEAF_MAX),
                std::to_string(names.size()));
     for (size_t i = 0; i + 1 < listed.size(); i += 2) {
         const uint64_t depth = AnswerUint(listed, i);
@@ -229,7 +229,8 @@ int StudentMerkle::Compare(const MerkleNode &node,
         MerkleNode below;
 
         t_->Expect(depth <= UINT32_MAX && path.size() == below.path.size(),
-                   "a subtree", "something else");
+                   "each entry of nodes[] is a valid subtree",
+                   "an entry has an invalid depth or path");
         below.depth = static_cast<uint32_t>(depth);
         std::copy(path.begin(), path.end(), below.path.begin());
         seen.nodes.push_back(below);
@@ -240,10 +241,10 @@ int StudentMerkle::Compare(const MerkleNode &node,
     ExpectUntouched(*t_, code, untouched, "merkle_compare");
     if (code != DYN_OK)
         return code;
-    t_->Expect(nodes == seen.nodes.size(), "at most 16 nodes",
+    t_->Expect(nodes == seen.nodes.size(), "node_count is at most 16",
                std::to_string(nodes));
     t_->Expect(keys == seen.keys.size(),
-               "at most " + std::to_string(2 * MERKLE_LEAF_MAX) + " keys",
+               "key_count is at most " + std::to_string(2 * MERKLE_LEAF_MAX),
                std::to_string(keys));
     *difference = seen;
     return code;

@@ -19,7 +19,7 @@ std::string ShowTargets(const std::vector<target> &targets)
         if (target.owner != target.node)
             text += " for " + std::to_string(target.owner);
     }
-    return text.empty() ? "nobody" : text;
+    return text.empty() ? "no targets" : text;
 }
 
 int SloppyTargets(Trial &t, const std::vector<node_id> &list,
@@ -48,8 +48,8 @@ int SloppyTargets(Trial &t, const std::vector<node_id> &list,
         found.push_back({numbers[i], numbers[i + 1]});
     t.Host().Answered(code == DYN_OK ? ShowTargets(found) : CodeText(code));
     t.Expect(code == DYN_OK || tidy,
-             "a call that fails writes nothing to its results",
-             "sloppy_targets has written to targets[]");
+             "a call that fails leaves its output parameters unchanged",
+             "sloppy_targets modified targets[]");
     t.Expect(code != DYN_OK || found.size() == n,
              std::to_string(n) + " targets", std::to_string(found.size()));
     if (code == DYN_OK)

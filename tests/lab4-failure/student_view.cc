@@ -43,10 +43,10 @@ int AnswerRing(Trial &t, const json &answer, const std::string &function,
     SeenRing seen = {AnswerNodes(answer, 2), AnswerNodes(answer, 3),
                      AnswerText(answer, 4)};
 
-    t.Host().Answered(code == DYN_OK ? "a ring of " + ShowNodes(seen.members)
+    t.Host().Answered(code == DYN_OK ? "a ring with " + ShowNodes(seen.members)
                                      : CodeText(code));
     t.Expect(made == (code == DYN_OK),
-             function + " stores its result if it succeeds, and only then",
+             function + " sets *ring if and only if it succeeds",
              CodeText(code) +
                  (made ? ", and *ring is set" : ", and *ring is not set"));
     if (code == DYN_OK)
@@ -103,7 +103,7 @@ std::string Show(const Changes &changes)
                    " changes]";
         text += (i > 0 ? "; " : "") + Show(changes[i]);
     }
-    return changes.empty() ? "no change" : "[" + text + "]";
+    return changes.empty() ? "no changes" : "[" + text + "]";
 }
 
 StudentView::StudentView(Trial &t) : StudentView(t, Unmade{})
@@ -164,7 +164,7 @@ uint64_t StudentView::ListChanges(uint64_t capacity, Changes *changes) const
     const auto word = [&](size_t at) {
         const uint64_t number = AnswerUint(numbers, at);
 
-        t_->Expect(number <= UINT32_MAX, "a number of 32 bits",
+        t_->Expect(number <= UINT32_MAX, "a 32-bit value",
                    std::to_string(number));
         return static_cast<uint32_t>(number);
     };
@@ -175,8 +175,10 @@ uint64_t StudentView::ListChanges(uint64_t capacity, Changes *changes) const
                             word(i + 3), word(i + 4)});
     t_->Host().Answered(std::to_string(count) +
                         (capacity > 0 ? ", " + Show(*changes) : ""));
-    t_->Expect(AnswerBool(answer, 2), "nothing is written after the changes",
-               "view_changes has written there");
+    t_->Expect(
+        AnswerBool(answer, 2),
+        "view_changes writes nothing past the last change that it stores",
+        "view_changes modified later elements of the array");
     return count;
 }
 
@@ -192,8 +194,10 @@ uint64_t StudentView::ListMembers(uint64_t capacity,
     *nodes = AnswerNodes(answer, 1);
     t_->Host().Answered(std::to_string(count) +
                         (capacity > 0 ? ", " + ShowNodes(*nodes) : ""));
-    t_->Expect(AnswerBool(answer, 2), "nothing is written after the members",
-               "view_members has written there");
+    t_->Expect(
+        AnswerBool(answer, 2),
+        "view_members writes nothing past the last member that it stores",
+        "view_members modified later elements of the array");
     return count;
 }
 
@@ -224,7 +228,8 @@ std::string StudentView::Bytes() const
 {
     const Encoded encoded = EncodeInto(std::nullopt);
 
-    t_->ExpectCode(DYN_OK, encoded.code, "view_encode with room enough");
+    t_->ExpectCode(DYN_OK, encoded.code,
+                   "view_encode with a large enough buffer");
     t_->Host().Answered(ShowEncoding(encoded.bytes));
     return encoded.bytes;
 }
@@ -258,7 +263,7 @@ int StudentView::Ring(const ring_config &config, SeenRing *placement) const
 
 SeenRing RingOf(Trial &t, const ring_config &config, const Changes &changes)
 {
-    json arguments = ConfigOf(config), told = json::array();
+    json arguments = ConfigOf(config), fields = json::array();
     std::string text;
     SeenRing placement;
 
@@ -266,20 +271,20 @@ SeenRing RingOf(Trial &t, const ring_config &config, const Changes &changes)
         const std::string node = std::to_string(change.node);
 
         for (const uint32_t number : {change.kind, change.node, change.weight})
-            told.push_back(number);
+            fields.push_back(number);
         text += change.kind == VIEW_JOIN
                     ? ", ring_join(" + node + ", weight " +
                           std::to_string(change.weight) + ")"
                     : ", ring_leave(" + node + ")";
     }
-    arguments.push_back(told);
+    arguments.push_back(fields);
     t.ExpectCode(DYN_OK,
                  AnswerRing(t,
                             t.Host().Call("for comparison: ring_open(" +
                                               ShowConfig(config) + ")" + text,
                                           "ring_told", arguments, "ring_open"),
                             "ring_open", &placement),
-                 "ring_open (of ring.c, not of view.c)");
+                 "ring_open (in ring.c, not view.c)");
     return placement;
 }
 

@@ -13,7 +13,7 @@ namespace
 // ---- Part F ----
 
 GRADED_TEST(View, HasNoLimitOfChanges,
-            "Any number of nodes may join, leave, and be members.")
+            "A view supports any number of joins, leaves and members.")
 {
     ViewTwin one(t), two(t);
     const uint32_t all = 2000;
@@ -34,14 +34,14 @@ GRADED_TEST(View, HasNoLimitOfChanges,
     one.Merge(two);
     one.ExpectRight("after " + std::to_string(all) + " joins");
     ViewTwin again(t, one.model.All());
-    again.ExpectRight("as it was decoded");
+    again.ExpectRight("after decoding");
     two.Merge(again);
     two.ExpectRight("after a merge");
 }
 
 GRADED_PROPERTY(
     ViewBytes, BelieveNothing, 200,
-    "view_decode accepts only bytes that view_encode would write again.")
+    "view_decode accepts exactly the encodings that view_encode can produce.")
 {
     ViewModel model;
     std::optional<StudentView> view;
@@ -57,12 +57,14 @@ GRADED_PROPERTY(
     t.ExpectCode(right ? DYN_OK : DYN_ECORRUPT,
                  StudentView::Decode(t, bytes, &view), "view_decode");
     if (right)
-        ExpectBytes(t, view->Bytes(), bytes, "the bytes, as they came");
+        ExpectBytes(t, view->Bytes(), bytes,
+                    "view_encode reproduces the decoded input");
 }
 
 GRADED_TEST(View, KnowsTheLargestNumbers,
-            "Nodes may have any number, and stamps go up to 2^64 - 1. No "
-            "change can follow the largest stamp (DYN_ERANGE).")
+            "A view supports any node ID, and stamps up to 2^64 - 1. A "
+            "change after the highest possible stamp is rejected with "
+            "DYN_ERANGE.")
 {
     const uint64_t last = UINT64_MAX;
     const node_id high = UINT32_MAX;
@@ -74,11 +76,11 @@ GRADED_TEST(View, KnowsTheLargestNumbers,
                        {1ull << 33, 7, high, VIEW_LEAVE, 0},
                        {last - 1, 1, high - 1, VIEW_JOIN, 3}});
 
-    view.ExpectRight("as it was decoded");
+    view.ExpectRight("after decoding");
     other.Merge(view);
     other.ExpectRight("after a merge");
     other.Join(high, 12, 1);
-    other.ExpectRight("after a change with the last stamp");
+    other.ExpectRight("after a change with the highest possible stamp");
     view.Merge(other);
     for (ViewTwin *each : {&view, &other}) {
         each->Join(1, 13, 1);
@@ -88,7 +90,7 @@ GRADED_TEST(View, KnowsTheLargestNumbers,
         each->Join(1, 13, 0);
         each->Join(1, 12, 1);
         each->Leave(1, 13);
-        each->ExpectRight("after that stamp");
+        each->ExpectRight("after further changes were rejected");
     }
     view.ExpectRing({RING_PARTITIONS, 0, 4096, 1});
     view.ExpectRing({RING_TOKENS, 2, 0, UINT64_MAX});
@@ -108,7 +110,9 @@ GRADED_TEST(
             view.Join(1, node, 1);
         other.Join(2, 3, 2);
         other.Join(2, 100, 1);
-        const auto unchanged = [&] { view.ExpectChanges("after a failure"); };
+        const auto unchanged = [&] {
+            view.ExpectChanges("after a failed allocation");
+        };
         FailEach(
             t, "view_join", [&] { return view.view.Join(1, 77, 1); },
             unchanged);
@@ -134,7 +138,8 @@ GRADED_TEST(
         FailEach(
             t, "view_decode",
             [&] { return StudentView::Decode(t, bytes, &decoded); }, unchanged);
-        ExpectBytes(t, decoded->Bytes(), bytes, "the bytes, as they came");
+        ExpectBytes(t, decoded->Bytes(), bytes,
+                    "view_encode reproduces the decoded input");
     }
     FailEach(
         t, "view_open", [&] { return StudentView::Open(t); }, [] {});
@@ -157,10 +162,10 @@ GRADED_TEST(
 
         FailEach(
             t, "view_ring", [&] { return view.view.Ring(config, &seen); },
-            [&] { view.ExpectChanges("after a failure"); });
+            [&] { view.ExpectChanges("after a failed allocation"); });
         t.Expect(seen.members == std::vector<node_id>{1, 3},
-                 "DYN_ENOMEM, or a ring of all members: 1, 3",
-                 "DYN_OK, and a ring of " + ShowNodes(seen.members));
+                 "either DYN_ENOMEM, or a ring with all members: 1, 3",
+                 "DYN_OK and a ring with " + ShowNodes(seen.members));
         view.ExpectRing(config);
     }
 }

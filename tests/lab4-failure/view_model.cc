@@ -23,7 +23,7 @@ uint64_t ReadNumber(const std::string &bytes, size_t at, size_t size)
     return number;
 }
 
-bool IsSound(const Change &change)
+bool IsValidChange(const Change &change)
 {
     const bool join = change.kind == VIEW_JOIN && change.weight >= 1 &&
                       change.weight <= RING_WEIGHT_MAX,
@@ -44,15 +44,14 @@ void ExpectSameChanges(Trial &t, const Changes &seen, const Changes &right,
     const auto at = [&](const Changes &changes) {
         return same < changes.size() ? Show(changes[same]) : "none";
     };
-    const std::string where =
-        right.size() > 8
-            ? "\nNumber " + std::to_string(same) +
-                  ", from 0, is the first that differs: " + at(right) +
-                  " expected, " + at(seen) + " seen"
-            : "";
+    const std::string where = right.size() > 8
+                                  ? "\nThe first difference is at index " +
+                                        std::to_string(same) + ": expected " +
+                                        at(right) + ", but got " + at(seen)
+                                  : "";
 
     if (seen != right)
-        t.Fail("the changes of " + of + ": " + Show(right), Show(seen) + where);
+        t.Fail("the changes in " + of + ": " + Show(right), Show(seen) + where);
 }
 
 // Formats the members and weights in an encoded ring, such as "5 weight 2, 7
@@ -70,7 +69,7 @@ std::string ShowWeights(const std::string &encoding)
         text += (at > head ? ", " : "") +
                 std::to_string(ReadNumber(encoding, at, 4)) + " weight " +
                 std::to_string(ReadNumber(encoding, at + 4, 4));
-    return text.empty() ? "no node" : text;
+    return text.empty() ? "no nodes" : text;
 }
 
 void ExpectSamePlacement(Trial &t, const SeenRing &seen, const SeenRing &right)
@@ -84,15 +83,16 @@ void ExpectSamePlacement(Trial &t, const SeenRing &seen, const SeenRing &right)
              "the ring's members: " + ShowNodes(right.members),
              ShowNodes(seen.members));
     t.Expect(ShowWeights(seen.encoding) == weights,
-             "the ring's members: " + weights, ShowWeights(seen.encoding));
+             "the ring's members and weights: " + weights,
+             ShowWeights(seen.encoding));
     if (ours != right.places.end() && theirs != seen.places.end())
-        t.Fail("the ring that these joins and leaves make in this order: the "
-               "first node from " +
+        t.Fail("in the ring built from these joins and leaves in this order, "
+               "the first node at or after " +
                    std::to_string(ours - right.places.begin()) +
-                   "/64 of the circle on is " + std::to_string(*ours),
-               "it is " + std::to_string(*theirs));
+                   "/64 of the way around is node " + std::to_string(*ours),
+               "node " + std::to_string(*theirs));
     ExpectBytes(t, seen.encoding, right.encoding,
-                "the bytes that ring_encode writes of the ring");
+                "the output of ring_encode for the ring");
 }
 
 StudentView DecodedView(Trial &t, const Changes &changes)
@@ -100,7 +100,7 @@ StudentView DecodedView(Trial &t, const Changes &changes)
     std::optional<StudentView> view;
 
     t.ExpectCode(DYN_OK, StudentView::Decode(t, ViewBytesOf(changes), &view),
-                 "view_decode of sound bytes");
+                 "view_decode with a valid encoding");
     return *view;
 }
 
@@ -110,7 +110,7 @@ StudentView DecodedView(Trial &t, const Changes &changes)
 
 std::optional<ViewModel> ViewModel::Read(const std::string &bytes)
 {
-    ViewModel made;
+    ViewModel model;
     Changes listed;
 
     if (bytes.size() < 4 || (bytes.size() - 4) % kChangeBytes != 0 ||
@@ -124,15 +124,15 @@ std::optional<ViewModel> ViewModel::Read(const std::string &bytes)
             static_cast<uint32_t>(ReadNumber(bytes, at + 16, 1)),
             static_cast<uint32_t>(ReadNumber(bytes, at + 17, 4))};
 
-        if (!IsSound(change))
+        if (!IsValidChange(change))
             return std::nullopt;
         listed.push_back(change);
-        made.changes_.insert(change);
+        model.changes_.insert(change);
     }
     // The changes must be in strictly ascending order.
-    if (made.All() != listed)
+    if (model.All() != listed)
         return std::nullopt;
-    return made;
+    return model;
 }
 
 int ViewModel::Add(Change change)
@@ -203,7 +203,7 @@ std::vector<node_id> RingMembers(const ring_config &config,
     std::vector<node_id> members;
 
     for (const Change &change : changes) {
-        std::map<node_id, uint64_t> then = weights;
+        std::map<node_id, uint64_t> joined = weights;
         uint64_t sum = 0;
         bool fits = true;
 
@@ -211,15 +211,15 @@ std::vector<node_id> RingMembers(const ring_config &config,
             weights.erase(change.node);
             continue;
         }
-        then.insert({change.node, change.weight});
-        for (const auto &[node, weight] : then)
+        joined.insert({change.node, change.weight});
+        for (const auto &[node, weight] : joined)
             sum += weight;
-        for (const auto &[node, weight] : then)
+        for (const auto &[node, weight] : joined)
             fits = fits && (config.strategy == RING_PARTITIONS
                                 ? config.partitions * weight >= sum
                                 : config.tokens * weight <= RING_TOKENS_MAX);
         if (fits)
-            weights = then;
+            weights = joined;
     }
     for (const auto &[node, weight] : weights)
         members.push_back(node);
@@ -261,7 +261,7 @@ void ViewTwin::ExpectChanges(const std::string &when) const
     const std::vector<node_id> seen = view.AllMembers(members.size());
     t->Expect(seen == members,
               "the members of " + of + ": " + ShowNodes(members) +
-                  "\nThey follow from " + Show(right),
+                  "\nThe members result from these changes: " + Show(right),
               ShowNodes(seen));
 }
 
@@ -269,14 +269,15 @@ void ViewTwin::ExpectRight(const std::string &when) const
 {
     const std::string right = model.Bytes();
     const Digest digest = Md5(right);
-    const std::string due(digest.begin(), digest.end());
+    const std::string expected_hash(digest.begin(), digest.end());
     std::string hash;
 
     ExpectChanges(when);
     ExpectBytes(*t, view.Bytes(), right,
-                "the bytes of " + view.Name() + " " + when);
+                "the encoding of " + view.Name() + " " + when);
     t->ExpectCode(DYN_OK, view.Hash(&hash), "view_hash");
-    t->Expect(hash == due, "the MD5 of these bytes: " + ShowBytes(due),
+    t->Expect(hash == expected_hash,
+              "the MD5 of the view's encoding: " + ShowBytes(expected_hash),
               ShowBytes(hash));
 }
 
@@ -287,10 +288,9 @@ void ViewTwin::ExpectRing(const ring_config &config) const
     SeenRing seen;
 
     t->Expect(right.members == members,
-              "a ring.c that gives this ring the members " +
-                  ShowNodes(members) +
-                  "\nThis is not of view.c: without a ring.c of yours, the "
-                  "reference's is taken",
+              "ring.c builds a ring with the members " + ShowNodes(members) +
+                  "\nThis failure is in ring.c, not view.c. If you have no "
+                  "ring.c, the reference implementation is used.",
               ShowNodes(right.members));
     t->ExpectCode(DYN_OK, view.Ring(config, &seen), "view_ring");
     ExpectSamePlacement(*t, seen, right);

@@ -16,12 +16,13 @@ namespace
 // If a change had a lower stamp than a change that its node already knew about,
 // the older change would override the newer one.
 GRADED_TEST(View, StampsWhatIsSaidAfterAllThatIsKnown,
-            "A change gets the stamp 1 in an empty view, otherwise one more "
-            "than the highest stamp, whichever node gave that one.")
+            "The first change in a view gets stamp 1. Each later change gets "
+            "one more than the highest stamp in the view, regardless of "
+            "which node issued that stamp.")
 {
     ViewTwin one(t), two(t);
 
-    one.ExpectChanges("at the beginning");
+    one.ExpectChanges("after view_open");
     one.Join(1, 10, 2);
     one.Join(1, 11, 1);
     one.Leave(1, 10);
@@ -40,8 +41,9 @@ GRADED_TEST(View, StampsWhatIsSaidAfterAllThatIsKnown,
 }
 
 GRADED_TEST(View, LetsNobodyJoinOrLeaveTwice,
-            "A member cannot join (DYN_EEXIST), and a node that is no member "
-            "cannot leave (DYN_ENOENT); neither call changes anything.")
+            "A member cannot join again (DYN_EEXIST), and a non-member "
+            "cannot leave (DYN_ENOENT). A rejected call leaves the view "
+            "unchanged.")
 {
     ViewTwin view(t);
 
@@ -49,13 +51,13 @@ GRADED_TEST(View, LetsNobodyJoinOrLeaveTwice,
     view.Join(1, 5, 1);
     view.Join(2, 5, 2);
     view.Leave(1, 6);
-    view.ExpectChanges("after one join and three refusals");
+    view.ExpectChanges("after one join and three rejected calls");
     view.Leave(2, 5);
     view.Leave(1, 5);
-    view.ExpectChanges("after a leave and a refusal");
+    view.ExpectChanges("after a leave and a rejected call");
     view.Join(1, 5, 3);
     view.Join(1, 5, 3);
-    view.ExpectChanges("after a second join and a refusal");
+    view.ExpectChanges("after a second join and a rejected call");
 }
 
 // ---- Part F: members ----
@@ -63,8 +65,8 @@ GRADED_TEST(View, LetsNobodyJoinOrLeaveTwice,
 // If nodes disagree about the membership, some of them write to replicas that
 // the others do not read.
 GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
-            "The members are the nodes that remain after all changes were "
-            "applied in order; a change without effect is skipped.")
+            "The members are the result of applying all changes in order, "
+            "skipping any change that has no effect.")
 {
     // Two nodes issue concurrent changes for node 5.
     for (const auto &[first, second] :
@@ -74,8 +76,7 @@ GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
         one.Join(first, 5, 1);
         two.Join(second, 5, 2);
         one.Merge(two);
-        one.ExpectChanges(
-            "after an administrator has asked both for the join of 5");
+        one.ExpectChanges("after two concurrent joins of node 5");
         one.Leave(first, 5);
         one.ExpectChanges("after two joins and one leave");
         two.Leave(second, 5);
@@ -83,7 +84,7 @@ GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
         one.ExpectChanges("after two joins and two leaves");
         one.Join(first, 5, 1);
         two.Merge(one);
-        two.ExpectChanges("after 5 joined again");
+        two.ExpectChanges("after node 5 has rejoined");
     }
     // A join and a leave get the same stamp, because each follows one other
     // change on its own node.
@@ -98,20 +99,22 @@ GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
         two.Join(second, 6, 1);
         two.Leave(second, 5);
         one.Merge(two);
-        one.ExpectChanges("after a join and a leave of one stamp");
+        one.ExpectChanges("after a join and a leave with the same stamp");
     }
 }
 
 GRADED_TEST(ViewMembers, AreListedAsFarAsThereIsRoom,
-            "view_members and view_changes return how many there are, and "
-            "store the first of them; members in ascending order.")
+            "view_members and view_changes return the total count and store "
+            "only the first entries that fit. Members are listed in "
+            "ascending order.")
 {
     ViewTwin view(t);
     Changes changes;
     std::vector<node_id> nodes;
 
     const uint64_t none = view.view.ListMembers(3, &nodes);
-    t.Expect(none == 0, "no members", std::to_string(none));
+    t.Expect(none == 0, "view_members returns 0 for an empty view",
+             std::to_string(none));
     for (const node_id node : {70000u, 2u, 300u, 1u})
         view.Join(1, node, 1);
     view.Leave(1, 300);
@@ -124,14 +127,18 @@ GRADED_TEST(ViewMembers, AreListedAsFarAsThereIsRoom,
                           all.begin() + std::min<int64_t>(capacity, 5));
         const uint64_t count = view.view.ListMembers(capacity, &nodes);
 
-        t.Expect(count == 3, "3 members, whatever room there is",
+        t.Expect(count == 3,
+                 "view_members returns 3, regardless of the capacity",
                  std::to_string(count));
-        t.Expect(nodes == some, "the first of them: " + ShowNodes(some),
+        t.Expect(nodes == some,
+                 "the first members that fit in the array: " + ShowNodes(some),
                  ShowNodes(nodes));
-        const uint64_t said = view.view.ListChanges(capacity, &changes);
-        t.Expect(said == 5, "5 changes, whatever room there is",
-                 std::to_string(said));
-        t.Expect(changes == few, "the first of them: " + Show(few),
+        const uint64_t total = view.view.ListChanges(capacity, &changes);
+        t.Expect(total == 5,
+                 "view_changes returns 5, regardless of the capacity",
+                 std::to_string(total));
+        t.Expect(changes == few,
+                 "the first changes that fit in the array: " + Show(few),
                  Show(changes));
     }
 }
@@ -140,7 +147,7 @@ GRADED_TEST(ViewMembers, AreListedAsFarAsThereIsRoom,
 
 // Issues a random valid join or leave, at node `by`, for one of the nodes 5 to
 // 8.
-void SaySomething(Trial &t, ViewTwin *view, node_id by)
+void IssueRandomChange(Trial &t, ViewTwin *view, node_id by)
 {
     const node_id node = static_cast<node_id>(t.Between(5, 8));
     const std::vector<node_id> members = view->model.Members();
@@ -156,65 +163,67 @@ void SaySomething(Trial &t, ViewTwin *view, node_id by)
 // A merge must not drop any change, or the nodes would never converge on the
 // same view.
 GRADED_PROPERTY(ViewMerge, HasTheChangesOfBoth, 60,
-                "A merged view has each change of both views once, in order. "
-                "The other view stays as it was.")
+                "After view_merge, the target contains each change from both "
+                "views exactly once, in order. The source view is unchanged.")
 {
     ViewTwin one(t), two(t);
 
     for (uint64_t shared = t.Choose(3); shared > 0; shared--)
-        SaySomething(t, &one, 1);
+        IssueRandomChange(t, &one, 1);
     if (t.Choose(2) == 1)
         two.Merge(one);
     for (uint64_t more = t.Choose(4); more > 0; more--)
-        SaySomething(t, &one, static_cast<node_id>(t.Between(1, 3)));
+        IssueRandomChange(t, &one, static_cast<node_id>(t.Between(1, 3)));
     for (uint64_t more = t.Choose(4); more > 0; more--)
-        SaySomething(t, &two, 2);
+        IssueRandomChange(t, &two, 2);
     one.Merge(two);
     one.ExpectChanges("after the merge");
-    two.ExpectChanges("which was merged into the other");
+    two.ExpectChanges("after it was merged into the other view");
     one.Merge(one);
     one.Merge(two);
-    one.ExpectChanges("after a merge with itself, and the same again");
+    one.ExpectChanges(
+        "after merging it with itself and repeating the first merge");
     two.view.Close();
-    one.ExpectChanges("after the other was closed");
-    SaySomething(t, &one, 1);
+    one.ExpectChanges("after the other view was closed");
+    IssueRandomChange(t, &one, 1);
     one.ExpectChanges("after one more change");
 }
 
 // Gossip delivers changes in any order, along any path, and more than once.
 GRADED_PROPERTY(
     ViewMerge, IsTheSameInAnyOrder, 40,
-    "Views with the same changes have the same members, bytes and hash, in "
-    "whatever order and however often the changes arrived.")
+    "Views with the same changes have the same members, encoding and hash, "
+    "regardless of the order in which the changes arrived and of duplicates.")
 {
     const size_t count = t.Between(2, 4);
-    std::vector<ViewTwin> said;
-    ViewTwin forth(t), back(t);
+    std::vector<ViewTwin> sources;
+    ViewTwin forward(t), back(t);
 
     for (size_t i = 0; i < count; i++) {
-        said.emplace_back(t);
+        sources.emplace_back(t);
         if (i > 0 && t.Choose(2) == 1)
-            said[i].Merge(said[t.Choose(i)]);
+            sources[i].Merge(sources[t.Choose(i)]);
         for (uint64_t more = t.Choose(4); more > 0; more--)
-            SaySomething(t, &said[i], static_cast<node_id>(i));
+            IssueRandomChange(t, &sources[i], static_cast<node_id>(i));
     }
     for (size_t i = 0; i < count; i++)
-        forth.Merge(said[i]);
+        forward.Merge(sources[i]);
     for (size_t i = count; i > 0; i--) {
-        back.Merge(said[i - 1]);
-        back.Merge(said[t.Choose(count)]);
+        back.Merge(sources[i - 1]);
+        back.Merge(sources[t.Choose(count)]);
     }
     // Pass the changes along a chain of views.
     for (size_t i = 1; i < count; i++)
-        said[i].Merge(said[i - 1]);
-    forth.ExpectRight("merged from the first view to the last");
-    back.ExpectRight("merged from the last to the first, some twice");
-    said.back().ExpectRight("of which each sent its view to the next one");
+        sources[i].Merge(sources[i - 1]);
+    forward.ExpectRight("after merging all views in ascending order");
+    back.ExpectRight(
+        "after merging all views in descending order, with duplicates");
+    sources.back().ExpectRight("after merging each view into the next");
 }
 
 GRADED_PROPERTY(ViewMerge, IsRightAfterAnyHistory, 60,
-                "After any joins, leaves and exchanges of views, a view is as "
-                "view.h defines it.")
+                "After any sequence of joins, leaves and merges, a view "
+                "behaves as view.h specifies.")
 {
     std::vector<ViewTwin> views;
     const size_t count = 3;
@@ -236,7 +245,7 @@ GRADED_PROPERTY(ViewMerge, IsRightAfterAnyHistory, 60,
         default:
             views[at].Merge(views[t.Choose(count)]);
         }
-        views[at].ExpectChanges("after that");
+        views[at].ExpectChanges("after the last step");
     }
     for (const ViewTwin &view : views)
         view.ExpectRight("at the end");
@@ -257,8 +266,8 @@ ring_config ChooseRing(Trial &t)
 // With strategy 3, the assignment of partitions depends on the order of joins
 // and leaves.
 GRADED_PROPERTY(ViewRing, IsMadeByTheChangesInTheirOrder, 40,
-                "view_ring builds the ring by ring_join or ring_leave for each "
-                "change, in order.")
+                "view_ring builds the ring by calling ring_join or "
+                "ring_leave for each change, in order.")
 {
     std::vector<ViewTwin> views;
 
@@ -270,20 +279,20 @@ GRADED_PROPERTY(ViewRing, IsMadeByTheChangesInTheirOrder, 40,
         if (t.Choose(3) == 2)
             views[at].Merge(views[1 - at]);
         else
-            SaySomething(t, &views[at], static_cast<node_id>(at));
+            IssueRandomChange(t, &views[at], static_cast<node_id>(at));
     }
     const ring_config config = ChooseRing(t);
     views[0].Merge(views[1]);
     views[0].ExpectRing(config);
     views[1].ExpectRing(config);
-    views[0].ExpectChanges("after its ring was made");
+    views[0].ExpectChanges("after view_ring");
 }
 
 // If view_ring failed instead, a single join that does not fit would leave the
 // cluster without a ring.
 GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
-            "A join or leave that the ring refuses is skipped; the other "
-            "changes make the ring.")
+            "view_ring skips any join or leave that the ring rejects, and "
+            "builds the ring from the remaining changes.")
 {
     ViewTwin view(t), other(t);
 
@@ -319,8 +328,9 @@ GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
 // other.
 GRADED_TEST(
     ViewBytes, AreThoseOfTheContract,
-    "A view's bytes are the number of its changes and then the changes, in "
-    "order. They decode to the same view, and their MD5 is its hash.")
+    "A view is encoded as the number of changes followed by the changes in "
+    "order. The encoding decodes to the same view, and its MD5 is the view's "
+    "hash.")
 {
     // The encoding of two changes, computed by hand.
     const unsigned char bytes[] = {0, 0, 0, 2,             //
@@ -333,10 +343,11 @@ GRADED_TEST(
     const std::string right(bytes, bytes + sizeof bytes);
     ViewTwin view(t), empty(t);
 
-    empty.ExpectRight("at the beginning");
+    empty.ExpectRight("after view_open");
     view.Join(7, 0x010203, 1024);
     view.Leave(7, 0x010203);
-    ExpectBytes(t, view.view.Bytes(), right, "the bytes of a join and a leave");
+    ExpectBytes(t, view.view.Bytes(), right,
+                "the encoding of a join and a leave");
     view.Join(0x01020304, 9, 3);
     view.ExpectRight("after one more join");
     for (const Changes &changes :
@@ -349,7 +360,7 @@ GRADED_TEST(
                   {300, 0, 5, VIEW_LEAVE, 0}}}) {
         ViewTwin decoded(t, changes);
 
-        decoded.ExpectRight("as it was decoded");
+        decoded.ExpectRight("after decoding");
         decoded.Join(4, 77, 1);
         decoded.ExpectRight("after one more join");
     }
@@ -364,7 +375,8 @@ int DecodeView(Trial &t, const std::string &bytes)
 
 // A faulty or malicious peer could send any of these encodings.
 GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
-            "view_decode refuses bytes that view_encode cannot have written.")
+            "view_decode rejects any input that view_encode could not have "
+            "produced.")
 {
     const Change join = {5, 2, 7, VIEW_JOIN, 3},
                  leave = {6, 2, 7, VIEW_LEAVE, 0};
@@ -381,37 +393,37 @@ GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
         return ViewBytesOf({join, change});
     };
 
-    t.ExpectCode(DYN_OK, DecodeView(t, good), "view_decode of good bytes");
+    t.ExpectCode(DYN_OK, DecodeView(t, good),
+                 "view_decode with a valid encoding");
     ExpectDamageRefused(
         t, good,
-        {{"that count 1 change and have 2", counting(1)},
-         {"that count 3 changes and have 2", counting(3)},
-         {"that count 2^31 + 2 changes and have 2", counting(0x80000002)},
-         {"that count 2^32 - 1 changes and have none",
-          BigEndian(UINT32_MAX, 4)},
+        {{"with a count of 1 but 2 changes", counting(1)},
+         {"with a count of 3 but 2 changes", counting(3)},
+         {"with a count of 2^31 + 2 but 2 changes", counting(0x80000002)},
+         {"with a count of 2^32 - 1 but no changes", BigEndian(UINT32_MAX, 4)},
          {"with a stamp of 0", with(0, VIEW_JOIN, 3)},
-         {"with the kind 0", with(5, 0, 0)},
-         {"with the kind 3", with(5, 3, 1)},
+         {"with a change of kind 0", with(5, 0, 0)},
+         {"with a change of kind 3", with(5, 3, 1)},
          {"with a join of weight 0", with(5, VIEW_JOIN, 0)},
          {"with a join of weight 1025", with(5, VIEW_JOIN, 1025)},
          {"with a leave of weight 1", with(5, VIEW_LEAVE, 1)},
-         {"with a change that comes twice", followed(join)},
+         {"with a duplicate change", followed(join)},
          {"with descending stamps", followed({4, 3, 8, VIEW_LEAVE, 0})},
-         {"of one stamp, whose `by` descend",
+         {"with equal stamps and descending `by` fields",
           followed({5, 1, 8, VIEW_JOIN, 4})},
-         {"of one stamp and `by`, whose nodes descend",
+         {"with equal stamps and `by` fields but descending nodes",
           followed({5, 2, 6, VIEW_LEAVE, 0})},
-         {"that differ in weights only, which descend",
+         {"with two changes that differ only in their descending weights",
           followed({5, 2, 7, VIEW_JOIN, 2})},
-         {"of a leave and a join that differ in nothing else",
+         {"with a leave before a join that has the same stamp, `by` and node",
           ViewBytesOf({{6, 2, 7, VIEW_LEAVE, 0}, {6, 2, 7, VIEW_JOIN, 3}})}},
         DecodeView);
     ExpectDamageRefused(t, ViewBytesOf({}), {}, DecodeView);
 }
 
 GRADED_TEST(ViewBytes, NeedTheirRoom,
-            "view_encode returns the needed length, and writes nothing if "
-            "there is less room.")
+            "view_encode reports the required length, and writes nothing if "
+            "the buffer is too small.")
 {
     ViewTwin view(t);
 
@@ -427,9 +439,9 @@ GRADED_TEST(ViewBytes, NeedTheirRoom,
 }
 
 GRADED_TEST(BadInput, ViewRefusesWhatIsOutOfRange,
-            "NULL pointers, weights that are out of range and configurations "
-            "that ring_open refuses are refused with DYN_EINVAL, and nothing "
-            "changes.")
+            "NULL pointers, out-of-range weights and invalid ring "
+            "configurations are rejected with DYN_EINVAL and leave the view "
+            "unchanged.")
 {
     ViewTwin view(t);
     SeenRing none;
@@ -437,7 +449,7 @@ GRADED_TEST(BadInput, ViewRefusesWhatIsOutOfRange,
     view.Join(1, 5, 0);
     view.Join(1, 5, RING_WEIGHT_MAX + 1);
     view.Join(1, 5, UINT32_MAX);
-    view.ExpectChanges("after three refusals");
+    view.ExpectChanges("after three rejected calls");
     view.Join(1, 5, RING_WEIGHT_MAX);
     // DYN_EINVAL for the weight takes precedence over DYN_EEXIST.
     view.Join(1, 5, 0);

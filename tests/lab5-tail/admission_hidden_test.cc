@@ -10,8 +10,8 @@ namespace
 // ---- Part F ----
 
 GRADED_TEST(Admission, KnowsTheLargestNumbers,
-            "Times, periods, windows and slices may be as large as the "
-            "contract says.")
+            "Times, periods, windows and slice counts may be as large as "
+            "admission.h allows.")
 {
     const uint64_t begin =
         (uint64_t{1} << 63) - 1 - 701 * uint64_t{ADMISSION_US_MAX};
@@ -31,8 +31,8 @@ GRADED_TEST(Admission, KnowsTheLargestNumbers,
 }
 
 GRADED_TEST(AdmissionSlices, GrowToTheMost,
-            "The number of slices grows by one in each quiet period, up to "
-            "ten thousand.")
+            "The number of slices grows by one in each idle period, up to a "
+            "maximum of ten thousand.")
 {
     AdmissionTwin admission(t, {0, 1, 2, 990000, 100, ADMISSION_SLICES_MAX, 2});
 
@@ -44,8 +44,8 @@ GRADED_TEST(AdmissionSlices, GrowToTheMost,
 }
 
 GRADED_TEST(AdmissionPatience, CountsPeriodsThatNobodySaw,
-            "Periods without slices count towards the patience, even if no "
-            "function was called during them.")
+            "Periods with no slices count towards the starvation limit "
+            "(`patience`), even if no function was called during them.")
 {
     AdmissionTwin admission(t, {0, 100, 6, 500000, 50, 8, 2});
 
@@ -59,17 +59,18 @@ GRADED_TEST(AdmissionPatience, CountsPeriodsThatNobodySaw,
 
 GRADED_TEST(AdmissionMemory, ChangesNothingWhereThereIsNone,
             "A call that runs out of memory returns DYN_ENOMEM and changes "
-            "nothing: a request for which it does so has not ended.")
+            "nothing. A request for which admission_note fails is not "
+            "recorded.")
 {
     AdmissionTwin admission(t, {0, 100, 3, 500000, 50, 8, 2});
-    std::optional<StudentAdmission> made;
+    std::optional<StudentAdmission> opened;
     uint32_t slices = 0;
 
     FailEach(
         t, "admission_open",
         [&] {
             return StudentAdmission::Open(t, {0, 100, 3, 500000, 50, 8, 2},
-                                          &made);
+                                          &opened);
         },
         [] {});
     for (uint64_t i = 0; i < 6; i++) {

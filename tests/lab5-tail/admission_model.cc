@@ -24,43 +24,45 @@ void AdmissionModel::ComeTo(uint64_t period)
 {
     while (period_ < period) {
         const uint32_t before = slices_;
-        const HistogramModel looked_at = Before(period_ + 1);
+        const HistogramModel window = Before(period_ + 1);
 
         // Skip ahead, because the window stays empty until `period` and the
         // number of slices is already at its maximum.
-        if (looked_at.Count() == 0 && slices_ == config_.most) {
+        if (window.Count() == 0 && slices_ == config_.most) {
             period_ = period;
             taken_ = 0;
-            why_ = "no request ended in its window, and there are never more "
-                   "than " +
+            why_ = "no request finished within the window, and the maximum "
+                   "number of slices is " +
                    std::to_string(config_.most);
             return;
         }
         period_++;
         taken_ = 0;
         why_ = "period " + std::to_string(period_ - 1) + " had " +
-               std::to_string(before);
-        if (looked_at.Count() > 0) {
-            const uint64_t us = looked_at.Percentile(config_.per_million);
+               std::to_string(before) + (before == 1 ? " slice" : " slices");
+        if (window.Count() > 0) {
+            const uint64_t us = window.Percentile(config_.per_million);
 
-            why_ += ", and " + ShowShare(config_.per_million) + " of the " +
-                    std::to_string(looked_at.Count()) +
-                    " requests in its window took up to " + std::to_string(us) +
-                    " us, where " + std::to_string(config_.threshold_us) +
-                    " are allowed";
+            why_ += ", and the " + ShowShare(config_.per_million) +
+                    " quantile of the " + std::to_string(window.Count()) +
+                    " requests in the window is " + std::to_string(us) +
+                    " us, against a threshold of " +
+                    std::to_string(config_.threshold_us) + " us";
             slices_ = us > config_.threshold_us
                           ? before / 2
                           : std::min(config_.most, before + 1);
         } else {
-            why_ += ", and no request ended in its window";
+            why_ += ", and no request finished within the window";
             slices_ = std::min(config_.most, before + 1);
         }
         if (slices_ == 0 && none_ >= config_.patience) {
             slices_ = 1;
             why_ += config_.patience == 0
-                        ? "; with a patience of 0 no period has none"
+                        ? "; with `patience` set to 0, every period gets at "
+                          "least one slice"
                         : "; the " + std::to_string(config_.patience) +
-                              " periods before had none";
+                              " previous periods had no slices, which is the "
+                              "starvation limit";
         }
         none_ = slices_ == 0 ? none_ + 1 : 0;
     }
@@ -110,7 +112,7 @@ bool AdmissionTwin::Take(uint64_t now_us)
 
     t->Expect(code == (right ? DYN_OK : DYN_ENOENT),
               std::string(right ? "DYN_OK" : "DYN_ENOENT") + ": " +
-                  std::to_string(slices) + " may begin " + why,
+                  std::to_string(slices) + " slices may start " + why,
               CodeText(code));
     return right;
 }
@@ -163,7 +165,8 @@ Shared Share(Trial &t, StudentAdmission *admission, const Sharing &sharing)
                 admission != nullptr ? admission->Take(now) : int{DYN_OK};
 
             t.Expect(code == DYN_OK || code == DYN_ENOENT,
-                     "DYN_OK or DYN_ENOENT", CodeText(code));
+                     "admission_take returns DYN_OK or DYN_ENOENT",
+                     CodeText(code));
             if (code != DYN_OK)
                 break;
             free_us = std::max(free_us, now) + sharing.slice_us;

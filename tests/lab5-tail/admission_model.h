@@ -38,7 +38,7 @@ class AdmissionModel
     std::map<uint64_t, HistogramModel> ended_; // request latencies by period
     uint64_t period_ = 0;
     uint32_t slices_ = 1, taken_ = 0, none_ = 0;
-    std::string why_ = "it is period 0";
+    std::string why_ = "the first period always has 1 slice";
 };
 
 // Applies each call to both the student's controller and the model, and

@@ -10,8 +10,8 @@ namespace
 // ---- Part F ----
 
 GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
-            "A period has one slice more than the one before while requests "
-            "are quick enough, or there are none, and never more than `most`.")
+            "If requests are fast enough, or there are none, each period "
+            "gets one more slice than the previous period, up to `most`.")
 {
     AdmissionTwin admission(t, {1000, 100, 3, 500000, 50, 4, 2});
 
@@ -27,8 +27,9 @@ GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
 }
 
 GRADED_TEST(Admission, HalvesThemWhenItIsNot,
-            "A period has half as many slices as the one before if the "
-            "percentile of the requests in its window exceeds the threshold.")
+            "If the monitored percentile of the requests in its window "
+            "exceeds the threshold, a period gets half as many slices as the "
+            "previous period.")
 {
     AdmissionTwin admission(t, {0, 100, 1, 500000, 1000, 20, 5});
 
@@ -48,8 +49,9 @@ GRADED_TEST(Admission, HalvesThemWhenItIsNot,
 }
 
 GRADED_TEST(AdmissionWindow, IsThePeriodsBefore,
-            "A period's window holds the requests that ended in the `window` "
-            "periods before it: neither its own nor older ones.")
+            "A period's window contains the requests that finished in the "
+            "previous `window` periods. It excludes the period itself and "
+            "all older periods.")
 {
     AdmissionTwin admission(t, {0, 100, 2, 1000000, 1000, 10, 9});
 
@@ -70,8 +72,8 @@ GRADED_TEST(AdmissionWindow, IsThePeriodsBefore,
 }
 
 GRADED_TEST(AdmissionWindow, IsWatchedAtItsPercentile,
-            "The percentile is that of all requests in the window together, "
-            "not an average of its periods'.")
+            "The percentile is computed over all requests in the window, not "
+            "by averaging the percentiles of the individual periods.")
 {
     AdmissionTwin admission(t, {0, 100, 3, 900000, 1000, 10, 9});
 
@@ -92,8 +94,9 @@ GRADED_TEST(AdmissionWindow, IsWatchedAtItsPercentile,
 }
 
 GRADED_TEST(AdmissionSlices, BeginOnceEach,
-            "In each period as many slices may begin as it has. Slices that "
-            "were not begun are not kept for the next period.")
+            "admission_take succeeds exactly once for each slice of the "
+            "current period. Unused slices do not carry over to the next "
+            "period.")
 {
     AdmissionTwin admission(t, {0, 100, 1, 500000, 50, 5, 2});
 
@@ -109,8 +112,9 @@ GRADED_TEST(AdmissionSlices, BeginOnceEach,
 }
 
 GRADED_TEST(AdmissionPatience, IsNotWithoutEnd,
-            "However slow the foreground is, a slice begins after `patience` "
-            "periods without any, so that repair never stops for ever.")
+            "No matter how slow foreground requests are, a period gets one "
+            "slice after `patience` periods with none, so background work "
+            "never starves.")
 {
     AdmissionTwin admission(t, {0, 100, 1, 500000, 50, 8, 3});
     AdmissionTwin eager(t, {0, 100, 1, 500000, 50, 8, 0});
@@ -127,8 +131,8 @@ GRADED_TEST(AdmissionPatience, IsNotWithoutEnd,
 }
 
 GRADED_TEST(AdmissionTime, MayPassWithoutACall,
-            "Periods without a call count as well, and a long pause takes no "
-            "long computation.")
+            "Periods in which no function is called still count, and the "
+            "first call after a long idle time returns quickly.")
 {
     AdmissionTwin admission(t, {0, 10, 4, 990000, 100, 6, 2});
 
@@ -145,8 +149,8 @@ GRADED_TEST(AdmissionTime, MayPassWithoutACall,
 // Without admission control, the background work would saturate the disk and
 // delay the foreground requests.
 GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
-            "Background work is held back enough that most requests stay fast, "
-            "and it still finishes.")
+            "Admission control throttles background work enough to keep most "
+            "requests fast, and the background work still finishes.")
 {
     const admission_config config = {0, 50000, 4, 990000, 20000, 8, 2};
     const Sharing sharing = {8000, 1000, 500, 200, 6000, 16};
@@ -156,20 +160,21 @@ GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
     const uint64_t all_us = sharing.requests * sharing.every_us;
 
     t.Expect(with.done_us > 0 && with.done_us <= all_us,
-             "all " + std::to_string(sharing.slices) + " slices done within " +
-                 std::to_string(all_us / 1000000) + " s",
-             with.done_us == 0 ? "some that have not begun"
+             "all " + std::to_string(sharing.slices) +
+                 " slices finish within " + std::to_string(all_us / 1000000) +
+                 " s",
+             with.done_us == 0 ? "some slices never started"
                                : std::to_string(with.done_us) + " us");
     t.Expect(with.Percentile(950000) * 2 <= without.Percentile(950000),
-             "95 % of the requests in half the time that they take without "
-             "admission, " +
+             "a 95th percentile latency that is at most half of the value "
+             "without admission control, which is " +
                  std::to_string(without.Percentile(950000)) + " us",
              std::to_string(with.Percentile(950000)) + " us");
 }
 
 GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
-                "In any sequence of calls, the number of slices of a period "
-                "follows from the period before.")
+                "For any sequence of calls, each period gets the number of "
+                "slices that admission.h specifies.")
 {
     const uint64_t period = t.Between(1, 50);
     AdmissionTwin admission(t, {t.Choose(1000), period,
@@ -202,8 +207,8 @@ GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
 }
 
 GRADED_TEST(AdmissionInput, IsRefusedOutOfRange,
-            "NULL pointers and numbers out of their ranges are refused with "
-            "DYN_EINVAL, and nothing changes.")
+            "NULL pointers and out-of-range values are rejected with "
+            "DYN_EINVAL and change nothing.")
 {
     const uint64_t late = uint64_t{1} << 63;
 

@@ -11,7 +11,8 @@ namespace
 
 GRADED_TEST(
     Buffer, KeepsAnyBytes,
-    "Keys and values may have any bytes and any length that buffer.h allows.")
+    "Keys and values may contain arbitrary bytes and may have any length "
+    "that buffer.h allows.")
 {
     BufferTwin buffer(t, 9);
     const std::string zeros(3, '\0');
@@ -34,12 +35,13 @@ GRADED_TEST(
 }
 
 GRADED_TEST(Buffer, HasRoomForThousands,
-            "A buffer may have room for thousands of objects, and fills up.")
+            "A buffer can hold thousands of objects, and rejects new keys "
+            "once it is full.")
 {
-    const uint32_t most = 2000;
-    BufferTwin buffer(t, most);
+    const uint32_t capacity = 2000;
+    BufferTwin buffer(t, capacity);
 
-    for (uint32_t i = 0; i < most; i++)
+    for (uint32_t i = 0; i < capacity; i++)
         buffer.Put("key " + std::to_string(i), "v", i % 500 == 7);
     buffer.Put("one more", "v");
     buffer.AtRisk();
@@ -50,8 +52,8 @@ GRADED_TEST(Buffer, HasRoomForThousands,
 }
 
 GRADED_TEST(BufferDurable, MayWaitByTheHundred,
-            "Any number of durable puts of one key wait for one write, and are "
-            "answered in their order.")
+            "Any number of durable puts of one key can wait for the same "
+            "write, and are acknowledged in order.")
 {
     BufferTwin buffer(t, 3);
 

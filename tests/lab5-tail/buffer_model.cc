@@ -38,7 +38,7 @@ std::map<std::string, BufferModel::Object>::const_iterator
 BufferModel::First() const
 {
     auto first = objects_.end();
-    const auto goes_before = [](const Object &one, const Object &other) {
+    const auto precedes = [](const Object &one, const Object &other) {
         if (one.HasNewDurable() != other.HasNewDurable())
             return one.HasNewDurable();
         return one.puts[one.begun].number < other.puts[other.begun].number;
@@ -46,7 +46,7 @@ BufferModel::First() const
 
     for (auto at = objects_.begin(); at != objects_.end(); ++at)
         if (at->second.IsNew() &&
-            (first == objects_.end() || goes_before(at->second, first->second)))
+            (first == objects_.end() || precedes(at->second, first->second)))
             first = at;
     return first;
 }
@@ -103,23 +103,23 @@ uint64_t BufferModel::AtRisk() const
 std::string BufferModel::WhyNext() const
 {
     std::string text;
-    size_t told = 0, count = 0;
+    size_t listed = 0, count = 0;
 
     if (writing_)
-        return "the write of " + ShowValue(*writing_) + " is under way";
+        return "the write of " + ShowValue(*writing_) + " is still in progress";
     for (const auto &[key, object] : objects_) {
         count++;
-        if (!object.IsNew() || told == 6)
+        if (!object.IsNew() || listed == 6)
             continue;
-        told++;
-        text += (text.empty() ? "new are " : ", ") + ShowValue(key) +
-                " since put " +
+        listed++;
+        text += (text.empty() ? "the dirty objects are " : ", ") +
+                ShowValue(key) + " since put " +
                 std::to_string(object.puts[object.begun].number) +
-                (object.HasNewDurable() ? " (a durable one waits)" : "");
+                (object.HasNewDurable() ? " (with a pending durable put)" : "");
     }
     if (text.empty())
-        return "no object is new";
-    return text + (count > told ? ", and others" : "");
+        return "no object is dirty";
+    return text + (count > listed ? ", and others" : "");
 }
 
 std::string BufferModel::WhyAnswer() const
@@ -128,10 +128,10 @@ std::string BufferModel::WhyAnswer() const
         for (size_t i = object.written; i < object.puts.size(); i++)
             if (object.puts[i].durable)
                 return "put " + std::to_string(object.puts[i].number) +
-                       " still waits, for the disk has neither its value nor "
-                       "a later one of " +
+                       " is not ready, because neither its value nor a later "
+                       "value is on disk for the key " +
                        ShowValue(key);
-    return "no durable put waits that was not answered";
+    return "no durable put is waiting to be acknowledged";
 }
 
 // ---- The student's buffer and the model together ----
@@ -143,7 +143,7 @@ std::string ShowWrite(const std::optional<Stored> &object)
 {
     return object ? "write " + ShowValue(object->key) + " = " +
                         ShowValue(object->value)
-                  : "nothing is to be written now (DYN_ENOENT)";
+                  : "nothing to write (DYN_ENOENT)";
 }
 
 std::string ShowPut(const std::optional<uint64_t> &put)
@@ -173,7 +173,7 @@ void BufferTwin::Get(const std::string &key) const
     };
 
     t->Expect(value == right,
-              right ? show(right) + ", which was put last"
+              right ? show(right) + ", the latest value of the key"
                     : "DYN_ENOENT: the key is not in the buffer",
               show(value));
 }
@@ -204,7 +204,7 @@ bool BufferTwin::Answer()
 
     t->Expect(put == right,
               right ? ShowPut(right) +
-                          ", the first durable put that is on the disk"
+                          ", the lowest-numbered durable put that is ready"
                     : "DYN_ENOENT: " + why,
               ShowPut(put));
     return right.has_value();
@@ -215,8 +215,9 @@ void BufferTwin::AtRisk() const
     const uint64_t count = seen.AtRisk(), right = model.AtRisk();
 
     t->Expect(count == right,
-              std::to_string(right) + ": so many objects have an answered put "
-                                      "that is nowhere but in the buffer",
+              std::to_string(right) +
+                  ", the number of objects with an acknowledged put that is "
+                  "not on disk yet",
               std::to_string(count));
 }
 

@@ -17,7 +17,7 @@ namespace judge
 class BufferModel
 {
   public:
-    explicit BufferModel(uint32_t most) : most_(most)
+    explicit BufferModel(uint32_t capacity) : most_(capacity)
     {
     }
     int Put(const Stored &object, bool durable, uint64_t *put);
@@ -59,8 +59,8 @@ class BufferModel
 // Applies each call to both the student's buffer and the model, and compares
 // the results.
 struct BufferTwin {
-    BufferTwin(Trial &trial, uint32_t most)
-        : t(&trial), seen(trial, most), model(most)
+    BufferTwin(Trial &trial, uint32_t capacity)
+        : t(&trial), seen(trial, capacity), model(capacity)
     {
     }
     void Put(const std::string &key, const std::string &value,

@@ -12,8 +12,8 @@ namespace
 // ---- Part E ----
 
 GRADED_TEST(Buffer, HasWhatWasPutUntilTheDiskHasIt,
-            "The last value of a key stays in the buffer until it is on disk, "
-            "and is then removed.")
+            "The latest value of a key stays in the buffer until it is on "
+            "disk, and is then removed.")
 {
     BufferTwin buffer(t, 4);
 
@@ -38,8 +38,8 @@ GRADED_TEST(Buffer, HasWhatWasPutUntilTheDiskHasIt,
 }
 
 GRADED_TEST(Buffer, KeepsWhatIsPutWhileItIsWritten,
-            "A value that is put while an older one of its key is being "
-            "written stays in the buffer when that write ends.")
+            "If a key is put again while its older value is being written, "
+            "the new value stays in the buffer after that write finishes.")
 {
     BufferTwin buffer(t, 4);
 
@@ -56,8 +56,9 @@ GRADED_TEST(Buffer, KeepsWhatIsPutWhileItIsWritten,
 }
 
 GRADED_TEST(Buffer, GivesAKeyOnePlace,
-            "A key takes one place and is written once, however often it is "
-            "put. A full buffer accepts only keys that it has already.")
+            "A key occupies one slot and is written once, no matter how "
+            "often it is put. A full buffer accepts puts only for keys that "
+            "it already holds.")
 {
     BufferTwin buffer(t, 2);
 
@@ -76,8 +77,8 @@ GRADED_TEST(Buffer, GivesAKeyOnePlace,
 }
 
 GRADED_TEST(BufferWrites, BeginWithTheOldest,
-            "The object that has waited the longest is written first, however "
-            "often it was put since.")
+            "The object that has been dirty the longest is written first, no "
+            "matter how often it has been put since.")
 {
     BufferTwin buffer(t, 9);
 
@@ -92,8 +93,8 @@ GRADED_TEST(BufferWrites, BeginWithTheOldest,
 }
 
 GRADED_TEST(BufferDurable, IsAnsweredWhenTheDiskHasIt,
-            "A durable put is answered when its value is on the disk, or a "
-            "later one of its key, and not before.")
+            "A durable put is acknowledged only when its value, or a later "
+            "value of the same key, is on disk.")
 {
     BufferTwin buffer(t, 9);
 
@@ -113,7 +114,8 @@ GRADED_TEST(BufferDurable, IsAnsweredWhenTheDiskHasIt,
 }
 
 GRADED_TEST(BufferDurable, GoesFirst,
-            "Objects with a new durable put are written before all others.")
+            "Objects with a pending durable put are written before all other "
+            "objects.")
 {
     BufferTwin buffer(t, 9);
 
@@ -137,8 +139,8 @@ GRADED_TEST(BufferDurable, GoesFirst,
 }
 
 GRADED_TEST(BufferRisk, IsWhatWasAnsweredAndIsNotOnTheDisk,
-            "buffer_at_risk counts the objects that would lose an answered put "
-            "in a crash, because it is only in the buffer.")
+            "buffer_at_risk counts the objects for which a crash would lose "
+            "an acknowledged put.")
 {
     BufferTwin buffer(t, 9);
 
@@ -177,13 +179,14 @@ GRADED_TEST(BufferRisk, IsWhatWasAnsweredAndIsNotOnTheDisk,
 // The simulated disk contains exactly the values that buffer_next returned for
 // completed writes.
 GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
-                "After a crash at any moment, the disk has every durable put "
-                "that was answered, or a later one of its key. Exactly the "
-                "objects that were at risk have lost an answered put.")
+                "After a crash at any point, the disk holds every "
+                "acknowledged durable put, or a later put of the same key. "
+                "The objects that lose an acknowledged put are exactly those "
+                "that buffer_at_risk counted.")
 {
     StudentBuffer buffer(t, 4);
     // Each map holds a put number plus one for each key, so that 0 means none.
-    std::map<std::string, uint64_t> disk, promised, answered;
+    std::map<std::string, uint64_t> disk, durable_acked, buffered_acked;
     std::vector<std::string> keys; // the key of each put, by put number
     std::optional<Stored> writing;
     const auto raise = [](uint64_t *number, uint64_t to) {
@@ -191,9 +194,9 @@ GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
     };
 
     for (uint64_t steps = t.Choose(40); steps > 0; steps--) {
-        const uint64_t what = t.Choose(6);
+        const uint64_t action = t.Choose(6);
 
-        if (what < 3) {
+        if (action < 3) {
             const std::string key(1, static_cast<char>('a' + t.Choose(4)));
             const bool durable = t.Choose(2) == 1;
             uint64_t put = 0;
@@ -204,51 +207,54 @@ GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
                          "buffer_put");
             keys.push_back(key);
             if (!durable)
-                raise(&answered[key], keys.size());
-        } else if (what == 3 && !writing) {
+                raise(&buffered_acked[key], keys.size());
+        } else if (action == 3 && !writing) {
             writing = buffer.Next();
-        } else if (what == 4 && writing) {
+        } else if (action == 4 && writing) {
             t.ExpectCode(DYN_OK, buffer.Written(), "buffer_written");
             uint64_t value = 0;
             for (const char digit : writing->value.substr(0, 9))
                 value = 10 * value + static_cast<uint64_t>(digit - '0');
             t.Expect(value >= 1 && value <= keys.size() &&
                          keys[value - 1] == writing->key,
-                     "that the written value is that of a put of \"" +
+                     "the value written to disk comes from a put of \"" +
                          writing->key + "\"",
                      "\"" + writing->value + "\"");
             disk[writing->key] = value;
             writing.reset();
-        } else if (what == 5) {
+        } else if (action == 5) {
             const std::optional<uint64_t> put = buffer.Answer();
 
-            t.Expect(!put || *put < keys.size(), "a put that there was",
+            t.Expect(!put || *put < keys.size(),
+                     "buffer_answer returns the number of an existing put",
                      "put " + std::to_string(put.value_or(0)));
             if (put)
-                raise(&promised[keys[*put]], *put + 1);
+                raise(&durable_acked[keys[*put]], *put + 1);
         }
     }
     const uint64_t at_risk = buffer.AtRisk();
     uint64_t lost = 0;
-    for (const auto &[key, number] : promised)
+    for (const auto &[key, number] : durable_acked)
         t.Expect(disk[key] >= number,
-                 "that the disk has put " + std::to_string(number - 1) +
-                     " of " + ShowValue(key) +
-                     ", which was durable and answered, or a later one",
-                 disk[key] == 0 ? "no value of that key"
+                 "the disk holds put " + std::to_string(number - 1) + " of " +
+                     ShowValue(key) +
+                     " or a later put, because that durable put was "
+                     "acknowledged",
+                 disk[key] == 0 ? "the disk has no value for that key"
                                 : "put " + std::to_string(disk[key] - 1));
-    for (const auto &[key, number] : answered)
+    for (const auto &[key, number] : buffered_acked)
         lost += number > disk[key];
     t.Expect(at_risk == lost,
              std::to_string(lost) +
-                 " at risk: so many objects had an answered put that the disk "
-                 "has not when the node crashes now",
+                 ", the number of objects that would lose an acknowledged "
+                 "put if the node crashed now",
              std::to_string(at_risk));
 }
 
 GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 60,
-                "After any puts, reads, writes and answers, the buffer holds "
-                "and writes exactly the objects that buffer.h defines.")
+                "After any sequence of puts, gets, writes and "
+                "acknowledgements, the buffer holds and writes exactly the "
+                "objects that buffer.h specifies.")
 {
     BufferTwin buffer(t, static_cast<uint32_t>(t.Between(1, 5)));
 
@@ -280,11 +286,12 @@ GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 60,
 }
 
 GRADED_TEST(BufferInput, IsRefusedOutOfRange,
-            "NULL pointers and numbers out of their ranges are refused with "
-            "DYN_EINVAL, and nothing changes.")
+            "NULL pointers and out-of-range values are rejected with "
+            "DYN_EINVAL and change nothing.")
 {
-    for (const uint32_t most : {0, BUFFER_OBJECTS_MAX + 1})
-        t.ExpectCode(DYN_EINVAL, StudentBuffer::Open(t, most), "buffer_open");
+    for (const uint32_t capacity : {0, BUFFER_OBJECTS_MAX + 1})
+        t.ExpectCode(DYN_EINVAL, StudentBuffer::Open(t, capacity),
+                     "buffer_open");
     ExpectBufferNullsRefused(t);
 }
 

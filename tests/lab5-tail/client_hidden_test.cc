@@ -12,8 +12,8 @@ namespace
 // ---- Part C ----
 
 GRADED_TEST(Client, KnowsTheLargestNumbers,
-            "Stores, numbers of replicas, times and names may be as large as "
-            "the contract says.")
+            "Cluster sizes, replica counts, times and node IDs may be as "
+            "large as client.h allows.")
 {
     const uint64_t late = (uint64_t{1} << 63) - 1;
     std::vector<uint32_t> nodes(CLIENT_NODES_MAX);
@@ -47,9 +47,8 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     zero.Coordinator(0);
 }
 
-GRADED_TEST(
-    ClientGet, MayBeOneOfAThousand,
-    "A thousand gets may be in progress at a time, each known by its number.")
+GRADED_TEST(ClientGet, MayBeOneOfAThousand,
+            "The client can track a thousand concurrent gets by their numbers.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
@@ -68,19 +67,19 @@ GRADED_TEST(
 // The client must copy each view, because it only borrows the view's arrays for
 // the duration of the call.
 GRADED_PROPERTY(ClientView, MayGrowAndShrink, 20,
-                "The store may have more or fewer nodes and replicas with each "
-                "view.")
+                "Each new view may have more or fewer nodes and replicas "
+                "than the previous view.")
 {
     ClientTwin client(t, {{1}, 1, 100, 10});
 
     for (uint64_t stamp = 1; stamp <= 12; stamp++) {
         std::vector<uint32_t> nodes(t.Between(1, 40));
-        const auto most = std::min<size_t>(nodes.size(), CLIENT_REPLICAS_MAX);
+        const auto max_n = std::min<size_t>(nodes.size(), CLIENT_REPLICAS_MAX);
 
         std::iota(nodes.begin(), nodes.end(),
                   static_cast<uint32_t>(t.Choose(5)));
         client.Learn(RoundView(stamp, nodes, 8,
-                               static_cast<uint32_t>(t.Between(1, most))));
+                               static_cast<uint32_t>(t.Between(1, max_n))));
         const uint64_t get = client.Get(static_cast<uint32_t>(t.Choose(8)));
         client.Missing(nodes.back());
         client.Answer(get, nodes[t.Choose(nodes.size())]);

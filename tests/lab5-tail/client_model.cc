@@ -28,36 +28,37 @@ uint64_t ClientModel::Next() const
 std::string ClientModel::WhyAsk() const
 {
     if (!asked_us_)
-        return "no node was asked yet";
-    std::string text = "the last question was asked at " + ShowUs(*asked_us_);
+        return "no node has been polled yet";
+    std::string text = "the last poll was sent at " + ShowUs(*asked_us_);
     if (!told_)
-        return text + " and has no answer, for which it waits " +
+        return text + " and is still unanswered, with a timeout of " +
                ShowUs(config_.wait_us);
-    text += " and is answered, ";
+    text += " and was answered, ";
     for (const auto &[node, asked] : missing_)
         if (!asked)
-            return text + "and node " + std::to_string(node) +
-                   " has become missing since then";
-    return text + "and the next one is due " + ShowUs(config_.poll_us) +
-           " after it";
+            return text + "but node " + std::to_string(node) +
+                   " has been marked missing since then";
+    return text + "and the next poll is due " + ShowUs(config_.poll_us) +
+           " after that poll";
 }
 
 std::optional<uint32_t> ClientModel::Ask(uint64_t now_us, uint64_t random)
 {
-    std::vector<uint32_t> known = view_ ? view_->nodes : config_.seeds, there;
+    std::vector<uint32_t> candidates = view_ ? view_->nodes : config_.seeds,
+                          available;
 
     if (now_us < Next())
         return std::nullopt;
-    for (const uint32_t node : known)
+    for (const uint32_t node : candidates)
         if (!IsMissing(node))
-            there.push_back(node);
-    if (there.empty())
-        there = known;
+            available.push_back(node);
+    if (available.empty())
+        available = candidates;
     for (auto &[node, asked] : missing_)
         asked = true;
     asked_us_ = now_us;
     told_ = false;
-    return there[random % there.size()];
+    return available[random % available.size()];
 }
 
 void ClientModel::Learn(const StoreView &view)
@@ -124,30 +125,31 @@ int ClientModel::Coordinator(uint32_t partition, uint32_t *node) const
     if (partition >= view_->partitions)
         return DYN_EINVAL;
     const std::vector<uint32_t> replicas = ReplicasOf(partition);
-    const auto quick = quick_.find(partition);
-    const auto there =
+    const auto preferred = quick_.find(partition);
+    const auto available =
         std::find_if_not(replicas.begin(), replicas.end(),
                          [this](uint32_t each) { return IsMissing(each); });
 
-    *node = there == replicas.end() ? replicas[0] : *there;
-    if (quick != quick_.end() && !IsMissing(quick->second) &&
-        std::count(replicas.begin(), replicas.end(), quick->second) > 0)
-        *node = quick->second;
+    *node = available == replicas.end() ? replicas[0] : *available;
+    if (preferred != quick_.end() && !IsMissing(preferred->second) &&
+        std::count(replicas.begin(), replicas.end(), preferred->second) > 0)
+        *node = preferred->second;
     return DYN_OK;
 }
 
 std::string ClientModel::WhyCoordinator(uint32_t partition) const
 {
-    const auto quick = quick_.find(partition);
-    std::string text =
-        "the partition is on " + ShowNodes(ReplicasOf(partition)) + "; " +
-        (quick == quick_.end()
-             ? "no get of it was answered"
-             : "the latest first answer to a get of it was node " +
-                   std::to_string(quick->second) + "'s");
+    const auto preferred = quick_.find(partition);
+    std::string text = "the partition's replicas are " +
+                       ShowNodes(ReplicasOf(partition)) + "; " +
+                       (preferred == quick_.end()
+                            ? "no get of this partition has received a reply"
+                            : "the most recent first reply to a get of this "
+                              "partition came from node " +
+                                  std::to_string(preferred->second));
 
     for (const auto &[node, asked] : missing_)
-        text += "; node " + std::to_string(node) + " is missing";
+        text += "; node " + std::to_string(node) + " is marked missing";
     return text;
 }
 
@@ -156,12 +158,12 @@ std::string ClientModel::WhyCoordinator(uint32_t partition) const
 bool ClientTwin::Ask(uint64_t now_us, uint64_t random)
 {
     const std::string why =
-        "it is " + ShowUs(now_us) + ", and " + model.WhyAsk();
+        "the time is " + ShowUs(now_us) + ", and " + model.WhyAsk();
     const std::optional<uint32_t> node = seen.Ask(now_us, random),
                                   right = model.Ask(now_us, random);
     const auto show = [](const std::optional<uint32_t> &who) {
         return who ? "node " + std::to_string(*who)
-                   : "no node is to be asked (DYN_ENOENT)";
+                   : "no poll is due (DYN_ENOENT)";
     };
 
     t->Expect(node == right, show(right) + ": " + why, show(node));
@@ -196,9 +198,9 @@ uint64_t ClientTwin::Get(uint32_t partition)
 
     t->ExpectCode(model.Get(partition, &right), code, "client_get");
     t->Expect(begun.get == right.get && begun.nodes == right.nodes,
-              "get " + std::to_string(right.get) + ", of " +
+              "get " + std::to_string(right.get) + ", querying " +
                   ShowNodes(right.nodes) + " in this order",
-              "get " + std::to_string(begun.get) + ", of " +
+              "get " + std::to_string(begun.get) + ", querying " +
                   ShowNodes(begun.nodes));
     return right.get;
 }
@@ -211,9 +213,9 @@ void ClientTwin::Answer(uint64_t get, uint32_t node)
     t->ExpectCode(model.Answered(get, node, &right), code, "client_answered");
     t->Expect(
         over == right,
-        right ? "that the get is over: R replicas have answered"
-              : "that the get continues: fewer than R replicas have answered",
-        over ? "it is over" : "it continues");
+        right ? "*over is true, because R replicas have replied"
+              : "*over is false, because fewer than R replicas have replied",
+        over ? "*over is true" : "*over is false");
 }
 
 void ClientTwin::GiveUp(uint64_t get)
@@ -254,33 +256,34 @@ TwoWays AskInTwoWays(Trial &t, uint64_t gets)
 {
     const uint64_t hop_us = 300;
     const uint32_t nodes = 5, n = 3, r = 2;
-    std::mt19937_64 chance(64);
+    std::mt19937_64 rng(64);
     StudentClient client(t, {{0}, r, 10000000, 100000});
     std::vector<uint64_t> by_client, by_server;
 
     t.ExpectCode(DYN_OK, client.Learn(RoundView(1, {0, 1, 2, 3, 4}, nodes, n)),
                  "client_learn");
     for (uint64_t i = 0; i < gets; i++) {
-        const auto partition = static_cast<uint32_t>(chance() % nodes);
-        std::vector<uint64_t> takes_us; // service time of each node
+        const auto partition = static_cast<uint32_t>(rng() % nodes);
+        std::vector<uint64_t> service_us; // service time of each node
         // Each entry is the arrival time of a reply and the node that sent it.
         std::vector<std::pair<uint64_t, uint32_t>> answers;
         BegunGet get = {};
         bool over = false;
 
         for (uint32_t node = 0; node < nodes; node++) {
-            const uint64_t stall_us = chance() % 100 == 0 ? 30000 : 0;
-            takes_us.push_back(500 + chance() % 1000 + stall_us);
+            const uint64_t stall_us = rng() % 100 == 0 ? 30000 : 0;
+            service_us.push_back(500 + rng() % 1000 + stall_us);
         }
         t.ExpectCode(DYN_OK, client.Get(partition, &get), "client_get");
-        t.Expect(get.nodes.size() == n, "that all 3 replicas are asked",
-                 std::to_string(get.nodes.size()) + " nodes are");
+        t.Expect(get.nodes.size() == n, "client_get returns all 3 replicas",
+                 std::to_string(get.nodes.size()) + " nodes");
         for (const uint32_t node : get.nodes) {
             // The host is untrusted, so validate the node before using it as an
             // index.
-            t.Expect(node < nodes, "that members are asked, nodes 0 to 4",
+            t.Expect(node < nodes,
+                     "client_get returns only members, which are nodes 0 to 4",
                      "node " + std::to_string(node));
-            answers.emplace_back(2 * hop_us + takes_us[node], node);
+            answers.emplace_back(2 * hop_us + service_us[node], node);
         }
         std::sort(answers.begin(), answers.end());
         for (size_t a = 0; a < answers.size() && !over; a++) {
@@ -290,19 +293,21 @@ TwoWays AskInTwoWays(Trial &t, uint64_t gets)
             if (over)
                 by_client.push_back(answers[a].first);
         }
-        t.Expect(over, "that the get is over when R replicas have answered",
-                 "it continues after " + std::to_string(answers.size()) +
-                     " answers");
+        t.Expect(over, "the get completes once R replicas have replied",
+                 "the get is still in progress after " +
+                     std::to_string(answers.size()) + " replies");
         // With server-driven coordination, the get first goes to a random node,
         // which then queries the replicas.
-        const uint64_t drawn = chance() % nodes;
-        std::vector<uint64_t> asked_us;
+        const uint64_t coordinator = rng() % nodes;
+        std::vector<uint64_t> reply_us;
         for (uint32_t replica = 0; replica < n; replica++) {
             const uint32_t node = (partition + replica) % nodes;
-            asked_us.push_back(node == drawn ? 0 : 2 * hop_us + takes_us[node]);
+            reply_us.push_back(
+                node == coordinator ? 0 : 2 * hop_us + service_us[node]);
         }
-        std::sort(asked_us.begin(), asked_us.end());
-        by_server.push_back(2 * hop_us + takes_us[drawn] + asked_us[r - 1]);
+        std::sort(reply_us.begin(), reply_us.end());
+        by_server.push_back(2 * hop_us + service_us[coordinator] +
+                            reply_us[r - 1]);
     }
     std::sort(by_client.begin(), by_client.end());
     std::sort(by_server.begin(), by_server.end());

@@ -12,8 +12,8 @@ namespace
 // ---- Part C ----
 
 GRADED_TEST(Client, AsksForAViewInItsTime,
-            "A client asks for a view at once, then every poll_us, and sooner "
-            "again if it got no answer within wait_us.")
+            "A client polls for a view immediately and then every poll_us. "
+            "If a poll gets no reply within wait_us, the client polls again.")
 {
     ClientTwin client(t, {{4, 2, 9}, 2, 1000, 100});
 
@@ -30,8 +30,9 @@ GRADED_TEST(Client, AsksForAViewInItsTime,
 }
 
 GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
-            "When a node is missing, the client asks for a view at once, and "
-            "only once: the node may be down and still be a member.")
+            "When a node is marked missing, the client polls for a view "
+            "immediately, but only once, because a node can be down and "
+            "still be a member.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
@@ -57,8 +58,8 @@ GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
 // the node went missing.
 GRADED_TEST(
     Client, AsksAgainWhenANodeIsMissingSinceItAsked,
-    "When a node turns out to be missing while a question for a view is open, "
-    "the client asks again after the answer, unless that brings a newer view.")
+    "If a node is marked missing while a poll is outstanding, the client "
+    "polls again after the reply, unless the reply contains a newer view.")
 {
     ClientTwin client(t, {{1}, 1, 1000, 100});
     const std::vector<uint32_t> nodes = {1, 2, 3, 4};
@@ -79,8 +80,8 @@ GRADED_TEST(
 }
 
 GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
-            "A node that was missing and came back counts as newly missing "
-            "when it is missing again.")
+            "If a missing node recovers and is later marked missing again, "
+            "it triggers a new poll.")
 {
     ClientTwin client(t, {{1}, 1, 1000, 100});
     const std::vector<uint32_t> nodes = {1, 2, 3, 4};
@@ -105,8 +106,8 @@ GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
 }
 
 GRADED_TEST(Client, AsksWhoIsNotMissing,
-            "The client asks members that are not missing for views, or any "
-            "member if all are missing.")
+            "The client polls only members that are not missing, unless all "
+            "members are missing.")
 {
     ClientTwin client(t, {{7, 8}, 1, 100, 100});
     uint64_t now = 0;
@@ -126,8 +127,8 @@ GRADED_TEST(Client, AsksWhoIsNotMissing,
 }
 
 GRADED_TEST(ClientView, IsTheNewest,
-            "A view that is not newer than the known one changes nothing: some "
-            "nodes hear late of a change.")
+            "The client ignores a view that is not newer than its own, "
+            "because some nodes learn of a change later than others.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
@@ -150,7 +151,8 @@ GRADED_TEST(ClientView, IsTheNewest,
 }
 
 GRADED_TEST(ClientGet, IsOverWhenRReplicasHaveAnswered,
-            "A get asks all N replicas and ends with the Rth answer.")
+            "A get queries all N replicas and completes when R of them have "
+            "replied.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
@@ -162,18 +164,18 @@ GRADED_TEST(ClientGet, IsOverWhenRReplicasHaveAnswered,
     client.Answer(get + 1, 5);
     client.Answer(get, 3);
     client.Answer(get, 5); // the get is already complete
-    const uint64_t given_up = client.Get(4);
-    client.Answer(given_up, 5);
-    client.GiveUp(given_up);
-    client.GiveUp(given_up);
-    client.Answer(given_up, 1);
+    const uint64_t abandoned = client.Get(4);
+    client.Answer(abandoned, 5);
+    client.GiveUp(abandoned);
+    client.GiveUp(abandoned);
+    client.Answer(abandoned, 1);
     client.GiveUp(get);
     client.Get(0);
 }
 
 GRADED_TEST(ClientGet, GoesOnWhereItBegan,
-            "A get that is in progress when a new view arrives continues with "
-            "the nodes that it has asked.")
+            "A get that is in progress when a new view arrives keeps using "
+            "the nodes that it originally queried.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
@@ -194,8 +196,8 @@ GRADED_TEST(ClientGet, GoesOnWhereItBegan,
 }
 
 GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
-            "A put goes to the replica that was the first to answer the latest "
-            "get of its partition, unless that replica is missing.")
+            "A put goes to the replica that most recently was the first to "
+            "reply to a get of its partition, unless that replica is missing.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
@@ -222,28 +224,29 @@ GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
 
 GRADED_TEST(
     ClientPut, IsCoordinatedByAReplicaOfToday,
-    "The client remembers a quick node while that node is missing or does not "
-    "hold the partition, and asks it first once it is back and holds it again.")
+    "The client remembers a partition's preferred coordinator while that "
+    "node is missing or is not a replica, and uses it again once it is an "
+    "available replica.")
 {
     ClientTwin client(t, {{1}, 1, 1000, 100});
-    const StoreView here = RoundView(1, {1, 2, 3, 4, 5}, 5, 3);
+    const StoreView original = RoundView(1, {1, 2, 3, 4, 5}, 5, 3);
     const auto learn = [&client](uint64_t stamp, StoreView view) {
         view.stamp = stamp;
         client.Learn(view);
     };
 
-    learn(1, here);
+    learn(1, original);
     client.Answer(client.Get(0), 2);
     client.Missing(2);
     client.Coordinator(0);
-    learn(2, here);
+    learn(2, original);
     client.Coordinator(0);
     const uint64_t late = client.Get(0);
     learn(3, RoundView(3, {6, 7, 8, 9}, 5, 3));
     client.Coordinator(0);
     client.Answer(late, 3);
     client.Coordinator(0);
-    learn(4, here);
+    learn(4, original);
     client.Coordinator(0);
     // The preferred node is still a member, but holds only other partitions.
     learn(5, RoundView(5, {1, 2, 4, 5, 3}, 5, 2));
@@ -251,18 +254,19 @@ GRADED_TEST(
     client.Coordinator(3);
     client.Missing(1);
     client.Coordinator(0);
-    learn(6, here);
+    learn(6, original);
     client.Coordinator(0);
 }
 
 // One request in a hundred hits a node that stalls for 30 ms.
 GRADED_TEST(
     ClientTail, IsLessThanHalfOfThatBehindALoadBalancer,
-    "If nodes are slow now and then, gets that the client coordinates take "
-    "less than half as long, on average and at the 99.9th percentile.")
+    "If nodes stall occasionally, client-driven gets take less than half as "
+    "long as gets through a load balancer, both on average and at the 99.9th "
+    "percentile.")
 {
     const uint64_t gets = 3000;
-    const TwoWays ways = AskInTwoWays(t, gets);
+    const TwoWays latencies = AskInTwoWays(t, gets);
     const auto mean = [gets](const Latencies &times) {
         uint64_t sum = 0;
         for (const uint64_t us : times.latencies_us)
@@ -272,20 +276,23 @@ GRADED_TEST(
     const auto compare = [&t](const std::string &what, uint64_t client_us,
                               uint64_t server_us) {
         t.Expect(client_us * 2 < server_us,
-                 what + " of less than " + std::to_string(server_us / 2) +
-                     " us, half of the " + std::to_string(server_us) +
-                     " us behind a load balancer",
+                 what + " below " + std::to_string(server_us / 2) +
+                     " us, which is half of the " + std::to_string(server_us) +
+                     " us measured through a load balancer",
                  std::to_string(client_us) + " us");
     };
 
-    compare("an average", mean(ways.by_client), mean(ways.by_server));
-    compare("a 99.9th percentile", ways.by_client.Percentile(999000),
-            ways.by_server.Percentile(999000));
+    compare("a mean latency", mean(latencies.by_client),
+            mean(latencies.by_server));
+    compare("a 99.9th percentile latency",
+            latencies.by_client.Percentile(999000),
+            latencies.by_server.Percentile(999000));
 }
 
 GRADED_PROPERTY(Client, IsRightWhateverHappens, 60,
-                "With any views and answers, and with any nodes missing, the "
-                "client asks the right node at the right time.")
+                "For any sequence of views, replies and missing nodes, the "
+                "client contacts the nodes that client.h specifies, at the "
+                "specified times.")
 {
     const auto r = static_cast<uint32_t>(t.Between(1, 3));
     ClientTwin client(t, {{1, 2}, r, t.Between(50, 300), t.Between(1, 50)});
@@ -341,8 +348,8 @@ std::vector<uint32_t> FirstNodes(size_t count)
 }
 
 GRADED_TEST(ClientInput, IsRefusedOutOfRange,
-            "NULL pointers and numbers out of their ranges are refused with "
-            "DYN_EINVAL, and nothing changes.")
+            "NULL pointers and out-of-range values are rejected with "
+            "DYN_EINVAL and change nothing.")
 {
     const std::vector<uint32_t> one = {1};
 
@@ -377,7 +384,7 @@ GRADED_TEST(ClientInput, IsRefusedOutOfRange,
     for (const uint64_t stamp : {4, 6})
         t.ExpectCode(DYN_EINVAL,
                      client.seen.Learn(RoundView(stamp, {1, 2, 3}, 4, 2)),
-                     "client_learn with another number of partitions");
+                     "client_learn with a different number of partitions");
     client.Get(2);
     client.Get(3);
     client.Coordinator(3);

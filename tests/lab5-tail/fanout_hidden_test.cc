@@ -9,8 +9,9 @@ namespace
 // ---- Part G ----
 
 GRADED_TEST(FanoutPercentile, IsFinerThanAMillionth,
-            "For pages of very many calls, the percentile of a call is finer "
-            "than a millionth.")
+            "fanout_percentile is accurate even if a page makes so many "
+            "calls that the required percentile of calls cannot be expressed "
+            "in millionths.")
 {
     HistogramTwin call(t);
 
@@ -24,8 +25,9 @@ GRADED_TEST(FanoutPercentile, IsFinerThanAMillionth,
 }
 
 GRADED_TEST(FanoutBudget, IsRightForAllPages,
-            "The budget is the largest number of slow calls in a million that "
-            "keeps the share of slow pages within its limit, for any page.")
+            "For any number of calls per page, fanout_budget returns the "
+            "largest number of slow calls per million that keeps the "
+            "fraction of slow pages within the limit.")
 {
     for (uint32_t calls = 1; calls <= FANOUT_CALLS_MAX; calls += 1 + calls / 3)
         for (uint32_t share = 1; share <= 999999; share += 1 + 2 * share / 3)

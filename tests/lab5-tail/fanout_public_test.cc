@@ -9,8 +9,9 @@ namespace
 // ---- Part G ----
 
 GRADED_TEST(FanoutOver, IsTheShareOfPagesWithASlowCall,
-            "A page of n calls is slow unless all of them are fast: if a share "
-            "p of calls is slow, 1 - (1 - p)^n of the pages are.")
+            "A page with n calls is slow if any of its calls is slow. If a "
+            "fraction p of the calls is slow, the fraction of slow pages is "
+            "1 - (1 - p)^n.")
 {
     HistogramTwin call(t), half(t);
 
@@ -31,8 +32,8 @@ GRADED_TEST(FanoutOver, IsTheShareOfPagesWithASlowCall,
 // For a tiny p, computing 1 - (1 - p)^n directly loses almost all significant
 // digits.
 GRADED_TEST(FanoutOver, IsExactWhereHardlyAnyPageIsSlow,
-            "The share of slow pages is exact to one part in a million of "
-            "itself, however small it is.")
+            "fanout_over has a relative error of at most one part in a "
+            "million, even if the fraction of slow pages is tiny.")
 {
     HistogramTwin call(t);
 
@@ -43,8 +44,9 @@ GRADED_TEST(FanoutOver, IsExactWhereHardlyAnyPageIsSlow,
 }
 
 GRADED_TEST(FanoutPercentile, IsThatOfTheSlowestCall,
-            "A page ends with its slowest call, so a percentile of pages is a "
-            "higher percentile of calls.")
+            "A page finishes with its slowest call, so a percentile of the "
+            "page latency corresponds to a higher percentile of the call "
+            "latency.")
 {
     HistogramTwin call(t), one(t), days(t);
 
@@ -61,8 +63,9 @@ GRADED_TEST(FanoutPercentile, IsThatOfTheSlowestCall,
 }
 
 GRADED_PROPERTY(Fanout, IsRightForAnyCalls, 60,
-                "The share of slow pages and their percentiles follow from the "
-                "times of the calls and the number of calls in a page.")
+                "For any call latencies and any number of calls per page, "
+                "fanout_over and fanout_percentile return the results that "
+                "fanout.h specifies.")
 {
     HistogramTwin call(t);
     const uint32_t calls =
@@ -77,8 +80,8 @@ GRADED_PROPERTY(Fanout, IsRightForAnyCalls, 60,
 }
 
 GRADED_TEST(FanoutBudget, IsWhatThePageAllowsItsCalls,
-            "The budget is the largest number of slow calls in a million that "
-            "keeps the share of slow pages within its limit.")
+            "fanout_budget returns the largest number of slow calls per "
+            "million that keeps the fraction of slow pages within the limit.")
 {
     for (const uint32_t calls : {1, 2, 10, 100, 1000, 1000000})
         for (const uint32_t share : {1, 100, 1000, 50000, 500000, 999999})
@@ -92,8 +95,8 @@ GRADED_TEST(FanoutBudget, IsWhatThePageAllowsItsCalls,
 }
 
 GRADED_TEST(FanoutInput, IsRefusedOutOfRange,
-            "NULL pointers, calls and shares that are out of range are refused "
-            "with DYN_EINVAL, and empty histograms with DYN_ENOENT.")
+            "NULL pointers and out-of-range arguments are rejected with "
+            "DYN_EINVAL, and an empty histogram with DYN_ENOENT.")
 {
     HistogramTwin call(t);
     StudentHistogram empty(t);
@@ -118,9 +121,9 @@ GRADED_TEST(FanoutInput, IsRefusedOutOfRange,
                      "fanout_budget");
     }
     t.ExpectCode(DYN_ENOENT, empty.FanoutOver(3, 1, &share),
-                 "fanout_over of no calls");
+                 "fanout_over on an empty histogram");
     t.ExpectCode(DYN_ENOENT, empty.FanoutPercentile(3, 500000, &us),
-                 "fanout_percentile of no calls");
+                 "fanout_percentile on an empty histogram");
     ExpectFanoutNullsRefused(t);
 }
 

@@ -12,8 +12,8 @@ namespace
 const uint32_t kBudget = 1000; // one hedged request per read
 
 GRADED_TEST(Hedge, KnowsTheLargestNumbers,
-            "Times, replicas' names, delays and budgets may be as large as the "
-            "contract says.")
+            "Times, replica IDs, delays and budgets may be as large as "
+            "hedge.h allows.")
 {
     const uint64_t late = (uint64_t{1} << 63) - 1 - HEDGE_US_MAX;
     HedgeTwin hedge(t, {1000000, HEDGE_US_MAX, 1000});
@@ -39,24 +39,25 @@ GRADED_TEST(Hedge, KnowsTheLargestNumbers,
 
 GRADED_TEST(
     Hedge, MayAskAtOnceOrNever,
-    "A delay of 0 asks both at once; a budget of 0 never asks a second.")
+    "With a delay of 0, a read queries both replicas immediately. With a "
+    "budget of 0, no hedged request is ever sent.")
 {
-    HedgeTwin at_once(t, {0, 0, 1000});
+    HedgeTwin immediate(t, {0, 0, 1000});
     HedgeTwin never(t, {0, 0, 0});
 
     for (uint64_t i = 0; i < 3; i++) {
-        at_once.Begin(10 * i, {1, 2});
-        at_once.AskAll(10 * i);
+        immediate.Begin(10 * i, {1, 2});
+        immediate.AskAll(10 * i);
         never.Begin(10 * i, {1, 2});
         never.Next();
         never.AskAll(10 * i + 5);
     }
-    at_once.Next();
+    immediate.Next();
 }
 
 GRADED_TEST(
     Hedge, HasAnyNumberOfReadsUnderWay,
-    "A thousand reads may be in progress at a time, each known by its number.")
+    "A hedge object can track a thousand concurrent reads by their numbers.")
 {
     HedgeTwin hedge(t, {950000, 5000, 500});
 
@@ -77,8 +78,8 @@ GRADED_TEST(
 // expire first.
 GRADED_PROPERTY(
     HedgeDelay, MayBeShorterForALaterRead, 20,
-    "A read keeps the delay that it began with, whatever is learned "
-    "after that.")
+    "A read keeps the delay that it started with, even if later samples "
+    "change the percentile.")
 {
     HedgeTwin hedge(t, {static_cast<uint32_t>(t.Between(300000, 1000000)),
                         t.Choose(3000), kBudget});
@@ -106,15 +107,15 @@ GRADED_PROPERTY(
 
 GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
             "A call that runs out of memory returns DYN_ENOMEM and changes "
-            "nothing: a read for which it does so has not begun.")
+            "nothing. A read for which hedge_begin fails has not started.")
 {
     HedgeTwin hedge(t, {950000, 50, 1000});
-    std::optional<StudentHedge> made;
+    std::optional<StudentHedge> opened;
 
     FailEach(
         t, "hedge_open",
         [&] {
-            return StudentHedge::Open(t, {950000, 50, 1000}, &made);
+            return StudentHedge::Open(t, {950000, 50, 1000}, &opened);
         },
         [] {});
     for (uint64_t i = 0; i < 6; i++) {
@@ -145,16 +146,16 @@ GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
     hedge.ExpectFirst();
     // A failed hedge_begin must not add credit. With a budget of 600, counting
     // this read twice would pay for a hedged request.
-    HedgeTwin poor(t, {950000, 50, 600});
+    HedgeTwin low_budget(t, {950000, 50, 600});
     uint64_t first = 0;
     FailEach(
         t, "hedge_begin",
         [&] {
-            return poor.seen.Begin(0, {1, 2}, &first);
+            return low_budget.seen.Begin(0, {1, 2}, &first);
         },
         [] {});
-    poor.model.Begin(0, {1, 2}, 50);
-    poor.Next();
+    low_budget.model.Begin(0, {1, 2}, 50);
+    low_budget.Next();
 }
 
 } // namespace

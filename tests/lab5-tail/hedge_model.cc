@@ -12,14 +12,14 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kSecondCosts = 1000; // credit used by one hedged request
+constexpr uint64_t kHedgeCost = 1000; // credit used by one hedged request
 
-std::string ShowSecond(const std::optional<Second> &second)
+std::string ShowHedgedRequest(const std::optional<Second> &second)
 {
     if (!second)
-        return "no node is to be asked (DYN_ENOENT)";
-    return "replica " + std::to_string(second->replica) +
-           " is to be asked too, for read " + std::to_string(second->read);
+        return "no hedged request (DYN_ENOENT)";
+    return "a hedged request to replica " + std::to_string(second->replica) +
+           " for read " + std::to_string(second->read);
 }
 
 } // namespace
@@ -45,7 +45,7 @@ HedgeModel::Reads::const_iterator HedgeModel::Waiting() const
 {
     auto found = reads_.end();
 
-    if (credit_ < kSecondCosts)
+    if (credit_ < kHedgeCost)
         return found;
     for (auto at = reads_.begin(); at != reads_.end(); ++at) {
         const Read &read = at->second;
@@ -64,7 +64,7 @@ std::optional<Second> HedgeModel::Due(uint64_t now_us)
     if (at == reads_.end() || at->second.due_us > now_us)
         return std::nullopt;
     reads_[at->first].asked = true;
-    credit_ -= kSecondCosts;
+    credit_ -= kHedgeCost;
     return Second{at->first, at->second.replicas[1]};
 }
 
@@ -120,17 +120,17 @@ std::string HedgeModel::WhyNext() const
 {
     const auto at = Waiting();
 
-    if (credit_ < kSecondCosts)
+    if (credit_ < kHedgeCost)
         return "the credit is " + std::to_string(credit_) + ", below 1,000";
     if (at == reads_.end())
-        return "no read waits for a second replica";
-    return "when hedge_due may name " + InWords(at->first, at->second);
+        return "no read is waiting to query a second replica";
+    return "the next hedged request is for " + InWords(at->first, at->second);
 }
 
 std::string HedgeModel::InWords(uint64_t number, const Read &read)
 {
-    return "read " + std::to_string(number) + ", which began at " +
-           ShowUs(read.begun_us) + " and has a delay of " +
+    return "read " + std::to_string(number) + ", which started at " +
+           ShowUs(read.begun_us) + " with a delay of " +
            ShowUs(read.due_us - read.begun_us);
 }
 
@@ -141,10 +141,10 @@ std::string HedgeModel::Why(uint64_t now_us) const
     for (const auto &[number, read] : reads_)
         if (read.replicas.size() == 2 && !read.asked && !read.answered[0])
             reads += (reads.empty() ? "" : "; ") + InWords(number, read);
-    return "it is " + ShowUs(now_us) + ", the credit is " +
-           std::to_string(credit_) + ", of which one costs 1,000, and " +
-           (reads.empty() ? "no read waits"
-                          : "these may ask a second replica: " + reads);
+    return "the time is " + ShowUs(now_us) + ", the credit is " +
+           std::to_string(credit_) + " (a hedged request costs 1,000), and " +
+           (reads.empty() ? "no read is waiting"
+                          : "these reads are waiting: " + reads);
 }
 
 // ---- The student's hedge object and the model together ----
@@ -159,9 +159,9 @@ uint64_t HedgeTwin::Begin(uint64_t now_us,
 
         delay_us = seen.Delay(config.per_million);
         t->Expect(IsNear(delay_us, right),
-                  "of the times of first requests, the percentile of " +
-                      ShowShare(config.per_million) + ": " + ShowUs(right) +
-                      ", to 1 %",
+                  "the " + ShowShare(config.per_million) +
+                      " quantile of hedge_first is " + ShowUs(right) +
+                      ", to within 1 %",
                   ShowUs(delay_us));
     }
     t->ExpectCode(DYN_OK, seen.Begin(now_us, replicas, &read), "hedge_begin");
@@ -180,7 +180,7 @@ bool HedgeTwin::Due(uint64_t now_us)
     t->Expect(second.has_value() == right.has_value() &&
                   (!right || (second->read == right->read &&
                               second->replica == right->replica)),
-              ShowSecond(right) + "; " + why, ShowSecond(second));
+              ShowHedgedRequest(right) + "; " + why, ShowHedgedRequest(second));
     return right.has_value();
 }
 
@@ -208,13 +208,12 @@ void HedgeTwin::Answer(uint64_t read, uint32_t replica, uint64_t now_us)
     const bool right = model.Answered(read, replica, now_us);
 
     t->Expect(code == (right ? DYN_OK : DYN_ENOENT),
-              right
-                  ? "DYN_OK: replica " + std::to_string(replica) +
-                        " was asked for read " + std::to_string(read) +
-                        " and had not answered, so that the read was under way"
-                  : "DYN_ENOENT: read " + std::to_string(read) +
-                        " waits for no answer of replica " +
-                        std::to_string(replica),
+              right ? "DYN_OK: replica " + std::to_string(replica) +
+                          " was queried for read " + std::to_string(read) +
+                          " and had not replied yet"
+                    : "DYN_ENOENT: read " + std::to_string(read) +
+                          " is not waiting for a reply from replica " +
+                          std::to_string(replica),
               CodeText(code));
 }
 
@@ -225,10 +224,10 @@ void HedgeTwin::GiveUp(uint64_t read, uint64_t now_us)
 
     t->Expect(code == (right ? DYN_OK : DYN_ENOENT),
               right ? "DYN_OK: read " + std::to_string(read) +
-                          " has begun, and not all that were asked for it "
-                          "have answered"
+                          " is in progress, because a queried replica has "
+                          "not replied yet"
                     : "DYN_ENOENT: read " + std::to_string(read) +
-                          " is not under way",
+                          " is not in progress",
               CodeText(code));
 }
 
@@ -242,23 +241,24 @@ void HedgeTwin::Coordinator() const
 
     t->Expect(replica == right,
               right
-                  ? show(right) + ", which gave the latest of all first answers"
-                  : "no read was answered (DYN_ENOENT)",
+                  ? show(right) +
+                        ", which most recently was the first to reply to a read"
+                  : "DYN_ENOENT, because no read has received a reply",
               show(replica));
 }
 
 void HedgeTwin::ExpectLatency() const
 {
     ExpectTimes(*t, seen.Latency(), model.Latency(), "hedge_latency",
-                "from each read's beginning to its first answer, or until it "
-                "was given up without any");
+                "from the start of each read until its first reply, or until "
+                "it was abandoned");
 }
 
 void HedgeTwin::ExpectFirst() const
 {
     ExpectTimes(*t, seen.First(), model.First(), "hedge_first",
-                "from each read's beginning to its first replica's answer, or "
-                "until it was given up without that");
+                "from the start of each read until its first replica "
+                "replied, or until it was abandoned");
 }
 
 // ---- Simulated workloads ----
@@ -267,21 +267,21 @@ namespace
 {
 
 // A discrete-event simulation of the replicas and the replies in flight.
-class Playing
+class HedgeSimulation
 {
   public:
-    Playing(Trial &t, StudentHedge *hedge, const Population &population)
-        : t_(t), hedge_(hedge), of_(population),
+    HedgeSimulation(Trial &t, StudentHedge *hedge, const Population &population)
+        : t_(t), hedge_(hedge), workload_(population),
           answered_(population.reads, false)
     {
     }
 
     Played Run()
     {
-        while (begun_ < of_.reads || !coming_.empty())
+        while (begun_ < workload_.reads || !in_flight_.empty())
             Step();
-        std::sort(played_.latencies_us.begin(), played_.latencies_us.end());
-        return played_;
+        std::sort(result_.latencies_us.begin(), result_.latencies_us.end());
+        return result_;
     }
 
   private:
@@ -293,41 +293,41 @@ class Playing
     // request.
     void Step()
     {
-        const uint64_t begins =
-            begun_ < of_.reads ? begun_ * of_.interval_us : UINT64_MAX;
-        const uint64_t comes =
-            coming_.empty() ? UINT64_MAX : std::get<0>(coming_.top());
+        const uint64_t next_read_us = begun_ < workload_.reads
+                                          ? begun_ * workload_.interval_us
+                                          : UINT64_MAX;
+        const uint64_t next_reply_us =
+            in_flight_.empty() ? UINT64_MAX : std::get<0>(in_flight_.top());
         const std::optional<uint64_t> second =
             hedge_ != nullptr ? hedge_->Next() : std::nullopt;
 
-        if (second && *second < std::min(begins, comes)) {
+        if (second && *second < std::min(next_read_us, next_reply_us)) {
             now_ = std::max(now_, *second);
-            t_.Expect(AskSeconds() > 0,
-                      "that hedge_due names a replica to ask at " +
-                          ShowUs(now_) +
-                          ", as hedge_next has said: both go by the delay that "
-                          "a read had when it began",
-                      "nobody");
+            t_.Expect(SendHedgedRequests() > 0,
+                      "hedge_due returns a replica at " + ShowUs(now_) +
+                          ", as hedge_next predicted (both must use the "
+                          "delay that was fixed when the read started)",
+                      "DYN_ENOENT");
             return;
         }
-        now_ = std::min(begins, comes);
-        if (comes == now_)
+        now_ = std::min(next_read_us, next_reply_us);
+        if (next_reply_us == now_)
             TakeAnswer();
         else
             Begin();
-        AskSeconds();
+        SendHedgedRequests();
     }
 
     void TakeAnswer()
     {
-        const auto [at, read, replica] = coming_.top();
+        const auto [at, read, replica] = in_flight_.top();
 
-        coming_.pop();
+        in_flight_.pop();
         if (hedge_ != nullptr)
             t_.ExpectCode(DYN_OK, hedge_->Answered(read, replica, now_),
                           "hedge_answered");
         if (!answered_[read])
-            played_.latencies_us.push_back(at - read * of_.interval_us);
+            result_.latencies_us.push_back(at - read * workload_.interval_us);
         answered_[read] = true;
     }
 
@@ -344,11 +344,12 @@ class Playing
                 "hedge_begin");
         t_.Expect(read == begun_, "read " + std::to_string(begun_),
                   "read " + std::to_string(read));
-        coming_.emplace(now_ + of_.service(begun_, first, now_), begun_, first);
+        in_flight_.emplace(now_ + workload_.service(begun_, first, now_),
+                           begun_, first);
         begun_++;
     }
 
-    uint64_t AskSeconds()
+    uint64_t SendHedgedRequests()
     {
         uint64_t asked = 0;
 
@@ -358,35 +359,38 @@ class Playing
             if (!due)
                 break;
             t_.Expect(due->read < begun_ && !answered_[due->read],
-                      "that hedge_due names a read that has no answer yet",
+                      "hedge_due returns a read that has no reply yet",
                       "read " + std::to_string(due->read));
             // The host is untrusted, so validate the replica before using it as
             // an index.
             t_.Expect(due->replica == (due->read + 1) % 3,
-                      "that read " + std::to_string(due->read) +
-                          " asks its second replica, " +
+                      "the hedged request for read " +
+                          std::to_string(due->read) +
+                          " goes to its second replica, " +
                           std::to_string((due->read + 1) % 3),
                       "replica " + std::to_string(due->replica));
             asked++;
-            played_.seconds++;
-            t_.Expect(played_.seconds <= of_.reads,
-                      "that a read asks one second replica at most",
-                      std::to_string(played_.seconds) + " second requests of " +
-                          std::to_string(of_.reads) + " reads");
-            coming_.emplace(now_ + of_.service(due->read, due->replica, now_),
-                            due->read, due->replica);
+            result_.seconds++;
+            t_.Expect(result_.seconds <= workload_.reads,
+                      "each read sends at most one hedged request",
+                      std::to_string(result_.seconds) +
+                          " hedged requests for " +
+                          std::to_string(workload_.reads) + " reads");
+            in_flight_.emplace(
+                now_ + workload_.service(due->read, due->replica, now_),
+                due->read, due->replica);
         }
         return asked;
     }
 
     Trial &t_;
     StudentHedge *hedge_;
-    const Population &of_;
+    const Population &workload_;
     std::priority_queue<ReplicaAnswer, std::vector<ReplicaAnswer>,
                         std::greater<>>
-        coming_;
+        in_flight_;
     std::vector<bool> answered_;
-    Played played_;
+    Played result_;
     uint64_t begun_ = 0, now_ = 0;
 };
 
@@ -394,7 +398,7 @@ class Playing
 
 Played Play(Trial &t, StudentHedge *hedge, const Population &population)
 {
-    return Playing(t, hedge, population).Run();
+    return HedgeSimulation(t, hedge, population).Run();
 }
 
 } // namespace judge

@@ -13,13 +13,14 @@ namespace
 
 // ---- Part D ----
 
-const uint32_t kAll = 1000; // one hedged request per read
+const uint32_t kFullBudget = 1000; // one hedged request per read
 
 GRADED_TEST(Hedge, AsksASecondReplicaAfterTheDelay,
-            "A read without an answer at the end of its delay asks its second "
-            "replica, once. A read with an answer asks none.")
+            "A read that has no reply when its delay expires queries its "
+            "second replica exactly once. A read that has a reply sends no "
+            "hedged request.")
 {
-    HedgeTwin hedge(t, {950000, 500, kAll});
+    HedgeTwin hedge(t, {950000, 500, kFullBudget});
 
     hedge.Next();
     hedge.Begin(100, {4, 7, 9});
@@ -40,10 +41,11 @@ GRADED_TEST(Hedge, AsksASecondReplicaAfterTheDelay,
 }
 
 GRADED_TEST(Hedge, AsksFirstForTheReadWhoseDelayWasOverFirst,
-            "If several reads may ask, the one whose delay ended first does, "
-            "and among equals the one with the lowest number.")
+            "If several reads are eligible for a hedged request, the read "
+            "whose delay expired first is chosen. Ties go to the lowest read "
+            "number.")
 {
-    HedgeTwin hedge(t, {500000, 1000, kAll});
+    HedgeTwin hedge(t, {500000, 1000, kFullBudget});
     uint64_t slow = 0;
 
     for (const uint64_t now : {0, 10, 20, 20})
@@ -66,8 +68,8 @@ GRADED_TEST(Hedge, AsksFirstForTheReadWhoseDelayWasOverFirst,
 }
 
 GRADED_TEST(HedgeBudget, IsWhatReadsHaveSaved,
-            "Each read adds its part of a second request to the credit, and "
-            "each second request takes one whole from it.")
+            "Each read adds `budget` to the credit, and each hedged request "
+            "costs 1,000.")
 {
     HedgeTwin hedge(t, {950000, 10, 300});
 
@@ -84,8 +86,9 @@ GRADED_TEST(HedgeBudget, IsWhatReadsHaveSaved,
 }
 
 GRADED_TEST(HedgeBudget, IsNotSavedForEver,
-            "The credit never exceeds ten, however many reads needed no second "
-            "request, so that no flood follows when all replicas become slow.")
+            "The credit is capped at ten hedged requests, so that a long "
+            "quiet period is not followed by a flood of hedged requests when "
+            "all replicas slow down.")
 {
     HedgeTwin hedge(t, {950000, 10, 700});
 
@@ -103,10 +106,11 @@ GRADED_TEST(HedgeBudget, IsNotSavedForEver,
 }
 
 GRADED_TEST(HedgeDelay, IsWhatMostFirstRequestsTook,
-            "The delay of a read is the percentile of hedge_first when it "
-            "begins, once that counts HEDGE_LEARNED requests.")
+            "Once hedge_first has HEDGE_LEARNED samples, a read's delay is "
+            "the configured percentile of hedge_first at the time the read "
+            "starts.")
 {
-    HedgeTwin hedge(t, {900000, 7777, kAll});
+    HedgeTwin hedge(t, {900000, 7777, kFullBudget});
     uint64_t now = 0;
 
     for (uint64_t i = 1; i <= HEDGE_LEARNED; i++) {
@@ -134,10 +138,11 @@ GRADED_TEST(HedgeDelay, IsWhatMostFirstRequestsTook,
 }
 
 GRADED_TEST(HedgeDelay, LearnsFromFirstRequestsAlone,
-            "A quick second request makes no delay shorter: the time of the "
-            "first replica counts, even if another one was quicker.")
+            "A fast hedged request does not shorten later delays. Delays are "
+            "based on the first replica's latency, even if another replica "
+            "replied earlier.")
 {
-    HedgeTwin hedge(t, {500000, 100, kAll});
+    HedgeTwin hedge(t, {500000, 100, kFullBudget});
     uint64_t now = 0;
 
     for (uint64_t i = 0; i < HEDGE_LEARNED; i++) {
@@ -155,10 +160,11 @@ GRADED_TEST(HedgeDelay, LearnsFromFirstRequestsAlone,
 }
 
 GRADED_TEST(HedgeAnswers, OfWhoeverIsFirstAreTheReads,
-            "A read's time ends with its first answer, from any replica. The "
-            "first replica's time ends with its own answer.")
+            "hedge_latency measures the time until a read's first reply from "
+            "any replica. hedge_first measures the time until the reply from "
+            "its first replica.")
 {
-    HedgeTwin hedge(t, {950000, 50, kAll});
+    HedgeTwin hedge(t, {950000, 50, kFullBudget});
 
     hedge.Begin(0, {5, 6});
     hedge.AskAll(60);
@@ -175,10 +181,11 @@ GRADED_TEST(HedgeAnswers, OfWhoeverIsFirstAreTheReads,
 }
 
 GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
-            "An answer is refused if its replica was not asked or has answered "
-            "already, or if the read is over.")
+            "hedge_answered returns DYN_ENOENT if the replica was not "
+            "queried, the replica has already replied, or the read is not in "
+            "progress.")
 {
-    HedgeTwin hedge(t, {950000, 50, kAll});
+    HedgeTwin hedge(t, {950000, 50, kFullBudget});
 
     hedge.Begin(0, {5, 6});
     hedge.Answer(0, 6, 10); // replica 6 has not been queried yet
@@ -203,10 +210,10 @@ GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
 }
 
 GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
-            "A read that was given up counts with the time that it waited, so "
-            "that a replica that never answers does not look quick.")
+            "An abandoned read is recorded with the time that it waited, so "
+            "that a replica that never replies does not appear fast.")
 {
-    HedgeTwin hedge(t, {950000, 50, kAll});
+    HedgeTwin hedge(t, {950000, 50, kFullBudget});
 
     for (int i = 0; i < 3; i++)
         hedge.Begin(0, {1, 2});
@@ -228,10 +235,11 @@ GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
 // different replica, which may lack the value that was read or may not hold the
 // key at all.
 GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
-            "hedge_coordinator names the replica that gave the latest first "
-            "answer: it is to coordinate the write after that read.")
+            "hedge_coordinator returns the replica that most recently was "
+            "the first to reply to a read. That replica should coordinate "
+            "the following write.")
 {
-    HedgeTwin hedge(t, {950000, 50, kAll});
+    HedgeTwin hedge(t, {950000, 50, kFullBudget});
 
     hedge.Coordinator();
     hedge.Begin(0, {5, 6});
@@ -262,14 +270,15 @@ GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
 
 // One request in a hundred hits a replica that stalls for 200 ms.
 GRADED_TEST(HedgeTail, IsCutToAFifthByOneRequestInTwenty,
-            "If replicas are slow now and then, second requests make the "
-            "99.9th percentile five times shorter, for 5 % more requests.")
+            "If replicas stall occasionally, hedging cuts the 99.9th "
+            "percentile latency by a factor of five, at the cost of 5 % more "
+            "requests.")
 {
-    std::mt19937_64 chance(5);
+    std::mt19937_64 rng(5);
     const Population population = {
-        3000, 1000, [&chance](uint64_t, uint32_t, uint64_t) {
-            const uint64_t stall_us = chance() % 100 == 0 ? 200000 : 0;
-            return 1000 + chance() % 2000 + stall_us;
+        3000, 1000, [&rng](uint64_t, uint32_t, uint64_t) {
+            const uint64_t stall_us = rng() % 100 == 0 ? 200000 : 0;
+            return 1000 + rng() % 2000 + stall_us;
         }};
     StudentHedge hedge(t, {950000, 3000, 50});
     const Played without = Play(t, nullptr, population);
@@ -279,30 +288,30 @@ GRADED_TEST(HedgeTail, IsCutToAFifthByOneRequestInTwenty,
 
     t.Expect(with.seconds * 20 <= population.reads,
              "at most " + std::to_string(population.reads / 20) +
-                 " second requests for " + std::to_string(population.reads) +
+                 " hedged requests for " + std::to_string(population.reads) +
                  " reads",
              std::to_string(with.seconds));
     t.Expect(quick * 5 <= slow,
-             "a 99.9th percentile of at most " + std::to_string(slow / 5) +
-                 " us, a fifth of the " + std::to_string(slow) +
-                 " us without second requests",
+             "a 99.9th percentile latency of at most " +
+                 std::to_string(slow / 5) + " us, which is a fifth of the " +
+                 std::to_string(slow) + " us measured without hedging",
              std::to_string(quick) + " us, with " +
-                 std::to_string(with.seconds) + " second requests");
+                 std::to_string(with.seconds) + " hedged requests");
 }
 
 // The replicas are overloaded, so each extra request delays all later requests.
 GRADED_TEST(HedgeTail, IsNotFedByItself,
-            "If replicas are slow because they are overloaded, second requests "
-            "stay within their budget.")
+            "If replicas are slow because they are overloaded, hedged "
+            "requests stay within their budget.")
 {
-    std::mt19937_64 chance(6);
+    std::mt19937_64 rng(6);
     // When each replica will have drained its queue.
     std::vector<uint64_t> free_us(3, 0);
     const Population population = {
         2000, 1000, [&](uint64_t, uint32_t replica, uint64_t now_us) {
             uint64_t &free = free_us[replica];
 
-            free = std::max(free, now_us) + 2500 + chance() % 1200;
+            free = std::max(free, now_us) + 2500 + rng() % 1200;
             return free - now_us;
         }};
     StudentHedge hedge(t, {950000, 3000, 50});
@@ -310,15 +319,15 @@ GRADED_TEST(HedgeTail, IsNotFedByItself,
 
     t.Expect(with.seconds * 20 <= population.reads,
              "at most " + std::to_string(population.reads / 20) +
-                 " second requests for " + std::to_string(population.reads) +
+                 " hedged requests for " + std::to_string(population.reads) +
                  " reads",
              std::to_string(with.seconds));
-    t.Expect(with.seconds > 0, "a second request now and then", "none");
+    t.Expect(with.seconds > 0, "at least one hedged request", "none");
 }
 
 GRADED_PROPERTY(Hedge, IsRightWhateverHappens, 60,
-                "In any sequence of reads, answers and reads that are given "
-                "up, second replicas are asked exactly when hedge.h says.")
+                "For any sequence of started, answered and abandoned reads, "
+                "hedged requests are sent exactly when hedge.h specifies.")
 {
     HedgeTwin hedge(t, {static_cast<uint32_t>(t.Choose(1000001)), t.Choose(300),
                         static_cast<uint32_t>(t.Choose(1001))});
@@ -363,8 +372,8 @@ GRADED_PROPERTY(Hedge, IsRightWhateverHappens, 60,
 }
 
 GRADED_TEST(HedgeInput, IsRefusedOutOfRange,
-            "NULL pointers and numbers out of their ranges are refused with "
-            "DYN_EINVAL, and nothing changes.")
+            "NULL pointers and out-of-range values are rejected with "
+            "DYN_EINVAL and change nothing.")
 {
     std::vector<uint32_t> many(HEDGE_REPLICAS_MAX + 1);
     uint64_t read;

@@ -12,32 +12,34 @@ namespace
 // ---- Part A ----
 
 GRADED_TEST(HistogramBuckets, HaveEachTimeOnce,
-            "Each bucket begins where the one before it ends, and its first "
-            "and last times are in it.")
+            "Each bucket starts right after the previous bucket ends, and "
+            "histogram_bucket maps both of a bucket's bounds to that bucket.")
 {
     for (uint64_t bucket = 0; bucket < HISTOGRAM_BUCKETS; bucket++) {
-        uint64_t least = 0, most = 0;
+        uint64_t min_us = 0, max_us = 0;
 
-        t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &least, &most),
+        t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &min_us, &max_us),
                      "histogram_bounds");
-        t.Expect(least == LeastOf(bucket) && most == MostOf(bucket),
+        t.Expect(min_us == LeastOf(bucket) && max_us == MostOf(bucket),
                  std::to_string(LeastOf(bucket)) + " .. " +
                      std::to_string(MostOf(bucket)) + " us",
-                 std::to_string(least) + " .. " + std::to_string(most) + " us");
-        for (const uint64_t us : {least, most}) {
+                 std::to_string(min_us) + " .. " + std::to_string(max_us) +
+                     " us");
+        for (const uint64_t us : {min_us, max_us}) {
             const uint64_t seen = StudentBucket(t, us);
 
             t.Expect(seen == bucket,
-                     std::to_string(us) + " us in bucket " +
+                     std::to_string(us) + " us is in bucket " +
                          std::to_string(bucket),
-                     "in bucket " + std::to_string(seen));
+                     "bucket " + std::to_string(seen));
         }
     }
 }
 
 GRADED_TEST(Histogram, KnowsTheLargestNumbers,
-            "Times and numbers of requests go up to 2^64 - 1. A call that "
-            "would exceed this returns DYN_ERANGE and changes nothing.")
+            "Latencies and request counts may be as large as 2^64 - 1. A "
+            "call that would overflow the count returns DYN_ERANGE and "
+            "changes nothing.")
 {
     const uint64_t huge = UINT64_MAX / 2;
     HistogramTwin twin(t), other(t);
@@ -45,32 +47,32 @@ GRADED_TEST(Histogram, KnowsTheLargestNumbers,
     twin.Record(UINT64_MAX);
     twin.Record(UINT64_MAX - 1, 3);
     twin.Record(9, huge);
-    twin.ExpectRight("with half of them");
+    twin.ExpectRight("after recording about 2^63 requests");
     twin.Record(1000, huge - 5);
     twin.Record(777);
-    twin.ExpectRight("with all but one");
+    twin.ExpectRight("after recording 2^64 - 2 requests");
     other.Record(5, 2);
     for (const uint64_t requests : {uint64_t{2}, huge, UINT64_MAX})
         t.ExpectCode(DYN_ERANGE, twin.seen.Record(5, requests),
                      "histogram_record");
     t.ExpectCode(DYN_ERANGE, twin.seen.Merge(other.seen), "histogram_merge");
     t.ExpectCode(DYN_ERANGE, twin.seen.Merge(twin.seen), "histogram_merge");
-    twin.ExpectRight("after refusals");
+    twin.ExpectRight("after the rejected calls");
     for (const uint32_t share : {1u, 499999u, 500001u, 999999u})
         twin.ExpectPercentile(share);
     twin.Record(2);
-    twin.ExpectRight("with all");
+    twin.ExpectRight("after recording 2^64 - 1 requests");
     t.ExpectCode(DYN_ERANGE, twin.seen.Record(5, 1), "histogram_record");
-    twin.ExpectRight("in the end");
+    twin.ExpectRight("at the end");
     HistogramTwin again(t, twin.model);
-    again.ExpectRight("as it was decoded");
+    again.ExpectRight("after decoding");
 }
 
 // A histogram that stores every sample eventually runs out of memory,
 // especially under heavy load.
 GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
-            "A histogram of many times is as exact as one of a few, and counts "
-            "them without keeping them.")
+            "A histogram counts latencies instead of storing each one, and "
+            "is as accurate for many samples as for a few.")
 {
     HistogramTwin twin(t);
     uint64_t us = 1;
@@ -89,17 +91,17 @@ GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
     const uint64_t held = t.HeldBytes();
     t.Expect(
         held < 400000,
-        "a histogram that counts 100,000 times in its buckets, in far less "
-        "memory than the 800,000 bytes that it takes to keep them all",
-        "it holds " + std::to_string(held) + " bytes");
-    twin.ExpectRight("of 100,000 times");
+        "a histogram of 100,000 latencies uses less than half of the 800,000 "
+        "bytes needed to store them all",
+        "the histogram uses " + std::to_string(held) + " bytes");
+    twin.ExpectRight("after recording 100,000 latencies");
     for (uint32_t share = 0; share <= 1000000; share += 7919)
         twin.ExpectPercentile(share);
 }
 
 GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
-                "histogram_decode accepts only bytes that histogram_encode "
-                "would write again.")
+                "histogram_decode accepts exactly the encodings that "
+                "histogram_encode can produce.")
 {
     HistogramModel model;
     std::optional<StudentHistogram> histogram;
@@ -113,7 +115,8 @@ GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
                  StudentHistogram::Decode(t, bytes, &histogram),
                  "histogram_decode");
     if (right)
-        ExpectBytes(t, histogram->Bytes(), bytes, "the bytes, as they came");
+        ExpectBytes(t, histogram->Bytes(), bytes,
+                    "histogram_encode reproduces the decoded input");
 }
 
 GRADED_TEST(
@@ -122,7 +125,9 @@ GRADED_TEST(
 {
     HistogramTwin twin(t), other(t);
     std::optional<StudentHistogram> decoded;
-    const auto unchanged = [&] { twin.ExpectRight("after a failure"); };
+    const auto unchanged = [&] {
+        twin.ExpectRight("after a failed allocation");
+    };
 
     FailEach(
         t, "histogram_open", [&] { return StudentHistogram::Open(t); },
@@ -150,7 +155,7 @@ GRADED_TEST(
         },
         unchanged);
     ExpectBytes(t, decoded->Bytes(), twin.model.Bytes(),
-                "the bytes, as they came");
+                "histogram_encode reproduces the decoded input");
 }
 
 } // namespace

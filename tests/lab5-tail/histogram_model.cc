@@ -152,31 +152,32 @@ bool HistogramModel::IsRight(const std::string &bytes)
         buckets.push_back(bucket);
         requests += number(at + 2, 8);
     }
-    const uint64_t least = number(0, 8), most = number(8, 8);
+    const uint64_t min_us = number(0, 8), max_us = number(8, 8);
     if (buckets.empty())
-        return least == 0 && most == 0;
-    return requests <= UINT64_MAX && least <= most &&
-           BucketOf(least) == buckets.front() &&
-           BucketOf(most) == buckets.back() && (requests > 1 || least == most);
+        return min_us == 0 && max_us == 0;
+    return requests <= UINT64_MAX && min_us <= max_us &&
+           BucketOf(min_us) == buckets.front() &&
+           BucketOf(max_us) == buckets.back() &&
+           (requests > 1 || min_us == max_us);
 }
 
 bool IsNear(uint64_t seen, uint64_t expected)
 {
-    const uint64_t off = seen > expected ? seen - expected : expected - seen;
+    const uint64_t error = seen > expected ? seen - expected : expected - seen;
 
-    return off <= expected / 100;
+    return error <= expected / 100;
 }
 
-HistogramTwin::HistogramTwin(Trial &trial, const HistogramModel &of)
+HistogramTwin::HistogramTwin(Trial &trial, const HistogramModel &source)
     : t(&trial), seen([&] {
-          std::optional<StudentHistogram> made;
+          std::optional<StudentHistogram> decoded;
 
-          trial.ExpectCode(DYN_OK,
-                           StudentHistogram::Decode(trial, of.Bytes(), &made),
-                           "histogram_decode of right bytes");
-          return *made;
+          trial.ExpectCode(
+              DYN_OK, StudentHistogram::Decode(trial, source.Bytes(), &decoded),
+              "histogram_decode with a valid encoding");
+          return *decoded;
       }()),
-      model(of)
+      model(source)
 {
 }
 
@@ -204,7 +205,7 @@ void HistogramTwin::ExpectCount(const std::string &when) const
     const uint64_t count = seen.Count();
 
     t->Expect(count == model.Count(),
-              std::to_string(model.Count()) + " requests " + when,
+              "the count is " + std::to_string(model.Count()) + " " + when,
               std::to_string(count));
 }
 
@@ -215,25 +216,24 @@ void HistogramTwin::ExpectPercentile(uint32_t per_million) const
     t->ExpectCode(DYN_OK, seen.Percentile(per_million, &us),
                   "histogram_percentile");
     const uint64_t right = model.Percentile(per_million);
-    const std::string name = "the percentile of " + ShowShare(per_million) +
-                             " of " + std::to_string(model.Count()) +
-                             " requests";
+    const std::string name = "the " + ShowShare(per_million) + " quantile of " +
+                             std::to_string(model.Count()) + " requests";
     if (per_million == 0 || per_million == 1000000)
-        t->Expect(
-            us == right,
-            std::string(per_million == 0 ? "the shortest" : "the longest") +
-                " time of all: " + std::to_string(right) + " us",
-            std::to_string(us) + " us");
-    t->Expect(IsNear(us, right),
-              name + ", " + std::to_string(right) +
-                  (right < 100
-                       ? " us exactly, as 1 % of it is less than 1 us"
-                       : " us, or no more than " + std::to_string(right / 100) +
-                             " us from it"),
-              std::to_string(us) + " us");
+        t->Expect(us == right,
+                  std::string(per_million == 0 ? "the exact minimum"
+                                               : "the exact maximum") +
+                      " latency, " + std::to_string(right) + " us",
+                  std::to_string(us) + " us");
+    t->Expect(
+        IsNear(us, right),
+        name + " is " + std::to_string(right) +
+            (right < 100
+                 ? " us exactly, because 1 % of that is less than 1 us"
+                 : " us, give or take " + std::to_string(right / 100) + " us"),
+        std::to_string(us) + " us");
     t->Expect(us >= model.Least() && us <= model.Most(),
-              name + " from the shortest time, " +
-                  std::to_string(model.Least()) + " us, to the longest, " +
+              name + " lies between the minimum, " +
+                  std::to_string(model.Least()) + " us, and the maximum, " +
                   std::to_string(model.Most()) + " us",
               std::to_string(us) + " us");
 }
@@ -253,8 +253,8 @@ void HistogramTwin::ExpectMean() const
     t->ExpectCode(DYN_OK, seen.Mean(&us), "histogram_mean");
     const double right = model.Mean();
     t->Expect(std::fabs(us - right) <= right * 0.01 * (1 + 1e-9),
-              "the average of all times, " + ShowReal(right, 10) +
-                  " us, or no more than 1 % from it",
+              "the mean latency is " + ShowReal(right, 10) +
+                  " us, to within 1 %",
               ShowReal(us, 10) + " us");
 }
 
@@ -264,8 +264,8 @@ void HistogramTwin::ExpectOver(uint64_t us) const
     const uint64_t bucket = BucketOf(us);
 
     t->Expect(over == right,
-              std::to_string(right) + " requests above bucket " +
-                  std::to_string(bucket) + ", which ends with " +
+              std::to_string(right) + " requests are in buckets above bucket " +
+                  std::to_string(bucket) + ", which ends at " +
                   std::to_string(MostOf(bucket)) + " us",
               std::to_string(over));
 }
@@ -282,37 +282,38 @@ void HistogramTwin::ExpectRight(const std::string &when) const
         double mean = 0;
 
         t->ExpectCode(DYN_ENOENT, seen.Percentile(500000, &us),
-                      "histogram_percentile of no requests");
+                      "histogram_percentile on an empty histogram");
         t->ExpectCode(DYN_ENOENT, seen.Mean(&mean),
-                      "histogram_mean of no requests");
+                      "histogram_mean on an empty histogram");
     }
-    ExpectBytes(*t, seen.Bytes(), model.Bytes(), "the bytes " + when);
+    ExpectBytes(*t, seen.Bytes(), model.Bytes(), "the encoding " + when);
 }
 
 void ExpectTimes(Trial &t, const StudentHistogram &seen,
                  const HistogramModel &right, const std::string &what,
-                 const std::string &of)
+                 const std::string &interval)
 {
     const uint64_t count = seen.Count();
 
     t.Expect(count == right.Count(),
-             std::to_string(right.Count()) + " times in " + what + ", " + of,
+             std::to_string(right.Count()) + " samples in " + what +
+                 ", measured " + interval,
              std::to_string(count));
     if (count == 0)
         return;
     for (const uint32_t share : {0u, 500000u, 990000u, 1000000u}) {
         const uint64_t exact = right.Percentile(share);
-        const std::string which = share == 0 ? "the shortest"
+        const std::string which = share == 0 ? "the minimum"
                                   : share == 1000000
-                                      ? "the longest"
-                                      : "that at " + ShowShare(share);
+                                      ? "the maximum"
+                                      : "the " + ShowShare(share) + " quantile";
         uint64_t us = 0;
 
         t.ExpectCode(DYN_OK, seen.Percentile(share, &us),
                      "histogram_percentile");
         t.Expect(IsNear(us, exact),
-                 "of the times in " + what + " (" + of + ") " + which + ": " +
-                     std::to_string(exact) + " us, to 1 %",
+                 which + " of " + what + " (measured " + interval + ") is " +
+                     std::to_string(exact) + " us, to within 1 %",
                  std::to_string(us) + " us");
     }
 }

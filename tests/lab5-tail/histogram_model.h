@@ -73,7 +73,7 @@ bool IsNear(uint64_t seen, uint64_t expected);
 // message, `what` names the histogram and `interval` says what it measures.
 void ExpectTimes(Trial &t, const StudentHistogram &seen,
                  const HistogramModel &right, const std::string &what,
-                 const std::string &of);
+                 const std::string &interval);
 
 // Applies each call to both the student's histogram and the model.
 struct HistogramTwin {
@@ -81,7 +81,7 @@ struct HistogramTwin {
     {
     }
     // Creates the student's histogram by decoding the encoding of `source`.
-    HistogramTwin(Trial &trial, const HistogramModel &of);
+    HistogramTwin(Trial &trial, const HistogramModel &source);
 
     void Record(uint64_t us, uint64_t requests = 1);
     void RecordAll(const std::vector<Recorded> &times);

@@ -18,7 +18,7 @@ void ExpectBucket(Trial &t, uint64_t us)
     if (seen == static_cast<uint64_t>(DYN_ETODO))
         t.ExpectCode(DYN_OK, DYN_ETODO, "histogram_bucket");
     t.Expect(seen == right,
-             "bucket " + std::to_string(right) + ", which has the times " +
+             "bucket " + std::to_string(right) + ", which covers " +
                  std::to_string(LeastOf(right)) + " .. " +
                  std::to_string(MostOf(right)) + " us",
              "bucket " + std::to_string(seen));
@@ -26,19 +26,19 @@ void ExpectBucket(Trial &t, uint64_t us)
 
 void ExpectBounds(Trial &t, uint64_t bucket)
 {
-    uint64_t least = 0, most = 0;
+    uint64_t min_us = 0, max_us = 0;
 
-    t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &least, &most),
+    t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &min_us, &max_us),
                  "histogram_bounds");
-    t.Expect(least == LeastOf(bucket) && most == MostOf(bucket),
+    t.Expect(min_us == LeastOf(bucket) && max_us == MostOf(bucket),
              std::to_string(LeastOf(bucket)) + " .. " +
                  std::to_string(MostOf(bucket)) + " us",
-             std::to_string(least) + " .. " + std::to_string(most) + " us");
+             std::to_string(min_us) + " .. " + std::to_string(max_us) + " us");
 }
 
 GRADED_TEST(HistogramBuckets, HaveOneTimeEachBelow128,
-            "Below 128 us each time has a bucket of its own, whose number is "
-            "the time.")
+            "Each latency below 128 us has its own bucket, whose number "
+            "equals the latency.")
 {
     for (const uint64_t us : {0, 1, 2, 63, 64, 65, 126, 127}) {
         ExpectBucket(t, us);
@@ -47,8 +47,8 @@ GRADED_TEST(HistogramBuckets, HaveOneTimeEachBelow128,
 }
 
 GRADED_TEST(HistogramBuckets, AreSixtyFourFromEachPowerOfTwoToTheNext,
-            "From 128 us on, the times from each power of two to the next one "
-            "have 64 buckets of the same width, numbered on without gaps.")
+            "From 128 us up, each range from one power of two to the next is "
+            "divided into 64 buckets of equal width, numbered consecutively.")
 {
     for (unsigned bits = 7; bits < 64; bits += bits < 12 ? 1 : 9) {
         const uint64_t power = uint64_t{1} << bits, width = power / 64;
@@ -64,37 +64,37 @@ GRADED_TEST(HistogramBuckets, AreSixtyFourFromEachPowerOfTwoToTheNext,
 }
 
 GRADED_TEST(Histogram, CountsRequests,
-            "A histogram counts the requests that were recorded, however "
-            "often a time came.")
+            "histogram_count returns the number of recorded requests, "
+            "including requests with the same latency.")
 {
     HistogramTwin twin(t);
 
-    twin.ExpectCount("in an empty histogram");
+    twin.ExpectCount("for an empty histogram");
     twin.Record(40);
     twin.Record(40, 5);
-    twin.ExpectCount("after six of one time");
+    twin.ExpectCount("after recording the same latency six times");
     twin.Record(90000, 7);
     twin.Record(0);
-    twin.ExpectCount("in all");
+    twin.ExpectCount("at the end");
 }
 
 // A loop that counts a billion requests one by one would be far too slow.
 GRADED_TEST(Histogram, TakesTheSameTimeForAnyNumbers,
-            "histogram_record takes the same time whatever the numbers are, "
-            "also for 2^60 requests at once.")
+            "histogram_record runs in constant time, even when it records "
+            "2^60 requests at once.")
 {
     HistogramTwin twin(t);
 
     twin.Record(700, uint64_t{1} << 60);
     twin.Record(uint64_t{1} << 60, 3);
-    twin.ExpectCount("after both");
+    twin.ExpectCount("after both calls");
 }
 
 // Alerts are based on the slowest request in a thousand, so an off-by-one error
 // in the rank can change the result drastically.
 GRADED_TEST(HistogramPercentile, IsTheShortestTimeThatEnoughDoNotExceed,
-            "A percentile is the shortest recorded time such that at least "
-            "that share of all requests took no longer.")
+            "A percentile is the smallest recorded latency such that at "
+            "least the given fraction of all requests took no longer.")
 {
     HistogramTwin ten(t), thousand(t), two(t), million(t);
 
@@ -120,8 +120,8 @@ GRADED_TEST(HistogramPercentile, IsTheShortestTimeThatEnoughDoNotExceed,
 }
 
 GRADED_TEST(HistogramPercentile, LiesBetweenTheShortestAndTheLongest,
-            "Every percentile is between the shortest time (0 %) and the "
-            "longest time (100 %).")
+            "Every percentile lies between the minimum latency (0 %) and the "
+            "maximum latency (100 %).")
 {
     HistogramTwin one(t), three(t);
 
@@ -137,11 +137,11 @@ GRADED_TEST(HistogramPercentile, LiesBetweenTheShortestAndTheLongest,
 
 // Generates up to `max_count` random latencies that span many orders of
 // magnitude.
-std::vector<Recorded> DrawTimes(Trial &t, uint64_t most)
+std::vector<Recorded> DrawTimes(Trial &t, uint64_t max_count)
 {
     std::vector<Recorded> times;
 
-    for (uint64_t left = t.Between(1, most); left > 0; left--) {
+    for (uint64_t left = t.Between(1, max_count); left > 0; left--) {
         const uint64_t scale = uint64_t{1} << t.Choose(31);
 
         times.emplace_back(scale + t.Choose(scale),
@@ -152,7 +152,8 @@ std::vector<Recorded> DrawTimes(Trial &t, uint64_t most)
 
 GRADED_PROPERTY(
     HistogramPercentile, IsExactToOnePercent, 60,
-    "Every percentile is within 1 % of the exact one, for any recorded times.")
+    "For any recorded latencies, every percentile is within 1 % of the exact "
+    "value.")
 {
     HistogramTwin twin(t);
 
@@ -162,7 +163,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_PROPERTY(HistogramMean, IsExactToOnePercent, 30,
-                "The average of all times is within 1 % of the exact one.")
+                "histogram_mean is within 1 % of the exact mean.")
 {
     HistogramTwin twin(t), two(t);
 
@@ -174,8 +175,8 @@ GRADED_PROPERTY(HistogramMean, IsExactToOnePercent, 30,
 }
 
 GRADED_TEST(HistogramOver, CountsTheBucketsAbove,
-            "histogram_over counts the requests in buckets above that of the "
-            "time.")
+            "histogram_over counts the requests in buckets above the bucket "
+            "that contains the given latency.")
 {
     HistogramTwin twin(t);
 
@@ -194,8 +195,8 @@ GRADED_TEST(HistogramOver, CountsTheBucketsAbove,
 // A cluster's percentile must be computed from all of its requests, not by
 // averaging the percentiles of its nodes.
 GRADED_TEST(HistogramMerge, IsAsIfAllHadBeenRecordedThere,
-            "A merged histogram has the requests of both. The other histogram "
-            "stays as it was.")
+            "After histogram_merge, the target contains the requests of both "
+            "histograms. The source is unchanged.")
 {
     HistogramTwin fast(t), slow(t), empty(t), sum(t);
 
@@ -204,22 +205,22 @@ GRADED_TEST(HistogramMerge, IsAsIfAllHadBeenRecordedThere,
     slow.Record(800, 50);
     slow.Record(90000, 50);
     sum.Merge(empty);
-    sum.ExpectRight("after an empty one");
+    sum.ExpectRight("after merging an empty histogram");
     sum.Merge(slow);
-    sum.ExpectRight("after one");
+    sum.ExpectRight("after merging one non-empty histogram");
     sum.Merge(empty);
-    sum.ExpectRight("after an empty one more");
+    sum.ExpectRight("after merging an empty histogram again");
     sum.Merge(fast);
-    sum.ExpectRight("after both");
+    sum.ExpectRight("after merging both non-empty histograms");
     for (const HistogramTwin *part : {&fast, &slow, &empty})
-        part->ExpectRight("of a part");
+        part->ExpectRight("for a source histogram after the merges");
     sum.Merge(sum);
-    sum.ExpectRight("merged with itself");
+    sum.ExpectRight("after merging the histogram with itself");
 }
 
 GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 40,
-                "After any calls in any order, the results of a histogram are "
-                "those of the requests that were recorded in it.")
+                "After any sequence of calls, a histogram's results match "
+                "the requests that were recorded in it.")
 {
     std::vector<HistogramTwin> twins;
 
@@ -240,28 +241,28 @@ GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 40,
         }
     }
     for (const HistogramTwin &twin : twins)
-        twin.ExpectRight("in the end");
+        twin.ExpectRight("at the end");
 }
 
 GRADED_TEST(HistogramBytes, AreThoseOfTheContract,
-            "A histogram's bytes are those that histogram.h describes, and "
-            "decode to the same histogram.")
+            "histogram_encode writes the format that histogram.h specifies, "
+            "and the encoding decodes to the same histogram.")
 {
     HistogramTwin twin(t), empty(t);
 
-    empty.ExpectRight("of an empty histogram");
+    empty.ExpectRight("for an empty histogram");
     twin.Record(0, 3);
     twin.Record(127);
     twin.Record(0x1234, 0x1000002);
     twin.Record(1u << 31, 2);
     twin.Record((1u << 31) + 17);
-    twin.ExpectRight("of five times");
+    twin.ExpectRight("after recording five different latencies");
     for (const HistogramModel &model : {empty.model, twin.model}) {
         HistogramTwin decoded(t, model);
 
-        decoded.ExpectRight("as it was decoded");
+        decoded.ExpectRight("after decoding");
         decoded.Record(77);
-        decoded.ExpectRight("after one more");
+        decoded.ExpectRight("after recording one more request");
     }
 }
 
@@ -274,11 +275,11 @@ int DecodeHistogram(Trial &t, const std::string &bytes)
 
 // Encodes a histogram with the given minimum, maximum and buckets, without
 // validating them.
-std::string BytesOf(uint64_t least, uint64_t most,
+std::string BytesOf(uint64_t min_us, uint64_t max_us,
                     const std::vector<Recorded> &buckets)
 {
-    std::string bytes =
-        BigEndian(least, 8) + BigEndian(most, 8) + BigEndian(buckets.size(), 4);
+    std::string bytes = BigEndian(min_us, 8) + BigEndian(max_us, 8) +
+                        BigEndian(buckets.size(), 4);
 
     for (const auto &[bucket, requests] : buckets)
         bytes += BigEndian(bucket, 2) + BigEndian(requests, 8);
@@ -286,53 +287,54 @@ std::string BytesOf(uint64_t least, uint64_t most,
 }
 
 GRADED_TEST(HistogramBytes, AreRefusedWhereTheyAreDamaged,
-            "histogram_decode refuses bytes that histogram_encode cannot have "
-            "written with DYN_ECORRUPT.")
+            "histogram_decode returns DYN_ECORRUPT for any input that "
+            "histogram_encode could not have produced.")
 {
     const std::string good = BytesOf(50, 129, {{50, 2}, {60, 9}, {128, 1}});
     const uint64_t last = HISTOGRAM_BUCKETS - 1;
 
     t.ExpectCode(DYN_OK, DecodeHistogram(t, good),
-                 "histogram_decode of right bytes");
+                 "histogram_decode with a valid encoding");
     t.ExpectCode(DYN_OK, DecodeHistogram(t, BytesOf(128, 129, {{128, 2}})),
-                 "histogram_decode of right bytes");
+                 "histogram_decode with a valid encoding");
     t.ExpectCode(
         DYN_OK, DecodeHistogram(t, BytesOf(0, UINT64_MAX, {{0, 1}, {last, 1}})),
-        "histogram_decode of right bytes");
+        "histogram_decode with a valid encoding");
     ExpectDamageRefused(
         t, good,
-        {{"with descending buckets",
+        {{"with buckets that are out of order",
           BytesOf(50, 129, {{60, 9}, {50, 2}, {128, 1}})},
-         {"with a bucket twice",
+         {"with a duplicate bucket",
           BytesOf(50, 129, {{50, 2}, {60, 9}, {60, 9}, {128, 1}})},
          {"with an empty bucket",
           BytesOf(50, 129, {{50, 2}, {60, 0}, {128, 1}})},
-         {"with a bucket that does not exist",
+         {"with a bucket number that is out of range",
           BytesOf(50, UINT64_MAX, {{50, 2}, {HISTOGRAM_BUCKETS, 1}})},
          {"with more than 2^64 - 1 requests",
           BytesOf(50, 60, {{50, UINT64_MAX}, {60, 3}})},
-         {"whose shortest time is not in the first bucket",
+         {"with a minimum that is not in the first bucket",
           BytesOf(51, 129, {{50, 2}, {60, 9}, {128, 1}})},
-         {"whose shortest time is in a later bucket",
+         {"with a minimum that is in a later bucket",
           BytesOf(60, 129, {{50, 2}, {60, 9}, {128, 1}})},
-         {"whose longest time is not in the last bucket",
+         {"with a maximum that is not in the last bucket",
           BytesOf(50, 130, {{50, 2}, {60, 9}, {128, 1}})},
-         {"whose longest time is in an earlier bucket",
+         {"with a maximum that is in an earlier bucket",
           BytesOf(50, 60, {{50, 2}, {60, 9}, {128, 1}})},
-         {"whose longest time is shorter than the shortest one",
+         {"with a maximum that is less than the minimum",
           BytesOf(129, 128, {{128, 2}})},
-         {"of one request that took two times", BytesOf(128, 129, {{128, 1}})}},
+         {"with one request but a different minimum and maximum",
+          BytesOf(128, 129, {{128, 1}})}},
         DecodeHistogram);
     ExpectDamageRefused(
         t, BytesOf(0, 0, {}),
-        {{"of no request, with a longest time", BytesOf(0, 1, {})},
-         {"of no request, with a shortest time", BytesOf(1, 1, {})}},
+        {{"with no requests but a non-zero maximum", BytesOf(0, 1, {})},
+         {"with no requests but a non-zero minimum", BytesOf(1, 1, {})}},
         DecodeHistogram);
 }
 
 GRADED_TEST(HistogramBytes, NeedTheirRoom,
-            "histogram_encode returns the needed length, and writes nothing if "
-            "there is less room.")
+            "histogram_encode reports the required length, and writes "
+            "nothing if the buffer is too small.")
 {
     HistogramTwin twin(t);
 
@@ -348,11 +350,12 @@ GRADED_TEST(HistogramBytes, NeedTheirRoom,
 }
 
 GRADED_TEST(HistogramInput, IsRefusedOutOfRange,
-            "NULL pointers, buckets that do not exist, 0 requests and shares "
-            "beyond 1,000,000 are refused with DYN_EINVAL, and change nothing.")
+            "NULL pointers, out-of-range buckets, a request count of 0 and "
+            "fractions above 1,000,000 are rejected with DYN_EINVAL and "
+            "change nothing.")
 {
     HistogramTwin twin(t);
-    uint64_t us = 0, most = 0;
+    uint64_t us = 0, max_us = 0;
 
     twin.Record(70, 2);
     t.ExpectCode(DYN_EINVAL, twin.seen.Record(80, 0), "histogram_record");
@@ -360,7 +363,7 @@ GRADED_TEST(HistogramInput, IsRefusedOutOfRange,
         t.ExpectCode(DYN_EINVAL, twin.seen.Percentile(share, &us),
                      "histogram_percentile");
     for (const uint64_t bucket : {uint64_t{HISTOGRAM_BUCKETS}, UINT64_MAX})
-        t.ExpectCode(DYN_EINVAL, StudentBounds(t, bucket, &us, &most),
+        t.ExpectCode(DYN_EINVAL, StudentBounds(t, bucket, &us, &max_us),
                      "histogram_bounds");
     twin.ExpectRight("at the end");
     ExpectHistogramNullsRefused(t);

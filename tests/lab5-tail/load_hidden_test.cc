@@ -10,8 +10,8 @@ namespace
 // ---- Part B ----
 
 GRADED_TEST(Load, KnowsTheLargestNumbers,
-            "Times, requests and connections may be as large as the contract "
-            "says.")
+            "Times, request counts and connection counts may be as large as "
+            "load.h allows.")
 {
     const uint64_t begin = (uint64_t{1} << 63) - 1 - 5'000'000'000'000'000;
     const uint64_t many = LOAD_REQUESTS_MAX;
@@ -34,7 +34,8 @@ GRADED_TEST(Load, KnowsTheLargestNumbers,
 }
 
 GRADED_TEST(Load, FillsAllConnections,
-            "As many requests are open as there are connections, and no more.")
+            "The generator keeps one request in flight on every connection, "
+            "but never more.")
 {
     const uint32_t connections = 300;
     LoadTwin load(t, {0, 1, 1000, connections});
@@ -51,27 +52,29 @@ GRADED_TEST(Load, FillsAllConnections,
 
 GRADED_TEST(LoadMemory, ChangesNothingWhereThereIsNone,
             "A call that runs out of memory returns DYN_ENOMEM and changes "
-            "nothing: an answer for which it does so counts as not received.")
+            "nothing. A reply that could not be recorded counts as not "
+            "received.")
 {
     LoadTwin load(t, {0, 100, 10, 2});
-    std::optional<StudentLoad> made;
+    std::optional<StudentLoad> opened;
 
     FailEach(
         t, "load_open",
         [&] {
-            return StudentLoad::Open(t, {0, 100, 10, 20}, &made);
+            return StudentLoad::Open(t, {0, 100, 10, 20}, &opened);
         },
         [] {});
     // The generator from the successful call must be fully functional.
-    t.Expect(made->Due(0).has_value(), "request 0 leaves at 0 us",
-             "nothing leaves");
-    t.ExpectCode(DYN_OK, made->Answered(0, 50), "load_answered");
-    t.Expect(made->Latency().Count() == 1 && made->Service().Count() == 1,
-             "both histograms to count one request", "another number");
+    t.Expect(opened->Due(0).has_value(), "request 0 is sent at 0 us",
+             "nothing to send (DYN_ENOENT)");
+    t.ExpectCode(DYN_OK, opened->Answered(0, 50), "load_answered");
+    t.Expect(opened->Latency().Count() == 1 && opened->Service().Count() == 1,
+             "load_latency and load_service each contain one request",
+             "at least one of them has a different count");
     for (uint64_t i = 0; i < 8; i++) {
-        const uint64_t left = 100 * i + 30, now = left + 2 * i;
+        const uint64_t sent = 100 * i + 30, now = sent + 2 * i;
 
-        load.Due(left);
+        load.Due(sent);
         FailEach(
             t, "load_answered", [&] { return load.seen.Answered(0, now); },
             [&] {

@@ -64,11 +64,10 @@ std::string Show(const std::optional<Departure> &departure,
                  const LoadModel &model)
 {
     if (!departure)
-        return "nothing leaves (DYN_ENOENT)";
-    return "request " + std::to_string(departure->request) +
-           ", which is meant to leave at " +
+        return "nothing to send (DYN_ENOENT)";
+    return "request " + std::to_string(departure->request) + " (due at " +
            std::to_string(model.Meant(departure->request)) +
-           " us, on connection " + std::to_string(departure->connection);
+           " us) on connection " + std::to_string(departure->connection);
 }
 
 } // namespace
@@ -100,9 +99,10 @@ void LoadTwin::Next() const
     };
 
     t->Expect(at_us == right,
-              right ? "that load_due has something to send at " + show(right)
-                    : "that load_due has nothing to send before an answer "
-                      "comes (DYN_ENOENT)",
+              right ? "load_next reports the due time of the next request, " +
+                          show(right)
+                    : "DYN_ENOENT, because no connection is free or all "
+                      "requests have been sent",
               show(at_us));
 }
 
@@ -120,7 +120,7 @@ void LoadTwin::Late(uint64_t now_us) const
 
     t->Expect(late == right,
               std::to_string(right) +
-                  ", of those that were meant to leave by " +
+                  ", the number of unsent requests that are due by " +
                   std::to_string(now_us) + " us",
               std::to_string(late));
 }
@@ -128,13 +128,13 @@ void LoadTwin::Late(uint64_t now_us) const
 void LoadTwin::ExpectLatency() const
 {
     ExpectTimes(*t, seen.Latency(), model.Latency(), "load_latency",
-                "from when each request was meant to leave to its answer");
+                "from each request's due time to its reply");
 }
 
 void LoadTwin::ExpectService() const
 {
     ExpectTimes(*t, seen.Service(), model.Service(), "load_service",
-                "from when each request did leave to its answer");
+                "from the sending of each request to its reply");
 }
 
 } // namespace judge

@@ -13,8 +13,8 @@ namespace
 
 // A real caller is always slightly late, and the delays must not accumulate.
 GRADED_TEST(Load, KeepsToTheTimesAtWhichRequestsAreMeantToLeave,
-            "Request i is due at begin_us + i * interval_us, however late the "
-            "requests before it were sent.")
+            "Request i is due at begin_us + i * interval_us, no matter how "
+            "late the earlier requests were sent.")
 {
     LoadTwin load(t, {1000, 100, 6, 8});
 
@@ -27,8 +27,8 @@ GRADED_TEST(Load, KeepsToTheTimesAtWhichRequestsAreMeantToLeave,
 }
 
 GRADED_TEST(Load, SendsLateRatherThanNever,
-            "A request that finds no free connection is sent as soon as there "
-            "is one. Requests are sent in order, and none is skipped.")
+            "If no connection is free, a request is sent as soon as one "
+            "becomes free. Requests are sent in order, and none is skipped.")
 {
     LoadTwin load(t, {0, 100, 7, 2});
 
@@ -53,8 +53,8 @@ GRADED_TEST(Load, SendsLateRatherThanNever,
 }
 
 GRADED_TEST(Load, TakesTheFreeConnectionOfTheLowestNumber,
-            "A request is sent on the free connection with the lowest number, "
-            "and no connection carries two requests.")
+            "A request is sent on the lowest-numbered free connection, and a "
+            "connection carries only one request at a time.")
 {
     LoadTwin load(t, {0, 10, 9, 4});
 
@@ -69,8 +69,8 @@ GRADED_TEST(Load, TakesTheFreeConnectionOfTheLowestNumber,
 }
 
 GRADED_TEST(Load, TellsHowManyAreLate,
-            "load_late returns how many requests were due by now and have not "
-            "been sent.")
+            "load_late returns the number of requests that are due but have "
+            "not been sent.")
 {
     LoadTwin load(t, {500, 100, 5, 1});
 
@@ -88,8 +88,8 @@ GRADED_TEST(Load, TellsHowManyAreLate,
 }
 
 GRADED_TEST(LoadLatency, CountsFromWhenARequestWasMeantToLeave,
-            "The latency of a request is counted from the time at which it was "
-            "due, not from the time at which it was sent.")
+            "A request's latency is measured from its due time, not from the "
+            "time at which it was sent.")
 {
     LoadTwin load(t, {0, 100, 8, 1});
 
@@ -106,8 +106,9 @@ GRADED_TEST(LoadLatency, CountsFromWhenARequestWasMeantToLeave,
 }
 
 GRADED_TEST(LoadService, CountsFromWhenARequestLeft,
-            "The store's time for a request begins when it was sent, even if "
-            "that was late. The client's time begins when it was due.")
+            "A request's service time is measured from when it was sent, "
+            "even if it was sent late. Its latency is measured from its due "
+            "time.")
 {
     LoadTwin load(t, {0, 100, 5, 2});
 
@@ -128,20 +129,20 @@ GRADED_TEST(LoadService, CountsFromWhenARequestLeft,
 // Simulates a store that serves requests in FIFO order, takes 50 us for each,
 // and stalls once.
 GRADED_TEST(LoadLatency, TellsOfAStall,
-            "While a store stalls, requests keep coming. This one needs 50 us "
-            "for each, and does nothing from 40,000 to 50,000 us, a tenth of "
-            "the time. A fifth of all requests wait: those that come while it "
-            "catches up wait too.")
+            "Requests keep arriving while a store stalls. This store takes "
+            "50 us per request and stalls from 40,000 to 50,000 us, a tenth "
+            "of the run. A fifth of all requests are delayed, including "
+            "those that arrive while it catches up.")
 {
     const load_config config = {0, 100, 1000, 4};
     LoadTwin load(t, config);
-    std::queue<uint32_t> open;
+    std::queue<uint32_t> in_flight;
     uint64_t done_us = 0; // when the store finishes its current request
 
     for (uint64_t now = 0; now < 150000; now += 50) {
-        if (!open.empty() && now >= done_us) {
-            load.Answer(open.front(), now);
-            open.pop();
+        if (!in_flight.empty() && now >= done_us) {
+            load.Answer(in_flight.front(), now);
+            in_flight.pop();
             done_us = now + 50;
         }
         if (now == 40000)
@@ -151,15 +152,18 @@ GRADED_TEST(LoadLatency, TellsOfAStall,
         t.Expect(departed.has_value() == right.has_value() &&
                      (!right || departed->connection == right->connection),
                  right ? "request " + std::to_string(right->request) +
-                             " leaves at " + std::to_string(now) + " us"
-                       : "nothing leaves at " + std::to_string(now) + " us",
+                             " is sent at " + std::to_string(now) +
+                             " us on connection " +
+                             std::to_string(right->connection)
+                       : "nothing is sent at " + std::to_string(now) + " us",
                  departed ? "request " + std::to_string(departed->request) +
-                                " leaves"
-                          : "nothing leaves");
+                                " was sent on connection " +
+                                std::to_string(departed->connection)
+                          : "nothing to send (DYN_ENOENT)");
         if (right) {
-            if (open.empty() && now >= done_us)
+            if (in_flight.empty() && now >= done_us)
                 done_us = now + 50;
-            open.push(right->connection);
+            in_flight.push(right->connection);
         }
     }
     load.ExpectLatency();
@@ -167,9 +171,9 @@ GRADED_TEST(LoadLatency, TellsOfAStall,
 }
 
 GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 60,
-                "In any sequence of calls, requests are sent in order, when "
-                "they are due or as soon as a connection is free, and every "
-                "answered request is measured.")
+                "For any sequence of calls, requests are sent in order, as "
+                "soon as they are due and a connection is free. Every "
+                "request that gets a reply is measured.")
 {
     const uint32_t connections = static_cast<uint32_t>(t.Between(1, 4));
     const uint64_t requests = t.Between(1, 20);
@@ -202,9 +206,9 @@ GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 60,
 }
 
 GRADED_TEST(LoadInput, IsRefusedOutOfRange,
-            "NULL pointers, numbers out of their ranges and connections that "
-            "do not exist give DYN_EINVAL, answers without a request "
-            "DYN_ENOENT. Neither changes anything.")
+            "NULL pointers, out-of-range settings and invalid connections "
+            "are rejected with DYN_EINVAL, and a reply on an idle connection "
+            "with DYN_ENOENT. A rejected call changes nothing.")
 {
     const uint64_t late = uint64_t{1} << 63;
 

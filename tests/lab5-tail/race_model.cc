@@ -13,9 +13,10 @@ namespace judge
 namespace
 {
 
-constexpr double kServiceUs = 1000, kServiceOfOldUs = 1600,
-                 kBetweenStopsUs = 3000000;
-constexpr uint64_t kStopLeastUs = 50000, kStopMostUs = 150000;
+// Mean service times, and the mean time between a node's pauses.
+constexpr double kServiceUs = 1000, kSlowServiceUs = 1600,
+                 kBetweenPausesUs = 3000000;
+constexpr uint64_t kMinPauseUs = 50000, kMaxPauseUs = 150000;
 
 // Maps a random 64-bit number to the interval [0, 1).
 double Uniform(uint64_t random)
@@ -54,9 +55,9 @@ void RaceStore::NextStop(Node *node)
 
     node->state = MixSeed(node->state, 1);
     next.at_us =
-        last.at_us + last.for_us + Exponential(kBetweenStopsUs, node->state);
+        last.at_us + last.for_us + Exponential(kBetweenPausesUs, node->state);
     node->state = MixSeed(node->state, 2);
-    next.for_us = kStopLeastUs + node->state % (kStopMostUs - kStopLeastUs + 1);
+    next.for_us = kMinPauseUs + node->state % (kMaxPauseUs - kMinPauseUs + 1);
     node->stops.push_back(next);
 }
 
@@ -65,9 +66,9 @@ uint64_t RaceStore::Stopped(uint32_t node, uint64_t from_us,
 {
     uint64_t us = 0;
 
-    for (const Stop &stop : nodes_.at(node).stops) {
-        const uint64_t from = std::max(from_us, stop.at_us),
-                       to = std::min(to_us, stop.at_us + stop.for_us);
+    for (const Stop &pause : nodes_.at(node).stops) {
+        const uint64_t from = std::max(from_us, pause.at_us),
+                       to = std::min(to_us, pause.at_us + pause.for_us);
 
         us += to > from ? to - from : 0;
     }
@@ -89,21 +90,21 @@ uint64_t RaceStore::Answers(uint64_t get, uint32_t node, uint64_t now_us)
     Node &at = nodes_.at(node);
     const uint64_t random = MixSeed(MixSeed(times_, node), get);
     uint64_t left =
-        1 + Exponential(node == old_ ? kServiceOfOldUs : kServiceUs, random);
+        1 + Exponential(node == old_ ? kSlowServiceUs : kServiceUs, random);
 
     at.free_us = std::max(at.free_us, now_us);
     for (;;) {
-        const Stop stop = at.stops.back();
+        const Stop pause = at.stops.back();
 
-        if (at.free_us >= stop.at_us) {
-            at.free_us = std::max(at.free_us, stop.at_us + stop.for_us);
+        if (at.free_us >= pause.at_us) {
+            at.free_us = std::max(at.free_us, pause.at_us + pause.for_us);
             NextStop(&at);
             continue;
         }
-        if (at.free_us + left <= stop.at_us)
+        if (at.free_us + left <= pause.at_us)
             return at.free_us += left;
-        left -= stop.at_us - at.free_us;
-        at.free_us = stop.at_us;
+        left -= pause.at_us - at.free_us;
+        at.free_us = pause.at_us;
     }
 }
 
@@ -141,28 +142,29 @@ std::string AnyOf(const std::vector<uint32_t> &nodes)
     return text;
 }
 
-class Racing
+class RaceSimulation
 {
   public:
-    Racing(Trial &t, StudentRace *client, RaceStore store, const Race &race)
+    RaceSimulation(Trial &t, StudentRace *client, RaceStore store,
+                   const Race &race)
         : t_(t), client_(client), store_(std::move(store)), race_(race)
     {
     }
 
     Raced Run()
     {
-        while (raced_.latencies_us.size() < race_.gets)
+        while (result_.latencies_us.size() < race_.gets)
             Step();
-        raced_.took_us = now_;
-        std::sort(raced_.latencies_us.begin(), raced_.latencies_us.end());
-        return raced_;
+        result_.took_us = now_;
+        std::sort(result_.latencies_us.begin(), result_.latencies_us.end());
+        return result_;
     }
 
   private:
     struct Asked {
         uint32_t node;
         uint64_t at_us;
-        uint64_t before; // number of requests already queued at the node
+        uint64_t queued; // number of requests already queued at the node
     };
     struct Get {
         uint64_t begun_us;
@@ -176,24 +178,26 @@ class Racing
     // wake-up time.
     void Step()
     {
-        const uint64_t begins = Begins();
-        const uint64_t comes =
-            coming_.empty() ? UINT64_MAX : std::get<0>(coming_.top());
-        const bool wakes = next_us_ && *next_us_ < std::min(begins, comes);
+        const uint64_t next_get_us = Begins();
+        const uint64_t next_reply_us =
+            in_flight_.empty() ? UINT64_MAX : std::get<0>(in_flight_.top());
+        const bool wakes =
+            next_us_ && *next_us_ < std::min(next_get_us, next_reply_us);
 
-        if (!wakes && begins == UINT64_MAX && comes == UINT64_MAX)
-            t_.Fail("that some node is asked for each get in the end",
+        if (!wakes && next_get_us == UINT64_MAX && next_reply_us == UINT64_MAX)
+            t_.Fail("every get is eventually sent to a node",
                     "get " + std::to_string(gets_.begin()->first) +
-                        " is not, and race_next knows no time at which it "
-                        "will be");
+                        " has not been sent, and race_next reports no "
+                        "wake-up time");
         t_.Expect(!wakes || *next_us_ <= now_ + 60 * 1000 * 1000,
-                  "that race_next names a time within a minute",
-                  "at " + std::to_string(now_) + " us it says " +
+                  "race_next reports a time at most one minute away",
+                  "at " + std::to_string(now_) + " us, race_next reported " +
                       std::to_string(next_us_.value_or(0)) + " us");
-        now_ = std::max(now_, wakes ? *next_us_ : std::min(begins, comes));
+        now_ = std::max(now_, wakes ? *next_us_
+                                    : std::min(next_get_us, next_reply_us));
         if (wakes)
             Wake();
-        else if (comes <= begins)
+        else if (next_reply_us <= next_get_us)
             TakeAnswer();
         else
             Begin();
@@ -207,8 +211,8 @@ class Racing
             return UINT64_MAX;
         if (race_.users == 0)
             return begun_ * race_.every_us;
-        return begun_ < raced_.latencies_us.size() + race_.users ? now_
-                                                                 : UINT64_MAX;
+        return begun_ < result_.latencies_us.size() + race_.users ? now_
+                                                                  : UINT64_MAX;
     }
 
     void Wake()
@@ -216,9 +220,9 @@ class Racing
         const StudentRace::Requests requests = client_->TimePasses(now_);
 
         t_.Expect(!requests.asks.empty(),
-                  "that race_ask names a node at " + std::to_string(now_) +
-                      " us, as race_next has said",
-                  "nobody");
+                  "race_ask returns a node at " + std::to_string(now_) +
+                      " us, as race_next predicted",
+                  "DYN_ENOENT");
         Take(requests);
     }
 
@@ -236,18 +240,18 @@ class Racing
 
     void TakeAnswer()
     {
-        const auto [at, number, node] = coming_.top();
+        const auto [at, number, node] = in_flight_.top();
         const auto get = gets_.find(number);
 
-        coming_.pop();
+        in_flight_.pop();
         busy_.at(node)--;
         if (get->second.answers++ == 0) {
             const uint64_t took_us = now_ - get->second.begun_us;
 
-            raced_.latencies_us.push_back(took_us);
-            if (took_us > raced_.slowest_us) {
-                raced_.slowest_us = took_us;
-                raced_.slowest = InWords(number, get->second);
+            result_.latencies_us.push_back(took_us);
+            if (took_us > result_.slowest_us) {
+                result_.slowest_us = took_us;
+                result_.slowest = DescribeGet(number, get->second);
             }
         }
         if (client_ != nullptr)
@@ -271,40 +275,41 @@ class Racing
         const std::string name = "get " + std::to_string(number);
 
         t_.Expect(get != gets_.end() && get->second.answers == 0,
-                  "that race_ask names a get that has begun and has no answer",
+                  "race_ask returns a get that has started and has no reply "
+                  "yet",
                   name);
         const std::vector<uint32_t> nodes = store_.NodesOf(number);
         std::vector<Asked> &asked = get->second.asked;
         t_.Expect(std::count(nodes.begin(), nodes.end(), node) > 0,
-                  "that " + name +
-                      " is asked of a node that holds its key: " + AnyOf(nodes),
+                  name + " is sent to one of its replicas: " + AnyOf(nodes),
                   "node " + std::to_string(node));
         t_.Expect(
             std::none_of(asked.begin(), asked.end(),
                          [node](const Asked &a) { return a.node == node; }),
-            "that " + name + " is asked of each node once at most",
+            name + " is sent to each node at most once",
             "node " + std::to_string(node) + " again");
         asked.push_back({node, now_, busy_.at(node)++});
-        raced_.requests++;
-        coming_.emplace(store_.Answers(number, node, now_), number, node);
+        result_.requests++;
+        in_flight_.emplace(store_.Answers(number, node, now_), number, node);
     }
 
     // Explains the latency of a get that has just received its first reply.
-    std::string InWords(uint64_t number, const Get &get) const
+    std::string DescribeGet(uint64_t number, const Get &get) const
     {
         std::string text = "get " + std::to_string(number) + " took " +
-                           ShowMs(now_ - get.begun_us) + ": it began at " +
+                           ShowMs(now_ - get.begun_us) + ". It started at " +
                            ShowMs(get.begun_us);
 
         for (const Asked &asked : get.asked) {
-            const uint64_t stopped =
+            const uint64_t paused_us =
                 store_.Stopped(asked.node, asked.at_us, now_);
 
-            text += ", asked node " + std::to_string(asked.node) + " at " +
-                    ShowMs(asked.at_us) + ", which had " +
-                    std::to_string(asked.before) + " requests to do before";
-            if (stopped > 0)
-                text += " and stood still for " + ShowMs(stopped);
+            text += " and queried node " + std::to_string(asked.node) + " at " +
+                    ShowMs(asked.at_us) + " (queue length " +
+                    std::to_string(asked.queued);
+            if (paused_us > 0)
+                text += ", paused for " + ShowMs(paused_us);
+            text += ")";
         }
         return text;
     }
@@ -315,11 +320,11 @@ class Racing
     const Race &race_;
     std::priority_queue<ReplicaAnswer, std::vector<ReplicaAnswer>,
                         std::greater<>>
-        coming_;
+        in_flight_;
     std::map<uint64_t, Get> gets_; // gets that still have replies to come
     std::vector<uint64_t> busy_ = std::vector<uint64_t>(store_.Nodes());
     std::optional<uint64_t> next_us_;
-    Raced raced_;
+    Raced result_;
     uint64_t now_ = 0, begun_ = 0;
 };
 
@@ -327,7 +332,7 @@ class Racing
 
 Raced Run(Trial &t, StudentRace *client, RaceStore store, const Race &race)
 {
-    return Racing(t, client, std::move(store), race).Run();
+    return RaceSimulation(t, client, std::move(store), race).Run();
 }
 
 } // namespace judge

@@ -13,25 +13,25 @@ namespace
 
 constexpr uint64_t kGets = 8000; // per store
 constexpr int kStores = 3;
-constexpr Race kCalm = {kGets, 250}; // half of the store's capacity
-constexpr Race kBusy = {kGets, 0, 100};
-constexpr uint64_t kSoonUs = 25000;
+constexpr Race kHalfLoad = {kGets, 250}; // half of the store's capacity
+constexpr Race kClosedLoop = {kGets, 0, 100};
+constexpr uint64_t kDeadlineUs = 25000;
 
 // Results for the baseline client, which queries only the first replica, and
 // for the student's client, on identical stores.
-struct Both {
-    Raced simple, seen;
+struct Comparison {
+    Raced baseline, seen;
 };
 
-Both RunBoth(Trial &t, const Race &race)
+Comparison RunBoth(Trial &t, const Race &race)
 {
-    Both both;
+    Comparison both;
 
     for (int i = 0; i < kStores; i++) {
         const RaceStore store(t);
         StudentRace client(t, RaceStore::kNodes);
 
-        both.simple.Add(Run(t, nullptr, store, race));
+        both.baseline.Add(Run(t, nullptr, store, race));
         both.seen.Add(Run(t, &client, store, race));
         client.Close();
     }
@@ -43,22 +43,22 @@ double Ms(uint64_t us)
     return static_cast<double>(us) / 1000;
 }
 
-void TellMore(Trial &t, const Raced &raced)
+void ReportOtherMetrics(Trial &t, const Raced &result)
 {
     t.Measured(
-        {"Median", "ms", Ms(raced.Percentile(500000)), Metric::kNeither});
-    t.Measured({"99th percentile", "ms", Ms(raced.Percentile(990000)),
+        {"Median", "ms", Ms(result.Percentile(500000)), Metric::kNeither});
+    t.Measured({"99th percentile", "ms", Ms(result.Percentile(990000)),
                 Metric::kNeither});
-    t.Measured(
-        {"Requests for 100 gets", "",
-         static_cast<double>(100 * raced.requests / raced.latencies_us.size()),
-         Metric::kNeither});
+    t.Measured({"Requests for 100 gets", "",
+                static_cast<double>(100 * result.requests /
+                                    result.latencies_us.size()),
+                Metric::kNeither});
 }
 
 GRADED_PROPERTY(
     Race, AsksEachGetOfNodesThatHoldIt, 20,
-    "A get asks only nodes that hold its key, each at most once, and none "
-    "after the first answer. race_next gives the time of the next question.")
+    "A get queries only replicas of its key, each at most once, and none "
+    "after the first reply. race_next reports the time of the next query.")
 {
     const uint64_t gets = 1 + t.Choose(100), every_us = t.Choose(300);
 
@@ -76,43 +76,44 @@ GRADED_PROPERTY(
 }
 
 GRADED_RACE(Race, CutsTheTail,
-            "When the store has half as much to do as it can, the 99th "
-            "percentile is at most half of what it is for a client that asks "
-            "the first node of each key.")
+            "At half load, the 99th percentile latency is at most half that "
+            "of a baseline client that queries only the first replica of "
+            "each key.")
 {
-    const auto [simple, seen] = RunBoth(t, kCalm);
-    const uint64_t most_us = simple.Percentile(990000) / 2;
+    const auto [baseline, seen] = RunBoth(t, kHalfLoad);
+    const uint64_t max_us = baseline.Percentile(990000) / 2;
 
     t.Measured({"99.9th percentile", "ms", Ms(seen.Percentile(999000)),
                 Metric::kLeast});
-    TellMore(t, seen);
-    t.Expect(seen.Percentile(990000) <= most_us,
-             "a 99th percentile of at most " + ShowMs(most_us) +
-                 ", half of that of a client that asks the first node",
+    ReportOtherMetrics(t, seen);
+    t.Expect(seen.Percentile(990000) <= max_us,
+             "a 99th percentile latency of at most " + ShowMs(max_us) +
+                 ", half that of a client that queries only the first replica",
              ShowMs(seen.Percentile(990000)) +
-                 ". The slowest one: " + seen.slowest);
+                 ". Slowest get: " + seen.slowest);
 }
 
 GRADED_RACE(
     Race, KeepsAllNodesBusy,
-    "With 100 users at a time, 25 % more gets per second are answered within "
-    "25 ms than with a client that asks the first node of each key.")
+    "With 100 concurrent users, at least 25 % more gets per second complete "
+    "within 25 ms than with a baseline client that queries only the first "
+    "replica.")
 {
-    const auto [simple, seen] = RunBoth(t, kBusy);
-    const auto rate = [](const Raced &raced) {
-        return raced.Within(kSoonUs) * 1000000 / raced.took_us;
+    const auto [baseline, seen] = RunBoth(t, kClosedLoop);
+    const auto rate = [](const Raced &result) {
+        return result.Within(kDeadlineUs) * 1000000 / result.took_us;
     };
-    const uint64_t least = rate(simple) * 5 / 4;
+    const uint64_t min_rate = rate(baseline) * 5 / 4;
 
     t.Measured({"Throughput", "gets/s", static_cast<double>(rate(seen)),
                 Metric::kMost});
-    TellMore(t, seen);
-    t.Expect(rate(seen) >= least,
-             "at least " + std::to_string(least) +
-                 " gets a second within 25 ms; a client that asks the first "
-                 "node has " +
-                 std::to_string(rate(simple)),
-             std::to_string(rate(seen)) + ". The slowest one: " + seen.slowest);
+    ReportOtherMetrics(t, seen);
+    t.Expect(rate(seen) >= min_rate,
+             "at least " + std::to_string(min_rate) +
+                 " gets per second complete within 25 ms; a client that "
+                 "queries only the first replica achieves " +
+                 std::to_string(rate(baseline)),
+             std::to_string(rate(seen)) + ". Slowest get: " + seen.slowest);
 }
 
 } // namespace

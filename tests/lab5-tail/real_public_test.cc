@@ -59,7 +59,7 @@ class Nodes
             const auto answer = connections_.at(request.node).Wait();
 
             if (!answer || answer->kind == RespAnswer::Kind::Error)
-                throw InfraError("the built-in program of node " +
+                throw InfraError("the built-in program on node " +
                                  std::to_string(request.node) +
                                  " failed to serve a request");
             replies.push_back(request);
@@ -119,8 +119,8 @@ void RunLoad(Trial &t, StudentLoad &load, Nodes &nodes)
             nodes.cluster.Resume(1);
         for (bool replied = true; replied;) {
             while (const auto due = load.Due(now)) {
-                t.Expect(++sent <= kLoad.requests, "100 requests are sent",
-                         "one more");
+                t.Expect(++sent <= kLoad.requests, "only 100 requests are sent",
+                         "load_due returned a 101st request");
                 nodes.Send(1, due->connection,
                            {"SET", KeyOf(due->request), "sent"});
             }
@@ -138,8 +138,7 @@ void RunLoad(Trial &t, StudentLoad &load, Nodes &nodes)
 // latencies.
 GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
             "Every request reaches a real node and is counted exactly once, "
-            "even if the node is "
-            "paused while the request is due.")
+            "even if the node is paused when the request is due.")
 {
     StudentLoad load(t, kLoad);
     Nodes nodes(1);
@@ -152,7 +151,7 @@ GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
             throw InfraError("node 1 has exited");
         t.Expect(stored->text == "sent",
                  "the node has received all 100 requests",
-                 "it never received request " + std::to_string(request));
+                 "the node never received request " + std::to_string(request));
     }
     for (const bool service : {false, true}) {
         const uint64_t count =
@@ -169,9 +168,9 @@ GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
 // four are in flight.
 GRADED_REAL(
     RealLoad, ShowsAPauseInTheHighPercentiles,
-    "If a real node is paused for 500 ms of one second, the slowest tenth of "
-    "the "
-    "requests has a latency of 400 ms or more. The service times hide this.")
+    "If a real node is paused for 500 ms of a one-second run, the slowest "
+    "tenth of the requests have a latency of at least 400 ms. The service "
+    "times hide this.")
 {
     StudentLoad load(t, kLoad);
     Nodes nodes(1);
@@ -181,11 +180,11 @@ GRADED_REAL(
     const uint64_t service = PercentileOf(t, load.Service(), 900000);
 
     t.Expect(latency >= 396 * kMs && latency <= 404 * kMs,
-             "the 90th percentile of the latency is 400000 us, to within 1 %",
+             "the 90th percentile latency is 400000 us, to within 1 %",
              ShowUs(latency));
     t.Expect(
         service < kTickUs,
-        "the 90th percentile of the service time is below one tick of 10000 us",
+        "the 90th percentile service time is less than one tick (10000 us)",
         ShowUs(service));
 }
 
@@ -195,9 +194,9 @@ GRADED_REAL(
 // replica, stalls whenever that replica does.
 GRADED_REAL(
     RealClient, DoesNotWaitForAPausedReplica,
-    "With N = 3 and R = 2, a get completes while any one real node is paused, "
-    "and the "
-    "next put goes to a running node. With two nodes paused, the get waits.")
+    "With N = 3 and R = 2, a get completes while any one real node is "
+    "paused, and the next put goes to a running node. With two nodes paused, "
+    "the get waits.")
 {
     StudentClient client(t, {{1, 2, 3}, 2, 10000 * kMs, 1000 * kMs});
 
@@ -232,23 +231,24 @@ GRADED_REAL(
         nodes.cluster.Pause(paused);
         begin();
         t.Expect(completes(), "the get completes while " + name + " is paused",
-                 "it is still waiting after two replies");
+                 "the get is still waiting after two replies");
         t.ExpectCode(DYN_OK, client.Coordinator(0, &coordinator),
                      "client_coordinator");
         t.Expect(coordinator != paused && coordinator >= 1 && coordinator <= 3,
                  "the next put goes to a running replica, since " + name +
                      " is paused",
-                 "it goes to node " + std::to_string(coordinator));
+                 "client_coordinator chose node " +
+                     std::to_string(coordinator));
         nodes.cluster.Resume(paused);
     }
     nodes.cluster.Pause(1);
     nodes.cluster.Pause(2);
     begin();
     t.Expect(!completes(), "the get waits while only node 3 is running",
-             "it completes after one reply");
+             "the get completed after one reply");
     nodes.cluster.Resume(2);
     t.Expect(completes(), "the get completes when node 2 is resumed",
-             "it is still waiting");
+             "the get is still waiting");
 }
 
 // ---- Part D ----
@@ -258,13 +258,12 @@ GRADED_REAL(
 // complete.
 GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
             "While its first replica is paused, a read gets its reply from a "
-            "second real node, "
-            "but only as often as the budget allows.")
+            "second real node, but only as often as the budget allows.")
 {
     constexpr uint64_t kReads = 20;
     StudentHedge hedge(t, {950000, kTickUs, 500});
     Nodes nodes(2);
-    uint64_t now = 0, second_requests = 0;
+    uint64_t now = 0, hedged_requests = 0;
     const auto collect = [&] {
         for (const auto &reply : nodes.Collect())
             t.ExpectCode(DYN_OK, hedge.Answered(reply.id, reply.node, now),
@@ -287,12 +286,12 @@ GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
             nodes.Send(1, read, {"GET", "cart"});
         }
         while (const auto second = hedge.Due(now)) {
-            t.Expect(++second_requests <= kReads / 2,
-                     "20 reads with a budget of 50 % cause at most 10 second "
-                     "requests",
-                     "one more");
+            t.Expect(++hedged_requests <= kReads / 2,
+                     "20 reads with a budget of 50 % trigger at most 10 "
+                     "hedged requests",
+                     "hedge_due returned an 11th hedged request");
             t.Expect(second->replica == 2,
-                     "the second request goes to replica 2",
+                     "the hedged request goes to replica 2",
                      "replica " + std::to_string(second->replica));
             nodes.Send(2, second->read, {"GET", "cart"});
         }

@@ -13,11 +13,11 @@ using nlohmann::json;
 int StudentAdmission::OpenWith(const admission_config &config)
 {
     return Make(
-        "admission_open(" + Name() + ", periods of " +
-            std::to_string(config.period_us) + " us from " +
-            std::to_string(config.begin_us) + " us on, window " +
+        "admission_open(" + Name() + ", period " +
+            std::to_string(config.period_us) + " us, start " +
+            std::to_string(config.begin_us) + " us, window " +
             std::to_string(config.window) + ", " +
-            ShowShare(config.per_million) + " of the requests within " +
+            ShowShare(config.per_million) + " of requests within " +
             std::to_string(config.threshold_us) + " us, at most " +
             std::to_string(config.most) + " slices, patience " +
             std::to_string(config.patience) + ")",
@@ -36,18 +36,18 @@ StudentAdmission::StudentAdmission(Trial &t, const admission_config &config)
 int StudentAdmission::Open(Trial &t, const admission_config &config,
                            std::optional<StudentAdmission> *admission)
 {
-    StudentAdmission made(t, Unmade{});
-    const int code = made.OpenWith(config);
+    StudentAdmission proxy(t, Unmade{});
+    const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && admission != nullptr)
-        admission->emplace(made);
+        admission->emplace(proxy);
     return code;
 }
 
 int StudentAdmission::Note(uint64_t now_us, uint64_t us)
 {
     return Code("admission_note(" + Name() + ", at " + std::to_string(now_us) +
-                    " us, took " + std::to_string(us) + " us)",
+                    " us, latency " + std::to_string(us) + " us)",
                 "admission_note", json::array({handle_, now_us, us}));
 }
 

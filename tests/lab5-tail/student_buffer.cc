@@ -10,27 +10,27 @@ namespace judge
 
 using nlohmann::json;
 
-int StudentBuffer::OpenWith(uint32_t most)
+int StudentBuffer::OpenWith(uint32_t capacity)
 {
-    return Make("buffer_open(" + Name() + ", for " + std::to_string(most) +
-                    " objects)",
-                "buffer_open", json::array({handle_, most}));
+    return Make("buffer_open(" + Name() + ", capacity " +
+                    std::to_string(capacity) + ")",
+                "buffer_open", json::array({handle_, capacity}));
 }
 
-StudentBuffer::StudentBuffer(Trial &t, uint32_t most)
+StudentBuffer::StudentBuffer(Trial &t, uint32_t capacity)
     : StudentBuffer(t, Unmade{})
 {
-    t.ExpectCode(DYN_OK, OpenWith(most), "buffer_open");
+    t.ExpectCode(DYN_OK, OpenWith(capacity), "buffer_open");
 }
 
-int StudentBuffer::Open(Trial &t, uint32_t most,
+int StudentBuffer::Open(Trial &t, uint32_t capacity,
                         std::optional<StudentBuffer> *buffer)
 {
-    StudentBuffer made(t, Unmade{});
-    const int code = made.OpenWith(most);
+    StudentBuffer proxy(t, Unmade{});
+    const int code = proxy.OpenWith(capacity);
 
     if (code == DYN_OK && buffer != nullptr)
-        buffer->emplace(made);
+        buffer->emplace(proxy);
     return code;
 }
 
@@ -58,7 +58,7 @@ std::optional<std::string> StudentBuffer::Get(const std::string &key) const
     ExpectUntouched(*t_, code, AnswerBool(answer, 2), "buffer_get");
     if (code == DYN_OK)
         return value;
-    t_->ExpectCode(DYN_ENOENT, code, "buffer_get, if it does not succeed");
+    t_->ExpectCode(DYN_ENOENT, code, "buffer_get either succeeds or");
     return std::nullopt;
 }
 
@@ -79,7 +79,7 @@ std::optional<Stored> StudentBuffer::Next()
         writing_ = object;
         return object;
     }
-    t_->ExpectCode(DYN_ENOENT, code, "buffer_next, if it does not succeed");
+    t_->ExpectCode(DYN_ENOENT, code, "buffer_next either succeeds or");
     return std::nullopt;
 }
 
@@ -95,7 +95,7 @@ int StudentBuffer::Written()
     if (writing_)
         t_->Expect(
             object.key == writing_->key && object.value == writing_->value,
-            "that the bytes of buffer_next do not change until "
+            "the key and value from buffer_next stay unchanged until "
             "buffer_written: " +
                 ShowValue(writing_->key) + " = " + ShowValue(writing_->value),
             ShowValue(object.key) + " = " + ShowValue(object.value));

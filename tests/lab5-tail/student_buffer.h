@@ -23,9 +23,9 @@ class StudentBuffer : public StudentThing
 {
   public:
     // Calls buffer_open and fails the test unless it succeeds.
-    StudentBuffer(Trial &t, uint32_t most);
+    StudentBuffer(Trial &t, uint32_t capacity);
     // Calls buffer_open and returns its result code.
-    static int Open(Trial &t, uint32_t most,
+    static int Open(Trial &t, uint32_t capacity,
                     std::optional<StudentBuffer> *buffer = nullptr);
 
     int Put(const Stored &object, bool durable, uint64_t *put);
@@ -44,7 +44,7 @@ class StudentBuffer : public StudentThing
     StudentBuffer(Trial &t, Unmade) : StudentThing(t, "buffer", "buffer")
     {
     }
-    int OpenWith(uint32_t most);
+    int OpenWith(uint32_t capacity);
 
     std::optional<Stored> writing_;
 };

@@ -15,7 +15,7 @@ std::string ShowNodes(const std::vector<uint32_t> &nodes)
     std::string text = nodes.size() == 1 ? "node " : "nodes ";
 
     if (nodes.empty())
-        return "no node";
+        return "no nodes";
     if (nodes.size() > 8)
         return std::to_string(nodes.size()) + " nodes from " +
                std::to_string(nodes.front()) + " to " +
@@ -35,8 +35,8 @@ std::string ShowView(const StoreView &view)
 {
     std::string text = "stamp " + std::to_string(view.stamp) + ", " +
                        ShowNodes(view.nodes) + ", " +
-                       std::to_string(view.partitions) + " partitions on " +
-                       std::to_string(view.n) + " each";
+                       std::to_string(view.partitions) + " partitions with " +
+                       std::to_string(view.n) + " replicas each";
 
     if (view.partitions > 4 || view.n > 4 ||
         view.replicas.size() != size_t{view.partitions} * view.n)
@@ -56,8 +56,8 @@ int StudentClient::OpenWith(const ClientConfig &config)
 {
     return Make("client_open(" + Name() +
                     ", seeds: " + ShowNodes(config.seeds) +
-                    ", R=" + std::to_string(config.r) + ", asks every " +
-                    std::to_string(config.poll_us) + " us, waits " +
+                    ", R=" + std::to_string(config.r) + ", poll interval " +
+                    std::to_string(config.poll_us) + " us, poll timeout " +
                     std::to_string(config.wait_us) + " us)",
                 "client_open",
                 json::array({handle_, 0, config.seeds, config.r, config.poll_us,
@@ -73,11 +73,11 @@ StudentClient::StudentClient(Trial &t, const ClientConfig &config)
 int StudentClient::Open(Trial &t, const ClientConfig &config,
                         std::optional<StudentClient> *client)
 {
-    StudentClient made(t, Unmade{});
-    const int code = made.OpenWith(config);
+    StudentClient proxy(t, Unmade{});
+    const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && client != nullptr)
-        client->emplace(made);
+        client->emplace(proxy);
     return code;
 }
 
@@ -130,12 +130,13 @@ int StudentClient::Get(uint32_t partition, BegunGet *begun)
     const uint64_t untouched = AnswerUint(answer, 3);
 
     t_->Host().Answered(code == DYN_OK ? "get " + std::to_string(seen.get) +
-                                             ", ask " + ShowNodes(seen.nodes)
+                                             ", query " + ShowNodes(seen.nodes)
                                        : CodeText(code));
     t_->Expect(untouched == (code == DYN_OK ? 0 : 2) && AnswerBool(answer, 4),
-               "client_get stores a number, a count and as many nodes if it "
-               "succeeds, and only then",
-               CodeText(code) + ", and it is not so");
+               "client_get sets *get, *count and exactly *count nodes on "
+               "success, and writes nothing on failure",
+               CodeText(code) +
+                   ", but the output parameters do not match that result");
     if (code == DYN_OK)
         *begun = seen;
     return code;
@@ -145,14 +146,14 @@ int StudentClient::Answered(uint64_t get, uint32_t node, bool *over)
 {
     const json &answer = t_->Host().Call(
         "client_answered(" + Name() + ", get " + std::to_string(get) +
-            ", by node " + std::to_string(node) + ")",
+            ", from node " + std::to_string(node) + ")",
         "client_answered", json::array({handle_, get, node, 0}));
     const int code = AnswerCode(answer, 0);
     const bool seen = AnswerBool(answer, 1);
 
     t_->Host().Answered(code != DYN_OK ? CodeText(code)
-                        : seen         ? "the get is over"
-                                       : "it continues");
+                        : seen         ? "the get is complete"
+                                       : "the get is still in progress");
     ExpectUntouched(*t_, code, AnswerBool(answer, 2), "client_answered");
     if (code == DYN_OK)
         *over = seen;
@@ -194,7 +195,7 @@ void ExpectClientNullsRefused(Trial &t)
              json::array({nullptr, 0, one, 1, 1000, 100}), false},
             {"client_open(&client, NULL)", "client_open",
              json::array({t.NextHandle(), nullptr, one, 1, 1000, 100}), false},
-            {"client_open with seeds NULL", "client_open",
+            {"client_open with config->seeds = NULL", "client_open",
              json::array({t.NextHandle(), 0, nullptr, 1, 1000, 100}), false},
             {"client_ask(NULL, 0, 0, &node)", "client_ask",
              json::array({nullptr, 0, 0, 0}), false},
@@ -208,9 +209,9 @@ void ExpectClientNullsRefused(Trial &t)
              json::array({nullptr, 0, 2, one, 1, 1, one}), false},
             {"client_learn(client, NULL)", "client_learn",
              json::array({c, nullptr, 2, one, 1, 1, one}), false},
-            {"client_learn with nodes NULL", "client_learn",
+            {"client_learn with view->nodes = NULL", "client_learn",
              json::array({c, 0, 2, nullptr, 1, 1, one}), false},
-            {"client_learn with replicas NULL", "client_learn",
+            {"client_learn with view->replicas = NULL", "client_learn",
              json::array({c, 0, 2, one, 1, 1, nullptr}), false},
             {"client_missing(NULL, 1)", "client_missing",
              json::array({nullptr, 1}), false},

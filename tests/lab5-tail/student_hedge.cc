@@ -13,11 +13,10 @@ using nlohmann::json;
 
 int StudentHedge::OpenWith(const hedge_config &config)
 {
-    return Make("hedge_open(" + Name() +
-                    ", a second request for those beyond " +
-                    ShowShare(config.per_million) + ", until then after " +
-                    std::to_string(config.first_us) + " us, at most " +
-                    std::to_string(config.budget) + " in 1,000 reads)",
+    return Make("hedge_open(" + Name() + ", quantile " +
+                    ShowShare(config.per_million) + ", initial delay " +
+                    std::to_string(config.first_us) + " us, budget " +
+                    std::to_string(config.budget) + " per 1,000 reads)",
                 "hedge_open",
                 json::array({handle_, 0, config.per_million, config.first_us,
                              config.budget}));
@@ -32,11 +31,11 @@ StudentHedge::StudentHedge(Trial &t, const hedge_config &config)
 int StudentHedge::Open(Trial &t, const hedge_config &config,
                        std::optional<StudentHedge> *hedge)
 {
-    StudentHedge made(t, Unmade{});
-    const int code = made.OpenWith(config);
+    StudentHedge proxy(t, Unmade{});
+    const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && hedge != nullptr)
-        hedge->emplace(made);
+        hedge->emplace(proxy);
     return code;
 }
 
@@ -65,13 +64,13 @@ std::optional<Second> StudentHedge::Due(uint64_t now_us)
     const uint64_t untouched = AnswerUint(answer, 3);
 
     t_->Host().Answered(code == DYN_OK
-                            ? "ask replica " + std::to_string(seen.replica) +
-                                  " too, for read " + std::to_string(seen.read)
+                            ? "query replica " + std::to_string(seen.replica) +
+                                  " for read " + std::to_string(seen.read)
                             : CodeText(code));
     ExpectBothUntouched(*t_, code, untouched, "hedge_due");
     if (code == DYN_OK)
         return seen;
-    t_->ExpectCode(DYN_ENOENT, code, "hedge_due, if it does not succeed");
+    t_->ExpectCode(DYN_ENOENT, code, "hedge_due either succeeds or");
     return std::nullopt;
 }
 
@@ -94,10 +93,10 @@ std::optional<uint32_t> StudentHedge::Coordinator() const
 
 int StudentHedge::Answered(uint64_t read, uint32_t replica, uint64_t now_us)
 {
-    return Code("hedge_answered(" + Name() + ", read " + std::to_string(read) +
-                    ", by replica " + std::to_string(replica) + AtTime(now_us),
-                "hedge_answered",
-                json::array({handle_, read, replica, now_us}));
+    return Code(
+        "hedge_answered(" + Name() + ", read " + std::to_string(read) +
+            ", from replica " + std::to_string(replica) + AtTime(now_us),
+        "hedge_answered", json::array({handle_, read, replica, now_us}));
 }
 
 int StudentHedge::GiveUp(uint64_t read, uint64_t now_us)
@@ -130,7 +129,7 @@ uint64_t StudentHedge::Delay(uint32_t per_million) const
 
     t_->Host().Answered(code == DYN_OK ? std::to_string(us) + " us"
                                        : CodeText(code));
-    t_->ExpectCode(DYN_OK, code, "histogram_percentile of hedge_first");
+    t_->ExpectCode(DYN_OK, code, "histogram_percentile on hedge_first");
     return us;
 }
 
@@ -177,10 +176,10 @@ void ExpectHedgeNullsRefused(Trial &t)
         const json &answer = t.Host().Call(
             text, "hedge_times",
             json::array({nullptr, t.NextHandle(), first ? 1 : 0}));
-        const bool given = AnswerBool(answer, 2);
+        const bool non_null = AnswerBool(answer, 2);
 
-        t.Host().Answered(given ? "a histogram" : "NULL");
-        t.Expect(!given, text + " gives NULL", "a histogram");
+        t.Host().Answered(non_null ? "a histogram" : "NULL");
+        t.Expect(!non_null, text + " gives NULL", "a histogram");
     }
 }
 

@@ -44,10 +44,10 @@ std::string ShowTimes(const std::vector<Recorded> &times)
     for (size_t i = 0; i < times.size(); i++) {
         if (i == 20 && times.size() > 24)
             return "[" + text + ", ... " + std::to_string(times.size()) +
-                   " in all]";
+                   " in total]";
         text += i > 0 ? ", " : "";
         if (times[i].second != 1)
-            text += std::to_string(times[i].second) + " times ";
+            text += std::to_string(times[i].second) + " x ";
         text += std::to_string(times[i].first) + " us";
     }
     return "[" + text + "]";
@@ -61,22 +61,22 @@ StudentHistogram::StudentHistogram(Trial &t) : StudentHistogram(t, Unmade{})
 
 int StudentHistogram::Open(Trial &t)
 {
-    StudentHistogram made(t, Unmade{});
+    StudentHistogram proxy(t, Unmade{});
 
-    return made.Make("histogram_open(" + made.Name() + ")", "histogram_open",
-                     json::array({made.handle_}));
+    return proxy.Make("histogram_open(" + proxy.Name() + ")", "histogram_open",
+                      json::array({proxy.handle_}));
 }
 
 int StudentHistogram::Decode(Trial &t, const std::string &bytes,
                              std::optional<StudentHistogram> *histogram)
 {
-    StudentHistogram made(t, Unmade{});
-    const int code = made.Make(
-        "histogram_decode(" + made.Name() + ", " + ShowBytes(bytes) + ")",
-        "histogram_decode", json::array({made.handle_, Binary(bytes)}));
+    StudentHistogram proxy(t, Unmade{});
+    const int code = proxy.Make(
+        "histogram_decode(" + proxy.Name() + ", " + ShowBytes(bytes) + ")",
+        "histogram_decode", json::array({proxy.handle_, Binary(bytes)}));
 
     if (code == DYN_OK)
-        histogram->emplace(made);
+        histogram->emplace(proxy);
     return code;
 }
 
@@ -84,22 +84,24 @@ StudentHistogram StudentHistogram::Of(Trial &t, const std::string &function,
                                       int owner, bool second,
                                       const std::string &text)
 {
-    StudentHistogram made(t, Unmade{});
+    StudentHistogram proxy(t, Unmade{});
     const json &answer = t.Host().Call(
-        text, function, json::array({owner, made.handle_, second ? 1 : 0}));
+        text, function, json::array({owner, proxy.handle_, second ? 1 : 0}));
     const int code = AnswerCode(answer, 0);
-    const bool there = AnswerBool(answer, 1), given = AnswerBool(answer, 2);
+    const bool opened = AnswerBool(answer, 1), non_null = AnswerBool(answer, 2);
 
-    t.Host().Answered(!given           ? "NULL"
-                      : code == DYN_OK ? "copied to " + made.Name()
-                                       : "copying it gave " + CodeText(code));
-    t.Expect(given, "a histogram", "NULL");
-    if (there) {
-        *made.open_ = true;
-        t.AtEnd([thing = made]() mutable { thing.Close(); });
+    t.Host().Answered(!non_null ? "NULL"
+                      : code == DYN_OK
+                          ? "copied to " + proxy.Name()
+                          : "the copy failed with " + CodeText(code));
+    t.Expect(non_null, "the function returns a histogram", "NULL");
+    if (opened) {
+        *proxy.open_ = true;
+        t.AtEnd([copy = proxy]() mutable { copy.Close(); });
     }
-    t.ExpectCode(DYN_OK, code, "histogram_merge of it into an empty one");
-    return made;
+    t.ExpectCode(DYN_OK, code,
+                 "histogram_merge from that histogram into an empty histogram");
+    return proxy;
 }
 
 int StudentHistogram::Record(uint64_t us, uint64_t requests)
@@ -188,7 +190,8 @@ std::string StudentHistogram::Bytes() const
 {
     const Encoded encoded = EncodeInto(std::nullopt);
 
-    t_->ExpectCode(DYN_OK, encoded.code, "histogram_encode with room enough");
+    t_->ExpectCode(DYN_OK, encoded.code,
+                   "histogram_encode with a large enough buffer");
     return encoded.bytes;
 }
 
@@ -245,10 +248,10 @@ int StudentBounds(Trial &t, uint64_t bucket, uint64_t *least_us,
 int StudentBudget(Trial &t, uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million)
 {
-    const json &answer =
-        t.Host().Call("fanout_budget(calls " + std::to_string(calls) + ", " +
-                          std::to_string(per_million) + " of a million pages)",
-                      "fanout_budget", json::array({calls, per_million, 0}));
+    const json &answer = t.Host().Call(
+        "fanout_budget(calls " + std::to_string(calls) + ", " +
+            std::to_string(per_million) + " slow pages per million)",
+        "fanout_budget", json::array({calls, per_million, 0}));
     uint64_t seen;
     const int code = OneNumber(t, answer, "fanout_budget", &seen);
 

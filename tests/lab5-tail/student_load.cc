@@ -12,8 +12,8 @@ using nlohmann::json;
 
 int StudentLoad::OpenWith(const load_config &config)
 {
-    return Make("load_open(" + Name() + ", begin at " +
-                    std::to_string(config.begin_us) + " us, every " +
+    return Make("load_open(" + Name() + ", start " +
+                    std::to_string(config.begin_us) + " us, interval " +
                     std::to_string(config.interval_us) + " us, " + "requests " +
                     std::to_string(config.requests) + ", connections " +
                     std::to_string(config.connections) + ")",
@@ -31,11 +31,11 @@ StudentLoad::StudentLoad(Trial &t, const load_config &config)
 int StudentLoad::Open(Trial &t, const load_config &config,
                       std::optional<StudentLoad> *load)
 {
-    StudentLoad made(t, Unmade{});
-    const int code = made.OpenWith(config);
+    StudentLoad proxy(t, Unmade{});
+    const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && load != nullptr)
-        load->emplace(made);
+        load->emplace(proxy);
     return code;
 }
 
@@ -56,7 +56,7 @@ std::optional<Departure> StudentLoad::Due(uint64_t now_us)
     ExpectBothUntouched(*t_, code, untouched, "load_due");
     if (code == DYN_OK)
         return seen;
-    t_->ExpectCode(DYN_ENOENT, code, "load_due, if it does not succeed");
+    t_->ExpectCode(DYN_ENOENT, code, "load_due either succeeds or");
     return std::nullopt;
 }
 
@@ -127,10 +127,10 @@ void ExpectLoadNullsRefused(Trial &t)
         const json &answer = t.Host().Call(
             text, "load_times",
             json::array({nullptr, t.NextHandle(), service ? 1 : 0}));
-        const bool given = AnswerBool(answer, 2);
+        const bool non_null = AnswerBool(answer, 2);
 
-        t.Host().Answered(given ? "a histogram" : "NULL");
-        t.Expect(!given, text + " gives NULL", "a histogram");
+        t.Host().Answered(non_null ? "a histogram" : "NULL");
+        t.Expect(!non_null, text + " gives NULL", "a histogram");
     }
 }
 

@@ -14,19 +14,19 @@ using nlohmann::json;
 namespace
 {
 
-std::string InWords(const StudentRace::Requests &requests)
+std::string ShowRequests(const StudentRace::Requests &requests)
 {
     std::string text;
 
     for (const StudentRace::Requests::Ask &ask : requests.asks)
-        text += (text.empty() ? "ask node " : ", node ") +
+        text += (text.empty() ? "query node " : ", node ") +
                 std::to_string(ask.node) + " for get " +
                 std::to_string(ask.get);
     if (text.empty())
-        text = "ask no node";
+        text = "no queries";
     return text +
            (requests.next_us
-                ? "; again at " + std::to_string(*requests.next_us) + " us"
+                ? "; wake up at " + std::to_string(*requests.next_us) + " us"
                 : "");
 }
 
@@ -39,12 +39,12 @@ StudentRace::StudentRace(Trial &t, uint32_t nodes)
              "race_open", json::array({handle_, nodes}));
 }
 
-StudentRace::Requests StudentRace::Tell(const std::string &text, int what,
-                                        uint64_t now_us, uint64_t get,
-                                        const std::vector<uint32_t> &nodes)
+StudentRace::Requests StudentRace::Report(const std::string &text, int event,
+                                          uint64_t now_us, uint64_t get,
+                                          const std::vector<uint32_t> &nodes)
 {
     const json &answer = t_->Host().Call(
-        text, "race_tell", json::array({handle_, what, now_us, get, nodes}),
+        text, "race_tell", json::array({handle_, event, now_us, get, nodes}),
         "race_ask");
     const int code = AnswerCode(answer, 0), ask = AnswerCode(answer, 2),
               next = AnswerCode(answer, 3);
@@ -57,15 +57,17 @@ StudentRace::Requests StudentRace::Tell(const std::string &text, int what,
              static_cast<uint32_t>(AnswerUint(asks, i + 1))});
     if (next == DYN_OK)
         requests.next_us = AnswerUint(answer, 4);
-    t_->Host().Answered(code == DYN_OK ? InWords(requests) : CodeText(code));
+    t_->Host().Answered(code == DYN_OK ? ShowRequests(requests)
+                                       : CodeText(code));
     t_->ExpectCode(DYN_OK, code, text.substr(0, text.find('(')));
     t_->Expect(ask != DYN_OK,
-               "that race_ask returns DYN_ENOENT after all nodes were asked",
-               "it has named " + std::to_string(requests.asks.size()) +
-                   " at one moment");
-    t_->ExpectCode(DYN_ENOENT, ask, "race_ask, if it names no node");
+               "race_ask returns DYN_ENOENT once there are no more nodes to "
+               "query",
+               "race_ask returned a node " +
+                   std::to_string(requests.asks.size()) + " times in a row");
+    t_->ExpectCode(DYN_ENOENT, ask, "race_ask either succeeds or");
     if (next != DYN_OK)
-        t_->ExpectCode(DYN_ENOENT, next, "race_next, if it knows no time");
+        t_->ExpectCode(DYN_ENOENT, next, "race_next either succeeds or");
     return requests;
 }
 
@@ -76,22 +78,22 @@ StudentRace::Requests StudentRace::Begin(uint64_t now_us, uint64_t get,
 
     for (const uint32_t node : nodes)
         list += (list.empty() ? "" : ", ") + std::to_string(node);
-    return Tell("race_begin(" + Name() + ", get " + std::to_string(get) +
-                    ", nodes [" + list + "]" + AtTime(now_us),
-                1, now_us, get, nodes);
+    return Report("race_begin(" + Name() + ", get " + std::to_string(get) +
+                      ", nodes [" + list + "]" + AtTime(now_us),
+                  1, now_us, get, nodes);
 }
 
 StudentRace::Requests StudentRace::Answered(uint64_t now_us, uint64_t get,
                                             uint32_t node)
 {
-    return Tell("race_answered(" + Name() + ", get " + std::to_string(get) +
-                    ", by node " + std::to_string(node) + AtTime(now_us),
-                2, now_us, get, {node});
+    return Report("race_answered(" + Name() + ", get " + std::to_string(get) +
+                      ", from node " + std::to_string(node) + AtTime(now_us),
+                  2, now_us, get, {node});
 }
 
 StudentRace::Requests StudentRace::TimePasses(uint64_t now_us)
 {
-    return Tell("race_ask(" + Name() + AtTime(now_us), 0, now_us, 0, {});
+    return Report("race_ask(" + Name() + AtTime(now_us), 0, now_us, 0, {});
 }
 
 void StudentRace::CloseNull(Trial &t)

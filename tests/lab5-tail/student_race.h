@@ -44,8 +44,8 @@ class StudentRace : public StudentThing
     static void CloseNull(Trial &t);
 
   private:
-    Requests Tell(const std::string &text, int what, uint64_t now_us,
-                  uint64_t get, const std::vector<uint32_t> &nodes);
+    Requests Report(const std::string &text, int event, uint64_t now_us,
+                    uint64_t get, const std::vector<uint32_t> &nodes);
 };
 
 } // namespace judge
