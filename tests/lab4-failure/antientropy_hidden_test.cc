@@ -74,8 +74,8 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
 
     replica.Merge(keys[0], SetNumber(1));
     const Digest hash = TreeOf(setup, owners, replica.holds).Hash({});
-    const OwnedMessage asked = replica.ExpectAsked(
-        replica.Look(), 1, owners, {}, hash, "in the first round");
+    const OwnedMessage asked = replica.ExpectTreeRequest(
+        replica.RunRound(), 1, owners, {}, hash, "in the first round");
     theirs.Put(keys[1], "another");
     theirs.Put(foreign, "of another range");
     const std::string tree = theirs.Describe({});
@@ -119,7 +119,7 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
         message.operation = number;
         message.key = key;
         message.versions = set;
-        return Replica::Compared(replica.node.Tell(from, message));
+        return Replica::AntiEntropyMessages(replica.node.Tell(from, message));
     };
     const std::string set = SetNumber(7);
     replica.ExpectNothing(versions(3, operation, keys[1], set),
@@ -182,14 +182,14 @@ GRADED_WORLD(
     // are left to the peer's own comparisons.
     std::map<std::string, std::string> held = replica.holds;
     for (uint32_t round = 0; round < 2 * setup.nodes; round++) {
-        const SentMessages sent = replica.Look();
+        const SentMessages sent = replica.RunRound();
 
         if (sent.empty())
             continue;
         std::map<std::string, std::string> &peers = theirs[sent[0].first];
         auto before = peers;
         for (const std::string &key :
-             replica.PlayPeer(sent[0].first, &peers, sent).keys) {
+             replica.ActAsPeer(sent[0].first, &peers, sent).keys) {
             t.Expect(
                 held[key] != before[key],
                 "\"" + key +
@@ -228,12 +228,13 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
             replica.Merge(key, SetNumber(1));
             theirs[key] = SetNumber(i % (count / differ) == 1 ? 2 : 1);
         }
-        const Replica::Talk talk = replica.PlayPeer(1, &theirs, replica.Look());
-        t.Expect(talk.keys.size() == differ,
+        const Replica::Traffic traffic =
+            replica.ActAsPeer(1, &theirs, replica.RunRound());
+        t.Expect(traffic.keys.size() == differ,
                  std::to_string(differ) + " keys are requested",
-                 std::to_string(talk.keys.size()));
+                 std::to_string(traffic.keys.size()));
         replica.node.Close();
-        return talk.bytes;
+        return traffic.bytes;
     };
     const uint64_t few = bytes(256, 4), many = bytes(4096, 4),
                    more = bytes(4096, 16);
@@ -269,21 +270,22 @@ GRADED_WORLD(
     Replica::Trees trees;
     MerkleModel &tree = trees[owners];
     uint64_t count = 0, edition = 1;
-    const auto expect = [&](const Replica::Talk &talk, uint64_t differ,
+    const auto expect = [&](const Replica::Traffic &traffic, uint64_t differ,
                             uint64_t max_bytes, const std::string &what) {
         const std::string prefix = "when " + std::to_string(differ) +
                                    " of the " + std::to_string(theirs.size()) +
                                    " keys in a range differ, ";
 
-        t.Expect(talk.keys.size() == differ,
+        t.Expect(traffic.keys.size() == differ,
                  prefix + "exactly those keys are found",
-                 std::to_string(talk.keys.size()) + " keys were found");
-        t.Expect(talk.wire <= max_bytes,
+                 std::to_string(traffic.keys.size()) + " keys were found");
+        t.Expect(traffic.wire <= max_bytes,
                  prefix + "all messages together take at most " +
                      std::to_string(max_bytes) + " bytes " + what,
-                 std::to_string(talk.wire) + " bytes, for " +
-                     std::to_string(talk.trees) + " \"tree?\" and " +
-                     std::to_string(talk.versions) + " \"versions?\" requests");
+                 std::to_string(traffic.wire) + " bytes, for " +
+                     std::to_string(traffic.trees) + " \"tree?\" and " +
+                     std::to_string(traffic.versions) +
+                     " \"versions?\" requests");
     };
 
     for (const uint64_t keys : {1000, 6000, 36000}) {
@@ -307,33 +309,33 @@ GRADED_WORLD(
                              theirs[other] = SetNumber(1000000 + edition));
                 }
             }
-            const SentMessages asked = replica.Look();
+            const SentMessages asked = replica.RunRound();
             t.Expect(!asked.empty(), "a comparison starts after sync_ms",
                      "the node sent no request");
-            const Replica::Talk talk =
-                replica.PlayPeer(asked[0].first, &theirs, asked, &trees);
-            for (const std::string &key : talk.keys)
+            const Replica::Traffic traffic =
+                replica.ActAsPeer(asked[0].first, &theirs, asked, &trees);
+            for (const std::string &key : traffic.keys)
                 set_size = std::max(set_size, theirs[key].size());
-            const Worth worth =
-                WorthOf(setup.n, theirs.size(), differ, 11, set_size);
-            expect(talk, differ, worth.trees + worth.versions,
+            const ByteBudget budget =
+                BudgetOf(setup.n, theirs.size(), differ, 11, set_size);
+            expect(traffic, differ, budget.trees + budget.versions,
                    "if the node starts the comparison (one path, one leaf "
                    "and the versions for each differing key)");
         }
         // Compare again, now that the replicas are identical.
-        const SentMessages asked = replica.Look();
+        const SentMessages asked = replica.RunRound();
         t.Expect(!asked.empty(), "a comparison starts after sync_ms",
                  "the node sent no request");
-        expect(replica.PlayPeer(asked[0].first, &theirs, asked, &trees), 0,
-               WorthOf(setup.n, theirs.size(), 0, 11, 0).trees,
+        expect(replica.ActAsPeer(asked[0].first, &theirs, asked, &trees), 0,
+               BudgetOf(setup.n, theirs.size(), 0, 11, 0).trees,
                "if the node starts the comparison (a single hash)");
         // Reverse the roles and measure the node's replies to a peer that has
         // different versions.
         MerkleModel asker = tree;
         for (uint64_t i = 0; i < 100; i++)
             asker.Put(ManyKey(i * (keys / 100)), "other versions");
-        expect(replica.PlayAsker(owners, asker), 100,
-               WorthOf(setup.n, theirs.size(), 100, 11, 0).trees,
+        expect(replica.ActAsRequester(owners, asker), 100,
+               BudgetOf(setup.n, theirs.size(), 100, 11, 0).trees,
                "if the peer starts the comparison");
     }
     replica.node.Close();

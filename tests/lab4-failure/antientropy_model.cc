@@ -264,7 +264,7 @@ void Replica::ExpectTreeOf(const Owners &owners, const MerkleModel &model)
     }
 }
 
-SentMessages Replica::Compared(const SentMessages &sent)
+SentMessages Replica::AntiEntropyMessages(const SentMessages &sent)
 {
     SentMessages compared;
 
@@ -276,14 +276,16 @@ SentMessages Replica::Compared(const SentMessages &sent)
     return compared;
 }
 
-SentMessages Replica::Look()
+SentMessages Replica::RunRound()
 {
-    return Compared(node.Wait(setup.sync_ms));
+    return AntiEntropyMessages(node.Wait(setup.sync_ms));
 }
 
-OwnedMessage Replica::ExpectAsked(const SentMessages &sent, node_id to,
-                                  const Owners &owners, const MerkleNode &where,
-                                  const Digest &hash, const std::string &when)
+OwnedMessage Replica::ExpectTreeRequest(const SentMessages &sent, node_id to,
+                                        const Owners &owners,
+                                        const MerkleNode &where,
+                                        const Digest &hash,
+                                        const std::string &when)
 {
     const std::string rule = when + ", node " + std::to_string(self) +
                              " sends node " + std::to_string(to) +
@@ -322,35 +324,36 @@ SentMessages Replica::Answer(node_id from, const OwnedMessage &asked,
     answer.range = asked.range;
     answer.path = asked.path;
     answer.tree = tree;
-    return Compared(node.Tell(from, answer));
+    return AntiEntropyMessages(node.Tell(from, answer));
 }
 
-Replica::Talk Replica::PlayPeer(node_id peer,
-                                std::map<std::string, std::string> *theirs,
-                                SentMessages sent)
+Replica::Traffic Replica::ActAsPeer(node_id peer,
+                                    std::map<std::string, std::string> *theirs,
+                                    SentMessages sent)
 {
     Trees trees;
 
-    return PlayPeer(peer, theirs, std::move(sent), &trees);
+    return ActAsPeer(peer, theirs, std::move(sent), &trees);
 }
 
-Replica::Talk Replica::PlayPeer(node_id peer,
-                                std::map<std::string, std::string> *theirs,
-                                SentMessages sent, Trees *trees)
+Replica::Traffic Replica::ActAsPeer(node_id peer,
+                                    std::map<std::string, std::string> *theirs,
+                                    SentMessages sent, Trees *trees)
 {
     // A generous limit: many times the number of messages needed to request
     // every key individually.
     const uint64_t max_messages =
         1000 + 64 * (theirs->size() + node.Stored().size());
-    Talk talk;
+    Traffic traffic;
     size_t outstanding = 0;
 
     while (!sent.empty()) {
-        t->Expect(talk.trees + talk.versions + talk.merges + sent.size() <
+        t->Expect(traffic.trees + traffic.versions + traffic.merges +
+                          sent.size() <
                       max_messages,
                   "the comparison terminates",
-                  "after " + std::to_string(talk.trees) + " \"tree?\" and " +
-                      std::to_string(talk.versions) +
+                  "after " + std::to_string(traffic.trees) + " \"tree?\" and " +
+                      std::to_string(traffic.versions) +
                       " \"versions?\" requests, the node is still sending: " +
                       ShowSent(sent));
         const auto [to, message] = sent.front();
@@ -360,7 +363,7 @@ Replica::Talk Replica::PlayPeer(node_id peer,
         sent.erase(sent.begin());
         t->Expect(to == peer, "a comparison involves only one peer",
                   ShowSent({{to, message}}));
-        talk.wire += BytesOf(message).size();
+        traffic.wire += BytesOf(message).size();
         answer.operation = message.operation;
         answer.key = message.key;
         if (message.kind == MESSAGE_ASK_TREE) {
@@ -382,23 +385,23 @@ Replica::Talk Replica::PlayPeer(node_id peer,
             answer.path = message.path;
             if (message.hash != std::string(hash.begin(), hash.end()))
                 answer.tree = tree.Describe(where);
-            talk.trees++;
-            talk.bytes += message.range.size() + message.path.size() +
-                          message.hash.size() + answer.range.size() +
-                          answer.path.size() + answer.tree.size();
-            talk.wire += BytesOf(answer).size();
-            more = Compared(node.Tell(peer, answer));
+            traffic.trees++;
+            traffic.bytes += message.range.size() + message.path.size() +
+                             message.hash.size() + answer.range.size() +
+                             answer.path.size() + answer.tree.size();
+            traffic.wire += BytesOf(answer).size();
+            more = AntiEntropyMessages(node.Tell(peer, answer));
         } else if (message.kind == MESSAGE_ASK_VERSIONS) {
             const auto found = theirs->find(message.key);
 
             answer.kind = MESSAGE_VERSIONS;
             if (found != theirs->end())
                 answer.versions = found->second;
-            talk.versions++;
-            talk.keys.insert(message.key);
-            talk.wire += BytesOf(answer).size();
+            traffic.versions++;
+            traffic.keys.insert(message.key);
+            traffic.wire += BytesOf(answer).size();
             outstanding--;
-            more = Compared(node.Tell(peer, answer));
+            more = AntiEntropyMessages(node.Tell(peer, answer));
         } else {
             const auto found = theirs->find(message.key);
 
@@ -409,7 +412,7 @@ Replica::Talk Replica::PlayPeer(node_id peer,
             for (auto &[owners, tree] : *trees)
                 if (owners == OwnersOf(setup, message.key))
                     tree.Put(message.key, (*theirs)[message.key]);
-            talk.merges++;
+            traffic.merges++;
         }
         for (const auto &one : more)
             outstanding += one.second.kind == MESSAGE_ASK_VERSIONS;
@@ -419,48 +422,49 @@ Replica::Talk Replica::PlayPeer(node_id peer,
                   std::to_string(outstanding));
         sent.insert(sent.end(), more.begin(), more.end());
     }
-    return talk;
+    return traffic;
 }
 
-Replica::Talk Replica::PlayAsker(const Owners &owners, const MerkleModel &tree)
+Replica::Traffic Replica::ActAsRequester(const Owners &owners,
+                                         const MerkleModel &tree)
 {
     const node_id from = owners[0] == self ? owners[1] : owners[0];
     std::deque<MerkleNode> ask = {{}};
-    Talk talk;
+    Traffic traffic;
 
     while (!ask.empty()) {
         const MerkleNode where = ask.front();
         const Digest hash = tree.Hash(where);
         const SentMessages sent =
             AskTree(from, RangeName(owners), PathBytes(where),
-                    std::string(hash.begin(), hash.end()), &talk.wire);
+                    std::string(hash.begin(), hash.end()), &traffic.wire);
         MerkleDifference difference;
 
         ask.pop_front();
-        talk.trees++;
+        traffic.trees++;
         t->Expect(sent.size() == 1 && sent[0].first == from &&
                       sent[0].second.kind == MESSAGE_TREE,
                   "the node replies with \"tree\" to a \"tree?\" for " +
                       Show(where),
                   ShowSent(sent));
         const std::string &bytes = sent[0].second.tree;
-        talk.wire += BytesOf(sent[0].second).size();
+        traffic.wire += BytesOf(sent[0].second).size();
         if (bytes.empty())
             continue;
         t->Expect(tree.Compare(where, bytes, &difference) == DYN_OK,
                   "the reply is a valid description of " + Show(where),
                   ShowDescription(bytes));
         ask.insert(ask.end(), difference.nodes.begin(), difference.nodes.end());
-        talk.keys.insert(difference.keys.begin(), difference.keys.end());
+        traffic.keys.insert(difference.keys.begin(), difference.keys.end());
     }
-    return talk;
+    return traffic;
 }
 
-Worth WorthOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
-              size_t set_size)
+ByteBudget BudgetOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
+                    size_t set_size)
 {
     OwnedMessage ask, tree, leaf, ask_key, key;
-    Worth worth;
+    ByteBudget budget;
     uint64_t subtrees = 1; // number of subtrees at the current depth
 
     ask.kind = MESSAGE_ASK_TREE;
@@ -481,20 +485,20 @@ Worth WorthOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
     // we assume that no subtree has more than MERKLE_LEAF_MAX keys.
     for (bool deepest = false; !deepest; subtrees *= 16) {
         deepest = subtrees >= count;
-        worth.trees += std::min(subtrees, differ) *
-                       (BytesOf(ask).size() + BytesOf(tree).size());
+        budget.trees += std::min(subtrees, differ) *
+                        (BytesOf(ask).size() + BytesOf(tree).size());
         ask.path += '\0';
         tree.path = leaf.path = ask.path;
     }
     // Each path ends at a leaf, whose description may be longer than 16 hashes.
-    worth.trees += differ * BytesOf(leaf).size();
+    budget.trees += differ * BytesOf(leaf).size();
     // Each key needs a request, a reply and a "merge".
-    worth.versions =
+    budget.versions =
         differ * (BytesOf(ask_key).size() + 2 * BytesOf(key).size());
     // Identical trees still need one request and one reply.
     if (differ == 0)
-        worth.trees = BytesOf(ask).size() + BytesOf(tree).size();
-    return worth;
+        budget.trees = BytesOf(ask).size() + BytesOf(tree).size();
+    return budget;
 }
 
 } // namespace judge

@@ -69,20 +69,20 @@ class Replica
 
     // Advances time by sync_ms and returns the anti-entropy messages that the
     // node sends.
-    SentMessages Look();
+    SentMessages RunRound();
     // Returns the anti-entropy messages among `sent`.
-    static SentMessages Compared(const SentMessages &sent);
+    static SentMessages AntiEntropyMessages(const SentMessages &sent);
     // Checks that `sent` is a single "tree?" to node `to`, and returns that
     // message.
-    OwnedMessage ExpectAsked(const SentMessages &sent, node_id to,
-                             const Owners &owners, const MerkleNode &node,
-                             const Digest &hash, const std::string &when);
+    OwnedMessage ExpectTreeRequest(const SentMessages &sent, node_id to,
+                                   const Owners &owners, const MerkleNode &node,
+                                   const Digest &hash, const std::string &when);
     void ExpectNothing(const SentMessages &sent, const std::string &when);
     // Replies to a "tree?" with the description `tree`.
     SentMessages Answer(node_id from, const OwnedMessage &asked,
                         const std::string &tree);
     // Statistics for one comparison.
-    struct Talk {
+    struct Traffic {
         uint64_t trees = 0, versions = 0, merges = 0;
         uint64_t bytes = 0; // size of ranges, paths, hashes and descriptions
         uint64_t wire = 0;  // encoded size of all messages in both directions
@@ -92,13 +92,13 @@ class Replica
     // Acts as the node's peer, which holds the sets in *holds. Replies to `sent`
     // and to all later requests until the node stops sending. *trees caches the
     // peer's trees, which are built on demand and kept up to date.
-    Talk PlayPeer(node_id peer, std::map<std::string, std::string> *holds,
-                  SentMessages sent, Trees *trees);
-    Talk PlayPeer(node_id peer, std::map<std::string, std::string> *holds,
-                  SentMessages sent);
+    Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,
+                      SentMessages sent, Trees *trees);
+    Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,
+                      SentMessages sent);
     // Acts as a peer that has the given tree for a range. Requests subtrees
     // from the node until all differing keys are found.
-    Talk PlayAsker(const Owners &owners, const MerkleModel &tree);
+    Traffic ActAsRequester(const Owners &owners, const MerkleModel &tree);
 
     Trial *t;
     Setup setup;
@@ -119,12 +119,12 @@ MerkleModel TreeOf(const Setup &setup, const Owners &owners,
 // computes it for a range with n owners and `count` keys, of which `differ`
 // keys differ. Keys have at most `key_size` bytes, and sets at most `set_size`
 // bytes.
-struct Worth {
+struct ByteBudget {
     uint64_t trees = 0;    // requests and replies for subtrees
     uint64_t versions = 0; // requests and replies for keys
 };
-Worth WorthOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
-              size_t set_size);
+ByteBudget BudgetOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
+                    size_t set_size);
 
 // Returns a distinct single-version set for each number.
 std::string SetNumber(uint64_t number);

@@ -105,7 +105,7 @@ void ExpectLowestPeerFirst(Trial &t)
     (void)node.Ask(5, message, "the node replies to \"merge\"");
     for (int round = 0; round < 3; round++)
         for (const auto &[to, request] :
-             Replica::Compared(node.Wait(setup.sync_ms))) {
+             Replica::AntiEntropyMessages(node.Wait(setup.sync_ms))) {
             asked += std::to_string(to) + " ";
             message = request;
             message.kind = MESSAGE_TREE; // no description: the hashes match
@@ -129,7 +129,7 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
     const std::vector<Owners> ranges = RangesOf(setup, 2);
     std::vector<Owners> held;
 
-    replica.ExpectNothing(replica.Look(), "while the node holds no keys");
+    replica.ExpectNothing(replica.RunRound(), "while the node holds no keys");
     for (size_t i = 0; i < ranges.size(); i++)
         if (i != 1) { // Leave one range empty.
             replica.Merge(replica.KeysOf(ranges[i], 1)[0], SetNumber(i));
@@ -137,14 +137,14 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
         }
     // Cycle through the peers twice, and start a third cycle.
     for (const node_id peer : {1, 3, 4, 5, 1, 3, 4, 5, 1}) {
-        SentMessages sent = replica.Look();
+        SentMessages sent = replica.RunRound();
         std::string when =
             "after another " + std::to_string(setup.sync_ms) + " ms";
 
         for (const Owners &owners : held) {
             if (std::find(owners.begin(), owners.end(), peer) == owners.end())
                 continue;
-            const OwnedMessage asked = replica.ExpectAsked(
+            const OwnedMessage asked = replica.ExpectTreeRequest(
                 sent, peer, owners, {},
                 TreeOf(setup, owners, replica.holds).Hash({}), when);
             sent = replica.Answer(peer, asked, "");
@@ -183,23 +183,23 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
     for (const auto &[key, set] : replica->holds)
         all[key] = all.count(key) > 0 ? MergedSets(t, all[key], set) : set;
     const MerkleModel before = TreeOf(replica->setup, owners, replica->holds);
-    SentMessages sent = replica->Look();
+    SentMessages sent = replica->RunRound();
     // Peers are chosen round-robin, so skip ahead to the peer that we want.
     for (uint32_t others = replica->setup.nodes - 1;
          others > 1 && !sent.empty() && sent[0].first != peer; others--) {
         replica->ExpectNothing(
             replica->Answer(sent[0].first, sent[0].second, ""),
             "after a reply that the only shared range matches");
-        sent = replica->Look();
+        sent = replica->RunRound();
     }
-    (void)replica->ExpectAsked(sent, peer, owners, {}, before.Hash({}),
-                               "after sync_ms");
-    const Replica::Talk talk = replica->PlayPeer(peer, &theirs, sent);
-    t.Expect(talk.keys == differing,
+    (void)replica->ExpectTreeRequest(sent, peer, owners, {}, before.Hash({}),
+                                     "after sync_ms");
+    const Replica::Traffic traffic = replica->ActAsPeer(peer, &theirs, sent);
+    t.Expect(traffic.keys == differing,
              "the node requests exactly the keys that differ, of which there "
              "are " +
                  std::to_string(differing.size()),
-             std::to_string(talk.keys.size()) + " keys were requested");
+             std::to_string(traffic.keys.size()) + " keys were requested");
     for (const std::string &key : keys) {
         t.Expect(replica->Held(key) == all[key],
                  "after the comparison, the node holds the merge of both "
@@ -212,20 +212,20 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
                      key + "\" that it lacked",
                  "the peer does not hold the merged set");
     }
-    t.Expect(talk.merges <= differing.size(),
+    t.Expect(traffic.merges <= differing.size(),
              "the node sends at most one \"merge\" for each key that differs",
-             std::to_string(talk.merges) + " \"merge\" messages were sent");
+             std::to_string(traffic.merges) + " \"merge\" messages were sent");
     // Each differing key needs one request per level, down to its leaf.
     uint64_t depth = 1;
     for (size_t n = keys.size(); n > MERKLE_LEAF_MAX; n /= 16)
         depth++;
     const uint64_t max_requests = 1 + 2 * differ * depth;
-    t.Expect(talk.trees <= max_requests,
+    t.Expect(traffic.trees <= max_requests,
              "at most " + std::to_string(max_requests) +
                  " \"tree?\" requests are needed when " +
                  std::to_string(differ) + " of " + std::to_string(keys.size()) +
                  " keys differ",
-             std::to_string(talk.trees));
+             std::to_string(traffic.trees));
 }
 
 GRADED_WORLD(Comparison, BringsWhatEitherLacks, 3, 0,
@@ -260,11 +260,11 @@ GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
     std::map<std::string, std::string> before = theirs;
     before["e"] = SetNumber(7);
     Replica::Trees trees = {{{1, 2, 3}, TreeOf(setup, {1, 2, 3}, before)}};
-    const Replica::Talk talk =
-        replica.PlayPeer(1, &theirs, replica.Look(), &trees);
-    t.Expect(talk.merges == 2,
+    const Replica::Traffic traffic =
+        replica.ActAsPeer(1, &theirs, replica.RunRound(), &trees);
+    t.Expect(traffic.merges == 2,
              "the node sends two \"merge\" messages, for \"b\" and \"d\"",
-             std::to_string(talk.merges));
+             std::to_string(traffic.merges));
     t.Expect(theirs["b"] == MergedSets(t, SetNumber(3), SetNumber(5)) &&
                  theirs["d"] == SetNumber(6),
              "the peer has received all versions that this node holds",
@@ -292,21 +292,21 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
         pong.kind = MESSAGE_PONG;
         (void)replica.node.Tell(1, pong);
         (void)replica.node.Tell(3, pong);
-        return replica.Look();
+        return replica.RunRound();
     };
 
     replica.Merge("a", SetNumber(1));
     const Digest hash = TreeOf(setup, owners, replica.holds).Hash({});
     for (const node_id peer : {1, 3, 1})
         for (int i = 0; i <= ANTIENTROPY_AGAIN; i++)
-            (void)replica.ExpectAsked(
+            (void)replica.ExpectTreeRequest(
                 round(), peer, owners, {}, hash,
                 i == 0
                     ? "in a round with no comparison in progress"
                     : "in a round in which the request is still outstanding");
     // A reply resets the retry count.
     SentMessages sent = round();
-    const OwnedMessage asked = replica.ExpectAsked(
+    const OwnedMessage asked = replica.ExpectTreeRequest(
         sent, 3, owners, {}, hash, "in the round that abandons a comparison");
     (void)round();
     (void)round();
@@ -342,8 +342,8 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
                        "reply resets the retry count");
     }
     sent = round();
-    (void)replica.ExpectAsked(sent, 1, owners, {}, hash,
-                              "in the round that abandons a comparison");
+    (void)replica.ExpectTreeRequest(sent, 1, owners, {}, hash,
+                                    "in the round that abandons a comparison");
     replica.node.Close();
 }
 
@@ -361,7 +361,7 @@ GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
     // Nodes 1 and 4 never reply, so node 3 ends up as the only candidate.
     std::vector<node_id> asked;
     for (int round = 0; round < 6; round++) {
-        SentMessages sent = replica.Look();
+        SentMessages sent = replica.RunRound();
 
         for (size_t answered = 0; !sent.empty(); answered++) {
             asked.push_back(sent[0].first);

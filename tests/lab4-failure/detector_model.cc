@@ -11,37 +11,37 @@ void DetectorModel::Asked(node_id node, uint64_t now_ms)
                    slack = uint64_t{config_.patience_ms} *
                            (DETECTOR_PATIENCE_MOST - 1);
 
-    open_.insert(
+    pending_.insert(
         {node,
          {now_ms, earliest, earliest + (slow_.count(node) ? slack : 0), 0}});
 }
 
 void DetectorModel::Heard(node_id node, uint64_t now_ms)
 {
-    const auto found = open_.find(node);
+    const auto found = pending_.find(node);
 
-    if (found == open_.end())
+    if (found == pending_.end())
         return;
     if (10 * (now_ms - found->second.asked_ms) > config_.patience_ms)
         slow_.insert(node);
-    open_.erase(found);
+    pending_.erase(found);
 }
 
 bool DetectorModel::Suspects(node_id node, uint64_t now_ms, bool seen)
 {
-    const auto found = open_.find(node);
+    const auto found = pending_.find(node);
 
-    if (found == open_.end())
+    if (found == pending_.end())
         return false;
-    Question &question = found->second;
-    if (question.named > 0 || now_ms >= SuspicionOf(question.last_ms))
+    PendingRequest &request = found->second;
+    if (request.probes > 0 || now_ms >= SuspicionOf(request.last_ms))
         return true;
-    if (now_ms < SuspicionOf(question.first_ms))
+    if (now_ms < SuspicionOf(request.first_ms))
         return false;
     if (seen)
-        question.last_ms = now_ms + config_.probe_ms;
+        request.last_ms = now_ms + config_.probe_ms;
     else
-        question.first_ms = now_ms + config_.probe_ms + 1;
+        request.first_ms = now_ms + config_.probe_ms + 1;
     return seen;
 }
 
@@ -50,20 +50,20 @@ std::vector<node_id> DetectorModel::Due(uint64_t now_ms, size_t capacity,
 {
     std::vector<node_id> due;
 
-    for (auto &[node, question] : open_) {
-        if (question.first_ms > now_ms || due.size() == capacity)
+    for (auto &[node, request] : pending_) {
+        if (request.first_ms > now_ms || due.size() == capacity)
             continue;
-        if (question.last_ms > now_ms &&
+        if (request.last_ms > now_ms &&
             std::find(seen.begin(), seen.end(), node) == seen.end()) {
-            question.first_ms = now_ms + 1;
+            request.first_ms = now_ms + 1;
             continue;
         }
         due.push_back(node);
         uint64_t pause_ms = config_.probe_ms;
-        for (int i = 0; i <= question.named; i++)
+        for (int i = 0; i <= request.probes; i++)
             pause_ms = std::min<uint64_t>(2 * pause_ms, config_.probe_most_ms);
-        question.named++;
-        question.first_ms = question.last_ms = now_ms + pause_ms;
+        request.probes++;
+        request.first_ms = request.last_ms = now_ms + pause_ms;
     }
     return due;
 }
@@ -72,14 +72,14 @@ std::optional<uint64_t> DetectorModel::Next(std::optional<uint64_t> seen)
 {
     std::optional<uint64_t> first, last;
 
-    for (const auto &[node, question] : open_) {
-        first = std::min(first.value_or(question.first_ms), question.first_ms);
-        last = std::min(last.value_or(question.last_ms), question.last_ms);
+    for (const auto &[node, request] : pending_) {
+        first = std::min(first.value_or(request.first_ms), request.first_ms);
+        last = std::min(last.value_or(request.last_ms), request.last_ms);
     }
     if (!seen || !first || *seen < *first || *seen > *last)
         return last;
-    for (auto &[node, question] : open_)
-        question.first_ms = std::max(question.first_ms, *seen);
+    for (auto &[node, request] : pending_)
+        request.first_ms = std::max(request.first_ms, *seen);
     return seen;
 }
 

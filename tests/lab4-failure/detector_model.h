@@ -34,14 +34,14 @@ class DetectorModel
     // adaptive timeout.
     uint64_t ProbeOf(node_id node) const
     {
-        return open_.at(node).first_ms;
+        return pending_.at(node).first_ms;
     }
 
   private:
-    struct Question {
+    struct PendingRequest {
         uint64_t asked_ms;
         uint64_t first_ms, last_ms; // bounds on the time of the next probe
-        int named;                  // number of probes so far
+        int probes;                 // number of probes so far
     };
     // Returns the time at which a suspicion begins, given the time of its first
     // probe.
@@ -50,7 +50,7 @@ class DetectorModel
         return probe_ms - config_.probe_ms;
     }
     detector_config config_;
-    std::map<node_id, Question> open_;
+    std::map<node_id, PendingRequest> pending_;
     std::set<node_id> slow_;
 };
 

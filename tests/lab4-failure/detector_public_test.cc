@@ -9,8 +9,8 @@ namespace
 // ---- Part A ----
 
 // Applies each call to both the student's detector and the model.
-struct Watch {
-    Watch(Trial &trial, const detector_config &config)
+struct DetectorTwin {
+    DetectorTwin(Trial &trial, const detector_config &config)
         : t(&trial), seen(trial, config), model(config)
     {
     }
@@ -24,7 +24,7 @@ struct Watch {
         model.Heard(node, now_ms);
         t->ExpectCode(DYN_OK, seen.Heard(node, now_ms), "detector_heard");
     }
-    void Look(const std::vector<node_id> &nodes, uint64_t now_ms)
+    void Check(const std::vector<node_id> &nodes, uint64_t now_ms)
     {
         ExpectDetector(*t, seen, &model, nodes, now_ms);
     }
@@ -45,19 +45,19 @@ GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
             "for patience_ms, and stays suspected until a message arrives "
             "from it.")
 {
-    Watch watch(t, {100, 50, 400});
+    DetectorTwin twin(t, {100, 50, 400});
 
-    watch.Look({1}, 0);
-    watch.Asked(1, 1000);
+    twin.Check({1}, 0);
+    twin.Asked(1, 1000);
     for (const uint64_t now : {1000, 1099, 1100, 5000})
-        watch.Look({1}, now);
-    watch.Heard(1, 5001);
-    watch.Look({1}, 5001);
-    watch.Look({1}, 9000);
-    watch.Asked(1, 9000);
-    watch.Look({1}, 9099);
-    watch.Heard(1, 9099);
-    watch.Look({1}, 9200);
+        twin.Check({1}, now);
+    twin.Heard(1, 5001);
+    twin.Check({1}, 5001);
+    twin.Check({1}, 9000);
+    twin.Asked(1, 9000);
+    twin.Check({1}, 9099);
+    twin.Heard(1, 9099);
+    twin.Check({1}, 9200);
 }
 
 // A busy coordinator sends requests to a dead node constantly. If each request
@@ -66,36 +66,36 @@ GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
             "The timeout runs from the oldest outstanding request to a node. "
             "Later requests do not restart it.")
 {
-    Watch watch(t, {100, 50, 400});
+    DetectorTwin twin(t, {100, 50, 400});
 
     for (uint64_t now = 0; now <= 90; now += 30)
-        watch.Asked(1, now);
-    watch.Look({1}, 99);
-    watch.Look({1}, 100);
-    watch.Asked(1, 120);
-    watch.Look({1}, 120);
-    watch.Look({1}, 160);
+        twin.Asked(1, now);
+    twin.Check({1}, 99);
+    twin.Check({1}, 100);
+    twin.Asked(1, 120);
+    twin.Check({1}, 120);
+    twin.Check({1}, 160);
 }
 
 GRADED_TEST(Detector, TellsNodesApart,
             "A message from one node does not affect whether any other node "
             "is suspected.")
 {
-    Watch watch(t, {100, 50, 400});
+    DetectorTwin twin(t, {100, 50, 400});
     const std::vector<node_id> all = {1, 2, 3, 4, 7};
 
-    watch.Asked(4, 0);
-    watch.Asked(2, 10);
-    watch.Asked(1, 20);
-    watch.Heard(2, 30);
-    watch.Heard(7, 40);
-    watch.Look(all, 99);
-    watch.Look(all, 100);
-    watch.Look(all, 120);
-    watch.Heard(4, 130);
-    watch.Asked(2, 140);
-    watch.Look(all, 141);
-    watch.Look(all, 240);
+    twin.Asked(4, 0);
+    twin.Asked(2, 10);
+    twin.Asked(1, 20);
+    twin.Heard(2, 30);
+    twin.Heard(7, 40);
+    twin.Check(all, 99);
+    twin.Check(all, 100);
+    twin.Check(all, 120);
+    twin.Heard(4, 130);
+    twin.Asked(2, 140);
+    twin.Check(all, 141);
+    twin.Check(all, 240);
 }
 
 // ---- Probes ----
@@ -106,83 +106,83 @@ GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
             "The first probe is due probe_ms after the suspicion began. The "
             "interval then doubles with each probe, up to probe_most_ms.")
 {
-    Watch watch(t, {100, 50, 300});
+    DetectorTwin twin(t, {100, 50, 300});
 
-    watch.Due(0);
-    watch.Asked(1, 1000);
-    watch.Due(1100);
-    watch.Due(1149);
+    twin.Due(0);
+    twin.Asked(1, 1000);
+    twin.Due(1100);
+    twin.Due(1149);
     for (const uint64_t now :
          {1150, 1151, 1249, 1250, 1449, 1450, 1749, 1750, 2049, 2050, 2350}) {
-        watch.Look({1}, now);
-        watch.Due(now);
+        twin.Check({1}, now);
+        twin.Due(now);
     }
     // The interval starts when detector_due returns the node, not when the
     // probe became due.
-    watch.Due(2900);
-    watch.Due(2950);
-    watch.Due(3199);
-    watch.Due(3200);
+    twin.Due(2900);
+    twin.Due(2950);
+    twin.Due(3199);
+    twin.Due(3200);
 }
 
 GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
             "detector_due lists nodes in ascending order of ID, up to the "
             "given capacity. Nodes that do not fit remain due.")
 {
-    Watch watch(t, {100, 50, 400});
+    DetectorTwin twin(t, {100, 50, 400});
 
     for (const node_id node : {5, 2, 9, 1, 7})
-        watch.Asked(node, 0);
-    watch.Due(150, 2);
-    watch.Due(150, 2);
-    watch.Due(160, 2);
-    watch.Due(160, 2);
+        twin.Asked(node, 0);
+    twin.Due(150, 2);
+    twin.Due(150, 2);
+    twin.Due(160, 2);
+    twin.Due(160, 2);
     // The nodes that were probed first become due again before the last node
     // does.
-    watch.Due(255, 3);
-    watch.Due(400, 1);
-    watch.Due(400, 4);
+    twin.Due(255, 3);
+    twin.Due(400, 1);
+    twin.Due(400, 4);
 }
 
 GRADED_TEST(DetectorProbes, BeginAnewOnceTheNodeWasHeard,
             "A node that has replied is no longer probed. If it stops "
             "replying again, the backoff restarts from probe_ms.")
 {
-    Watch watch(t, {100, 50, 400});
+    DetectorTwin twin(t, {100, 50, 400});
 
-    watch.Asked(1, 0);
+    twin.Asked(1, 0);
     for (const uint64_t now : {150, 250, 450})
-        watch.Due(now);
-    watch.Heard(1, 460);
-    watch.Look({1}, 460);
-    watch.Due(2000);
-    watch.Asked(1, 2000);
+        twin.Due(now);
+    twin.Heard(1, 460);
+    twin.Check({1}, 460);
+    twin.Due(2000);
+    twin.Asked(1, 2000);
     for (const uint64_t now : {2149, 2150, 2249, 2250})
-        watch.Due(now);
+        twin.Due(now);
     // A node that is merely slow is not probed.
-    watch.Asked(2, 2300);
-    watch.Heard(2, 2399);
-    watch.Due(2600);
+    twin.Asked(2, 2300);
+    twin.Heard(2, 2399);
+    twin.Due(2600);
 }
 
 GRADED_TEST(DetectorProbes, AreToldBeforeTheyAreDue,
             "detector_next reports the time of the earliest pending probe "
             "across all nodes, even if that time has passed.")
 {
-    Watch watch(t, {100, 50, 400});
+    DetectorTwin twin(t, {100, 50, 400});
 
-    watch.Look({}, 0);
-    watch.Asked(3, 40);
-    watch.Look({}, 40);
-    watch.Asked(1, 20 + 40);
-    watch.Look({}, 60);
-    watch.Due(190);
-    watch.Look({}, 190);
-    watch.Heard(1, 195);
-    watch.Look({}, 195);
-    watch.Look({}, 5000);
-    watch.Heard(3, 5000);
-    watch.Look({}, 5000);
+    twin.Check({}, 0);
+    twin.Asked(3, 40);
+    twin.Check({}, 40);
+    twin.Asked(1, 20 + 40);
+    twin.Check({}, 60);
+    twin.Due(190);
+    twin.Check({}, 190);
+    twin.Heard(1, 195);
+    twin.Check({}, 195);
+    twin.Check({}, 5000);
+    twin.Heard(3, 5000);
+    twin.Check({}, 5000);
 }
 
 GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 60,
@@ -191,8 +191,8 @@ GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 60,
                 "specifies.")
 {
     const uint32_t probe = static_cast<uint32_t>(t.Between(1, 40));
-    Watch watch(t, {static_cast<uint32_t>(t.Between(1, 60)), probe,
-                    probe + static_cast<uint32_t>(t.Choose(200))});
+    DetectorTwin twin(t, {static_cast<uint32_t>(t.Between(1, 60)), probe,
+                          probe + static_cast<uint32_t>(t.Choose(200))});
     uint64_t now = t.Choose(1000);
 
     for (uint64_t steps = t.Choose(20); steps > 0; steps--) {
@@ -200,18 +200,18 @@ GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 60,
 
         switch (t.Choose(4)) {
         case 0:
-            watch.Asked(node, now);
+            twin.Asked(node, now);
             break;
         case 1:
-            watch.Heard(node, now);
+            twin.Heard(node, now);
             break;
         case 2:
-            watch.Due(now, t.Between(1, 4));
+            twin.Due(now, t.Between(1, 4));
             break;
         default:
             now += t.Choose(120);
         }
-        watch.Look({1, 2, 3, 4}, now);
+        twin.Check({1, 2, 3, 4}, now);
     }
 }
 
@@ -230,14 +230,14 @@ GRADED_TEST(BadInput, DetectorRefusesWhatIsOutOfRange,
     for (const detector_config &config : bad)
         t.ExpectCode(DYN_EINVAL, StudentDetector::Refused(t, config),
                      "detector_open");
-    Watch watch(t, {1, 1, 1}), wide(t, {max_ms, max_ms, max_ms});
-    watch.Asked(1, 0);
-    t.ExpectCode(DYN_EINVAL, watch.seen.Due(10, 0, &nodes),
+    DetectorTwin twin(t, {1, 1, 1}), wide(t, {max_ms, max_ms, max_ms});
+    twin.Asked(1, 0);
+    t.ExpectCode(DYN_EINVAL, twin.seen.Due(10, 0, &nodes),
                  "detector_due with a capacity of 0");
-    watch.Due(10);
+    twin.Due(10);
     wide.Asked(1, 1);
-    wide.Look({1}, max_ms);
-    wide.Look({1}, 1 + max_ms);
+    wide.Check({1}, max_ms);
+    wide.Check({1}, 1 + max_ms);
     wide.Due(2 * max_ms);
     wide.Due(2 * max_ms + 1);
     ExpectDetectorNullsRefused(t);

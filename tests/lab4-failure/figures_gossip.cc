@@ -11,7 +11,7 @@ extern "C" {
 namespace judge
 {
 
-const uint64_t kLooksInARound = 10;
+const uint64_t kSamplesPerRound = 10;
 
 namespace
 {
@@ -21,24 +21,24 @@ constexpr uint32_t kGossipMs = 1000; // as in the paper
 uint64_t CountInformed(const World &world, uint32_t nodes,
                        const std::string &view)
 {
-    uint64_t knowing = 0;
+    uint64_t informed = 0;
 
     for (uint32_t node = 0; node < nodes; node++) {
         const Entries &stored = world.Stored(node);
-        const auto at = stored.find(ViewPlace());
+        const auto at = stored.find(ViewStoreKey());
 
-        knowing += at != stored.end() && at->second == view;
+        informed += at != stored.end() && at->second == view;
     }
-    return knowing;
+    return informed;
 }
 
 } // namespace
 
-Rumour RumourOf(uint32_t nodes, uint64_t seed)
+GossipRun MeasureGossip(uint32_t nodes, uint64_t seed)
 {
     Setup setup = GossipStoreOf(nodes, nodes - 1);
     Trial trial(nullptr, Choices(seed));
-    Rumour rumour;
+    GossipRun gossip;
 
     setup.gossip_ms = kGossipMs;
     setup.sync_ms = 0;
@@ -53,7 +53,7 @@ Rumour RumourOf(uint32_t nodes, uint64_t seed)
 
         if (from != to && message_decode(&message, Slice(bytes)) == DYN_OK &&
             (message.kind == MESSAGE_ASK_VIEW || message.kind == MESSAGE_VIEW))
-            rumour.bytes += bytes.size();
+            gossip.bytes += bytes.size();
     };
     World world(trial, setup);
     const auto told = static_cast<uint32_t>(trial.Choose(nodes - 1));
@@ -62,25 +62,25 @@ Rumour RumourOf(uint32_t nodes, uint64_t seed)
     if (world.SayJoins(told, nodes) != DYN_OK)
         throw std::runtime_error("a node did not accept a join command");
     const Entries stored = world.Stored(told);
-    const auto view = stored.find(ViewPlace());
+    const auto view = stored.find(ViewStoreKey());
     if (view == stored.end())
         throw std::runtime_error(
             "a node replied DYN_OK to a join but did not store its view");
-    rumour.nodes = nodes;
-    rumour.bytes = 0;
-    rumour.knowing.push_back(CountInformed(world, nodes, view->second));
-    for (uint64_t sample = 0; rumour.knowing.back() < nodes; sample++) {
-        if (sample == kLooksInARound * RoundsUntilHeard(nodes))
+    gossip.nodes = nodes;
+    gossip.bytes = 0;
+    gossip.informed.push_back(CountInformed(world, nodes, view->second));
+    for (uint64_t sample = 0; gossip.informed.back() < nodes; sample++) {
+        if (sample == kSamplesPerRound * MaxGossipRounds(nodes))
             throw std::runtime_error(
                 "in a cluster of " + std::to_string(nodes) + " nodes, only " +
-                std::to_string(rumour.knowing.back()) +
+                std::to_string(gossip.informed.back()) +
                 " knew about a join after " +
-                std::to_string(RoundsUntilHeard(nodes)) + " rounds");
-        world.Quiet(kGossipMs / kLooksInARound);
-        rumour.knowing.push_back(CountInformed(world, nodes, view->second));
+                std::to_string(MaxGossipRounds(nodes)) + " rounds");
+        world.Quiet(kGossipMs / kSamplesPerRound);
+        gossip.informed.push_back(CountInformed(world, nodes, view->second));
     }
     world.Close();
-    return rumour;
+    return gossip;
 }
 
 } // namespace judge

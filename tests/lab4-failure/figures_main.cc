@@ -70,14 +70,14 @@ json Repairs(const Arguments &arguments)
 
 json Outages(const Arguments &arguments)
 {
-    json troubles = json::array(), modes = json::object();
+    json periods = json::array(), modes = json::object();
 
-    for (const Trouble &trouble : Troubles())
-        troubles.push_back({{"from_ms", trouble.from_ms},
-                            {"until_ms", trouble.until_ms},
-                            {"down", trouble.down.size()}});
+    for (const OutagePeriod &period : OutagePeriods())
+        periods.push_back({{"from_ms", period.from_ms},
+                           {"until_ms", period.until_ms},
+                           {"down", period.down.size()}});
     for (const bool sloppy : {false, true}) {
-        std::vector<Served> sum(kOutageMs / 1000);
+        std::vector<SecondStats> sum(kOutageMs / 1000);
         json seconds = json::array();
 
         for (uint64_t run = 0; run < arguments.runs; run++) {
@@ -92,21 +92,20 @@ json Outages(const Arguments &arguments)
                 sum[i].stale += served[i].stale;
             }
         }
-        for (const Served &second : sum)
+        for (const SecondStats &second : sum)
             seconds.push_back({{"asked", second.asked},
                                {"in_time", second.in_time},
                                {"gets", second.gets},
                                {"stale", second.stale}});
         modes[sloppy ? "sloppy" : "strict"] = seconds;
     }
-    return {
-        {"in_time_ms", kInTimeMs}, {"troubles", troubles}, {"modes", modes}};
+    return {{"in_time_ms", kInTimeMs}, {"troubles", periods}, {"modes", modes}};
 }
 
 json Scales(const Arguments &arguments)
 {
     json list = json::array();
-    const auto to_json = [](const Homecoming &recovery) {
+    const auto to_json = [](const Recovery &recovery) {
         return json{{"missed", recovery.missed},
                     {"ms", recovery.ms},
                     {"bytes", recovery.bytes},
@@ -132,7 +131,7 @@ json Scales(const Arguments &arguments)
 
 // Measures gossip. Part F comes last, so a failure here is recorded in the
 // output and does not prevent the other figures from being drawn.
-json Rumours(const Arguments &arguments)
+json GossipRuns(const Arguments &arguments)
 {
     json list = json::array();
     std::string problem;
@@ -143,12 +142,12 @@ json Rumours(const Arguments &arguments)
                  nodes <= arguments.nodes && run < kGossipRuns; run++) {
                 ShowProgress("gossip, " + std::to_string(nodes) +
                              " nodes, run " + std::to_string(run + 1));
-                const Rumour rumour =
-                    RumourOf(nodes, MixSeed(arguments.seed, nodes + run));
+                const GossipRun gossip =
+                    MeasureGossip(nodes, MixSeed(arguments.seed, nodes + run));
 
-                list.push_back({{"nodes", rumour.nodes},
-                                {"bytes", rumour.bytes},
-                                {"knowing", rumour.knowing}});
+                list.push_back({{"nodes", gossip.nodes},
+                                {"bytes", gossip.bytes},
+                                {"knowing", gossip.informed}});
             }
     } catch (const Violation &violation) {
         problem = violation.seen;
@@ -157,20 +156,20 @@ json Rumours(const Arguments &arguments)
     }
     if (!problem.empty())
         list.clear();
-    return {{"looks", kLooksInARound}, {"runs", list}, {"lacks", problem}};
+    return {{"looks", kSamplesPerRound}, {"runs", list}, {"lacks", problem}};
 }
 
 json AllOf(const Arguments &arguments)
 {
     // Run the largest simulation first, so that the measured peak memory usage
     // is its own.
-    const json scales = Scales(arguments), rumours = Rumours(arguments),
+    const json scales = Scales(arguments), gossip_runs = GossipRuns(arguments),
                repairs = Repairs(arguments), outages = Outages(arguments);
 
     ClearProgress();
     return {{"seed", arguments.seed}, {"runs", arguments.runs},
             {"repairs", repairs},     {"outages", outages},
-            {"scales", scales},       {"rumours", rumours}};
+            {"scales", scales},       {"rumours", gossip_runs}};
 }
 
 Arguments Parse(int argc, char **argv)

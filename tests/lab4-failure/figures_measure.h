@@ -30,28 +30,28 @@ std::vector<Repair> RepairOfTrees(uint64_t keys);
 // ---- Outage: availability as seen by clients ----
 
 // One period of failure. Outside these periods, the cluster is healthy.
-struct Trouble {
+struct OutagePeriod {
     uint64_t from_ms = 0, until_ms = 0;
     // The indexes of the crashed nodes. If empty, the cluster is partitioned
     // into two halves.
     std::vector<uint32_t> down;
 };
-const std::vector<Trouble> &Troubles();
+const std::vector<OutagePeriod> &OutagePeriods();
 extern const uint64_t kOutageMs; // duration of the whole experiment
 extern const uint64_t kInTimeMs; // deadline for a timely reply
 
-struct Served {
+struct SecondStats {
     uint64_t asked = 0, in_time = 0; // all operations, and timely successes
     uint64_t gets = 0, stale = 0;    // successful gets, and the stale ones
 };
 
 // Returns statistics for each second, covering the operations that started in
 // that second.
-std::vector<Served> Outage(bool sloppy, uint64_t seed);
+std::vector<SecondStats> Outage(bool sloppy, uint64_t seed);
 
 // ---- Scale: one node of a large cluster catches up ----
 
-struct Homecoming {
+struct Recovery {
     uint64_t nodes = 0;
     uint64_t missed = 0;    // number of keys to recover
     uint64_t ms = 0;        // time from restart until all keys have arrived
@@ -59,8 +59,8 @@ struct Homecoming {
     uint64_t own_bytes = 0; // the share of `bytes` sent to or by this node
 };
 struct Scale {
-    Homecoming hints;     // recovery of the puts missed while down
-    Homecoming trees;     // recovery of all keys after losing the disk
+    Recovery hints;       // recovery of the puts missed while down
+    Recovery trees;       // recovery of all keys after losing the disk
     double seconds = 0;   // CPU time of the simulation
     uint64_t peak_mb = 0; // peak memory usage of the process
 };
@@ -68,15 +68,15 @@ Scale ScaleOf(uint32_t nodes, uint64_t seed);
 
 // ---- Gossip: a join spreads from one node to all nodes ----
 
-struct Rumour {
+struct GossipRun {
     uint64_t nodes = 0;
     uint64_t bytes = 0; // total size of all "view?" and "view" messages
     // The number of nodes that know about the join, sampled at the start and
     // then kSamplesPerRound times per round. The last sample includes all
     // nodes.
-    std::vector<uint64_t> knowing;
+    std::vector<uint64_t> informed;
 };
-extern const uint64_t kLooksInARound;
-Rumour RumourOf(uint32_t nodes, uint64_t seed);
+extern const uint64_t kSamplesPerRound;
+GossipRun MeasureGossip(uint32_t nodes, uint64_t seed);
 
 } // namespace judge

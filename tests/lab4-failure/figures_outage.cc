@@ -22,25 +22,25 @@ constexpr uint64_t kKeyCount = 40;
 constexpr uint32_t kJitterUs = 2000;
 constexpr uint64_t kAfterMs = 3000; // time for the last operations to finish
 
-bool IsActive(const Trouble &trouble, uint64_t ms)
+bool IsActive(const OutagePeriod &period, uint64_t ms)
 {
-    return trouble.from_ms <= ms && ms < trouble.until_ms;
+    return period.from_ms <= ms && ms < period.until_ms;
 }
 
-void Begin(World *world, const Trouble &trouble)
+void Begin(World *world, const OutagePeriod &period)
 {
-    for (const uint32_t node : trouble.down)
+    for (const uint32_t node : period.down)
         world->Crash(node);
-    for (uint32_t node = 0; trouble.down.empty() && node < kCluster / 2; node++)
+    for (uint32_t node = 0; period.down.empty() && node < kCluster / 2; node++)
         CutFrom(world, node,
                 {kCluster / 2, kCluster / 2 + 1, kCluster / 2 + 2});
 }
 
-void End(World *world, const Trouble &trouble)
+void End(World *world, const OutagePeriod &period)
 {
-    for (const uint32_t node : trouble.down)
+    for (const uint32_t node : period.down)
         world->Restart(node);
-    if (trouble.down.empty())
+    if (period.down.empty())
         JoinAll(world);
 }
 
@@ -73,28 +73,28 @@ bool IsStale(const Operation &get, const std::vector<const Operation *> &puts,
 
 } // namespace
 
-const std::vector<Trouble> &Troubles()
+const std::vector<OutagePeriod> &OutagePeriods()
 {
-    static const std::vector<Trouble> all = [] {
-        std::vector<Trouble> troubles;
+    static const std::vector<OutagePeriod> all = [] {
+        std::vector<OutagePeriod> periods;
 
         for (uint32_t node = 0; node < kCluster; node++)
-            troubles.push_back(
+            periods.push_back(
                 {3000 + node * 3000ull, 5000 + node * 3000ull, {node}});
-        troubles.push_back({24000, 29000, {0, 1}});
-        troubles.push_back({33000, 39000, {}});
-        return troubles;
+        periods.push_back({24000, 29000, {0, 1}});
+        periods.push_back({33000, 39000, {}});
+        return periods;
     }();
 
     return all;
 }
 
-std::vector<Served> Outage(bool sloppy, uint64_t seed)
+std::vector<SecondStats> Outage(bool sloppy, uint64_t seed)
 {
     Setup setup = SloppyStoreOf(kCluster, 3, 2, 2);
     Trial trial(nullptr, Choices(seed));
     std::map<std::string, KeyHistory> keys;
-    std::vector<Served> seconds(kOutageMs / 1000);
+    std::vector<SecondStats> seconds(kOutageMs / 1000);
 
     setup.sloppy = sloppy ? 1 : 0;
     setup.faults.jitter_us = kJitterUs;
@@ -103,18 +103,17 @@ std::vector<Served> Outage(bool sloppy, uint64_t seed)
     for (uint64_t ms = 0; ms < kOutageMs; ms += kStepMs) {
         std::vector<uint32_t> up;
 
-        for (const Trouble &trouble : Troubles())
-            if (trouble.from_ms == ms)
-                Begin(&world, trouble);
-            else if (trouble.until_ms == ms)
-                End(&world, trouble);
+        for (const OutagePeriod &period : OutagePeriods())
+            if (period.from_ms == ms)
+                Begin(&world, period);
+            else if (period.until_ms == ms)
+                End(&world, period);
         for (uint32_t node = 0; node < kCluster; node++)
-            if (std::none_of(Troubles().begin(), Troubles().end(),
-                             [&](const Trouble &trouble) {
-                                 return IsActive(trouble, ms) &&
-                                        std::count(trouble.down.begin(),
-                                                   trouble.down.end(),
-                                                   node) > 0;
+            if (std::none_of(OutagePeriods().begin(), OutagePeriods().end(),
+                             [&](const OutagePeriod &period) {
+                                 return IsActive(period, ms) &&
+                                        std::count(period.down.begin(),
+                                                   period.down.end(), node) > 0;
                              }))
                 up.push_back(node);
         // The client picks any running node, on either side of a partition.
@@ -160,7 +159,7 @@ std::vector<Served> Outage(bool sloppy, uint64_t seed)
         if (operation.is_put)
             puts[operation.key].push_back(&operation);
     for (const Operation &operation : world.Operations()) {
-        Served &second = seconds[operation.invoked_us / 1000000];
+        SecondStats &second = seconds[operation.invoked_us / 1000000];
         const bool answered = Succeeded(operation);
 
         second.asked++;

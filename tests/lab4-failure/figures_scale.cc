@@ -77,12 +77,12 @@ struct TrafficMonitor {
 
 // Calls `restart` and runs the simulation until the node has received all of
 // `keys`.
-Homecoming Await(World *world, TrafficMonitor *monitor, uint32_t nodes,
-                 const std::vector<std::string> &keys,
-                 const std::function<void()> &restart)
+Recovery Await(World *world, TrafficMonitor *monitor, uint32_t nodes,
+               const std::vector<std::string> &keys,
+               const std::function<void()> &restart)
 {
     constexpr uint64_t kPollMs = 5;
-    Homecoming recovery;
+    Recovery recovery;
 
     *monitor = TrafficMonitor();
     monitor->missing.insert(keys.begin(), keys.end());

@@ -16,11 +16,11 @@ GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
              "Whatever bytes arrive in a \"view\", the node's own view stays "
              "valid and loses no changes.")
 {
-    Listener listener(t, GossipStoreOf(6, 4), 3);
-    ViewModel theirs = listener.view;
+    GossipNode subject(t, GossipStoreOf(6, 4), 3);
+    ViewModel theirs = subject.view;
 
-    listener.Joins(5);
-    listener.Leaves(1);
+    subject.Joins(5);
+    subject.Leaves(1);
     (void)theirs.Join(2, 6, 3);
     (void)theirs.Leave(2, 4);
     for (int i = 0; i < 20; i++) {
@@ -32,42 +32,42 @@ GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
         else
             bytes[at] = static_cast<char>(t.Choose(256));
         const std::optional<ViewModel> read = ViewModel::Read(bytes);
-        const SentMessages sent = listener.Hear(2, bytes);
+        const SentMessages sent = subject.SendView(2, bytes);
         if (!read) {
-            listener.ExpectNothing(sent, "after receiving this invalid view: " +
-                                             ShowBytes(bytes));
+            subject.ExpectNothing(sent, "after receiving this invalid view: " +
+                                            ShowBytes(bytes));
         } else {
-            listener.view.Merge(*read);
-            if (listener.view.Bytes() != bytes)
-                listener.ExpectView(sent, 2,
-                                    "in reply to a view that lacks a change");
+            subject.view.Merge(*read);
+            if (subject.view.Bytes() != bytes)
+                subject.ExpectView(sent, 2,
+                                   "in reply to a view that lacks a change");
         }
-        listener.ExpectKnown("after receiving a possibly invalid view");
+        subject.ExpectReportsView("after receiving a possibly invalid view");
     }
-    listener.ExpectStored("after receiving possibly invalid views");
-    listener.node.Close();
+    subject.ExpectStored("after receiving possibly invalid views");
+    subject.node.Close();
 }
 
 GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
              "A view may contain thousands of changes, and is still sent in "
              "a single message.")
 {
-    Listener listener(t, GossipStoreOf(6, 4), 2);
-    ViewModel theirs = listener.view;
+    GossipNode subject(t, GossipStoreOf(6, 4), 2);
+    ViewModel theirs = subject.view;
 
     for (int i = 0; i < 1500; i++) {
         (void)theirs.Join(1, 5, 1);
         (void)theirs.Leave(1, 5);
     }
-    listener.Joins(6);
-    listener.view.Merge(theirs);
-    listener.ExpectView(listener.Hear(1, theirs.Bytes()), 1,
-                        "in reply to a view that has 3,004 changes but lacks "
-                        "the node's own change");
-    listener.ExpectStored("after receiving a view with 3,004 changes");
-    listener.node.LiveAgain();
-    listener.ExpectKnown("after a crash");
-    listener.node.Close();
+    subject.Joins(6);
+    subject.view.Merge(theirs);
+    subject.ExpectView(subject.SendView(1, theirs.Bytes()), 1,
+                       "in reply to a view that has 3,004 changes but lacks "
+                       "the node's own change");
+    subject.ExpectStored("after receiving a view with 3,004 changes");
+    subject.node.LiveAgain();
+    subject.ExpectReportsView("after a crash");
+    subject.node.Close();
 }
 
 // Catches an implementation that crashes, losing all pending client requests,
@@ -129,13 +129,13 @@ GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
                  "a put succeeds in a healthy cluster");
     }
     for (node_id old = 1; old <= 4; old++) {
-        const uint32_t told = static_cast<uint32_t>(t.Choose(8));
+        const uint32_t receiver = static_cast<uint32_t>(t.Choose(8));
 
-        SayJoins(&world, told, old + 4);
-        SayLeaves(&world, told, old);
+        SayJoins(&world, receiver, old + 4);
+        SayLeaves(&world, receiver, old);
         if (t.Choose(2) == 0) {
-            world.Crash(told);
-            world.Restart(told);
+            world.Crash(receiver);
+            world.Restart(receiver);
         }
         ExpectSettled(&world, setup, keys);
     }

@@ -68,13 +68,13 @@ void ExpectAnswered(Trial &t, const std::string &command, int expected,
 
 } // namespace
 
-Listener::Listener(Trial &trial, const Setup &cluster, node_id node_self)
+GossipNode::GossipNode(Trial &trial, const Setup &cluster, node_id node_self)
     : t(&trial), setup(WithoutAntiEntropy(cluster)), self(node_self),
       node(trial, NodeOf(setup, node_self)), view(FirstView(setup))
 {
 }
 
-void Listener::Joins(node_id who, uint32_t weight)
+void GossipNode::Joins(node_id who, uint32_t weight)
 {
     const int expected = view.Join(self, who, weight);
 
@@ -82,7 +82,7 @@ void Listener::Joins(node_id who, uint32_t weight)
                    node.SayJoins(who, weight));
 }
 
-void Listener::Leaves(node_id who)
+void GossipNode::Leaves(node_id who)
 {
     const int expected = view.Leave(self, who);
 
@@ -90,7 +90,7 @@ void Listener::Leaves(node_id who)
                    node.SayLeaves(who));
 }
 
-SentMessages Listener::Gossip(const SentMessages &sent)
+SentMessages GossipNode::Gossip(const SentMessages &sent)
 {
     SentMessages found;
 
@@ -101,7 +101,7 @@ SentMessages Listener::Gossip(const SentMessages &sent)
     return found;
 }
 
-std::string Listener::Told(const SentMessages &sent)
+std::string GossipNode::ShowSent(const SentMessages &sent)
 {
     std::string text;
 
@@ -115,7 +115,7 @@ std::string Listener::Told(const SentMessages &sent)
     return text.empty() ? "no message" : text;
 }
 
-SentMessages Listener::Ask(node_id from, const std::string &hash)
+SentMessages GossipNode::Ask(node_id from, const std::string &hash)
 {
     OwnedMessage ask;
 
@@ -124,7 +124,7 @@ SentMessages Listener::Ask(node_id from, const std::string &hash)
     return Gossip(node.Tell(from, ask));
 }
 
-SentMessages Listener::Hear(node_id from, const std::string &bytes)
+SentMessages GossipNode::SendView(node_id from, const std::string &bytes)
 {
     OwnedMessage message;
 
@@ -133,35 +133,36 @@ SentMessages Listener::Hear(node_id from, const std::string &bytes)
     return Gossip(node.Tell(from, message));
 }
 
-SentMessages Listener::Look(uint64_t times)
+SentMessages GossipNode::RunRound(uint64_t times)
 {
     return Gossip(node.Wait(times * setup.gossip_ms));
 }
 
-void Listener::ExpectNothing(const SentMessages &sent, const std::string &when)
+void GossipNode::ExpectNothing(const SentMessages &sent,
+                               const std::string &when)
 {
     t->Expect(sent.empty(),
               "the node sends neither \"view?\" nor \"view\" " + when,
-              Told(sent));
+              ShowSent(sent));
 }
 
-void Listener::ExpectView(const SentMessages &sent, node_id to,
-                          const std::string &when)
+void GossipNode::ExpectView(const SentMessages &sent, node_id to,
+                            const std::string &when)
 {
     t->Expect(sent.size() == 1 && sent[0].first == to &&
                   sent[0].second.kind == MESSAGE_VIEW,
               "exactly one \"view\" is sent to node " + std::to_string(to) +
                   " " + when,
-              Told(sent));
+              ShowSent(sent));
     if (sent[0].second.view != view.Bytes())
         t->Fail("the message carries the sender's whole view, " +
                     Show(view.All()),
                 "the message carries " + ShowView(sent[0].second.view));
 }
 
-void Listener::ExpectStored(const std::string &when)
+void GossipNode::ExpectStored(const std::string &when)
 {
-    const auto at = node.Stored().find(ViewPlace());
+    const auto at = node.Stored().find(ViewStoreKey());
 
     if (at == node.Stored().end())
         t->Fail("the view is stored under GOSSIP_VIEW_KEY " + when,
@@ -171,7 +172,7 @@ void Listener::ExpectStored(const std::string &when)
                 "the store holds " + ShowView(at->second));
 }
 
-void Listener::ExpectKnown(const std::string &when)
+void GossipNode::ExpectReportsView(const std::string &when)
 {
     ExpectView(Ask(self % setup.nodes + 1, std::string(16, '\xff')),
                self % setup.nodes + 1,
@@ -180,12 +181,12 @@ void Listener::ExpectKnown(const std::string &when)
 
 // ---- Whole clusters ----
 
-std::string ViewPlace()
+std::string ViewStoreKey()
 {
     return std::string(1, static_cast<char>(GOSSIP_VIEW_KEY));
 }
 
-uint64_t RoundsUntilHeard(uint32_t nodes)
+uint64_t MaxGossipRounds(uint32_t nodes)
 {
     uint64_t rounds = 10;
 
@@ -206,7 +207,7 @@ std::string ViewOf(const World &world, uint32_t node,
                    const std::string &initial)
 {
     const Entries &stored = world.Stored(node);
-    const auto at = stored.find(ViewPlace());
+    const auto at = stored.find(ViewStoreKey());
 
     return at == stored.end() ? initial : at->second;
 }
@@ -237,21 +238,21 @@ Finding ViewsAgree(const World &world, const Setup &setup)
 
 } // namespace
 
-void SayJoins(World *world, uint32_t told, node_id who)
+void SayJoins(World *world, uint32_t receiver, node_id who)
 {
-    ExpectCommandAccepted(world, world->SayJoins(told, who));
+    ExpectCommandAccepted(world, world->SayJoins(receiver, who));
 }
 
-void SayLeaves(World *world, uint32_t told, node_id who)
+void SayLeaves(World *world, uint32_t receiver, node_id who)
 {
-    ExpectCommandAccepted(world, world->SayLeaves(told, who));
+    ExpectCommandAccepted(world, world->SayLeaves(receiver, who));
 }
 
 std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
 {
     std::vector<uint32_t> members;
 
-    ExpectWithin(world, RoundsUntilHeard(setup.nodes) * setup.gossip_ms, 0,
+    ExpectWithin(world, MaxGossipRounds(setup.nodes) * setup.gossip_ms, 0,
                  [&] { return ViewsAgree(*world, setup); });
     const std::string first = ViewOf(*world, 0, FirstView(setup).Bytes());
     const std::optional<ViewModel> view = ViewModel::Read(first);
@@ -286,19 +287,20 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
 void ExpectSettled(World *world, const Setup &setup,
                    const std::vector<std::string> &keys)
 {
-    constexpr uint64_t kHomeMs = 10 * 1000;
+    constexpr uint64_t kHandoffTimeoutMs = 10 * 1000;
     const std::vector<uint32_t> members = ExpectViewsAgree(world, setup);
 
     // Allow time for data that is still in flight to former owners to be passed
     // on to the new owners.
-    ExpectWithin(world, setup.give_up_ms + 2 * kHomeMs + UntilAgreedMs(setup),
-                 5 * setup.sync_ms, [&] {
-                     const Finding hints = NobodyKeepsHints(*world);
+    ExpectWithin(
+        world, setup.give_up_ms + 2 * kHandoffTimeoutMs + ConvergenceMs(setup),
+        5 * setup.sync_ms, [&] {
+            const Finding hints = NoHintsRemain(*world);
 
-                     return hints.verdict == Finding::Verdict::Holds
-                                ? ReplicasAgree(*world, setup, members, keys)
-                                : hints;
-                 });
+            return hints.verdict == Finding::Verdict::Holds
+                       ? ReplicasAgree(*world, setup, members, keys)
+                       : hints;
+        });
 }
 
 } // namespace judge

@@ -27,8 +27,8 @@ std::string HashOf(const ViewModel &view);
 
 // A single node under test. The test plays the role of all other nodes. `view`
 // is the view that the node is expected to have.
-struct Listener {
-    Listener(Trial &trial, const Setup &setup, node_id self);
+struct GossipNode {
+    GossipNode(Trial &trial, const Setup &setup, node_id self);
 
     // Submit an administrator's command to the node and check its reply.
     void Joins(node_id who, uint32_t weight = 1);
@@ -36,12 +36,12 @@ struct Listener {
     // Send the node a "view?" or a "view", and return the gossip messages that
     // it sends in response.
     SentMessages Ask(node_id from, const std::string &hash);
-    SentMessages Hear(node_id from, const std::string &bytes);
+    SentMessages SendView(node_id from, const std::string &bytes);
     // Advances time by `times` gossip rounds and returns the gossip messages
     // that the node sends.
-    SentMessages Look(uint64_t times);
+    SentMessages RunRound(uint64_t times);
     static SentMessages Gossip(const SentMessages &sent);
-    static std::string Told(const SentMessages &sent);
+    static std::string ShowSent(const SentMessages &sent);
 
     void ExpectNothing(const SentMessages &sent, const std::string &when);
     // Checks that `sent` is a single "view" to node `to` that carries the
@@ -50,7 +50,7 @@ struct Listener {
                     const std::string &when);
     // Check that the node reports the expected view when asked, and that its
     // store holds that view, respectively.
-    void ExpectKnown(const std::string &when);
+    void ExpectReportsView(const std::string &when);
     void ExpectStored(const std::string &when);
 
     Trial *t;
@@ -63,13 +63,13 @@ struct Listener {
 // ---- Whole clusters ----
 
 // Returns the key under which a node stores its view.
-std::string ViewPlace();
+std::string ViewStoreKey();
 // Returns the number of gossip rounds allowed for a change to reach all nodes.
-uint64_t RoundsUntilHeard(uint32_t nodes);
+uint64_t MaxGossipRounds(uint32_t nodes);
 // Submit a command to the node with index `receiver` in a healthy cluster, and
 // check that it succeeds.
-void SayJoins(World *world, uint32_t told, node_id who);
-void SayLeaves(World *world, uint32_t told, node_id who);
+void SayJoins(World *world, uint32_t receiver, node_id who);
+void SayLeaves(World *world, uint32_t receiver, node_id who);
 // Runs the simulation until all nodes have the same view, for at most
 // MaxGossipRounds rounds. Checks the members against the administrator's
 // commands and returns their indexes.

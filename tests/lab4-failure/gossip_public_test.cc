@@ -23,13 +23,13 @@ GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
              "joined, even if it is not a seed itself.")
 {
     for (const node_id self : {1, 3, 5}) {
-        Listener listener(t, GossipStoreOf(5, 3), self);
+        GossipNode subject(t, GossipStoreOf(5, 3), self);
 
-        t.Expect(listener.node.Stored().count(ViewPlace()) == 0,
+        t.Expect(subject.node.Stored().count(ViewStoreKey()) == 0,
                  "gossip_open does not store the initial view",
                  "the store has an entry under GOSSIP_VIEW_KEY");
-        listener.ExpectKnown("before any change");
-        listener.node.Close();
+        subject.ExpectReportsView("before any change");
+        subject.node.Close();
     }
 }
 
@@ -40,24 +40,24 @@ GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
              "stored, and survives a crash. A rejected command changes "
              "nothing.")
 {
-    Listener listener(t, GossipStoreOf(6, 4), 2);
+    GossipNode subject(t, GossipStoreOf(6, 4), 2);
 
-    listener.Joins(5);
-    listener.ExpectStored("after a join");
-    listener.ExpectKnown("after a join");
-    listener.Leaves(3);
-    listener.ExpectStored("after a leave");
-    listener.node.LiveAgain();
-    listener.ExpectKnown("after a crash");
-    listener.Joins(5);
-    listener.Leaves(3);
-    listener.Joins(3, RING_WEIGHT_MAX + 1);
-    listener.ExpectStored("after three rejected commands");
-    listener.ExpectKnown("after three rejected commands");
-    listener.Joins(3, 2);
-    listener.ExpectStored("after a join with weight 2");
-    listener.ExpectKnown("after a join with weight 2");
-    listener.node.Close();
+    subject.Joins(5);
+    subject.ExpectStored("after a join");
+    subject.ExpectReportsView("after a join");
+    subject.Leaves(3);
+    subject.ExpectStored("after a leave");
+    subject.node.LiveAgain();
+    subject.ExpectReportsView("after a crash");
+    subject.Joins(5);
+    subject.Leaves(3);
+    subject.Joins(3, RING_WEIGHT_MAX + 1);
+    subject.ExpectStored("after three rejected commands");
+    subject.ExpectReportsView("after three rejected commands");
+    subject.Joins(3, 2);
+    subject.ExpectStored("after a join with weight 2");
+    subject.ExpectReportsView("after a join with weight 2");
+    subject.node.Close();
 }
 
 GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
@@ -80,7 +80,7 @@ GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
             stored = node.Stored();
             node.Close();
         }
-        stored[ViewPlace()] = bytes;
+        stored[ViewStoreKey()] = bytes;
         const int code = CodeOfOpen(opened, stored);
         t.Expect(code == DYN_ECORRUPT,
                  "opening the node returns DYN_ECORRUPT when GOSSIP_VIEW_KEY "
@@ -95,10 +95,10 @@ void ExpectSingleNodeSendsNothing(Trial &t)
     Setup setup = GossipStoreOf(1, 1);
 
     setup.n = setup.r = setup.w = 1;
-    Listener listener(t, setup, 1);
-    listener.ExpectNothing(listener.Look(10),
-                           "if it is the only node in the cluster");
-    listener.node.Close();
+    GossipNode subject(t, setup, 1);
+    subject.ExpectNothing(subject.RunRound(10),
+                          "if it is the only node in the cluster");
+    subject.node.Close();
 }
 
 // A node that is never contacted may miss changes. If all nodes chose their
@@ -110,13 +110,13 @@ GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
 {
     constexpr uint64_t kRounds = 2000;
     ExpectSingleNodeSendsNothing(t);
-    Listener listener(t, GossipStoreOf(7, 4), 2);
+    GossipNode subject(t, GossipStoreOf(7, 4), 2);
     std::map<node_id, uint64_t> asked;
     uint64_t in_a_row = 0;
 
-    listener.Joins(6);
-    listener.Leaves(3);
-    const SentMessages sent = listener.Look(kRounds);
+    subject.Joins(6);
+    subject.Leaves(3);
+    const SentMessages sent = subject.RunRound(kRounds);
     t.Expect(sent.size() == kRounds,
              "one \"view?\" is sent every gossip_ms, for a total of " +
                  std::to_string(kRounds),
@@ -126,8 +126,8 @@ GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
 
         t.Expect(message.kind == MESSAGE_ASK_VIEW,
                  "every message sent in a gossip round is a \"view?\"",
-                 Listener::Told({sent[i]}));
-        ExpectBytes(t, message.hash, HashOf(listener.view),
+                 GossipNode::ShowSent({sent[i]}));
+        ExpectBytes(t, message.hash, HashOf(subject.view),
                     "the hash in the \"view?\"");
         asked[to]++;
         in_a_row += i > 0 && sent[i - 1].first == to;
@@ -145,28 +145,27 @@ GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
              "about 500 times each, and often twice in a row",
              seen + "and " + std::to_string(in_a_row) +
                  " choices repeated the previous choice");
-    listener.node.Close();
+    subject.node.Close();
 }
 
 GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
              "A node replies to \"view?\" with its whole view, unless the "
              "two hashes match.")
 {
-    Listener listener(t, GossipStoreOf(5, 3), 2);
+    GossipNode subject(t, GossipStoreOf(5, 3), 2);
 
     for (int i = 0; i < 2; i++) {
-        const std::string hash = HashOf(listener.view);
+        const std::string hash = HashOf(subject.view);
         std::string other = hash;
 
-        listener.ExpectNothing(listener.Ask(4, hash), "when the hashes match");
+        subject.ExpectNothing(subject.Ask(4, hash), "when the hashes match");
         other[15] = static_cast<char>(other[15] ^ 1);
-        listener.ExpectView(listener.Ask(4, other), 4,
-                            "when the hashes differ");
-        listener.ExpectView(listener.Ask(3, hash.substr(0, 15)), 3,
-                            "when the hash has the wrong size");
-        listener.Joins(4);
+        subject.ExpectView(subject.Ask(4, other), 4, "when the hashes differ");
+        subject.ExpectView(subject.Ask(3, hash.substr(0, 15)), 3,
+                           "when the hash has the wrong size");
+        subject.Joins(4);
     }
-    listener.node.Close();
+    subject.node.Close();
 }
 
 GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
@@ -174,33 +173,33 @@ GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
              "result. It replies only if the result contains changes that "
              "the message lacked.")
 {
-    Listener listener(t, GossipStoreOf(6, 4), 2);
-    ViewModel theirs = listener.view;
+    GossipNode subject(t, GossipStoreOf(6, 4), 2);
+    ViewModel theirs = subject.view;
 
-    listener.ExpectNothing(listener.Hear(1, theirs.Bytes()),
-                           "after receiving an identical view");
+    subject.ExpectNothing(subject.SendView(1, theirs.Bytes()),
+                          "after receiving an identical view");
     (void)theirs.Join(1, 5, 1);
-    listener.view.Merge(theirs);
-    listener.ExpectNothing(
-        listener.Hear(1, theirs.Bytes()),
+    subject.view.Merge(theirs);
+    subject.ExpectNothing(
+        subject.SendView(1, theirs.Bytes()),
         "after receiving a view that contains all of its changes and more");
-    listener.ExpectStored("after receiving a view with new changes");
-    listener.ExpectKnown("after receiving a view with new changes");
+    subject.ExpectStored("after receiving a view with new changes");
+    subject.ExpectReportsView("after receiving a view with new changes");
 
-    listener.Leaves(4);
+    subject.Leaves(4);
     (void)theirs.Join(1, 6, 2);
-    listener.view.Merge(theirs);
-    listener.ExpectView(listener.Hear(1, theirs.Bytes()), 1,
-                        "in reply to a view that has a new change but lacks "
-                        "another");
-    listener.ExpectStored(
+    subject.view.Merge(theirs);
+    subject.ExpectView(subject.SendView(1, theirs.Bytes()), 1,
+                       "in reply to a view that has a new change but lacks "
+                       "another");
+    subject.ExpectStored(
         "after receiving a view that has a new change but lacks another");
 
-    listener.ExpectView(listener.Hear(3, theirs.Bytes()), 3,
-                        "in reply to a view that lacks a change");
-    listener.node.LiveAgain();
-    listener.ExpectKnown("after a crash");
-    listener.node.Close();
+    subject.ExpectView(subject.SendView(3, theirs.Bytes()), 3,
+                       "in reply to a view that lacks a change");
+    subject.node.LiveAgain();
+    subject.ExpectReportsView("after a crash");
+    subject.node.Close();
 }
 
 // Catches an implementation that reports every message as a view change. Such a
@@ -211,7 +210,7 @@ void ExpectComparisonCompletes(Trial &t)
     std::map<std::string, std::string> theirs = {{"b", SetNumber(2)}};
 
     replica.Merge("a", SetNumber(1));
-    (void)replica.PlayPeer(1, &theirs, replica.Look());
+    (void)replica.ActAsPeer(1, &theirs, replica.RunRound());
     t.Expect(replica.Held("b") == theirs["b"],
              "an anti-entropy comparison during which the view does not "
              "change fetches the peer's versions of \"b\" (does gossip_take "
@@ -223,13 +222,13 @@ void ExpectComparisonCompletes(Trial &t)
 // Counts the messages in which the node hands off one of `keys` to a node with
 // ID `first` or higher. The other nodes reply to every ping and confirm the
 // view that it names.
-size_t CountHandoffs(Listener *listener, const std::set<std::string> &keys,
+size_t CountHandoffs(GossipNode *subject, const std::set<std::string> &keys,
                      node_id first)
 {
     size_t handoffs = 0;
 
-    for (uint64_t ms = 0; ms < 10 * listener->setup.handoff_ms; ms += 10) {
-        SentMessages sent = listener->node.Wait(10);
+    for (uint64_t ms = 0; ms < 10 * subject->setup.handoff_ms; ms += 10) {
+        SentMessages sent = subject->node.Wait(10);
 
         for (size_t i = 0; i < sent.size(); i++) {
             OwnedMessage answer = sent[i].second;
@@ -239,7 +238,7 @@ size_t CountHandoffs(Listener *listener, const std::set<std::string> &keys,
             if (answer.kind != MESSAGE_PING)
                 continue;
             answer.kind = MESSAGE_PONG;
-            for (const auto &more : listener->node.Tell(sent[i].first, answer))
+            for (const auto &more : subject->node.Tell(sent[i].first, answer))
                 sent.push_back(more);
         }
     }
@@ -253,8 +252,8 @@ GRADED_WORLD(
     "owns.")
 {
     ExpectComparisonCompletes(t);
-    Listener listener(t, GossipStoreOf(8, 3), 2);
-    ViewModel theirs = listener.view;
+    GossipNode subject(t, GossipStoreOf(8, 3), 2);
+    ViewModel theirs = subject.view;
     std::vector<OwnedMessage> merges(20);
     std::set<std::string> keys;
 
@@ -265,45 +264,45 @@ GRADED_WORLD(
         merges[i].versions = SetNumber(i);
         keys.insert(merges[i].key);
     }
-    (void)listener.node.TellMany(1, merges,
-                                 "the test sends the node a \"merge\" for "
-                                 "each of 20 keys, which all three members "
-                                 "own");
+    (void)subject.node.TellMany(1, merges,
+                                "the test sends the node a \"merge\" for "
+                                "each of 20 keys, which all three members "
+                                "own");
     for (node_id who = 4; who <= 8; who++)
         (void)theirs.Join(1, who, 20);
-    listener.view.Merge(theirs);
-    listener.ExpectNothing(
-        listener.Hear(1, theirs.Bytes()),
+    subject.view.Merge(theirs);
+    subject.ExpectNothing(
+        subject.SendView(1, theirs.Bytes()),
         "after receiving a view that contains all of its changes and more");
     t.Expect(
-        CountHandoffs(&listener, keys, 4) > 0,
+        CountHandoffs(&subject, keys, 4) > 0,
         "within 10 times handoff_ms of learning that nodes 4 to 8 have "
         "joined, the node hands off some of its 20 keys to them",
         "no key was handed off (does gossip_take set *changed to true when "
         "the view gains changes?)");
-    listener.node.Close();
+    subject.node.Close();
 }
 
 GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
              "A \"view\" that cannot be decoded changes nothing and gets no "
              "reply.")
 {
-    Listener listener(t, GossipStoreOf(5, 4), 2);
-    ViewModel theirs = listener.view;
+    GossipNode subject(t, GossipStoreOf(5, 4), 2);
+    ViewModel theirs = subject.view;
 
-    listener.Leaves(1);
-    listener.Joins(1);
+    subject.Leaves(1);
+    subject.Joins(1);
     (void)theirs.Join(3, 5, 1);
     const std::string valid = theirs.Bytes();
     for (const std::string &bytes :
          {std::string(), valid.substr(0, valid.size() - 1), valid + '\0',
           BigEndian(6, 4) + valid.substr(4), valid.substr(0, 4)})
-        listener.ExpectNothing(listener.Hear(3, bytes),
-                               "after receiving this invalid view: " +
-                                   ShowBytes(bytes));
-    listener.ExpectStored("after receiving invalid views");
-    listener.ExpectKnown("after receiving invalid views");
-    listener.node.Close();
+        subject.ExpectNothing(subject.SendView(3, bytes),
+                              "after receiving this invalid view: " +
+                                  ShowBytes(bytes));
+    subject.ExpectStored("after receiving invalid views");
+    subject.ExpectReportsView("after receiving invalid views");
+    subject.node.Close();
 }
 
 // If a node sends a change before storing it, a crash can leave other nodes
@@ -315,20 +314,21 @@ GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
     bool replied = false;
 
     for (size_t effects = 0; effects < 100 && !replied; effects++) {
-        Listener listener(t, GossipStoreOf(6, 3), 2);
-        ViewModel theirs = listener.view;
+        GossipNode subject(t, GossipStoreOf(6, 3), 2);
+        ViewModel theirs = subject.view;
 
-        listener.Joins(4);
+        subject.Joins(4);
         (void)theirs.Join(1, 5, 1);
-        listener.node.FailAfter(effects);
-        replied = !listener.Hear(1, theirs.Bytes()).empty();
-        listener.node.LiveAgain();
+        subject.node.FailAfter(effects);
+        replied = !subject.SendView(1, theirs.Bytes()).empty();
+        subject.node.LiveAgain();
         if (replied) {
-            listener.view.Merge(theirs);
-            listener.ExpectKnown("after a crash that immediately followed its "
-                                 "reply with the merged view");
+            subject.view.Merge(theirs);
+            subject.ExpectReportsView(
+                "after a crash that immediately followed its "
+                "reply with the merged view");
         }
-        listener.node.Close();
+        subject.node.Close();
     }
     t.Expect(replied,
              "the node replies to a \"view\" that lacks one of its changes",

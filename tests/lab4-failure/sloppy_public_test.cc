@@ -85,7 +85,7 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
     const uint32_t down = static_cast<uint32_t>(t.Between(2, 3));
-    const uint64_t ms = UntilServedMs(setup, down);
+    const uint64_t ms = FailoverMs(setup, down);
     const std::string rule = "the store stays writable while " +
                              std::to_string(down) +
                              " of the 3 owners of a key are down";
@@ -230,7 +230,7 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
     world.Crash(owners[1]);
     PutValue(&world, others[0], "x", "b",
              GetValues(&world, others[0], "x", {"a"}, 60, rule),
-             UntilServedMs(setup, 1), rule);
+             FailoverMs(setup, 1), rule);
     world.Crash(owners[2]);
     const int put = world.Invoke(others[t.Choose(3)], true, "x", "c");
     const int get = world.Invoke(others[t.Choose(3)], false, "x", "");
@@ -256,7 +256,7 @@ GRADED_WORLD(
     // and two other nodes.
     const std::vector<uint32_t> here = {owners[0], owners[1], others[0]},
                                 there = {owners[2], others[1], others[2]};
-    const uint64_t ms = UntilServedMs(setup, 3);
+    const uint64_t ms = FailoverMs(setup, 3);
     const std::string rule =
         "puts and gets succeed on both sides of a partition";
 
@@ -272,7 +272,7 @@ GRADED_WORLD(
     for (const uint32_t node : there)
         GetValues(&world, node, "x", {"there"}, ms, rule);
     JoinAll(&world);
-    world.Quiet(UntilFoundUpMs(setup));
+    world.Quiet(RecoveryDetectionMs(setup));
     const std::string both =
         "after the partition heals, a get returns the puts of both sides";
     // The first round of gets triggers read repair.

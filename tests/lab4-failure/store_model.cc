@@ -81,15 +81,15 @@ Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
     return setup;
 }
 
-uint64_t UntilAgreedMs(const Setup &setup)
+uint64_t ConvergenceMs(const Setup &setup)
 {
     // Allows enough comparisons for each replica to compare with every other
     // replica twice, which three replicas need in order to converge. Before
     // that, the failure detectors must notice the nodes that have recovered.
-    return (3 * setup.nodes + 4) * setup.sync_ms + UntilFoundUpMs(setup);
+    return (3 * setup.nodes + 4) * setup.sync_ms + RecoveryDetectionMs(setup);
 }
 
-uint64_t UntilFoundUpMs(const Setup &setup)
+uint64_t RecoveryDetectionMs(const Setup &setup)
 {
     // The maximum probe interval, plus time for the reply.
     return 21 * setup.retry_ms;
@@ -98,7 +98,7 @@ uint64_t UntilFoundUpMs(const Setup &setup)
 void ExpectReplicasAgree(World *world, const Setup &setup,
                          const std::vector<std::string> &keys)
 {
-    ExpectWithin(world, UntilAgreedMs(setup), 5 * setup.sync_ms, [&] {
+    ExpectWithin(world, ConvergenceMs(setup), 5 * setup.sync_ms, [&] {
         return ReplicasAgree(*world, setup, OthersThan(setup, {}), keys);
     });
 }
@@ -150,7 +150,7 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
     return {};
 }
 
-uint64_t UntilServedMs(const Setup &setup, uint32_t down)
+uint64_t FailoverMs(const Setup &setup, uint32_t down)
 {
     // A node's timeout is twice retry_ms, and an adaptive detector may multiply
     // it by DETECTOR_PATIENCE_MOST. The coordinator consults the detector every
@@ -181,7 +181,7 @@ std::string FirstHint(const Entries &stored)
 
 } // namespace
 
-Finding NobodyKeepsHints(const World &world)
+Finding NoHintsRemain(const World &world)
 {
     for (uint32_t node = 0; node < world.Nodes().size(); node++)
         if (const size_t kept = HintsIn(world.Stored(node)); kept > 0)
@@ -195,10 +195,10 @@ Finding NobodyKeepsHints(const World &world)
     return {};
 }
 
-void ExpectHintsComeHome(World *world, uint64_t ms)
+void ExpectHintsDelivered(World *world, uint64_t ms)
 {
     for (uint64_t waited = 0;; waited += 50) {
-        Finding finding = NobodyKeepsHints(*world);
+        Finding finding = NoHintsRemain(*world);
 
         if (finding.verdict == Finding::Verdict::Holds)
             return;
@@ -277,7 +277,7 @@ std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set)
 namespace
 {
 
-const char *const kCalm =
+const char *const kHealedRule =
     "operations succeed once all nodes are up and the network has healed";
 
 std::vector<std::string> KeysPut(const World &world)
@@ -303,8 +303,8 @@ uint64_t ReadAll(World *world, const Setup &setup)
         for (uint32_t node = 0; node < setup.nodes; node++) {
             const int get = world->Invoke(node, false, key, "");
 
-            Await(world, get, UntilServedMs(setup, setup.nodes));
-            ExpectAnswer(world, get, DYN_OK, kCalm);
+            Await(world, get, FailoverMs(setup, setup.nodes));
+            ExpectAnswer(world, get, DYN_OK, kHealedRule);
             began = std::min(began, OperationOf(*world, get).invoked);
         }
     return began;
@@ -316,7 +316,7 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
                                  const Shoppers &shoppers,
                                  const std::vector<AdminCommand> &commands)
 {
-    constexpr uint64_t kHomeMs = 60 * 1000;
+    constexpr uint64_t kHandoffTimeoutMs = 60 * 1000;
     // The most that a clock can be set back (see StrikeSkew). Probes are
     // delayed by the same amount.
     constexpr uint64_t kSetBackMs = 3000;
@@ -328,13 +328,13 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
     world.Run();
     // A node that was partitioned for a long time still suspects other nodes,
     // and would read from their fallback nodes.
-    world.Quiet(kSetBackMs + UntilFoundUpMs(setup));
-    PutValue(&world, 0, kAfterwards, "new", -1,
-             UntilServedMs(setup, setup.nodes), kCalm);
+    world.Quiet(kSetBackMs + RecoveryDetectionMs(setup));
+    PutValue(&world, 0, kAfterwards, "new", -1, FailoverMs(setup, setup.nodes),
+             kHealedRule);
     if (setup.gossip_ms > 0) {
         ExpectSettled(&world, setup, KeysPut(world));
     } else {
-        ExpectHintsComeHome(&world, kHomeMs);
+        ExpectHintsDelivered(&world, kHandoffTimeoutMs);
         if (setup.sync_ms > 0) {
             ExpectReplicasAgree(&world, setup, KeysPut(world));
         } else {

@@ -37,7 +37,7 @@ Setup SyncedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 // Returns the time allowed for all replicas to converge once the faults have
 // ended.
-uint64_t UntilAgreedMs(const Setup &setup);
+uint64_t ConvergenceMs(const Setup &setup);
 // Checks that all owners of each key hold the same non-empty encoded set.
 // `members` lists the indexes of the cluster's members. If the membership can
 // change (gossip_ms > 0), also checks that only a key's owners hold the key.
@@ -51,17 +51,17 @@ void ExpectReplicasAgree(World *world, const Setup &setup,
 
 // Returns the time allowed for fallback nodes to take over from `down` failed
 // nodes. The failures may be detected one after another.
-uint64_t UntilServedMs(const Setup &setup, uint32_t down);
+uint64_t FailoverMs(const Setup &setup, uint32_t down);
 // Returns the time allowed for all nodes to detect that a failed node has
 // recovered.
-uint64_t UntilFoundUpMs(const Setup &setup);
+uint64_t RecoveryDetectionMs(const Setup &setup);
 
 // ---- Hints ----
 
-Finding NobodyKeepsHints(const World &world);
+Finding NoHintsRemain(const World &world);
 // Runs the simulation until no node has any hints. Fails the test if that takes
 // longer than `ms`.
-void ExpectHintsComeHome(World *world, uint64_t ms);
+void ExpectHintsDelivered(World *world, uint64_t ms);
 // Returns the operation number that handoff.h specifies for handing off a set.
 uint64_t HandoffNumber(const std::string &set);
 

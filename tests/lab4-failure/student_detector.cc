@@ -42,7 +42,7 @@ StudentDetector::StudentDetector(Trial &t, const detector_config &config)
 
 int StudentDetector::Refused(Trial &t, const detector_config &config)
 {
-    return StudentDetector(t, Unmade{}).Open(config);
+    return StudentDetector(t, Unopened{}).Open(config);
 }
 
 int StudentDetector::Asked(node_id node, uint64_t now_ms)

@@ -37,9 +37,10 @@ class StudentDetector : public StudentThing
     std::optional<uint64_t> Next() const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentDetector(Trial &t, Unmade) : StudentThing(t, "detector", "detector")
+    StudentDetector(Trial &t, Unopened)
+        : StudentThing(t, "detector", "detector")
     {
     }
     int Open(const detector_config &config);

@@ -113,7 +113,7 @@ StudentMerkle::StudentMerkle(Trial &t) : StudentThing(t, "tree", "merkle")
 
 int StudentMerkle::Open(Trial &t)
 {
-    StudentMerkle proxy(t, Unmade{});
+    StudentMerkle proxy(t, Unopened{});
 
     return proxy.Make("merkle_open(" + proxy.Name() + ")", "merkle_open",
                       json::array({proxy.handle_}));

@@ -64,9 +64,9 @@ class StudentMerkle : public StudentThing
                 MerkleDifference *difference) const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentMerkle(Trial &t, Unmade) : StudentThing(t, "tree", "merkle")
+    StudentMerkle(Trial &t, Unopened) : StudentThing(t, "tree", "merkle")
     {
     }
 };

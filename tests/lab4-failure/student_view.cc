@@ -106,14 +106,14 @@ std::string Show(const Changes &changes)
     return changes.empty() ? "no changes" : "[" + text + "]";
 }
 
-StudentView::StudentView(Trial &t) : StudentView(t, Unmade{})
+StudentView::StudentView(Trial &t) : StudentView(t, Unopened{})
 {
     MustMake("view_open(" + Name() + ")", "view_open", json::array({handle_}));
 }
 
 int StudentView::Open(Trial &t)
 {
-    StudentView made(t, Unmade{});
+    StudentView made(t, Unopened{});
 
     return made.Make("view_open(" + made.Name() + ")", "view_open",
                      json::array({made.handle_}));
@@ -122,7 +122,7 @@ int StudentView::Open(Trial &t)
 int StudentView::Decode(Trial &t, const std::string &bytes,
                         std::optional<StudentView> *view)
 {
-    StudentView made(t, Unmade{});
+    StudentView made(t, Unopened{});
     const int code = made.Make(
         "view_decode(" + made.Name() + ", " + ShowEncoding(bytes) + ")",
         "view_decode", json::array({made.handle_, Binary(bytes)}));

@@ -83,9 +83,9 @@ class StudentView : public StudentThing
     int Ring(const ring_config &config, SeenRing *placement) const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentView(Trial &t, Unmade) : StudentThing(t, "view", "view")
+    StudentView(Trial &t, Unopened) : StudentThing(t, "view", "view")
     {
     }
 };

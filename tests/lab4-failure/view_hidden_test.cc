@@ -32,11 +32,11 @@ GRADED_TEST(View, HasNoLimitOfChanges,
         }
     }
     one.Merge(two);
-    one.ExpectRight("after " + std::to_string(all) + " joins");
+    one.ExpectMatchesModel("after " + std::to_string(all) + " joins");
     ViewTwin again(t, one.model.All());
-    again.ExpectRight("after decoding");
+    again.ExpectMatchesModel("after decoding");
     two.Merge(again);
-    two.ExpectRight("after a merge");
+    two.ExpectMatchesModel("after a merge");
 }
 
 GRADED_PROPERTY(
@@ -76,11 +76,11 @@ GRADED_TEST(View, KnowsTheLargestNumbers,
                        {1ull << 33, 7, high, VIEW_LEAVE, 0},
                        {last - 1, 1, high - 1, VIEW_JOIN, 3}});
 
-    view.ExpectRight("after decoding");
+    view.ExpectMatchesModel("after decoding");
     other.Merge(view);
-    other.ExpectRight("after a merge");
+    other.ExpectMatchesModel("after a merge");
     other.Join(high, 12, 1);
-    other.ExpectRight("after a change with the highest possible stamp");
+    other.ExpectMatchesModel("after a change with the highest possible stamp");
     view.Merge(other);
     for (ViewTwin *each : {&view, &other}) {
         each->Join(1, 13, 1);
@@ -90,7 +90,7 @@ GRADED_TEST(View, KnowsTheLargestNumbers,
         each->Join(1, 13, 0);
         each->Join(1, 12, 1);
         each->Leave(1, 13);
-        each->ExpectRight("after further changes were rejected");
+        each->ExpectMatchesModel("after further changes were rejected");
     }
     view.ExpectRing({RING_PARTITIONS, 0, 4096, 1});
     view.ExpectRing({RING_TOKENS, 2, 0, UINT64_MAX});

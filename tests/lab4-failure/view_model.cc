@@ -265,7 +265,7 @@ void ViewTwin::ExpectChanges(const std::string &when) const
               ShowNodes(seen));
 }
 
-void ViewTwin::ExpectRight(const std::string &when) const
+void ViewTwin::ExpectMatchesModel(const std::string &when) const
 {
     const std::string right = model.Bytes();
     const Digest digest = Md5(right);

@@ -57,7 +57,7 @@ struct ViewTwin {
     void Leave(node_id by, node_id node);
     void Merge(const ViewTwin &from);
     // Checks the view's changes, members, encoding and hash against the model.
-    void ExpectRight(const std::string &when) const;
+    void ExpectMatchesModel(const std::string &when) const;
     // Checks only the changes and the members.
     void ExpectChanges(const std::string &when) const;
     // Checks that view_ring builds the same ring as applying the changes

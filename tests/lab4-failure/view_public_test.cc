@@ -215,10 +215,10 @@ GRADED_PROPERTY(
     // Pass the changes along a chain of views.
     for (size_t i = 1; i < count; i++)
         sources[i].Merge(sources[i - 1]);
-    forward.ExpectRight("after merging all views in ascending order");
-    back.ExpectRight(
+    forward.ExpectMatchesModel("after merging all views in ascending order");
+    back.ExpectMatchesModel(
         "after merging all views in descending order, with duplicates");
-    sources.back().ExpectRight("after merging each view into the next");
+    sources.back().ExpectMatchesModel("after merging each view into the next");
 }
 
 GRADED_PROPERTY(ViewMerge, IsRightAfterAnyHistory, 60,
@@ -248,7 +248,7 @@ GRADED_PROPERTY(ViewMerge, IsRightAfterAnyHistory, 60,
         views[at].ExpectChanges("after the last step");
     }
     for (const ViewTwin &view : views)
-        view.ExpectRight("at the end");
+        view.ExpectMatchesModel("at the end");
 }
 
 // ---- Part F: rings ----
@@ -343,13 +343,13 @@ GRADED_TEST(
     const std::string right(bytes, bytes + sizeof bytes);
     ViewTwin view(t), empty(t);
 
-    empty.ExpectRight("after view_open");
+    empty.ExpectMatchesModel("after view_open");
     view.Join(7, 0x010203, 1024);
     view.Leave(7, 0x010203);
     ExpectBytes(t, view.view.Bytes(), right,
                 "the encoding of a join and a leave");
     view.Join(0x01020304, 9, 3);
-    view.ExpectRight("after one more join");
+    view.ExpectMatchesModel("after one more join");
     for (const Changes &changes :
          {Changes{}, Changes{{1, 7, 0x010203, VIEW_JOIN, 1024}},
           Changes{{1, 2, 5, VIEW_JOIN, 1},
@@ -360,9 +360,9 @@ GRADED_TEST(
                   {300, 0, 5, VIEW_LEAVE, 0}}}) {
         ViewTwin decoded(t, changes);
 
-        decoded.ExpectRight("after decoding");
+        decoded.ExpectMatchesModel("after decoding");
         decoded.Join(4, 77, 1);
-        decoded.ExpectRight("after one more join");
+        decoded.ExpectMatchesModel("after one more join");
     }
 }
 

@@ -10,7 +10,7 @@ namespace judge
 
 // ---- The model ----
 
-HistogramModel AdmissionModel::Before(uint64_t period) const
+HistogramModel AdmissionModel::WindowOf(uint64_t period) const
 {
     HistogramModel all;
 
@@ -20,11 +20,11 @@ HistogramModel AdmissionModel::Before(uint64_t period) const
     return all;
 }
 
-void AdmissionModel::ComeTo(uint64_t period)
+void AdmissionModel::AdvanceTo(uint64_t period)
 {
     while (period_ < period) {
         const uint32_t before = slices_;
-        const HistogramModel window = Before(period_ + 1);
+        const HistogramModel window = WindowOf(period_ + 1);
 
         // Skip ahead, because the window stays empty until `period` and the
         // number of slices is already at its maximum.
@@ -55,7 +55,7 @@ void AdmissionModel::ComeTo(uint64_t period)
             why_ += ", and no request finished within the window";
             slices_ = std::min(config_.most, before + 1);
         }
-        if (slices_ == 0 && none_ >= config_.patience) {
+        if (slices_ == 0 && starved_periods_ >= config_.patience) {
             slices_ = 1;
             why_ += config_.patience == 0
                         ? "; with `patience` set to 0, every period gets at "
@@ -64,19 +64,19 @@ void AdmissionModel::ComeTo(uint64_t period)
                               " previous periods had no slices, which is the "
                               "starvation limit";
         }
-        none_ = slices_ == 0 ? none_ + 1 : 0;
+        starved_periods_ = slices_ == 0 ? starved_periods_ + 1 : 0;
     }
 }
 
 void AdmissionModel::Note(uint64_t now_us, uint64_t us)
 {
-    ComeTo(PeriodOf(now_us));
+    AdvanceTo(PeriodOf(now_us));
     ended_[period_].Record(us, 1);
 }
 
 bool AdmissionModel::Take(uint64_t now_us)
 {
-    ComeTo(PeriodOf(now_us));
+    AdvanceTo(PeriodOf(now_us));
     if (taken_ == slices_)
         return false;
     taken_++;
@@ -85,13 +85,13 @@ bool AdmissionModel::Take(uint64_t now_us)
 
 uint32_t AdmissionModel::Slices(uint64_t now_us)
 {
-    ComeTo(PeriodOf(now_us));
+    AdvanceTo(PeriodOf(now_us));
     return slices_;
 }
 
 std::string AdmissionModel::Why(uint64_t now_us)
 {
-    ComeTo(PeriodOf(now_us));
+    AdvanceTo(PeriodOf(now_us));
     return "in period " + std::to_string(period_) + "; " + why_;
 }
 
@@ -136,18 +136,19 @@ void AdmissionTwin::Slices(uint64_t now_us)
 
 // ---- A shared disk ----
 
-Shared Share(Trial &t, StudentAdmission *admission, const Sharing &sharing)
+SharedDiskResult SimulateSharedDisk(Trial &t, StudentAdmission *admission,
+                                    const SharedDiskConfig &disk_config)
 {
-    Shared shared;
+    SharedDiskResult shared;
     uint64_t free_us = 0; // when the disk will have drained its queue
     uint64_t begun = 0;   // number of slices started
     // When each task's current slice finishes.
-    std::vector<uint64_t> busy_us(sharing.tasks, 0);
+    std::vector<uint64_t> busy_us(disk_config.tasks, 0);
     // The finish time and latency of each foreground request in progress.
     std::queue<std::pair<uint64_t, uint64_t>> ending;
 
-    for (uint64_t i = 0; i < sharing.requests; i++) {
-        const uint64_t now = i * sharing.every_us;
+    for (uint64_t i = 0; i < disk_config.requests; i++) {
+        const uint64_t now = i * disk_config.every_us;
 
         while (!ending.empty() && ending.front().first <= now) {
             const auto [at, took] = ending.front();
@@ -159,7 +160,7 @@ Shared Share(Trial &t, StudentAdmission *admission, const Sharing &sharing)
             shared.latencies_us.push_back(took);
         }
         for (uint64_t &task : busy_us) {
-            if (begun == sharing.slices || task > now)
+            if (begun == disk_config.slices || task > now)
                 continue;
             const int code =
                 admission != nullptr ? admission->Take(now) : int{DYN_OK};
@@ -169,12 +170,12 @@ Shared Share(Trial &t, StudentAdmission *admission, const Sharing &sharing)
                      CodeText(code));
             if (code != DYN_OK)
                 break;
-            free_us = std::max(free_us, now) + sharing.slice_us;
+            free_us = std::max(free_us, now) + disk_config.slice_us;
             task = free_us;
-            if (++begun == sharing.slices)
+            if (++begun == disk_config.slices)
                 shared.done_us = free_us;
         }
-        free_us = std::max(free_us, now) + sharing.takes_us;
+        free_us = std::max(free_us, now) + disk_config.takes_us;
         ending.emplace(free_us, free_us - now);
     }
     for (; !ending.empty(); ending.pop())

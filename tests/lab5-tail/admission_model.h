@@ -31,13 +31,13 @@ class AdmissionModel
     {
         return (now_us - config_.begin_us) / config_.period_us;
     }
-    HistogramModel Before(uint64_t period) const;
-    void ComeTo(uint64_t period);
+    HistogramModel WindowOf(uint64_t period) const;
+    void AdvanceTo(uint64_t period);
 
     admission_config config_;
     std::map<uint64_t, HistogramModel> ended_; // request latencies by period
     uint64_t period_ = 0;
-    uint32_t slices_ = 1, taken_ = 0, none_ = 0;
+    uint32_t slices_ = 1, taken_ = 0, starved_periods_ = 0;
     std::string why_ = "the first period always has 1 slice";
 };
 
@@ -62,12 +62,12 @@ struct AdmissionTwin {
 
 // The results of SimulateSharedDisk. The latencies are those of the foreground
 // requests.
-struct Shared : Latencies {
+struct SharedDiskResult : Latencies {
     // when the last slice finishes, or 0 if it never started
     uint64_t done_us = 0;
 };
 
-struct Sharing {
+struct SharedDiskConfig {
     uint64_t requests, every_us, takes_us; // foreground requests
     uint64_t slices, slice_us;             // background work
     // Number of background tasks. Each task runs one slice at a time.
@@ -77,6 +77,7 @@ struct Sharing {
 // Simulates a FIFO disk that serves evenly spaced foreground requests along
 // with slices of background work. Each task starts its next slice as soon as
 // the controller admits it. If `admission` is NULL, every slice is admitted.
-Shared Share(Trial &t, StudentAdmission *admission, const Sharing &sharing);
+SharedDiskResult SimulateSharedDisk(Trial &t, StudentAdmission *admission,
+                                    const SharedDiskConfig &disk_config);
 
 } // namespace judge

@@ -153,14 +153,16 @@ GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
             "requests fast, and the background work still finishes.")
 {
     const admission_config config = {0, 50000, 4, 990000, 20000, 8, 2};
-    const Sharing sharing = {8000, 1000, 500, 200, 6000, 16};
+    const SharedDiskConfig disk_config = {8000, 1000, 500, 200, 6000, 16};
     StudentAdmission admission(t, config);
-    const Shared without = Share(t, nullptr, sharing);
-    const Shared with = Share(t, &admission, sharing);
-    const uint64_t all_us = sharing.requests * sharing.every_us;
+    const SharedDiskResult without =
+        SimulateSharedDisk(t, nullptr, disk_config);
+    const SharedDiskResult with =
+        SimulateSharedDisk(t, &admission, disk_config);
+    const uint64_t all_us = disk_config.requests * disk_config.every_us;
 
     t.Expect(with.done_us > 0 && with.done_us <= all_us,
-             "all " + std::to_string(sharing.slices) +
+             "all " + std::to_string(disk_config.slices) +
                  " slices finish within " + std::to_string(all_us / 1000000) +
                  " s",
              with.done_us == 0 ? "some slices never started"

@@ -9,16 +9,16 @@ namespace judge
 
 // ---- The model ----
 
-bool BufferModel::Object::HasNewDurable() const
+bool BufferModel::Object::HasPendingDurable() const
 {
     return std::any_of(puts.begin() + static_cast<std::ptrdiff_t>(begun),
                        puts.end(),
-                       [](const OnePut &put) { return put.durable; });
+                       [](const PutRecord &put) { return put.durable; });
 }
 
 int BufferModel::Put(const Stored &object, bool durable, uint64_t *put)
 {
-    if (objects_.count(object.key) == 0 && objects_.size() == most_)
+    if (objects_.count(object.key) == 0 && objects_.size() == capacity_)
         return DYN_ERANGE;
     *put = next_++;
     objects_[object.key].puts.push_back({object.value, durable, *put});
@@ -39,13 +39,13 @@ BufferModel::First() const
 {
     auto first = objects_.end();
     const auto precedes = [](const Object &one, const Object &other) {
-        if (one.HasNewDurable() != other.HasNewDurable())
-            return one.HasNewDurable();
+        if (one.HasPendingDurable() != other.HasPendingDurable())
+            return one.HasPendingDurable();
         return one.puts[one.begun].number < other.puts[other.begun].number;
     };
 
     for (auto at = objects_.begin(); at != objects_.end(); ++at)
-        if (at->second.IsNew() &&
+        if (at->second.IsDirty() &&
             (first == objects_.end() || precedes(at->second, first->second)))
             first = at;
     return first;
@@ -72,7 +72,7 @@ int BufferModel::Written()
         if (object.puts[i].durable)
             answers_.insert(object.puts[i].number);
     object.written = object.begun;
-    if (!object.IsNew())
+    if (!object.IsDirty())
         objects_.erase(*writing_);
     writing_.reset();
     return DYN_OK;
@@ -95,8 +95,9 @@ uint64_t BufferModel::AtRisk() const
 
             return std::any_of(object.puts.begin() +
                                    static_cast<std::ptrdiff_t>(object.written),
-                               object.puts.end(),
-                               [](const OnePut &put) { return !put.durable; });
+                               object.puts.end(), [](const PutRecord &put) {
+                                   return !put.durable;
+                               });
         }));
 }
 
@@ -109,13 +110,13 @@ std::string BufferModel::WhyNext() const
         return "the write of " + ShowValue(*writing_) + " is still in progress";
     for (const auto &[key, object] : objects_) {
         count++;
-        if (!object.IsNew() || listed == 6)
+        if (!object.IsDirty() || listed == 6)
             continue;
         listed++;
-        text += (text.empty() ? "the dirty objects are " : ", ") +
-                ShowValue(key) + " since put " +
-                std::to_string(object.puts[object.begun].number) +
-                (object.HasNewDurable() ? " (with a pending durable put)" : "");
+        text +=
+            (text.empty() ? "the dirty objects are " : ", ") + ShowValue(key) +
+            " since put " + std::to_string(object.puts[object.begun].number) +
+            (object.HasPendingDurable() ? " (with a pending durable put)" : "");
     }
     if (text.empty())
         return "no object is dirty";

@@ -17,7 +17,7 @@ namespace judge
 class BufferModel
 {
   public:
-    explicit BufferModel(uint32_t capacity) : most_(capacity)
+    explicit BufferModel(uint32_t capacity) : capacity_(capacity)
     {
     }
     int Put(const Stored &object, bool durable, uint64_t *put);
@@ -31,25 +31,25 @@ class BufferModel
     std::string WhyAnswer() const;
 
   private:
-    struct OnePut {
+    struct PutRecord {
         std::string value;
         bool durable;
         uint64_t number;
     };
     struct Object {
-        std::vector<OnePut> puts;
+        std::vector<PutRecord> puts;
         // The number of puts covered by started writes and by finished writes.
         size_t begun = 0, written = 0;
-        bool IsNew() const
+        bool IsDirty() const
         {
             return begun < puts.size();
         }
-        bool HasNewDurable() const;
+        bool HasPendingDurable() const;
     };
     // Returns the dirty object to write next, or end() if there is none.
     std::map<std::string, Object>::const_iterator First() const;
 
-    uint32_t most_;
+    uint32_t capacity_;
     uint64_t next_ = 0;
     std::map<std::string, Object> objects_; // the buffered objects
     std::optional<std::string> writing_;

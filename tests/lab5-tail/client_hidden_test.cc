@@ -23,7 +23,7 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
         t, {nodes, CLIENT_REPLICAS_MAX, CLIENT_US_MAX, CLIENT_US_MAX});
     client.Ask(late - CLIENT_US_MAX, UINT64_MAX);
     client.Next();
-    client.Learn(RoundView(UINT64_MAX, nodes, 1000, CLIENT_REPLICAS_MAX));
+    client.Learn(RoundRobinView(UINT64_MAX, nodes, 1000, CLIENT_REPLICAS_MAX));
     // Make a replica with the highest possible ID the preferred coordinator.
     client.Answer(client.Get(998), UINT32_MAX);
     client.Coordinator(998);
@@ -34,15 +34,16 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     client.Missing(UINT32_MAX);
     client.Ask(late, UINT64_MAX);
     ClientTwin wide(t, {{0}, 1, 10, 10});
-    wide.Learn(RoundView(0, {0, 1}, CLIENT_PARTITIONS_MAX, 1));
+    wide.Learn(RoundRobinView(0, {0, 1}, CLIENT_PARTITIONS_MAX, 1));
     wide.Answer(wide.Get(CLIENT_PARTITIONS_MAX - 1), 0);
     wide.Coordinator(CLIENT_PARTITIONS_MAX - 1);
     wide.Answer(wide.Get(255), 1);
     wide.Coordinator(CLIENT_PARTITIONS_MAX - 1);
-    wide.Learn(RoundView(uint64_t{1} << 32, {2, 3}, CLIENT_PARTITIONS_MAX, 1));
+    wide.Learn(
+        RoundRobinView(uint64_t{1} << 32, {2, 3}, CLIENT_PARTITIONS_MAX, 1));
     wide.Get(0);
     ClientTwin zero(t, {{0}, 1, 10, 10});
-    zero.Learn(RoundView(1, {1, 0}, 1, 2));
+    zero.Learn(RoundRobinView(1, {1, 0}, 1, 2));
     zero.Answer(zero.Get(0), 0);
     zero.Coordinator(0);
 }
@@ -52,7 +53,7 @@ GRADED_TEST(ClientGet, MayBeOneOfAThousand,
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
-    client.Learn(RoundView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
     for (uint32_t i = 0; i < 1000; i++)
         client.Get(i % 5);
     for (uint32_t i = 0; i < 1000; i += 7)
@@ -78,8 +79,8 @@ GRADED_PROPERTY(ClientView, MayGrowAndShrink, 20,
 
         std::iota(nodes.begin(), nodes.end(),
                   static_cast<uint32_t>(t.Choose(5)));
-        client.Learn(RoundView(stamp, nodes, 8,
-                               static_cast<uint32_t>(t.Between(1, max_n))));
+        client.Learn(RoundRobinView(
+            stamp, nodes, 8, static_cast<uint32_t>(t.Between(1, max_n))));
         const uint64_t get = client.Get(static_cast<uint32_t>(t.Choose(8)));
         client.Missing(nodes.back());
         client.Answer(get, nodes[t.Choose(nodes.size())]);
@@ -94,7 +95,7 @@ GRADED_TEST(
 {
     const ClientConfig config = {{1, 2, 3}, 2, 1000, 100};
     std::optional<StudentClient> opened;
-    BegunGet begun = {}, right = {};
+    StartedGet begun = {}, right = {};
 
     FailEach(
         t, "client_open",
@@ -102,7 +103,7 @@ GRADED_TEST(
     ClientTwin client(t, config);
     client.Ask(0, 0);
     for (uint64_t stamp = 1; stamp < 3; stamp++) {
-        const StoreView view = RoundView(stamp, {1, 2, 3, 4}, 4, 3);
+        const StoreView view = RoundRobinView(stamp, {1, 2, 3, 4}, 4, 3);
 
         FailEach(
             t, "client_learn", [&] { return client.seen.Learn(view); },

@@ -10,7 +10,7 @@ namespace judge
 
 // ---- The model ----
 
-bool ClientModel::IsSuspect() const
+bool ClientModel::HasNewlyMissingNode() const
 {
     return std::any_of(missing_.begin(), missing_.end(),
                        [](const auto &each) { return !each.second; });
@@ -18,19 +18,19 @@ bool ClientModel::IsSuspect() const
 
 uint64_t ClientModel::Next() const
 {
-    if (!asked_us_)
+    if (!last_poll_us_)
         return 0;
-    if (!told_)
-        return *asked_us_ + config_.wait_us;
-    return IsSuspect() ? 0 : *asked_us_ + config_.poll_us;
+    if (!poll_answered_)
+        return *last_poll_us_ + config_.wait_us;
+    return HasNewlyMissingNode() ? 0 : *last_poll_us_ + config_.poll_us;
 }
 
 std::string ClientModel::WhyAsk() const
 {
-    if (!asked_us_)
+    if (!last_poll_us_)
         return "no node has been polled yet";
-    std::string text = "the last poll was sent at " + ShowUs(*asked_us_);
-    if (!told_)
+    std::string text = "the last poll was sent at " + ShowUs(*last_poll_us_);
+    if (!poll_answered_)
         return text + " and is still unanswered, with a timeout of " +
                ShowUs(config_.wait_us);
     text += " and was answered, ";
@@ -56,14 +56,14 @@ std::optional<uint32_t> ClientModel::Ask(uint64_t now_us, uint64_t random)
         available = candidates;
     for (auto &[node, asked] : missing_)
         asked = true;
-    asked_us_ = now_us;
-    told_ = false;
+    last_poll_us_ = now_us;
+    poll_answered_ = false;
     return available[random % available.size()];
 }
 
 void ClientModel::Learn(const StoreView &view)
 {
-    told_ = true;
+    poll_answered_ = true;
     if (view_ && view.stamp <= view_->stamp)
         return;
     view_ = view;
@@ -85,7 +85,7 @@ std::vector<uint32_t> ClientModel::ReplicasOf(uint32_t partition) const
     return {first, first + view_->n};
 }
 
-int ClientModel::Get(uint32_t partition, BegunGet *begun)
+int ClientModel::Get(uint32_t partition, StartedGet *begun)
 {
     if (!view_)
         return DYN_EUNAVAILABLE;
@@ -105,7 +105,7 @@ int ClientModel::Answered(uint64_t number, uint32_t node, bool *over)
         !found->second.answered.insert(node).second)
         return DYN_ENOENT;
     if (found->second.answered.size() == 1)
-        quick_[found->second.partition] = node;
+        preferred_[found->second.partition] = node;
     missing_.erase(node);
     *over = found->second.answered.size() == config_.r;
     if (*over)
@@ -125,13 +125,13 @@ int ClientModel::Coordinator(uint32_t partition, uint32_t *node) const
     if (partition >= view_->partitions)
         return DYN_EINVAL;
     const std::vector<uint32_t> replicas = ReplicasOf(partition);
-    const auto preferred = quick_.find(partition);
+    const auto preferred = preferred_.find(partition);
     const auto available =
         std::find_if_not(replicas.begin(), replicas.end(),
                          [this](uint32_t each) { return IsMissing(each); });
 
     *node = available == replicas.end() ? replicas[0] : *available;
-    if (preferred != quick_.end() && !IsMissing(preferred->second) &&
+    if (preferred != preferred_.end() && !IsMissing(preferred->second) &&
         std::count(replicas.begin(), replicas.end(), preferred->second) > 0)
         *node = preferred->second;
     return DYN_OK;
@@ -139,10 +139,10 @@ int ClientModel::Coordinator(uint32_t partition, uint32_t *node) const
 
 std::string ClientModel::WhyCoordinator(uint32_t partition) const
 {
-    const auto preferred = quick_.find(partition);
+    const auto preferred = preferred_.find(partition);
     std::string text = "the partition's replicas are " +
                        ShowNodes(ReplicasOf(partition)) + "; " +
-                       (preferred == quick_.end()
+                       (preferred == preferred_.end()
                             ? "no get of this partition has received a reply"
                             : "the most recent first reply to a get of this "
                               "partition came from node " +
@@ -193,7 +193,7 @@ void ClientTwin::Missing(uint32_t node)
 
 uint64_t ClientTwin::Get(uint32_t partition)
 {
-    BegunGet begun = {}, right = {};
+    StartedGet begun = {}, right = {};
     const int code = seen.Get(partition, &begun);
 
     t->ExpectCode(model.Get(partition, &right), code, "client_get");
@@ -241,8 +241,8 @@ void ClientTwin::Coordinator(uint32_t partition) const
 
 // ---- Client-driven and server-driven coordination ----
 
-StoreView RoundView(uint64_t stamp, const std::vector<uint32_t> &nodes,
-                    uint32_t partitions, uint32_t n)
+StoreView RoundRobinView(uint64_t stamp, const std::vector<uint32_t> &nodes,
+                         uint32_t partitions, uint32_t n)
 {
     StoreView view = {stamp, nodes, partitions, n, {}};
 
@@ -252,7 +252,7 @@ StoreView RoundView(uint64_t stamp, const std::vector<uint32_t> &nodes,
     return view;
 }
 
-TwoWays AskInTwoWays(Trial &t, uint64_t gets)
+CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets)
 {
     const uint64_t hop_us = 300;
     const uint32_t nodes = 5, n = 3, r = 2;
@@ -260,14 +260,15 @@ TwoWays AskInTwoWays(Trial &t, uint64_t gets)
     StudentClient client(t, {{0}, r, 10000000, 100000});
     std::vector<uint64_t> by_client, by_server;
 
-    t.ExpectCode(DYN_OK, client.Learn(RoundView(1, {0, 1, 2, 3, 4}, nodes, n)),
+    t.ExpectCode(DYN_OK,
+                 client.Learn(RoundRobinView(1, {0, 1, 2, 3, 4}, nodes, n)),
                  "client_learn");
     for (uint64_t i = 0; i < gets; i++) {
         const auto partition = static_cast<uint32_t>(rng() % nodes);
         std::vector<uint64_t> service_us; // service time of each node
         // Each entry is the arrival time of a reply and the node that sent it.
         std::vector<std::pair<uint64_t, uint32_t>> answers;
-        BegunGet get = {};
+        StartedGet get = {};
         bool over = false;
 
         for (uint32_t node = 0; node < nodes; node++) {

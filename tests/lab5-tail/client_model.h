@@ -25,7 +25,7 @@ class ClientModel
     uint64_t Next() const; // 0 means immediately
     void Learn(const StoreView &view);
     int Missing(uint32_t node);
-    int Get(uint32_t partition, BegunGet *begun);
+    int Get(uint32_t partition, StartedGet *begun);
     int Answered(uint64_t get, uint32_t node, bool *over);
     int GiveUp(uint64_t get);
     int Coordinator(uint32_t partition, uint32_t *node) const;
@@ -34,7 +34,7 @@ class ClientModel
     std::string WhyCoordinator(uint32_t partition) const;
 
   private:
-    struct Getting {
+    struct PendingGet {
         uint32_t partition;
         std::set<uint32_t> asked, answered;
     };
@@ -45,18 +45,18 @@ class ClientModel
     std::vector<uint32_t> ReplicasOf(uint32_t partition) const;
     // Returns whether a node was marked missing after the last poll and is
     // still missing.
-    bool IsSuspect() const;
+    bool HasNewlyMissingNode() const;
 
     ClientConfig config_;
     std::optional<StoreView> view_;
     // Maps each missing node to whether a poll was sent after it was marked.
     std::map<uint32_t, bool> missing_;
-    std::optional<uint64_t> asked_us_;
-    bool told_ = false;
+    std::optional<uint64_t> last_poll_us_;
+    bool poll_answered_ = false;
     uint64_t next_ = 0;
-    std::map<uint64_t, Getting> gets_; // gets in progress
+    std::map<uint64_t, PendingGet> gets_; // gets in progress
     std::map<uint32_t, uint32_t>
-        quick_; // partition -> latest node to reply first
+        preferred_; // partition -> latest node to reply first
 };
 
 // Applies each call to both the student's client and the model, and compares
@@ -84,16 +84,16 @@ struct ClientTwin {
 
 // Builds a view in which partition p is on nodes[p], nodes[p + 1] and so on,
 // wrapping around at the end of the list.
-StoreView RoundView(uint64_t stamp, const std::vector<uint32_t> &nodes,
-                    uint32_t partitions, uint32_t n);
+StoreView RoundRobinView(uint64_t stamp, const std::vector<uint32_t> &nodes,
+                         uint32_t partitions, uint32_t n);
 
-struct TwoWays {
+struct CoordinationLatencies {
     Latencies by_client, by_server;
 };
 
 // Simulates gets on five nodes that occasionally stall, with N = 3 and R = 2.
 // Each get is run twice with the same service times: once coordinated by the
 // client, and once by a node that a load balancer picks at random.
-TwoWays AskInTwoWays(Trial &t, uint64_t gets);
+CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets);
 
 } // namespace judge

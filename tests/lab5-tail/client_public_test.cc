@@ -22,7 +22,7 @@ GRADED_TEST(Client, AsksForAViewInItsTime,
     client.Next();
     for (const uint64_t now : {50, 149, 150, 151})
         client.Ask(now, 2);
-    client.Learn(RoundView(3, {1, 2, 3, 4}, 2, 3));
+    client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 2, 3));
     client.Next();
     for (const uint64_t now : {260, 1149, 1150, 1249, 1250})
         client.Ask(now, 5);
@@ -37,14 +37,14 @@ GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
     client.Ask(0, 0);
-    client.Learn(RoundView(3, {1, 2, 3, 4}, 4, 3));
+    client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 4, 3));
     client.Ask(10, 0);
     client.Missing(2);
     client.Next();
     client.Ask(20, 1);
     client.Next();
     client.Missing(2);
-    client.Learn(RoundView(3, {1, 2, 3, 4}, 4, 3));
+    client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 4, 3));
     client.Next();
     client.Ask(30, 0);
     client.Missing(2);
@@ -65,15 +65,15 @@ GRADED_TEST(
     const std::vector<uint32_t> nodes = {1, 2, 3, 4};
 
     client.Ask(0, 0);
-    client.Learn(RoundView(3, nodes, 4, 2));
+    client.Learn(RoundRobinView(3, nodes, 4, 2));
     client.Ask(1000, 0);
     client.Missing(3);
     client.Ask(1010, 0);
-    client.Learn(RoundView(3, nodes, 4, 2));
+    client.Learn(RoundRobinView(3, nodes, 4, 2));
     client.Next();
     client.Ask(1020, 2);
     client.Missing(4);
-    client.Learn(RoundView(4, {1, 2, 4}, 4, 2));
+    client.Learn(RoundRobinView(4, {1, 2, 4}, 4, 2));
     client.Next();
     client.Ask(1030, 2);
     client.Ask(2100, 2); // no node is missing now
@@ -86,18 +86,18 @@ GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
     ClientTwin client(t, {{1}, 1, 1000, 100});
     const std::vector<uint32_t> nodes = {1, 2, 3, 4};
 
-    client.Learn(RoundView(3, nodes, 4, 2));
+    client.Learn(RoundRobinView(3, nodes, 4, 2));
     const uint64_t get = client.Get(0), other = client.Get(1);
     client.Missing(2);
     client.Ask(0, 0);
     client.Answer(get, 2);
-    client.Learn(RoundView(3, nodes, 4, 2));
+    client.Learn(RoundRobinView(3, nodes, 4, 2));
     client.Next();
     client.Missing(2);
     client.Next();
     client.Ask(10, 0);
     // A newer view clears the set of missing nodes.
-    client.Learn(RoundView(4, nodes, 4, 2));
+    client.Learn(RoundRobinView(4, nodes, 4, 2));
     client.Next();
     client.Missing(2);
     client.Next();
@@ -113,12 +113,12 @@ GRADED_TEST(Client, AsksWhoIsNotMissing,
     uint64_t now = 0;
 
     client.Ask(now, 3);
-    client.Learn(RoundView(1, {10, 20, 30}, 1, 3));
+    client.Learn(RoundRobinView(1, {10, 20, 30}, 1, 3));
     for (const uint32_t node : {20, 10, 30}) {
         client.Missing(node);
         for (const uint64_t random : {0, 1, 5}) {
             client.Ask(now += 100, random);
-            client.Learn(RoundView(1, {10, 20, 30}, 1, 3));
+            client.Learn(RoundRobinView(1, {10, 20, 30}, 1, 3));
         }
     }
     const uint64_t get = client.Get(0);
@@ -135,16 +135,16 @@ GRADED_TEST(ClientView, IsTheNewest,
     client.Get(0);
     client.Coordinator(0);
     client.Missing(1);
-    client.Learn(RoundView(5, {1, 2, 3}, 3, 2));
+    client.Learn(RoundRobinView(5, {1, 2, 3}, 3, 2));
     client.Get(1);
-    client.Learn(RoundView(4, {7, 8, 9}, 3, 2));
+    client.Learn(RoundRobinView(4, {7, 8, 9}, 3, 2));
     client.Get(1);
     client.Missing(7);
     client.Missing(2);
-    client.Learn(RoundView(5, {3, 2, 1}, 3, 2));
+    client.Learn(RoundRobinView(5, {3, 2, 1}, 3, 2));
     client.Get(1);
     client.Missing(2);
-    client.Learn(RoundView(6, {2, 3, 4}, 3, 3));
+    client.Learn(RoundRobinView(6, {2, 3, 4}, 3, 3));
     client.Get(1);
     client.Missing(2);
     client.Missing(1);
@@ -156,7 +156,7 @@ GRADED_TEST(ClientGet, IsOverWhenRReplicasHaveAnswered,
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
-    client.Learn(RoundView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
     const uint64_t get = client.Get(2);
     client.Answer(get, 4);
     client.Answer(get, 4); // duplicate reply
@@ -179,10 +179,10 @@ GRADED_TEST(ClientGet, GoesOnWhereItBegan,
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
-    client.Learn(RoundView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
     const uint64_t old = client.Get(0), older = client.Get(1);
     client.Answer(older, 2);
-    client.Learn(RoundView(2, {1, 6, 7, 8}, 5, 3));
+    client.Learn(RoundRobinView(2, {1, 6, 7, 8}, 5, 3));
     const uint64_t now = client.Get(0);
     client.Answer(old, 6);
     client.Answer(old, 2);
@@ -201,7 +201,7 @@ GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
-    client.Learn(RoundView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
     client.Coordinator(0);
     const uint64_t one = client.Get(0), two = client.Get(0),
                    other = client.Get(1);
@@ -229,7 +229,7 @@ GRADED_TEST(
     "available replica.")
 {
     ClientTwin client(t, {{1}, 1, 1000, 100});
-    const StoreView original = RoundView(1, {1, 2, 3, 4, 5}, 5, 3);
+    const StoreView original = RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3);
     const auto learn = [&client](uint64_t stamp, StoreView view) {
         view.stamp = stamp;
         client.Learn(view);
@@ -242,14 +242,14 @@ GRADED_TEST(
     learn(2, original);
     client.Coordinator(0);
     const uint64_t late = client.Get(0);
-    learn(3, RoundView(3, {6, 7, 8, 9}, 5, 3));
+    learn(3, RoundRobinView(3, {6, 7, 8, 9}, 5, 3));
     client.Coordinator(0);
     client.Answer(late, 3);
     client.Coordinator(0);
     learn(4, original);
     client.Coordinator(0);
     // The preferred node is still a member, but holds only other partitions.
-    learn(5, RoundView(5, {1, 2, 4, 5, 3}, 5, 2));
+    learn(5, RoundRobinView(5, {1, 2, 4, 5, 3}, 5, 2));
     client.Coordinator(0);
     client.Coordinator(3);
     client.Missing(1);
@@ -266,7 +266,7 @@ GRADED_TEST(
     "percentile.")
 {
     const uint64_t gets = 3000;
-    const TwoWays latencies = AskInTwoWays(t, gets);
+    const CoordinationLatencies latencies = CompareCoordination(t, gets);
     const auto mean = [gets](const Latencies &times) {
         uint64_t sum = 0;
         for (const uint64_t us : times.latencies_us)
@@ -301,8 +301,9 @@ GRADED_PROPERTY(Client, IsRightWhateverHappens, 60,
     const auto learn = [&] {
         const uint64_t stamp = t.Choose(5) + 1;
         const uint32_t first = static_cast<uint32_t>(t.Choose(3));
-        client.Learn(RoundView(stamp, {first, first + 1, first + 2, first + 3},
-                               4, std::max(r, 2U)));
+        client.Learn(RoundRobinView(stamp,
+                                    {first, first + 1, first + 2, first + 3}, 4,
+                                    std::max(r, 2U)));
     };
 
     for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
@@ -366,7 +367,7 @@ GRADED_TEST(ClientInput, IsRefusedOutOfRange,
         "client_open with too many seeds");
     ClientTwin client(t, {one, 2, 1000, 100});
     client.Ask(0, 0);
-    const StoreView right = RoundView(5, {1, 2, 3}, 3, 2);
+    const StoreView right = RoundRobinView(5, {1, 2, 3}, 3, 2);
     StoreView few = right, one_each = right, none = right, many_each = right;
     few.nodes = one;
     one_each.n = 1;
@@ -374,16 +375,16 @@ GRADED_TEST(ClientInput, IsRefusedOutOfRange,
     many_each.n = 4;
     for (const StoreView &view :
          {few, one_each, none, many_each,
-          RoundView(5, FirstNodes(CLIENT_REPLICAS_MAX + 1), 3,
-                    CLIENT_REPLICAS_MAX + 1),
-          RoundView(5, FirstNodes(CLIENT_NODES_MAX + 1), 3, 2),
-          RoundView(5, {1, 2, 3}, CLIENT_PARTITIONS_MAX + 1, 2)})
+          RoundRobinView(5, FirstNodes(CLIENT_REPLICAS_MAX + 1), 3,
+                         CLIENT_REPLICAS_MAX + 1),
+          RoundRobinView(5, FirstNodes(CLIENT_NODES_MAX + 1), 3, 2),
+          RoundRobinView(5, {1, 2, 3}, CLIENT_PARTITIONS_MAX + 1, 2)})
         t.ExpectCode(DYN_EINVAL, client.seen.Learn(view), "client_learn");
     client.Next(); // the poll is still unanswered
     client.Learn(right);
     for (const uint64_t stamp : {4, 6})
         t.ExpectCode(DYN_EINVAL,
-                     client.seen.Learn(RoundView(stamp, {1, 2, 3}, 4, 2)),
+                     client.seen.Learn(RoundRobinView(stamp, {1, 2, 3}, 4, 2)),
                      "client_learn with a different number of partitions");
     client.Get(2);
     client.Get(3);

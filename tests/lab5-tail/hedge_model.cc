@@ -14,7 +14,7 @@ namespace
 
 constexpr uint64_t kHedgeCost = 1000; // credit used by one hedged request
 
-std::string ShowHedgedRequest(const std::optional<Second> &second)
+std::string ShowHedgedRequest(const std::optional<HedgedRequest> &second)
 {
     if (!second)
         return "no hedged request (DYN_ENOENT)";
@@ -57,7 +57,7 @@ HedgeModel::Reads::const_iterator HedgeModel::Waiting() const
     return found;
 }
 
-std::optional<Second> HedgeModel::Due(uint64_t now_us)
+std::optional<HedgedRequest> HedgeModel::Due(uint64_t now_us)
 {
     const auto at = Waiting();
 
@@ -65,7 +65,7 @@ std::optional<Second> HedgeModel::Due(uint64_t now_us)
         return std::nullopt;
     reads_[at->first].asked = true;
     credit_ -= kHedgeCost;
-    return Second{at->first, at->second.replicas[1]};
+    return HedgedRequest{at->first, at->second.replicas[1]};
 }
 
 std::optional<uint64_t> HedgeModel::Next() const
@@ -124,10 +124,11 @@ std::string HedgeModel::WhyNext() const
         return "the credit is " + std::to_string(credit_) + ", below 1,000";
     if (at == reads_.end())
         return "no read is waiting to query a second replica";
-    return "the next hedged request is for " + InWords(at->first, at->second);
+    return "the next hedged request is for " +
+           DescribeRead(at->first, at->second);
 }
 
-std::string HedgeModel::InWords(uint64_t number, const Read &read)
+std::string HedgeModel::DescribeRead(uint64_t number, const Read &read)
 {
     return "read " + std::to_string(number) + ", which started at " +
            ShowUs(read.begun_us) + " with a delay of " +
@@ -140,7 +141,7 @@ std::string HedgeModel::Why(uint64_t now_us) const
 
     for (const auto &[number, read] : reads_)
         if (read.replicas.size() == 2 && !read.asked && !read.answered[0])
-            reads += (reads.empty() ? "" : "; ") + InWords(number, read);
+            reads += (reads.empty() ? "" : "; ") + DescribeRead(number, read);
     return "the time is " + ShowUs(now_us) + ", the credit is " +
            std::to_string(credit_) + " (a hedged request costs 1,000), and " +
            (reads.empty() ? "no read is waiting"
@@ -174,8 +175,8 @@ uint64_t HedgeTwin::Begin(uint64_t now_us,
 bool HedgeTwin::Due(uint64_t now_us)
 {
     const std::string why = model.Why(now_us);
-    const std::optional<Second> second = seen.Due(now_us),
-                                right = model.Due(now_us);
+    const std::optional<HedgedRequest> second = seen.Due(now_us),
+                                       right = model.Due(now_us);
 
     t->Expect(second.has_value() == right.has_value() &&
                   (!right || (second->read == right->read &&
@@ -270,13 +271,13 @@ namespace
 class HedgeSimulation
 {
   public:
-    HedgeSimulation(Trial &t, StudentHedge *hedge, const Population &population)
-        : t_(t), hedge_(hedge), workload_(population),
-          answered_(population.reads, false)
+    HedgeSimulation(Trial &t, StudentHedge *hedge, const Workload &workload)
+        : t_(t), hedge_(hedge), workload_(workload),
+          answered_(workload.reads, false)
     {
     }
 
-    Played Run()
+    WorkloadResult Run()
     {
         while (begun_ < workload_.reads || !in_flight_.empty())
             Step();
@@ -354,7 +355,7 @@ class HedgeSimulation
         uint64_t asked = 0;
 
         while (hedge_ != nullptr) {
-            const std::optional<Second> due = hedge_->Due(now_);
+            const std::optional<HedgedRequest> due = hedge_->Due(now_);
 
             if (!due)
                 break;
@@ -370,11 +371,10 @@ class HedgeSimulation
                           std::to_string((due->read + 1) % 3),
                       "replica " + std::to_string(due->replica));
             asked++;
-            result_.seconds++;
-            t_.Expect(result_.seconds <= workload_.reads,
+            result_.hedges++;
+            t_.Expect(result_.hedges <= workload_.reads,
                       "each read sends at most one hedged request",
-                      std::to_string(result_.seconds) +
-                          " hedged requests for " +
+                      std::to_string(result_.hedges) + " hedged requests for " +
                           std::to_string(workload_.reads) + " reads");
             in_flight_.emplace(
                 now_ + workload_.service(due->read, due->replica, now_),
@@ -385,20 +385,21 @@ class HedgeSimulation
 
     Trial &t_;
     StudentHedge *hedge_;
-    const Population &workload_;
+    const Workload &workload_;
     std::priority_queue<ReplicaAnswer, std::vector<ReplicaAnswer>,
                         std::greater<>>
         in_flight_;
     std::vector<bool> answered_;
-    Played result_;
+    WorkloadResult result_;
     uint64_t begun_ = 0, now_ = 0;
 };
 
 } // namespace
 
-Played Play(Trial &t, StudentHedge *hedge, const Population &population)
+WorkloadResult SimulateReads(Trial &t, StudentHedge *hedge,
+                             const Workload &workload)
 {
-    return HedgeSimulation(t, hedge, population).Run();
+    return HedgeSimulation(t, hedge, workload).Run();
 }
 
 } // namespace judge

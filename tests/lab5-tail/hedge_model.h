@@ -31,7 +31,7 @@ class HedgeModel
     // histogram may differ from the exact value by 1 %.
     uint64_t Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
                    uint64_t delay_us);
-    std::optional<Second> Due(uint64_t now_us);
+    std::optional<HedgedRequest> Due(uint64_t now_us);
     std::optional<uint64_t> Next() const;
     bool Answered(uint64_t read, uint32_t replica, uint64_t now_us);
     bool GiveUp(uint64_t read, uint64_t now_us);
@@ -65,7 +65,7 @@ class HedgeModel
     Reads::const_iterator Waiting() const;
     // Formats a read, such as "read 3, which started at 20 us with a delay of
     // 50 us".
-    static std::string InWords(uint64_t number, const Read &read);
+    static std::string DescribeRead(uint64_t number, const Read &read);
 
     hedge_config config_;
     uint64_t next_ = 0, credit_ = 0;
@@ -100,13 +100,13 @@ struct HedgeTwin {
 };
 
 // The results of simulating a workload.
-struct Played : Latencies {
-    uint64_t seconds = 0; // number of hedged requests
+struct WorkloadResult : Latencies {
+    uint64_t hedges = 0; // number of hedged requests
 };
 
 // A series of reads from replicas 0 to 2, which take turns being the first
 // replica.
-struct Population {
+struct Workload {
     uint64_t reads, interval_us;
     // Returns the latency, in microseconds, of a request that reaches a replica
     // at `now_us`. Called once per request.
@@ -115,6 +115,7 @@ struct Population {
 };
 
 // Simulates a workload. If `hedge` is NULL, no hedged requests are sent.
-Played Play(Trial &t, StudentHedge *hedge, const Population &population);
+WorkloadResult SimulateReads(Trial &t, StudentHedge *hedge,
+                             const Workload &workload);
 
 } // namespace judge

@@ -275,28 +275,28 @@ GRADED_TEST(HedgeTail, IsCutToAFifthByOneRequestInTwenty,
             "requests.")
 {
     std::mt19937_64 rng(5);
-    const Population population = {
+    const Workload workload = {
         3000, 1000, [&rng](uint64_t, uint32_t, uint64_t) {
             const uint64_t stall_us = rng() % 100 == 0 ? 200000 : 0;
             return 1000 + rng() % 2000 + stall_us;
         }};
     StudentHedge hedge(t, {950000, 3000, 50});
-    const Played without = Play(t, nullptr, population);
-    const Played with = Play(t, &hedge, population);
+    const WorkloadResult without = SimulateReads(t, nullptr, workload);
+    const WorkloadResult with = SimulateReads(t, &hedge, workload);
     const uint64_t slow = without.Percentile(999000),
                    quick = with.Percentile(999000);
 
-    t.Expect(with.seconds * 20 <= population.reads,
-             "at most " + std::to_string(population.reads / 20) +
-                 " hedged requests for " + std::to_string(population.reads) +
+    t.Expect(with.hedges * 20 <= workload.reads,
+             "at most " + std::to_string(workload.reads / 20) +
+                 " hedged requests for " + std::to_string(workload.reads) +
                  " reads",
-             std::to_string(with.seconds));
+             std::to_string(with.hedges));
     t.Expect(quick * 5 <= slow,
              "a 99.9th percentile latency of at most " +
                  std::to_string(slow / 5) + " us, which is a fifth of the " +
                  std::to_string(slow) + " us measured without hedging",
              std::to_string(quick) + " us, with " +
-                 std::to_string(with.seconds) + " hedged requests");
+                 std::to_string(with.hedges) + " hedged requests");
 }
 
 // The replicas are overloaded, so each extra request delays all later requests.
@@ -307,7 +307,7 @@ GRADED_TEST(HedgeTail, IsNotFedByItself,
     std::mt19937_64 rng(6);
     // When each replica will have drained its queue.
     std::vector<uint64_t> free_us(3, 0);
-    const Population population = {
+    const Workload workload = {
         2000, 1000, [&](uint64_t, uint32_t replica, uint64_t now_us) {
             uint64_t &free = free_us[replica];
 
@@ -315,14 +315,14 @@ GRADED_TEST(HedgeTail, IsNotFedByItself,
             return free - now_us;
         }};
     StudentHedge hedge(t, {950000, 3000, 50});
-    const Played with = Play(t, &hedge, population);
+    const WorkloadResult with = SimulateReads(t, &hedge, workload);
 
-    t.Expect(with.seconds * 20 <= population.reads,
-             "at most " + std::to_string(population.reads / 20) +
-                 " hedged requests for " + std::to_string(population.reads) +
+    t.Expect(with.hedges * 20 <= workload.reads,
+             "at most " + std::to_string(workload.reads / 20) +
+                 " hedged requests for " + std::to_string(workload.reads) +
                  " reads",
-             std::to_string(with.seconds));
-    t.Expect(with.seconds > 0, "at least one hedged request", "none");
+             std::to_string(with.hedges));
+    t.Expect(with.hedges > 0, "at least one hedged request", "none");
 }
 
 GRADED_PROPERTY(Hedge, IsRightWhateverHappens, 60,

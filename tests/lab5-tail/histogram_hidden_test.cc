@@ -20,9 +20,9 @@ GRADED_TEST(HistogramBuckets, HaveEachTimeOnce,
 
         t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &min_us, &max_us),
                      "histogram_bounds");
-        t.Expect(min_us == LeastOf(bucket) && max_us == MostOf(bucket),
-                 std::to_string(LeastOf(bucket)) + " .. " +
-                     std::to_string(MostOf(bucket)) + " us",
+        t.Expect(min_us == BucketMin(bucket) && max_us == BucketMax(bucket),
+                 std::to_string(BucketMin(bucket)) + " .. " +
+                     std::to_string(BucketMax(bucket)) + " us",
                  std::to_string(min_us) + " .. " + std::to_string(max_us) +
                      " us");
         for (const uint64_t us : {min_us, max_us}) {
@@ -47,25 +47,25 @@ GRADED_TEST(Histogram, KnowsTheLargestNumbers,
     twin.Record(UINT64_MAX);
     twin.Record(UINT64_MAX - 1, 3);
     twin.Record(9, huge);
-    twin.ExpectRight("after recording about 2^63 requests");
+    twin.ExpectMatchesModel("after recording about 2^63 requests");
     twin.Record(1000, huge - 5);
     twin.Record(777);
-    twin.ExpectRight("after recording 2^64 - 2 requests");
+    twin.ExpectMatchesModel("after recording 2^64 - 2 requests");
     other.Record(5, 2);
     for (const uint64_t requests : {uint64_t{2}, huge, UINT64_MAX})
         t.ExpectCode(DYN_ERANGE, twin.seen.Record(5, requests),
                      "histogram_record");
     t.ExpectCode(DYN_ERANGE, twin.seen.Merge(other.seen), "histogram_merge");
     t.ExpectCode(DYN_ERANGE, twin.seen.Merge(twin.seen), "histogram_merge");
-    twin.ExpectRight("after the rejected calls");
+    twin.ExpectMatchesModel("after the rejected calls");
     for (const uint32_t share : {1u, 499999u, 500001u, 999999u})
         twin.ExpectPercentile(share);
     twin.Record(2);
-    twin.ExpectRight("after recording 2^64 - 1 requests");
+    twin.ExpectMatchesModel("after recording 2^64 - 1 requests");
     t.ExpectCode(DYN_ERANGE, twin.seen.Record(5, 1), "histogram_record");
-    twin.ExpectRight("at the end");
+    twin.ExpectMatchesModel("at the end");
     HistogramTwin again(t, twin.model);
-    again.ExpectRight("after decoding");
+    again.ExpectMatchesModel("after decoding");
 }
 
 // A histogram that stores every sample eventually runs out of memory,
@@ -94,7 +94,7 @@ GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
         "a histogram of 100,000 latencies uses less than half of the 800,000 "
         "bytes needed to store them all",
         "the histogram uses " + std::to_string(held) + " bytes");
-    twin.ExpectRight("after recording 100,000 latencies");
+    twin.ExpectMatchesModel("after recording 100,000 latencies");
     for (uint32_t share = 0; share <= 1000000; share += 7919)
         twin.ExpectPercentile(share);
 }
@@ -110,7 +110,7 @@ GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
         model.Record(t.Choose(uint64_t{1} << (1 + t.Choose(40))),
                      t.Between(1, 300));
     const std::string bytes = Altered(t, model.Bytes(), 20, 10);
-    const bool right = HistogramModel::IsRight(bytes);
+    const bool right = HistogramModel::IsValidEncoding(bytes);
     t.ExpectCode(right ? DYN_OK : DYN_ECORRUPT,
                  StudentHistogram::Decode(t, bytes, &histogram),
                  "histogram_decode");
@@ -126,7 +126,7 @@ GRADED_TEST(
     HistogramTwin twin(t), other(t);
     std::optional<StudentHistogram> decoded;
     const auto unchanged = [&] {
-        twin.ExpectRight("after a failed allocation");
+        twin.ExpectMatchesModel("after a failed allocation");
     };
 
     FailEach(

@@ -25,7 +25,7 @@ uint64_t BucketOf(uint64_t us)
     return bucket - HISTOGRAM_HALVES + us - HISTOGRAM_HALVES;
 }
 
-uint64_t LeastOf(uint64_t bucket)
+uint64_t BucketMin(uint64_t bucket)
 {
     uint64_t width = 1;
 
@@ -34,9 +34,9 @@ uint64_t LeastOf(uint64_t bucket)
     return bucket * width;
 }
 
-uint64_t MostOf(uint64_t bucket)
+uint64_t BucketMax(uint64_t bucket)
 {
-    return bucket + 1 < HISTOGRAM_BUCKETS ? LeastOf(bucket + 1) - 1
+    return bucket + 1 < HISTOGRAM_BUCKETS ? BucketMin(bucket + 1) - 1
                                           : UINT64_MAX;
 }
 
@@ -73,7 +73,7 @@ uint64_t HistogramModel::Percentile(uint32_t per_million) const
         if (seen * 1000000 >= Wide(count_) * per_million)
             return us;
     }
-    return Most();
+    return Max();
 }
 
 double HistogramModel::Mean() const
@@ -115,14 +115,14 @@ uint64_t HistogramModel::Page(uint32_t calls, double slower) const
                     calls) <= slower)
             return us;
     }
-    return Most();
+    return Max();
 }
 
 std::string HistogramModel::Bytes() const
 {
     std::map<uint64_t, uint64_t> buckets;
-    std::string bytes = BigEndian(times_.empty() ? 0 : Least(), 8) +
-                        BigEndian(times_.empty() ? 0 : Most(), 8);
+    std::string bytes = BigEndian(times_.empty() ? 0 : Min(), 8) +
+                        BigEndian(times_.empty() ? 0 : Max(), 8);
 
     for (const auto &[us, requests] : times_)
         buckets[BucketOf(us)] += requests;
@@ -132,7 +132,7 @@ std::string HistogramModel::Bytes() const
     return bytes;
 }
 
-bool HistogramModel::IsRight(const std::string &bytes)
+bool HistogramModel::IsValidEncoding(const std::string &bytes)
 {
     const auto number = [&](size_t at, size_t size) {
         return FromBigEndian(std::string_view(bytes).substr(at, size));
@@ -231,10 +231,10 @@ void HistogramTwin::ExpectPercentile(uint32_t per_million) const
                  ? " us exactly, because 1 % of that is less than 1 us"
                  : " us, give or take " + std::to_string(right / 100) + " us"),
         std::to_string(us) + " us");
-    t->Expect(us >= model.Least() && us <= model.Most(),
+    t->Expect(us >= model.Min() && us <= model.Max(),
               name + " lies between the minimum, " +
-                  std::to_string(model.Least()) + " us, and the maximum, " +
-                  std::to_string(model.Most()) + " us",
+                  std::to_string(model.Min()) + " us, and the maximum, " +
+                  std::to_string(model.Max()) + " us",
               std::to_string(us) + " us");
 }
 
@@ -266,11 +266,11 @@ void HistogramTwin::ExpectOver(uint64_t us) const
     t->Expect(over == right,
               std::to_string(right) + " requests are in buckets above bucket " +
                   std::to_string(bucket) + ", which ends at " +
-                  std::to_string(MostOf(bucket)) + " us",
+                  std::to_string(BucketMax(bucket)) + " us",
               std::to_string(over));
 }
 
-void HistogramTwin::ExpectRight(const std::string &when) const
+void HistogramTwin::ExpectMatchesModel(const std::string &when) const
 {
     ExpectCount(when);
     if (model.Count() > 0) {

@@ -14,8 +14,8 @@ namespace judge
 {
 
 uint64_t BucketOf(uint64_t us); // as specified in histogram.h
-uint64_t LeastOf(uint64_t bucket);
-uint64_t MostOf(uint64_t bucket);
+uint64_t BucketMin(uint64_t bucket);
+uint64_t BucketMax(uint64_t bucket);
 
 class HistogramModel
 {
@@ -30,17 +30,17 @@ class HistogramModel
     // The following four functions require a non-empty histogram.
     uint64_t Percentile(uint32_t per_million) const;
     double Mean() const;
-    uint64_t Least() const
+    uint64_t Min() const
     {
         return times_.begin()->first;
     }
-    uint64_t Most() const
+    uint64_t Max() const
     {
         return times_.rbegin()->first;
     }
     std::string Bytes() const; // the encoding specified in histogram.h
     // Returns whether `bytes` is the valid encoding of some histogram.
-    static bool IsRight(const std::string &bytes);
+    static bool IsValidEncoding(const std::string &bytes);
 
     // Returns the smallest recorded latency that at most the fraction `slower`
     // of pages exceed, where each page makes `calls` calls.
@@ -94,7 +94,7 @@ struct HistogramTwin {
     void ExpectMean() const;
     void ExpectOver(uint64_t us) const;
     // Checks the count, percentiles, mean and encoding against the model.
-    void ExpectRight(const std::string &when) const;
+    void ExpectMatchesModel(const std::string &when) const;
 
     Trial *t;
     StudentHistogram seen;

@@ -19,8 +19,8 @@ void ExpectBucket(Trial &t, uint64_t us)
         t.ExpectCode(DYN_OK, DYN_ETODO, "histogram_bucket");
     t.Expect(seen == right,
              "bucket " + std::to_string(right) + ", which covers " +
-                 std::to_string(LeastOf(right)) + " .. " +
-                 std::to_string(MostOf(right)) + " us",
+                 std::to_string(BucketMin(right)) + " .. " +
+                 std::to_string(BucketMax(right)) + " us",
              "bucket " + std::to_string(seen));
 }
 
@@ -30,9 +30,9 @@ void ExpectBounds(Trial &t, uint64_t bucket)
 
     t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &min_us, &max_us),
                  "histogram_bounds");
-    t.Expect(min_us == LeastOf(bucket) && max_us == MostOf(bucket),
-             std::to_string(LeastOf(bucket)) + " .. " +
-                 std::to_string(MostOf(bucket)) + " us",
+    t.Expect(min_us == BucketMin(bucket) && max_us == BucketMax(bucket),
+             std::to_string(BucketMin(bucket)) + " .. " +
+                 std::to_string(BucketMax(bucket)) + " us",
              std::to_string(min_us) + " .. " + std::to_string(max_us) + " us");
 }
 
@@ -205,17 +205,17 @@ GRADED_TEST(HistogramMerge, IsAsIfAllHadBeenRecordedThere,
     slow.Record(800, 50);
     slow.Record(90000, 50);
     sum.Merge(empty);
-    sum.ExpectRight("after merging an empty histogram");
+    sum.ExpectMatchesModel("after merging an empty histogram");
     sum.Merge(slow);
-    sum.ExpectRight("after merging one non-empty histogram");
+    sum.ExpectMatchesModel("after merging one non-empty histogram");
     sum.Merge(empty);
-    sum.ExpectRight("after merging an empty histogram again");
+    sum.ExpectMatchesModel("after merging an empty histogram again");
     sum.Merge(fast);
-    sum.ExpectRight("after merging both non-empty histograms");
+    sum.ExpectMatchesModel("after merging both non-empty histograms");
     for (const HistogramTwin *part : {&fast, &slow, &empty})
-        part->ExpectRight("for a source histogram after the merges");
+        part->ExpectMatchesModel("for a source histogram after the merges");
     sum.Merge(sum);
-    sum.ExpectRight("after merging the histogram with itself");
+    sum.ExpectMatchesModel("after merging the histogram with itself");
 }
 
 GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 40,
@@ -241,7 +241,7 @@ GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 40,
         }
     }
     for (const HistogramTwin &twin : twins)
-        twin.ExpectRight("at the end");
+        twin.ExpectMatchesModel("at the end");
 }
 
 GRADED_TEST(HistogramBytes, AreThoseOfTheContract,
@@ -250,19 +250,19 @@ GRADED_TEST(HistogramBytes, AreThoseOfTheContract,
 {
     HistogramTwin twin(t), empty(t);
 
-    empty.ExpectRight("for an empty histogram");
+    empty.ExpectMatchesModel("for an empty histogram");
     twin.Record(0, 3);
     twin.Record(127);
     twin.Record(0x1234, 0x1000002);
     twin.Record(1u << 31, 2);
     twin.Record((1u << 31) + 17);
-    twin.ExpectRight("after recording five different latencies");
+    twin.ExpectMatchesModel("after recording five different latencies");
     for (const HistogramModel &model : {empty.model, twin.model}) {
         HistogramTwin decoded(t, model);
 
-        decoded.ExpectRight("after decoding");
+        decoded.ExpectMatchesModel("after decoding");
         decoded.Record(77);
-        decoded.ExpectRight("after recording one more request");
+        decoded.ExpectMatchesModel("after recording one more request");
     }
 }
 
@@ -365,7 +365,7 @@ GRADED_TEST(HistogramInput, IsRefusedOutOfRange,
     for (const uint64_t bucket : {uint64_t{HISTOGRAM_BUCKETS}, UINT64_MAX})
         t.ExpectCode(DYN_EINVAL, StudentBounds(t, bucket, &us, &max_us),
                      "histogram_bounds");
-    twin.ExpectRight("at the end");
+    twin.ExpectMatchesModel("at the end");
     ExpectHistogramNullsRefused(t);
 }
 

@@ -18,7 +18,7 @@ std::optional<Departure> LoadModel::Due(uint64_t now_us)
 {
     const uint32_t connection = FirstFree();
 
-    if (next_ == config_.requests || Meant(next_) > now_us ||
+    if (next_ == config_.requests || DueTime(next_) > now_us ||
         connection == config_.connections)
         return std::nullopt;
     busy_[connection] = {next_, now_us};
@@ -29,7 +29,7 @@ std::optional<uint64_t> LoadModel::Next() const
 {
     if (next_ == config_.requests || FirstFree() == config_.connections)
         return std::nullopt;
-    return Meant(next_);
+    return DueTime(next_);
 }
 
 bool LoadModel::Answered(uint32_t connection, uint64_t now_us)
@@ -38,8 +38,8 @@ bool LoadModel::Answered(uint32_t connection, uint64_t now_us)
 
     if (found == busy_.end())
         return false;
-    latency_.Record(now_us - Meant(found->second.request), 1);
-    service_.Record(now_us - found->second.left_us, 1);
+    latency_.Record(now_us - DueTime(found->second.request), 1);
+    service_.Record(now_us - found->second.sent_us, 1);
     busy_.erase(found);
     return true;
 }
@@ -66,7 +66,7 @@ std::string Show(const std::optional<Departure> &departure,
     if (!departure)
         return "nothing to send (DYN_ENOENT)";
     return "request " + std::to_string(departure->request) + " (due at " +
-           std::to_string(model.Meant(departure->request)) +
+           std::to_string(model.DueTime(departure->request)) +
            " us) on connection " + std::to_string(departure->connection);
 }
 

@@ -18,7 +18,7 @@ class LoadModel
     explicit LoadModel(const load_config &config) : config_(config)
     {
     }
-    uint64_t Meant(uint64_t request) const
+    uint64_t DueTime(uint64_t request) const
     {
         return config_.begin_us + request * config_.interval_us;
     }
@@ -42,7 +42,7 @@ class LoadModel
 
   private:
     struct Sent {
-        uint64_t request, left_us;
+        uint64_t request, sent_us;
     };
     // Returns the lowest free connection, or the number of connections if all
     // are busy.

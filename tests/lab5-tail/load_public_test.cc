@@ -179,7 +179,7 @@ GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 60,
     const uint64_t requests = t.Between(1, 20);
     LoadTwin load(t,
                   {t.Choose(1000), t.Between(1, 100), requests, connections});
-    uint64_t now = load.model.Meant(0);
+    uint64_t now = load.model.DueTime(0);
 
     for (uint64_t steps = t.Choose(40); steps > 0; steps--) {
         switch (t.Choose(5)) {

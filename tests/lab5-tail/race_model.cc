@@ -38,35 +38,35 @@ std::string ShowMs(uint64_t us)
 }
 
 RaceStore::RaceStore(Trial &t, uint32_t nodes, uint32_t replicas)
-    : replicas_(replicas), places_(t.Choose(UINT64_MAX)),
-      times_(t.Choose(UINT64_MAX)),
-      old_(static_cast<uint32_t>(t.Choose(nodes))), nodes_(nodes)
+    : replicas_(replicas), placement_seed_(t.Choose(UINT64_MAX)),
+      service_seed_(t.Choose(UINT64_MAX)),
+      slow_node_(static_cast<uint32_t>(t.Choose(nodes))), nodes_(nodes)
 {
     for (Node &node : nodes_) {
         node.state = t.Choose(UINT64_MAX);
-        NextStop(&node);
+        ScheduleNextPause(&node);
     }
 }
 
-void RaceStore::NextStop(Node *node)
+void RaceStore::ScheduleNextPause(Node *node)
 {
-    const Stop last = node->stops.empty() ? Stop{} : node->stops.back();
-    Stop next;
+    const Pause last = node->pauses.empty() ? Pause{} : node->pauses.back();
+    Pause next;
 
     node->state = MixSeed(node->state, 1);
     next.at_us =
         last.at_us + last.for_us + Exponential(kBetweenPausesUs, node->state);
     node->state = MixSeed(node->state, 2);
     next.for_us = kMinPauseUs + node->state % (kMaxPauseUs - kMinPauseUs + 1);
-    node->stops.push_back(next);
+    node->pauses.push_back(next);
 }
 
-uint64_t RaceStore::Stopped(uint32_t node, uint64_t from_us,
-                            uint64_t to_us) const
+uint64_t RaceStore::PausedUs(uint32_t node, uint64_t from_us,
+                             uint64_t to_us) const
 {
     uint64_t us = 0;
 
-    for (const Stop &pause : nodes_.at(node).stops) {
+    for (const Pause &pause : nodes_.at(node).pauses) {
         const uint64_t from = std::max(from_us, pause.at_us),
                        to = std::min(to_us, pause.at_us + pause.for_us);
 
@@ -77,7 +77,7 @@ uint64_t RaceStore::Stopped(uint32_t node, uint64_t from_us,
 
 std::vector<uint32_t> RaceStore::NodesOf(uint64_t get) const
 {
-    const uint64_t first = MixSeed(places_, get) % Nodes();
+    const uint64_t first = MixSeed(placement_seed_, get) % Nodes();
     std::vector<uint32_t> nodes;
 
     for (uint32_t i = 0; i < replicas_; i++)
@@ -85,20 +85,21 @@ std::vector<uint32_t> RaceStore::NodesOf(uint64_t get) const
     return nodes;
 }
 
-uint64_t RaceStore::Answers(uint64_t get, uint32_t node, uint64_t now_us)
+uint64_t RaceStore::ReplyTime(uint64_t get, uint32_t node, uint64_t now_us)
 {
     Node &at = nodes_.at(node);
-    const uint64_t random = MixSeed(MixSeed(times_, node), get);
+    const uint64_t random = MixSeed(MixSeed(service_seed_, node), get);
     uint64_t left =
-        1 + Exponential(node == old_ ? kSlowServiceUs : kServiceUs, random);
+        1 +
+        Exponential(node == slow_node_ ? kSlowServiceUs : kServiceUs, random);
 
     at.free_us = std::max(at.free_us, now_us);
     for (;;) {
-        const Stop pause = at.stops.back();
+        const Pause pause = at.pauses.back();
 
         if (at.free_us >= pause.at_us) {
             at.free_us = std::max(at.free_us, pause.at_us + pause.for_us);
-            NextStop(&at);
+            ScheduleNextPause(&at);
             continue;
         }
         if (at.free_us + left <= pause.at_us)
@@ -108,14 +109,14 @@ uint64_t RaceStore::Answers(uint64_t get, uint32_t node, uint64_t now_us)
     }
 }
 
-uint64_t Raced::Within(uint64_t us) const
+uint64_t RaceResult::Within(uint64_t us) const
 {
     return static_cast<uint64_t>(
         std::upper_bound(latencies_us.begin(), latencies_us.end(), us) -
         latencies_us.begin());
 }
 
-void Raced::Add(const Raced &other)
+void RaceResult::Add(const RaceResult &other)
 {
     latencies_us.insert(latencies_us.end(), other.latencies_us.begin(),
                         other.latencies_us.end());
@@ -151,7 +152,7 @@ class RaceSimulation
     {
     }
 
-    Raced Run()
+    RaceResult Run()
     {
         while (result_.latencies_us.size() < race_.gets)
             Step();
@@ -290,7 +291,7 @@ class RaceSimulation
             "node " + std::to_string(node) + " again");
         asked.push_back({node, now_, busy_.at(node)++});
         result_.requests++;
-        in_flight_.emplace(store_.Answers(number, node, now_), number, node);
+        in_flight_.emplace(store_.ReplyTime(number, node, now_), number, node);
     }
 
     // Explains the latency of a get that has just received its first reply.
@@ -302,7 +303,7 @@ class RaceSimulation
 
         for (const Asked &asked : get.asked) {
             const uint64_t paused_us =
-                store_.Stopped(asked.node, asked.at_us, now_);
+                store_.PausedUs(asked.node, asked.at_us, now_);
 
             text += " and queried node " + std::to_string(asked.node) + " at " +
                     ShowMs(asked.at_us) + " (queue length " +
@@ -324,13 +325,13 @@ class RaceSimulation
     std::map<uint64_t, Get> gets_; // gets that still have replies to come
     std::vector<uint64_t> busy_ = std::vector<uint64_t>(store_.Nodes());
     std::optional<uint64_t> next_us_;
-    Raced result_;
+    RaceResult result_;
     uint64_t now_ = 0, begun_ = 0;
 };
 
 } // namespace
 
-Raced Run(Trial &t, StudentRace *client, RaceStore store, const Race &race)
+RaceResult Run(Trial &t, StudentRace *client, RaceStore store, const Race &race)
 {
     return RaceSimulation(t, client, std::move(store), race).Run();
 }

@@ -33,27 +33,27 @@ class RaceStore
     std::vector<uint32_t> NodesOf(uint64_t get) const;
     // Queues a request at a node and returns the time of the reply. `now_us`
     // must not decrease from one call to the next.
-    uint64_t Answers(uint64_t get, uint32_t node, uint64_t now_us);
+    uint64_t ReplyTime(uint64_t get, uint32_t node, uint64_t now_us);
     // Returns the total time for which a node was paused during an interval in
     // the past.
-    uint64_t Stopped(uint32_t node, uint64_t from_us, uint64_t to_us) const;
+    uint64_t PausedUs(uint32_t node, uint64_t from_us, uint64_t to_us) const;
 
   private:
-    struct Stop {
+    struct Pause {
         uint64_t at_us = 0, for_us = 0;
     };
     struct Node {
         uint64_t state;       // PRNG state for generating pauses
         uint64_t free_us = 0; // when the node will have drained its queue
         // All pauses so far. The last entry is the current or the next pause.
-        std::vector<Stop> stops;
+        std::vector<Pause> pauses;
     };
 
-    void NextStop(Node *node);
+    void ScheduleNextPause(Node *node);
 
     uint32_t replicas_;
-    uint64_t places_, times_;
-    uint32_t old_; // the slow node
+    uint64_t placement_seed_, service_seed_;
+    uint32_t slow_node_; // the slow node
     std::vector<Node> nodes_;
 };
 
@@ -63,7 +63,7 @@ struct Race {
     uint64_t gets, every_us, users = 0;
 };
 
-struct Raced : Latencies {
+struct RaceResult : Latencies {
     uint64_t requests = 0;
     uint64_t took_us = 0; // time until the last get completed
     uint64_t slowest_us = 0;
@@ -71,13 +71,14 @@ struct Raced : Latencies {
 
     // Returns the number of gets with a latency of at most `us`.
     uint64_t Within(uint64_t us) const;
-    void Add(const Raced &other);
+    void Add(const RaceResult &other);
 };
 
 std::string ShowMs(uint64_t us); // "3.1 ms"
 
 // Runs a race and checks that the client follows the rules in race.h. If
 // `client` is NULL, every get queries only its first replica.
-Raced Run(Trial &t, StudentRace *client, RaceStore store, const Race &race);
+RaceResult Run(Trial &t, StudentRace *client, RaceStore store,
+               const Race &race);
 
 } // namespace judge

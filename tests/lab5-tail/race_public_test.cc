@@ -20,7 +20,7 @@ constexpr uint64_t kDeadlineUs = 25000;
 // Results for the baseline client, which queries only the first replica, and
 // for the student's client, on identical stores.
 struct Comparison {
-    Raced baseline, seen;
+    RaceResult baseline, seen;
 };
 
 Comparison RunBoth(Trial &t, const Race &race)
@@ -43,7 +43,7 @@ double Ms(uint64_t us)
     return static_cast<double>(us) / 1000;
 }
 
-void ReportOtherMetrics(Trial &t, const Raced &result)
+void ReportOtherMetrics(Trial &t, const RaceResult &result)
 {
     t.Measured(
         {"Median", "ms", Ms(result.Percentile(500000)), Metric::kNeither});
@@ -100,7 +100,7 @@ GRADED_RACE(
     "replica.")
 {
     const auto [baseline, seen] = RunBoth(t, kClosedLoop);
-    const auto rate = [](const Raced &result) {
+    const auto rate = [](const RaceResult &result) {
         return result.Within(kDeadlineUs) * 1000000 / result.took_us;
     };
     const uint64_t min_rate = rate(baseline) * 5 / 4;

@@ -203,7 +203,7 @@ GRADED_REAL(
     t.ExpectCode(DYN_OK, client.Learn({1, {1, 2, 3}, 1, 3, {1, 2, 3}}),
                  "client_learn");
     Nodes nodes(3);
-    BegunGet get = {};
+    StartedGet get = {};
     // Reports replies until the get is complete, and drops later replies as a
     // real caller would.
     const auto completes = [&] {

@@ -28,7 +28,7 @@ int StudentAdmission::OpenWith(const admission_config &config)
 }
 
 StudentAdmission::StudentAdmission(Trial &t, const admission_config &config)
-    : StudentAdmission(t, Unmade{})
+    : StudentAdmission(t, Unopened{})
 {
     t.ExpectCode(DYN_OK, OpenWith(config), "admission_open");
 }
@@ -36,7 +36,7 @@ StudentAdmission::StudentAdmission(Trial &t, const admission_config &config)
 int StudentAdmission::Open(Trial &t, const admission_config &config,
                            std::optional<StudentAdmission> *admission)
 {
-    StudentAdmission proxy(t, Unmade{});
+    StudentAdmission proxy(t, Unopened{});
     const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && admission != nullptr)

@@ -28,9 +28,9 @@ class StudentAdmission : public StudentThing
     int Slices(uint64_t now_us, uint32_t *slices);
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentAdmission(Trial &t, Unmade)
+    StudentAdmission(Trial &t, Unopened)
         : StudentThing(t, "admission", "admission")
     {
     }

@@ -18,7 +18,7 @@ int StudentBuffer::OpenWith(uint32_t capacity)
 }
 
 StudentBuffer::StudentBuffer(Trial &t, uint32_t capacity)
-    : StudentBuffer(t, Unmade{})
+    : StudentBuffer(t, Unopened{})
 {
     t.ExpectCode(DYN_OK, OpenWith(capacity), "buffer_open");
 }
@@ -26,7 +26,7 @@ StudentBuffer::StudentBuffer(Trial &t, uint32_t capacity)
 int StudentBuffer::Open(Trial &t, uint32_t capacity,
                         std::optional<StudentBuffer> *buffer)
 {
-    StudentBuffer proxy(t, Unmade{});
+    StudentBuffer proxy(t, Unopened{});
     const int code = proxy.OpenWith(capacity);
 
     if (code == DYN_OK && buffer != nullptr)

@@ -39,9 +39,9 @@ class StudentBuffer : public StudentThing
     uint64_t AtRisk() const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentBuffer(Trial &t, Unmade) : StudentThing(t, "buffer", "buffer")
+    StudentBuffer(Trial &t, Unopened) : StudentThing(t, "buffer", "buffer")
     {
     }
     int OpenWith(uint32_t capacity);

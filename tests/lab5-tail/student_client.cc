@@ -65,7 +65,7 @@ int StudentClient::OpenWith(const ClientConfig &config)
 }
 
 StudentClient::StudentClient(Trial &t, const ClientConfig &config)
-    : StudentClient(t, Unmade{})
+    : StudentClient(t, Unopened{})
 {
     t.ExpectCode(DYN_OK, OpenWith(config), "client_open");
 }
@@ -73,7 +73,7 @@ StudentClient::StudentClient(Trial &t, const ClientConfig &config)
 int StudentClient::Open(Trial &t, const ClientConfig &config,
                         std::optional<StudentClient> *client)
 {
-    StudentClient proxy(t, Unmade{});
+    StudentClient proxy(t, Unopened{});
     const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && client != nullptr)
@@ -119,14 +119,14 @@ int StudentClient::Missing(uint32_t node)
                 "client_missing", json::array({handle_, node}));
 }
 
-int StudentClient::Get(uint32_t partition, BegunGet *begun)
+int StudentClient::Get(uint32_t partition, StartedGet *begun)
 {
     const json &answer = t_->Host().Call(
         "client_get(" + Name() + ", partition " + std::to_string(partition) +
             ")",
         "client_get", json::array({handle_, partition, 0, 0, 0}));
     const int code = AnswerCode(answer, 0);
-    const BegunGet seen = {AnswerUint(answer, 1), AnswerNodes(answer, 2)};
+    const StartedGet seen = {AnswerUint(answer, 1), AnswerNodes(answer, 2)};
     const uint64_t untouched = AnswerUint(answer, 3);
 
     t_->Host().Answered(code == DYN_OK ? "get " + std::to_string(seen.get) +

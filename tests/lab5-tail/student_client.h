@@ -30,7 +30,7 @@ struct StoreView {
 };
 
 // The results of client_get.
-struct BegunGet {
+struct StartedGet {
     uint64_t get;
     std::vector<uint32_t> nodes;
 };
@@ -53,15 +53,15 @@ class StudentClient : public StudentThing
     uint64_t Next() const;
     int Learn(const StoreView &view);
     int Missing(uint32_t node);
-    int Get(uint32_t partition, BegunGet *begun);
+    int Get(uint32_t partition, StartedGet *begun);
     int Answered(uint64_t get, uint32_t node, bool *over);
     int GiveUp(uint64_t get);
     int Coordinator(uint32_t partition, uint32_t *node) const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentClient(Trial &t, Unmade) : StudentThing(t, "client", "client")
+    StudentClient(Trial &t, Unopened) : StudentThing(t, "client", "client")
     {
     }
     int OpenWith(const ClientConfig &config);

@@ -23,7 +23,7 @@ int StudentHedge::OpenWith(const hedge_config &config)
 }
 
 StudentHedge::StudentHedge(Trial &t, const hedge_config &config)
-    : StudentHedge(t, Unmade{})
+    : StudentHedge(t, Unopened{})
 {
     t.ExpectCode(DYN_OK, OpenWith(config), "hedge_open");
 }
@@ -31,7 +31,7 @@ StudentHedge::StudentHedge(Trial &t, const hedge_config &config)
 int StudentHedge::Open(Trial &t, const hedge_config &config,
                        std::optional<StudentHedge> *hedge)
 {
-    StudentHedge proxy(t, Unmade{});
+    StudentHedge proxy(t, Unopened{});
     const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && hedge != nullptr)
@@ -53,14 +53,14 @@ int StudentHedge::Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
     return OneNumber(*t_, answer, "hedge_begin", read, {"read ", ""});
 }
 
-std::optional<Second> StudentHedge::Due(uint64_t now_us)
+std::optional<HedgedRequest> StudentHedge::Due(uint64_t now_us)
 {
     const json &answer =
         t_->Host().Call("hedge_due(" + Name() + AtTime(now_us), "hedge_due",
                         json::array({handle_, now_us, 0, 0}));
     const int code = AnswerCode(answer, 0);
-    const Second seen = {AnswerUint(answer, 1),
-                         static_cast<uint32_t>(AnswerUint(answer, 2))};
+    const HedgedRequest seen = {AnswerUint(answer, 1),
+                                static_cast<uint32_t>(AnswerUint(answer, 2))};
     const uint64_t untouched = AnswerUint(answer, 3);
 
     t_->Host().Answered(code == DYN_OK

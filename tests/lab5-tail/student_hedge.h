@@ -15,7 +15,7 @@ extern "C" {
 namespace judge
 {
 
-struct Second {
+struct HedgedRequest {
     uint64_t read;
     uint32_t replica;
 };
@@ -32,7 +32,7 @@ class StudentHedge : public StudentThing
     int Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
               uint64_t *read);
     // Return nullopt for DYN_ENOENT. Any other error fails the test.
-    std::optional<Second> Due(uint64_t now_us);
+    std::optional<HedgedRequest> Due(uint64_t now_us);
     std::optional<uint64_t> Next() const;
     int Answered(uint64_t read, uint32_t replica, uint64_t now_us);
     int GiveUp(uint64_t read, uint64_t now_us);
@@ -44,9 +44,9 @@ class StudentHedge : public StudentThing
     uint64_t Delay(uint32_t per_million) const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentHedge(Trial &t, Unmade) : StudentThing(t, "hedge", "hedge")
+    StudentHedge(Trial &t, Unopened) : StudentThing(t, "hedge", "hedge")
     {
     }
     int OpenWith(const hedge_config &config);

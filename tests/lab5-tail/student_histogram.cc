@@ -53,7 +53,7 @@ std::string ShowTimes(const std::vector<Recorded> &times)
     return "[" + text + "]";
 }
 
-StudentHistogram::StudentHistogram(Trial &t) : StudentHistogram(t, Unmade{})
+StudentHistogram::StudentHistogram(Trial &t) : StudentHistogram(t, Unopened{})
 {
     MustMake("histogram_open(" + Name() + ")", "histogram_open",
              json::array({handle_}));
@@ -61,7 +61,7 @@ StudentHistogram::StudentHistogram(Trial &t) : StudentHistogram(t, Unmade{})
 
 int StudentHistogram::Open(Trial &t)
 {
-    StudentHistogram proxy(t, Unmade{});
+    StudentHistogram proxy(t, Unopened{});
 
     return proxy.Make("histogram_open(" + proxy.Name() + ")", "histogram_open",
                       json::array({proxy.handle_}));
@@ -70,7 +70,7 @@ int StudentHistogram::Open(Trial &t)
 int StudentHistogram::Decode(Trial &t, const std::string &bytes,
                              std::optional<StudentHistogram> *histogram)
 {
-    StudentHistogram proxy(t, Unmade{});
+    StudentHistogram proxy(t, Unopened{});
     const int code = proxy.Make(
         "histogram_decode(" + proxy.Name() + ", " + ShowBytes(bytes) + ")",
         "histogram_decode", json::array({proxy.handle_, Binary(bytes)}));
@@ -84,7 +84,7 @@ StudentHistogram StudentHistogram::Of(Trial &t, const std::string &function,
                                       int owner, bool second,
                                       const std::string &text)
 {
-    StudentHistogram proxy(t, Unmade{});
+    StudentHistogram proxy(t, Unopened{});
     const json &answer = t.Host().Call(
         text, function, json::array({owner, proxy.handle_, second ? 1 : 0}));
     const int code = AnswerCode(answer, 0);

@@ -66,9 +66,9 @@ class StudentHistogram : public StudentThing
                          uint64_t *us) const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentHistogram(Trial &t, Unmade)
+    StudentHistogram(Trial &t, Unopened)
         : StudentThing(t, "histogram", "histogram")
     {
     }

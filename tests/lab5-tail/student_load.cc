@@ -23,7 +23,7 @@ int StudentLoad::OpenWith(const load_config &config)
 }
 
 StudentLoad::StudentLoad(Trial &t, const load_config &config)
-    : StudentLoad(t, Unmade{})
+    : StudentLoad(t, Unopened{})
 {
     t.ExpectCode(DYN_OK, OpenWith(config), "load_open");
 }
@@ -31,7 +31,7 @@ StudentLoad::StudentLoad(Trial &t, const load_config &config)
 int StudentLoad::Open(Trial &t, const load_config &config,
                       std::optional<StudentLoad> *load)
 {
-    StudentLoad proxy(t, Unmade{});
+    StudentLoad proxy(t, Unopened{});
     const int code = proxy.OpenWith(config);
 
     if (code == DYN_OK && load != nullptr)

@@ -38,9 +38,9 @@ class StudentLoad : public StudentThing
     StudentHistogram Service() const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentLoad(Trial &t, Unmade) : StudentThing(t, "load", "load")
+    StudentLoad(Trial &t, Unopened) : StudentThing(t, "load", "load")
     {
     }
     int OpenWith(const load_config &config);
