@@ -89,9 +89,9 @@ class Replica
         std::set<std::string> keys; // the keys that were requested
     };
     using Trees = std::map<Owners, MerkleModel>;
-    // Acts as the node's peer, which holds the sets in *holds. Replies to `sent`
-    // and to all later requests until the node stops sending. *trees caches the
-    // peer's trees, which are built on demand and kept up to date.
+    // Acts as the node's peer, which holds the sets in *holds. Replies to
+    // `sent` and to all later requests until the node stops sending. *trees
+    // caches the peer's trees, which are built on demand and kept up to date.
     Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,
                       SentMessages sent, Trees *trees);
     Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,

@@ -56,12 +56,12 @@ GossipRun MeasureGossip(uint32_t nodes, uint64_t seed)
             gossip.bytes += bytes.size();
     };
     World world(trial, setup);
-    const auto told = static_cast<uint32_t>(trial.Choose(nodes - 1));
+    const auto receiver = static_cast<uint32_t>(trial.Choose(nodes - 1));
 
     world.Quiet(kGossipMs + 50); // just after a round
-    if (world.SayJoins(told, nodes) != DYN_OK)
+    if (world.SayJoins(receiver, nodes) != DYN_OK)
         throw std::runtime_error("a node did not accept a join command");
-    const Entries stored = world.Stored(told);
+    const Entries stored = world.Stored(receiver);
     const auto view = stored.find(ViewStoreKey());
     if (view == stored.end())
         throw std::runtime_error(

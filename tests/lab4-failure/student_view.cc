@@ -33,22 +33,22 @@ std::string ShowConfig(const ring_config &config)
     return text + ", seed " + std::to_string(config.seed);
 }
 
-// Parses the host's reply, which has the form [code, made, members, places,
+// Parses the host's reply, which has the form [code, created, members, places,
 // encoding].
 int AnswerRing(Trial &t, const json &answer, const std::string &function,
                SeenRing *placement)
 {
     const int code = AnswerCode(answer, 0);
-    const bool made = AnswerBool(answer, 1);
+    const bool created = AnswerBool(answer, 1);
     SeenRing seen = {AnswerNodes(answer, 2), AnswerNodes(answer, 3),
                      AnswerText(answer, 4)};
 
     t.Host().Answered(code == DYN_OK ? "a ring with " + ShowNodes(seen.members)
                                      : CodeText(code));
-    t.Expect(made == (code == DYN_OK),
+    t.Expect(created == (code == DYN_OK),
              function + " sets *ring if and only if it succeeds",
              CodeText(code) +
-                 (made ? ", and *ring is set" : ", and *ring is not set"));
+                 (created ? ", and *ring is set" : ", and *ring is not set"));
     if (code == DYN_OK)
         *placement = seen;
     return code;
@@ -113,22 +113,22 @@ StudentView::StudentView(Trial &t) : StudentView(t, Unopened{})
 
 int StudentView::Open(Trial &t)
 {
-    StudentView made(t, Unopened{});
+    StudentView proxy(t, Unopened{});
 
-    return made.Make("view_open(" + made.Name() + ")", "view_open",
-                     json::array({made.handle_}));
+    return proxy.Make("view_open(" + proxy.Name() + ")", "view_open",
+                      json::array({proxy.handle_}));
 }
 
 int StudentView::Decode(Trial &t, const std::string &bytes,
                         std::optional<StudentView> *view)
 {
-    StudentView made(t, Unopened{});
-    const int code = made.Make(
-        "view_decode(" + made.Name() + ", " + ShowEncoding(bytes) + ")",
-        "view_decode", json::array({made.handle_, Binary(bytes)}));
+    StudentView proxy(t, Unopened{});
+    const int code = proxy.Make(
+        "view_decode(" + proxy.Name() + ", " + ShowEncoding(bytes) + ")",
+        "view_decode", json::array({proxy.handle_, Binary(bytes)}));
 
     if (code == DYN_OK)
-        view->emplace(made);
+        view->emplace(proxy);
     return code;
 }
 

@@ -232,15 +232,16 @@ int StudentBounds(Trial &t, uint64_t bucket, uint64_t *least_us,
         t.Host().Call("histogram_bounds(" + std::to_string(bucket) + ")",
                       "histogram_bounds", json::array({bucket, 0, 0}));
     const int code = AnswerCode(answer, 0);
-    const uint64_t least = AnswerUint(answer, 1), most = AnswerUint(answer, 2);
+    const uint64_t min_us = AnswerUint(answer, 1),
+                   max_us = AnswerUint(answer, 2);
 
-    t.Host().Answered(code == DYN_OK ? std::to_string(least) + " .. " +
-                                           std::to_string(most) + " us"
+    t.Host().Answered(code == DYN_OK ? std::to_string(min_us) + " .. " +
+                                           std::to_string(max_us) + " us"
                                      : CodeText(code));
     ExpectUntouched(t, code, AnswerBool(answer, 3), "histogram_bounds");
     if (code == DYN_OK) {
-        *least_us = least;
-        *most_us = most;
+        *least_us = min_us;
+        *most_us = max_us;
     }
     return code;
 }
