@@ -21,6 +21,7 @@ from grader.grading.progress import summary
 from grader.intake.find_submissions import only, survey
 from grader.results import result as results
 from grader.results import version
+from grader.results.statuses import Status
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
 FAILED = 1  # an exit status
@@ -107,6 +108,7 @@ def grade(given: argparse.Namespace) -> int:
             only_handed_in=len(labs) > 1,
             shared=part is not None,
             pytest_args=tuple(given.pytest_args),
+            backend=given.backend,
         )
         tally = scheduler.grade(plan, sources)
         for line in summary(tally, given.zero_refused):
@@ -181,6 +183,7 @@ def regrade(given: argparse.Namespace) -> int:
                 out=place.resolve(),
                 options=replace(options, seed=old.seed),
                 jobs=given.jobs,
+                backend=given.backend,
             )
             found = survey(folder).sources
             if there := [s for s in found if s.student.file in files]:
@@ -191,7 +194,7 @@ def regrade(given: argparse.Namespace) -> int:
         for result, newer in old.book.pairs:
             if (
                 newer is not None
-                and newer.status == "refused"
+                and newer.status == Status.REFUSED
                 and result in old.results
             ):
                 results.keep_refusal(place, result, newer)
@@ -387,6 +390,7 @@ def gradescope_run(given: argparse.Namespace) -> int:
             out=class_results.results_folder(labs, lab, folder / "grading"),
             options=replace(options, park_after=10_000),
             only_handed_in=len(labs) > 1,
+            backend=given.backend,
         )
         tally = scheduler.grade(plan, [source])
         result = next(iter(tally.results.values()), None)

@@ -32,6 +32,7 @@ from grader.common.options import BUILT, MACHINE, declare
 from grader.common.paths import COMMAND, INSTALLED, shown
 from grader.grades import stored_syllabus
 from grader.grading import scheduler
+from grader.grading.backend import Backend
 from grader.results import version
 
 WRONG, INTERRUPTED = 2, 130
@@ -336,7 +337,7 @@ def _interrupt(*_: object) -> None:
     raise KeyboardInterrupt
 
 
-def main(arguments: Sequence[str] | None = None) -> int:
+def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -> int:
     given = list(sys.argv[1:] if arguments is None else arguments)
     if INSTALLED and given[:1] == ["cluster"]:
         return installed.cluster(given[1:])
@@ -347,7 +348,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     options = parser().parse_args(given)
     if for_pytest and options.command != "grade":
         parser().error("only the command grade takes arguments after --")
-    options.pytest_args = for_pytest
+    options.pytest_args, options.backend = for_pytest, backend
     if arguments is None:
         # Of a large class much is kept, and little is garbage.
         gc.set_threshold(100_000)

@@ -7,8 +7,6 @@ plugin declare it by `declare`, and read it by `chosen`.
 
 from __future__ import annotations
 
-import importlib
-from argparse import SUPPRESS
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, fields
 from pathlib import Path
@@ -31,14 +29,10 @@ class Options:
     judges: Path = ROOT / "build/judge"
     confine: Path = ROOT / "build/confine"
     reference: Path = ROOT / "build/reference"
-    toolbox: str = ""  # a module in place of sandbox and build, for the own tests
-
-    def module(self, name: str) -> Any:
-        return importlib.import_module(self.toolbox or f"grader.{name}")
 
 
 BUILT = ("kit", "judges", "reference")  # by make; grades depend on them
-MACHINE = ("sandbox", "total_s", "with_reference", "confine", "toolbox", *BUILT)
+MACHINE = ("sandbox", "total_s", "with_reference", "confine", *BUILT)
 
 _PATH: dict[str, Any] = {"type": Path, "metavar": "PATH"}
 _FLAGS: dict[str, dict[str, Any]] = {
@@ -82,7 +76,6 @@ _FLAGS: dict[str, dict[str, Any]] = {
     | {"help": "the program that starts the sandbox (default: build/confine)"},
     "reference": _PATH
     | {"help": "the folder that 'make reference' built (default: build/reference)"},
-    "toolbox": {"help": SUPPRESS},
 }
 
 

@@ -6,7 +6,10 @@ they are; every output (terminal, HTML, XML, JSON for others, CSV) passes them
 through here first.
 """
 
+from __future__ import annotations
+
 import re
+from collections.abc import Sequence
 
 OUTPUT_MAX = 100_000  # characters: what Gradescope shows of one output
 
@@ -67,3 +70,14 @@ def number(value: float) -> str:
 
 def counted(count: int, noun: str) -> str:
     return f"{count} {noun}" + ("" if count == 1 else "s")
+
+
+class Advice(str):
+    """A message that contains shell commands, which HTML pages display as code."""
+
+    commands: Sequence[str]
+
+    def __new__(cls, text: str, commands: Sequence[str] = ()) -> Advice:
+        advice = super().__new__(cls, text)
+        advice.commands = commands
+        return advice

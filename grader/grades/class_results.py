@@ -13,6 +13,7 @@ from grader.common.students import Student
 from grader.grades import identity
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result
+from grader.results.statuses import Status
 from labs.course.lab import ROOT, Lab
 
 # A result, and the newer attempt if one is not finished.
@@ -150,7 +151,7 @@ def read(
 
 
 def _zero(result: Result) -> Result:
-    return replace(result, zero=True) if result.status == "refused" else result
+    return replace(result, zero=True) if result.status == Status.REFUSED else result
 
 
 def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:

@@ -25,7 +25,7 @@ from typing import Callable, Iterable, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
-from grader.common.text import number, one_line, visible
+from grader.common.text import Advice, number, one_line, visible
 from grader.grades import class_results, identity
 from grader.grades.class_results import Book, Row
 from grader.grades.identity import loose
@@ -136,14 +136,15 @@ def _several(books: Sequence[Book]) -> list[str]:
     return [f"handed in several times, the best counts: {listed(found)}"] * bool(found)
 
 
-def for_canvas(labs: Sequence[Lab], place: Path) -> str:
+def for_canvas(labs: Sequence[Lab], place: Path) -> Advice:
     """How the grades get there. Canvas deletes a score where a cell is empty, so it
     must not import the table that knows nothing of its scores."""
     words = [*COMMAND, "collect", *class_results.flags(labs, place)]
     command = shlex.join([*words, "--roster", "canvas.csv", "--to", "import.csv"])
-    return (
+    return Advice(
         "For Canvas: export its gradebook as canvas.csv, then run "
-        f"{command}, and import import.csv, not gradebook.csv."
+        f"{command}, and import import.csv, not gradebook.csv.",
+        [command],
     )
 
 

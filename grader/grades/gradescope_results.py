@@ -7,7 +7,7 @@ from typing import Any
 from grader.common.errors import GraderError
 from grader.common.text import OUTPUT_MAX, cut, one_line
 from grader.grades.class_results import Row
-from grader.grades.visibility import NOT_RUN, Shown, view
+from grader.grades.visibility import Shown, ShownStatus, view
 from grader.results.result import write_whole
 
 
@@ -85,7 +85,7 @@ def _test(test: Shown, prefix: str) -> dict[str, Any]:
         "visibility": "visible",
         "tags": [f"part {test.part}", "hidden" if test.hidden else "public"],
     }
-    if test.status != NOT_RUN:
+    if test.status != ShownStatus.NOT_RUN:
         table["status"] = test.status
         table["output"] = cut(test.message, OUTPUT_MAX)
     else:

@@ -6,13 +6,14 @@ from typing import Iterable
 
 from grader.common.text import visible
 from grader.results.result import Result
+from grader.results.statuses import Status, Verdict
 
 
 def to_xml(results: Iterable[Result]) -> bytes:
     root = xml.Element("testsuites")
     for result in results:
-        failures = sum(t.verdict == "failed" for t in result.tests)
-        errors = sum(t.verdict == "infra-error" for t in result.tests)
+        failures = sum(t.verdict == Verdict.FAILED for t in result.tests)
+        errors = sum(t.verdict == Verdict.INFRA_ERROR for t in result.tests)
         suite = xml.SubElement(
             root,
             "testsuite",
@@ -47,8 +48,8 @@ def to_xml(results: Iterable[Result]) -> bytes:
                     "time": f"{test.ms / 1000:.3f}",
                 },
             )
-            if test.verdict != "passed":
-                tag = "failure" if test.verdict == "failed" else "error"
+            if test.verdict != Verdict.PASSED:
+                tag = "failure" if test.verdict == Verdict.FAILED else "error"
                 message = visible(test.message)
                 child = xml.SubElement(
                     case,
@@ -59,7 +60,7 @@ def to_xml(results: Iterable[Result]) -> bytes:
                     },
                 )
                 child.text = message
-        if result.status in ("refused", "infra-error") and not result.tests:
+        if result.status in (Status.REFUSED, Status.INFRA_ERROR) and not result.tests:
             case = xml.SubElement(
                 suite, "testcase", {"classname": result.lab, "name": "intake"}
             )

@@ -11,10 +11,12 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
+from grader.common.text import Advice
 from grader.grades import class_results
 from grader.grades.class_results import Book
 from grader.results import version
 from grader.results.result import Result
+from grader.results.statuses import Status
 from labs.course.lab import Lab
 
 
@@ -86,7 +88,7 @@ def _why(
 
 
 def of(book: Book, options: Options) -> Outdated:
-    grades = [r for r in book.results if r.status == "graded"]
+    grades = [r for r in book.results if r.status == Status.GRADED]
     if not grades:
         return Outdated(book, [], [], 0, None)
     today = _today(book.lab, options, grades)
@@ -102,7 +104,7 @@ def of(book: Book, options: Options) -> Outdated:
     )
 
 
-def sentence(old: Outdated, place: Path) -> str:
+def sentence(old: Outdated, place: Path) -> Advice:
     """How many there are, why, and what to do; `place` holds the lab's results."""
     lab = old.lab
     flags = class_results.flags([lab], place)
@@ -118,8 +120,9 @@ def sentence(old: Outdated, place: Path) -> str:
             (f"for {lost} of them " if known else "")
             + f"run: {whole}, where folder holds their submissions"
         )
-    return (
+    return Advice(
         f"{len(old.results)} of {old.graded} grades of {lab.label} are out of date: "
         f"they were made with {' or '.join(old.why)}. To grade them again, "
-        + "; ".join(fixes)
+        + "; ".join(fixes),
+        [again, whole],
     )

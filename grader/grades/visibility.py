@@ -13,11 +13,19 @@ from dataclasses import dataclass
 from functools import cache
 from typing import NamedTuple
 
+from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
 from grader.results.result import Need, Result, TestResult
+from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from labs.course.lab import ROOT, Lab, Test
 
-PASSED, FAILED, NOT_RUN = "passed", "failed", "not run"
+
+class ShownStatus(StringEnum):
+    """The status of a test as its student sees it."""
+
+    PASSED = "passed"
+    FAILED = "failed"
+    NOT_RUN = "not run"
 
 
 class Shown(NamedTuple):
@@ -27,7 +35,7 @@ class Shown(NamedTuple):
     number: str  # "A.3"
     part: str
     hidden: bool
-    status: str  # "passed" | "failed" | "not run"
+    status: ShownStatus
     points: float
     max: float
     message: str
@@ -50,20 +58,20 @@ class Said:
     log: str
 
 
-def _status(result: TestResult | None) -> str:
-    if result is None or result.verdict == "infra-error":
-        return NOT_RUN
-    return PASSED if result.passed else FAILED
+def _status(result: TestResult | None) -> ShownStatus:
+    if result is None or result.verdict == Verdict.INFRA_ERROR:
+        return ShownStatus.NOT_RUN
+    return ShownStatus.PASSED if result.passed else ShownStatus.FAILED
 
 
 def _message(test: Test, result: TestResult | None) -> str:
     """Returns the message that the student may see for a test, before redaction."""
-    if result is None or result.verdict == "infra-error":
+    if result is None or result.verdict == Verdict.INFRA_ERROR:
         return "Not graded yet: this is not your fault, it will be tried again."
     if test.suite == "hidden":
         if result.passed:
             return ""
-        if result.kind == "build":
+        if result.kind == Kind.BUILD:
             return "Not run, because your code did not build."
         return f"Hint: {test.hint}"
     if result.passed and result.measures:
@@ -110,14 +118,14 @@ def view(result: Result, lab: Lab) -> View:
     strike = _striker(lab)
     log = result.build.log if result.build is not None else ""
     note = {
-        "refused": "Your submission was not taken"
+        Status.REFUSED: "Your submission was not taken"
         + (". " if result.zero else ", and has no grade. ")
         + result.note,
-        "pending": "This submission is not graded to the end yet.",
-        "infra-error": "The grader failed, not your code. "
+        Status.PENDING: "This submission is not graded to the end yet.",
+        Status.INFRA_ERROR: "The grader failed, not your code. "
         "It will try again; this is no grade.",
     }.get(result.status, "")
-    if result.build is not None and result.build.status == "infra-error":
+    if result.build is not None and result.build.status == BuildStatus.INFRA_ERROR:
         log = ""
     return View(
         _shown_tests(result, lab),

@@ -14,9 +14,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from grader.common.errors import GraderError
+from grader.common.string_enum import StringEnum
 from grader.common.text import cut, visible
 from grader.grading import machine_faults
 from grader.results.result import RULE
+from grader.results.statuses import BuildStatus, Fault
 from grader.sandbox.command_prefix import BUILD_LIMITS, MB, Limits
 from grader.sandbox.process import Completed
 from grader.sandbox.slot import Slot
@@ -33,13 +35,33 @@ REBUILT = (
 # files of the size that can be handed in take a tenth of it.
 LARGE_MB = BUILD_LIMITS.memory_mb // 4
 
+
+class Cause(StringEnum):
+    """The reason why a build produced no host."""
+
+    # A limit was exceeded. These values match Completed.reason.
+    TIME = "time"
+    WALL = "wall"
+    MEMORY = "memory"
+    SIZE = "size"
+    CRASH = "crash"  # a tool crashed
+    MISTAKE = "mistake"  # the compiler or linker rejected the code
+    RULE = "rule"  # the code breaks a rule of the kit
+    EXTERNAL = "external"  # a tool was killed or could not run
+
+
+_LIMITS = (Cause.TIME, Cause.WALL, Cause.MEMORY, Cause.SIZE)
+
 # How gcc, as and ld report what stopped one of them.
 _SIGNS = (
-    ("time", rb"CPU time limit exceeded"),
-    ("size", rb"File size limit exceeded|File too large"),
-    ("outside", rb"(?:Killed|Terminated|Hangup|Interrupt) signal terminated program"),
-    ("memory", rb"out of memory|[Mm]emory exhausted"),
-    ("crash", rb"internal compiler error|terminated program|Segmentation fault"),
+    (Cause.TIME, rb"CPU time limit exceeded"),
+    (Cause.SIZE, rb"File size limit exceeded|File too large"),
+    (
+        Cause.EXTERNAL,
+        rb"(?:Killed|Terminated|Hangup|Interrupt) signal terminated program",
+    ),
+    (Cause.MEMORY, rb"out of memory|[Mm]emory exhausted"),
+    (Cause.CRASH, rb"internal compiler error|terminated program|Segmentation fault"),
 )
 _BY_A_TOOL = re.compile(
     rb"(?m)^(?:(?:[\w/.-]*/)?(?:gcc|cc1|as|ld|collect2|objcopy|nm)\b|virtual memory|"
@@ -53,16 +75,22 @@ _MISTAKE = re.compile(
 )
 # The shell that runs build-host.sh, where it cannot fork or lacks a tool.
 _BY_THE_SHELL = re.compile(
-    rb"(?m)^(?:\S*build-host\.sh: (?:line )?\d+: |Killed$|Terminated$|"
-    rb"confine: |bwrap: )"
+    rb"(?m)^(?:\S*build-host\.sh: (?:line )?\d+: |Killed$|Terminated$|bwrap: )"
 )
 
 
 @dataclass(frozen=True)
 class Built:
-    status: str  # "ok", "compile-error", "refused" or "infra-error"
+    status: BuildStatus
     log: str  # fit to be shown; for all but "ok" it starts with a sentence
     unsure: bool = field(default=False, compare=False)  # it may go otherwise next time
+    fault: Fault | None = None  # set only for an infrastructure error
+
+    @classmethod
+    def infra_error(
+        cls, log: str, fault: Fault = Fault.KIT, unsure: bool = False
+    ) -> Built:
+        return cls(BuildStatus.INFRA_ERROR, log, unsure, fault)
 
 
 def build(
@@ -79,7 +107,7 @@ def build(
     A file that ends in .o is ours, compiled already. What may have come from outside
     (machine_faults.py has the rule) is tried once more."""
     if not (kit / "build-host.sh").is_file():
-        return Built("infra-error", f"the kit {kit} is missing; run make kit")
+        return Built.infra_error(f"the kit {kit} is missing; run make kit")
 
     def once() -> Built:
         before = version_of(kit)
@@ -91,8 +119,8 @@ def build(
             limits=limits,
         )
         built = _judged(slot, done, out, limits)
-        if built.status != "ok" and version_of(kit) != before:
-            return Built("infra-error", f"{REBUILT}\n{built.log}", True)
+        if built.status != BuildStatus.OK and version_of(kit) != before:
+            return Built.infra_error(f"{REBUILT}\n{built.log}", unsure=True)
         return built
 
     try:
@@ -102,57 +130,56 @@ def build(
                 built = once()
         return built
     except (GraderError, OSError) as error:
-        return Built("infra-error", str(error))
+        return Built.infra_error(str(error))
 
 
 def _judged(slot: Slot, done: Completed, out: Path, limits: Limits) -> Built:
     log = _log(done.output)
     if done.returncode == BUILT:
         if slot.host_file(out).is_file():
-            return Built("ok", log)
-        return Built("infra-error", f"the build left no host\n{log}")
+            return Built(BuildStatus.OK, log)
+        return Built.infra_error(f"the build left no host\n{log}")
     if not _has_room(slot.folder):
-        return Built("infra-error", f"the disk of {slot.folder} is full")
+        return Built.infra_error(f"the disk of {slot.folder} is full")
     cause = _cause(done)
-    if cause == "mistake":
-        return Built("compile-error", log)
-    if cause == "rule":
-        return Built("refused", log)
-    if cause == "outside":
+    if cause == Cause.MISTAKE:
+        return Built(BuildStatus.COMPILE_ERROR, log)
+    if cause == Cause.RULE:
+        return Built(BuildStatus.REFUSED, log)
+    if cause == Cause.EXTERNAL:
         what = slot.check() or _ending(done)
-        return Built(
-            "infra-error", f"{machine_faults.BUILD}: {what}\n{log}".strip(), True
+        return Built.infra_error(
+            f"{machine_faults.BUILD}: {what}\n{log}".strip(),
+            Fault.EXTERNAL,
+            unsure=True,
         )
     sentence = _sentence(cause, done, limits)
-    unsure = cause in ("wall", "crash", "memory")
-    return Built("compile-error", f"{sentence}\n{log}".strip(), unsure)
+    unsure = cause in (Cause.WALL, Cause.CRASH, Cause.MEMORY)
+    return Built(BuildStatus.COMPILE_ERROR, f"{sentence}\n{log}".strip(), unsure)
 
 
-def _cause(done: Completed) -> str:
-    """Why there is no host: a limit or "crash" of a tool, a "mistake" in the code, a
-    "rule" of the kit, or what came from "outside"."""
-    measured = done.reason in ("time", "wall", "memory", "size")
-    if measured and done.reason is not None:
-        return done.reason
+def _cause(done: Completed) -> Cause:
+    if done.reason in _LIMITS:
+        return Cause(done.reason)
     sign = _sign(done.output)
     # Only the memory it held shows whether the code is the cause.
-    if sign in ("memory", "outside") or done.reason is not None:
-        return "memory" if done.peak_mb >= LARGE_MB else "outside"
+    if sign in (Cause.MEMORY, Cause.EXTERNAL) or done.reason is not None:
+        return Cause.MEMORY if done.peak_mb >= LARGE_MB else Cause.EXTERNAL
     if sign is not None:
         return sign
     # A sandbox or a tool that does not work must not look like a student's mistake.
     if _BY_THE_SHELL.search(done.output):
-        return "outside"
+        return Cause.EXTERNAL
     missing = re.findall(rb"fatal error: (\S+): ", done.output)
     if any(
         name.decode("utf-8", "replace") in machine_faults.HEADERS for name in missing
     ):
-        return "outside"
+        return Cause.EXTERNAL
     if done.returncode == REFUSED_BY_COMPILER and _MISTAKE.search(done.output):
-        return "mistake"
+        return Cause.MISTAKE
     if done.returncode == REFUSED_BY_KIT and RULE.search(_log(done.output)):
-        return "rule"
-    return "outside"
+        return Cause.RULE
+    return Cause.EXTERNAL
 
 
 def _ending(done: Completed) -> str:
@@ -177,7 +204,7 @@ def _log(output: bytes) -> str:
     return cut(visible(output.decode("utf-8", "replace")).strip("\n"), LOG_MAX)
 
 
-def _sign(output: bytes) -> str | None:
+def _sign(output: bytes) -> Cause | None:
     # Only what a tool says by itself: in a diagnostic a student's words stand
     # behind a file name and a line number, or behind the bar of a quotation.
     own = b"\n".join(_BY_A_TOOL.findall(output))
@@ -187,16 +214,16 @@ def _sign(output: bytes) -> str | None:
     return None
 
 
-def _sentence(cause: str, done: Completed, limits: Limits) -> str:
+def _sentence(cause: Cause, done: Completed, limits: Limits) -> str:
     advice = "the code is too large or too deeply nested to be compiled"
-    if cause == "crash":
+    if cause == Cause.CRASH:
         return f"the compiler crashed: {advice}"
     why = {
-        "time": f"after {limits.cpu_s} s of CPU time",
-        "wall": f"after {limits.wall_s:g} s",
-        "memory": f"at {limits.memory_mb} MB of memory"
-        if done.reason == "memory"
+        Cause.TIME: f"after {limits.cpu_s} s of CPU time",
+        Cause.WALL: f"after {limits.wall_s:g} s",
+        Cause.MEMORY: f"at {limits.memory_mb} MB of memory"
+        if done.reason == Cause.MEMORY
         else f"when it held {done.peak_mb} MB of memory",
-        "size": f"at {limits.file_mb} MB of output",
+        Cause.SIZE: f"at {limits.file_mb} MB of output",
     }[cause]
     return f"the compiler was stopped {why}: {advice}"

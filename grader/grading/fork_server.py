@@ -1,22 +1,36 @@
-"""Runs jobs one after another, each in a process of its own.
+"""Runs each job in a new process, forked from a server that has imported pytest.
 
-Importing pytest takes a quarter of a second. So one process, that of worker.py,
-imports it once, and forks for each job. It never runs one itself: no submission changes
-how the next is graded.
+Importing pytest takes a quarter of a second, so the server (worker.py) imports it only
+once. The server never runs a job itself, so no submission can affect the next one.
+
+The client writes pickled jobs to the server's stdin. Replies are JSON objects on the
+server's stdout, one per line: first the job's report, unless the job crashed, and then
+the job's exit status.
+
+multiprocessing's "forkserver" is not used, for these reasons:
+- Its jobs keep the server alive, so PR_SET_PDEATHSIG does not end them when the grader
+  is killed.
+- It copies the grader's sys.path into each job, but jobs must run under Debian's Python
+  even if the grader does not.
+- It accepts pickles on a Unix socket. The socket cannot be created below a long TMPDIR,
+  and early releases of Python 3.9 and 3.10 let any local user connect to it
+  (CVE-2022-42919).
 """
 
 from __future__ import annotations
 
 import ctypes
 import gc
+import json
 import os
 import pickle
 import signal
 import subprocess
 import sys
 import threading
+from dataclasses import dataclass
 from pathlib import Path
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from grader.grading.job import Job
 from labs.course.lab import ROOT
@@ -26,10 +40,17 @@ PR_SET_PDEATHSIG = 1
 WAITED_FOR = {signal.SIGTERM, signal.SIGCHLD}
 
 
-# ---- where submissions are graded ----
+# ---- Client ----
 
 
-class Forks:
+@dataclass(frozen=True)
+class JobExit:
+    status: int  # the exit status, or the negated number of the fatal signal
+    parked: bool = False  # the job stopped early because the submission is slow
+    store_error: str = ""  # why the job could not write its result
+
+
+class ForkServer:
     """Runs the jobs of one thread."""
 
     def __init__(self) -> None:
@@ -37,12 +58,12 @@ class Forks:
         self.process: subprocess.Popen[bytes] | None = None
         self.stopping = False
 
-    def run(self, job: Job, log: Path, limit: float) -> int:
-        """The exit status of a job. After `limit` seconds it is killed."""
+    def run(self, job: Job, log: Path, limit: float) -> JobExit:
+        """Runs a job and waits for it. The job is killed after `limit` seconds."""
         with open(log, "wb") as file:
             with self.lock:
                 if self.stopping:
-                    return -signal.SIGTERM
+                    return JobExit(-signal.SIGTERM)
                 self.process = self.process or _started(file.fileno())
         process = self.process
         assert process.stdin is not None and process.stdout is not None
@@ -51,14 +72,17 @@ class Forks:
         try:
             process.stdin.write(pickle.dumps((str(log), job.packed())))
             process.stdin.flush()
-            if status := process.stdout.readline():
-                return int(status)
+            reply: dict[str, Any] = {}
+            while line := process.stdout.readline():
+                reply |= json.loads(line)
+                if "status" in reply:
+                    return JobExit(**reply)
         except BrokenPipeError:
             pass  # it ended before the job began
         finally:
             timer.cancel()
         self.close()
-        return process.returncode
+        return JobExit(process.returncode)
 
     def stop(self) -> None:
         """Ends the job that runs, from another thread. None begins after it."""
@@ -98,12 +122,29 @@ def _kill(process: subprocess.Popen[bytes]) -> None:
         os.killpg(process.pid, signal.SIGKILL)
 
 
-# ---- the process that forks ----
+# ---- Server ----
 
 
-def next_job(parent: int) -> bytes:
-    """Returns each job in a new process, which writes to the job's log. This one passes
-    SIGTERM on to it, and tells how it ended."""
+@dataclass(frozen=True)
+class JobProcess:
+    """The forked process that runs one job."""
+
+    job: bytes  # a packed Job
+    reply_fd: int
+
+    def report(self, parked: bool, store_error: str) -> None:
+        _reply(self.reply_fd, parked=parked, store_error=store_error)
+
+    def exit(self, status: int) -> NoReturn:
+        """Exits without Python's slow cleanup of all objects."""
+        sys.stdout.flush()
+        sys.stderr.flush()
+        os._exit(status)
+
+
+def serve(parent: int) -> JobProcess:
+    """Forks once per job and returns only in the child, whose output goes to the job's
+    log. The server forwards SIGTERM to the child and reports its exit status."""
     _die_with(parent)
     before = signal.pthread_sigmask(signal.SIG_BLOCK, WAITED_FOR)
     gc.freeze()  # otherwise each job's garbage collector copies all imported modules
@@ -117,20 +158,17 @@ def next_job(parent: int) -> bytes:
         if not child:
             signal.pthread_sigmask(signal.SIG_SETMASK, before)
             _die_with(this)
+            reply_fd = os.dup(1)  # close-on-exec, so no judge or host inherits it
             _write_to(log)
-            assert isinstance(job, bytes)
-            return job
+            return JobProcess(job, reply_fd)
         while signal.sigwait(WAITED_FOR) == signal.SIGTERM:
             os.kill(child, signal.SIGTERM)
         _, status = os.waitpid(child, 0)
-        os.write(1, b"%d\n" % os.waitstatus_to_exitcode(status))
+        _reply(1, status=os.waitstatus_to_exitcode(status))
 
 
-def end_job(status: int) -> NoReturn:
-    """Ends a job's process without freeing its objects, which takes Python long."""
-    sys.stdout.flush()
-    sys.stderr.flush()
-    os._exit(status)
+def _reply(fd: int, **fields: object) -> None:
+    os.write(fd, json.dumps(fields).encode("ascii") + b"\n")
 
 
 def _die_with(parent: int) -> None:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from grader.common.options import Options
 from grader.common.submission import Submission
+from grader.grading.backend import Backend
 from grader.results.result import Result
 from grader.sandbox.slot import Shelter
 from labs.course.lab import Lab
@@ -26,6 +27,7 @@ class Job:
     result: Path | None = None  # where verdicts are stored as they come
     patience: float | None = None  # seconds of a test, after which others go first
     pytest_args: tuple[str, ...] = ()
+    backend: Backend = Backend()
 
     def of_worker(self, number: int) -> "Job":
         """The job for one of several processes that share its tests."""

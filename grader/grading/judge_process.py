@@ -15,15 +15,15 @@ import tempfile
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Sequence
+from typing import Any, Sequence
 
 from grader.grading import machine_faults
 from grader.grading.time_budget import processor_s
 from grader.results.result import Measure
+from grader.results.statuses import Fault, Kind, Verdict
 from grader.sandbox.process import NO_ENVIRONMENT
 from labs.course.lab import Limits
 
-VERDICTS = ("passed", "failed", "infra-error")
 _POLL_S = 0.004
 # Signals that no program brings upon itself.
 _SENT = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
@@ -31,12 +31,37 @@ _ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
 
 
 @dataclass(frozen=True)
-class Verdict:
-    verdict: str
-    kind: str = ""
+class TestOutcome:
+    """The outcome of one test, as reported by the judge or decided by the grader."""
+
+    verdict: Verdict
+    kind: Kind = Kind.NONE
     message: str = ""
     ms: int = 0
     measures: tuple[Measure, ...] = ()
+    fault: Fault | None = None  # set only for an infrastructure error
+
+    __test__ = False
+
+    @classmethod
+    def infra_error(cls, message: str, fault: Fault = Fault.KIT) -> TestOutcome:
+        return cls(Verdict.INFRA_ERROR, Kind.INFRA, message, fault=fault)
+
+
+def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
+    """Converts one line of the judge's results. Raises ValueError for a verdict that
+    graded tests never have."""
+    verdict, fault = Verdict(table["verdict"]), None
+    if verdict == Verdict.INFRA_ERROR:
+        fault = Fault.EXTERNAL if table.get("fault") == Fault.EXTERNAL else Fault.KIT
+    return TestOutcome(
+        verdict,
+        Kind.lenient(str(table.get("kind") or "")),
+        str(table.get("message") or ""),
+        int(table.get("ms") or 0),
+        tuple(Measure(**each) for each in table.get("measures", ())),
+        fault,
+    )
 
 
 def judge_memory_mb(heap_mb: int) -> int:
@@ -47,6 +72,10 @@ def judge_memory_mb(heap_mb: int) -> int:
 
 class JudgeDied(Exception):
     """The judge itself ended without a verdict on the test waited for."""
+
+    def __init__(self, message: str, fault: Fault) -> None:
+        super().__init__(message)
+        self.fault = fault
 
 
 class Slow(Exception):
@@ -71,14 +100,15 @@ class Judge:
         memory_mb: int = judge_memory_mb(Limits.heap_mb),
     ) -> None:
         self.tests = frozenset(tests)
-        self.verdicts: dict[str, Verdict] = {}
+        self.outcomes: dict[str, TestOutcome] = {}
         self.file = work / f"{name}.results"
         self.log = work / f"{name}.log"
         self.file.unlink(missing_ok=True)
         self.position = 0
         self.broken = ""
         self.last_line = time.monotonic()
-        self.report, self.end = work / f"{name}.end", ""
+        self.report = work / f"{name}.end"
+        self.end: dict[str, str] = {}  # the supervisor's report, read by stop()
         self.temporary = tempfile.mkdtemp(prefix=f"{name}.tmp.", dir=work)
         environment = {**_ENVIRONMENT, "TMPDIR": self.temporary}
         with open(self.log, "wb") as log, open(self.report, "wb") as report:
@@ -103,17 +133,19 @@ class Judge:
                 start_new_session=True,
             )
 
-    def wait(self, test: str, until: float | None, patience: float | None) -> Verdict:
+    def wait(
+        self, test: str, until: float | None, patience: float | None
+    ) -> TestOutcome:
         """The test's verdict. Raises Slow at the moment `until`, or when no test has
         ended for `patience` seconds; JudgeDied when there will be no verdict."""
         while True:
             ended = self.process.poll() is not None  # before reading: nothing is missed
             self._read()
-            if test in self.verdicts:
-                return self.verdicts[test]
+            if test in self.outcomes:
+                return self.outcomes[test]
             if ended or self.broken:
                 self.stop()
-                raise JudgeDied(self._why())
+                raise self._death()
             now = time.monotonic()
             if until is not None and now >= until:
                 raise Slow
@@ -127,15 +159,15 @@ class Judge:
         self.process.wait()
         shutil.rmtree(self.temporary, ignore_errors=True)
         if not self.end:
-            self.end = self.report.read_text("ascii")
+            words = self.report.read_text("ascii").split()
+            self.end = dict(word.split("=", 1) for word in words)
 
     def used_s(self) -> float:
         """The processor time of it and all that it has run, and what hangs took."""
-        hung_s = sum(v.ms for v in self.verdicts.values() if v.kind == "hang") / 1000
+        hung_s = sum(v.ms for v in self.outcomes.values() if v.kind == Kind.HANG) / 1000
         if self.process.returncode is None:
             return hung_s + processor_s(self.process.pid)
-        words = dict(word.split("=", 1) for word in self.end.split())
-        return hung_s + int(words.get("cpu_ms", 0)) / 1000
+        return hung_s + int(self.end.get("cpu_ms", 0)) / 1000
 
     def _read(self) -> None:
         try:
@@ -153,32 +185,26 @@ class Judge:
     def _take(self, line: bytes) -> None:
         try:
             table = json.loads(line)
-            test, verdict = table["test"], table["verdict"]
-            if test not in self.tests or verdict not in VERDICTS:
-                raise ValueError("a test or verdict that was not asked for")
-            self.verdicts[test] = Verdict(
-                verdict,
-                str(table.get("kind") or ""),
-                str(table.get("message") or ""),
-                int(table.get("ms") or 0),
-                tuple(Measure(**each) for each in table.get("measures", ())),
-            )
+            if table["test"] not in self.tests:
+                raise ValueError("this test was not requested")
+            self.outcomes[table["test"]] = _parse_outcome(table)
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as why:
             self.broken = f"it wrote a line that is no verdict ({why})"
 
-    def _why(self) -> str:
+    def _death(self) -> JudgeDied:
         code = self.process.returncode
         # Its supervisor reports what it measured. No report: it was killed itself.
-        if not self.broken and "stopped=memory" in self.end:
-            return (
+        if not self.broken and self.end.get("stopped") == "memory":
+            return JudgeDied(
                 f"{machine_faults.JUDGE}: it and all nodes of a test together held "
-                "more than "
-                "this lab may"
+                "more than this lab may",
+                Fault.EXTERNAL,
             )
         if not self.broken and (not self.end or -code in _SENT):
-            return f"{machine_faults.JUDGE}: signal {-code}"
+            return JudgeDied(f"{machine_faults.JUDGE}: signal {-code}", Fault.EXTERNAL)
         how = self.broken or (
             f"it was ended by signal {-code}" if code < 0 else f"it exited with {code}"
         )
         tail = self.log.read_bytes()[-2_000:].decode("utf-8", "replace").strip()
-        return f"the judge broke: {how}" + (f"\n{tail}" if tail else "")
+        message = f"the judge broke: {how}" + (f"\n{tail}" if tail else "")
+        return JudgeDied(message, Fault.KIT)

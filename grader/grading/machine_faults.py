@@ -18,15 +18,13 @@ import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
 
 from grader.sandbox.command_prefix import host_limits
+from grader.sandbox.slot import Slot
 from grader.sandbox.users import LOCK_FOLDER
 
-# How messages of such ends begin: the build's, the judge's own (EndedFromOutside in
-# tests/harness/host/crash_diagnosis.cc), and those of a judge that is gone.
+# The beginnings of the messages for external faults that the grader detects itself.
 BUILD = "the build was ended from outside"
-HOST = "The judge could not do its work: a host was ended from outside"
 JUDGE = "the judge was ended from outside"
 BUSY = "This machine was busy with other programs"
 
@@ -76,16 +74,12 @@ gcc -fsanitize=address,undefined -static-libasan -static-libubsan -no-pie \\
 """
 
 
-def is_outside(message: str) -> bool:
-    return message.startswith((BUILD, HOST, JUDGE, BUSY))
-
-
 def is_busy() -> bool:
     """Whether more programs wait for the processors than a grading has."""
     return os.getloadavg()[0] > 2 * len(os.sched_getaffinity(0))
 
 
-def trouble(slot: Any, kit: Path, heap_mb: int) -> str | None:
+def trouble(slot: Slot, kit: Path, heap_mb: int) -> str | None:
     """Why this machine cannot build and run a program of the grader's own; None if it
     can. Nothing else may run in the slot."""
     out = Path("trial")

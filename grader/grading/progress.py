@@ -5,7 +5,8 @@ from statistics import median
 from typing import Iterator
 
 from grader.common.text import number, one_line
-from grader.results.result import STARTER, Result
+from grader.results.result import Result
+from grader.results.statuses import BuildStatus, Status
 
 NAMES_SHOWN = 10  # in one line of the summary
 
@@ -20,7 +21,7 @@ class Tally:
 
     @property
     def refused(self) -> list[Result]:
-        return [r for r in self.results.values() if r.status == "refused"]
+        return [r for r in self.results.values() if r.status == Status.REFUSED]
 
     @property
     def ungraded(self) -> list[Result]:
@@ -35,21 +36,22 @@ def verdict_of(outcome: Result) -> str:
 
 
 def remark(outcome: Result) -> str:
-    if outcome.status == "refused":
+    if outcome.status == Status.REFUSED:
         return f"  refused: {one_line(outcome.note, 160)}"
-    if outcome.status == "infra-error":
+    if outcome.status == Status.INFRA_ERROR:
         return f"  the grader failed: {one_line(outcome.note, 120)}"
-    if outcome.status == "pending":
+    if outcome.status == Status.PENDING:
         return f"  {one_line(outcome.note, 120)}"
-    if outcome.build is not None and outcome.build.status == "refused":
+    if outcome.build is not None and outcome.build.status == BuildStatus.REFUSED:
         return f"  breaks a rule: {one_line(outcome.build.rule, 140)}"
-    if outcome.build is not None and outcome.build.status != "ok":
+    if outcome.build is not None and outcome.build.status != BuildStatus.OK:
         return "  does not build"
     replaced = [need.file for need in outcome.needs if need.log]
     said = [f"with the reference's {', '.join(replaced)}"] if replaced else []
-    said += [
-        "the starter as handed out" if r == STARTER else r for r in outcome.remarks
-    ]
+    if outcome.untouched:
+        said += [*outcome.remarks[:-1], "the starter as handed out"]
+    else:
+        said += outcome.remarks
     return "  " + one_line(" ".join(said), 160) if said else ""
 
 

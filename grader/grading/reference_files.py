@@ -7,21 +7,22 @@ compiled beforehand, since a source beside the student's could be included and r
 
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import Any
 
 from grader.common.errors import GraderError
 from grader.common.paths import reference_object
 from grader.common.submission import Submission
+from grader.grading.build import Built
 from grader.results.result import Need
+from grader.results.statuses import BuildStatus
 from labs.course.lab import Lab
 
 ASKED = "the instructor chose that"
 GIVEN = "this course provides it"
 NO_BUILD = "your own does not build together with this lab's files"
-REFUSED = ("compile-error", "refused")
+REFUSED = (BuildStatus.COMPILE_ERROR, BuildStatus.REFUSED)
 
-# Builds the named files among these; the answer is a build.Built.
-Build = Callable[[Sequence[str], Mapping[str, bytes]], Any]
+# Builds the named files among these.
+Build = Callable[[Sequence[str], Mapping[str, bytes]], Built]
 
 
 def wanted(lab: Lab, words: Sequence[str]) -> dict[str, str]:
@@ -53,10 +54,10 @@ def check(lab: Lab, reference: Path) -> None:
 
 def build_with_reference(
     lab: Lab, submission: Submission, reference: Path, build: Build
-) -> tuple[Any, list[Need]]:
+) -> tuple[Built, list[Need]]:
     """The build that counts, and whose files of earlier labs are in it."""
 
-    def with_reference(of: Mapping[str, str]) -> Any:
+    def with_reference(of: Mapping[str, str]) -> Built:
         names, files = list(lab.files), dict(submission.files)
         for name in lab.needs:
             if name in of:
@@ -71,27 +72,28 @@ def build_with_reference(
     first = with_reference(submission.reference)
     own = list(submission.earlier)
     if first.status not in REFUSED or not own:
-        return first, _needs(lab, submission.reference, "")
+        return first, _needs(lab, submission.reference, {})
     # One early mistake must not cost points in every lab: is it the cause?
     replaced = submission.reference | {name: NO_BUILD for name in own}
     last = with_reference(replaced)
     if last.status in REFUSED:
-        return first, _needs(lab, submission.reference, "")
-    if len(own) > 1 and last.status == "ok":
+        return first, _needs(lab, submission.reference, {})
+    if len(own) > 1 and last.status == BuildStatus.OK:
         for name in own:
             fewer = {key: why for key, why in replaced.items() if key != name}
-            if with_reference(fewer).status == "ok":
+            if with_reference(fewer).status == BuildStatus.OK:
                 replaced = fewer
         last = with_reference(replaced)
-    return last, _needs(lab, replaced, first.log)
+    logs = {name: first.log for name in own}
+    return last, _needs(lab, replaced, logs)
 
 
-def _needs(lab: Lab, replaced: Mapping[str, str], log: str) -> list[Need]:
-    """`log` is what the build said of the student's own."""
+def _needs(
+    lab: Lab, replaced: Mapping[str, str], logs: Mapping[str, str]
+) -> list[Need]:
+    """`logs` has the log of the failed build for each of the student's own files."""
     return [
-        Need(
-            name, "reference", replaced[name], log if replaced[name] == NO_BUILD else ""
-        )
+        Need(name, "reference", replaced[name], logs.get(name, ""))
         if name in replaced
         else Need(name, "own")
         for name in lab.needs

@@ -16,7 +16,6 @@ from collections import deque
 from contextlib import closing
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.options import Options
@@ -25,8 +24,9 @@ from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.grading import reference_files
-from grader.grading.fork_server import Forks
-from grader.grading.job import EXIT_STORE, Job
+from grader.grading.backend import Backend
+from grader.grading.fork_server import ForkServer
+from grader.grading.job import Job
 from grader.grading.progress import Tally, remark, verdict_of
 from grader.grading.sharding import Turns
 from grader.intake import migrate_names
@@ -36,11 +36,14 @@ from grader.results import version
 from grader.results.folders import out_folder, work_folder
 from grader.results.reader import results_in
 from grader.results.result import STARTER, Result
-from grader.sandbox.slot import Shelter
+from grader.results.statuses import Status
+from grader.sandbox.slot import Level, Shelter
 from labs.course.lab import SUITES, Lab
 from labs.course.syllabus import of_course
 
 INFRA_TRIES = 2
+# All passed, some failed, interrupted, and no tests selected.
+NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
 
 
 @dataclass(frozen=True)
@@ -55,6 +58,7 @@ class Plan:
     only_handed_in: bool = False  # no result for submissions without a file of the lab
     shared: bool = False  # other machines write to `out` too
     pytest_args: tuple[str, ...] = ()
+    backend: Backend = Backend()
 
 
 @dataclass
@@ -71,7 +75,7 @@ def say(text: str) -> None:
 
 
 class Grading:
-    def __init__(self, plan: Plan, level: Any) -> None:
+    def __init__(self, plan: Plan, level: Level) -> None:
         self.plan, self.level, self.lab = plan, level, plan.lab
         self.options = plan.options
         self.folder = str(plan.submissions.resolve())
@@ -85,7 +89,7 @@ class Grading:
         self.total = self.width = 0
         self.trouble: GraderError | None = None
         self.stopping = False
-        self.forks: list[Forks] = []  # of each slot
+        self.servers: list[ForkServer] = []  # of each slot
         self.work = Path()
         self.turns = Turns(plan.out, plan.shared)
 
@@ -96,7 +100,7 @@ class Grading:
         self.total = len(sources)
         self.width = max(len(one_line(s.student.name, 40)) for s in sources)
         slots = range(max(1, min(self.plan.jobs, self.total)))
-        self.forks = [Forks() for _ in slots]
+        self.servers = [ForkServer() for _ in slots]
         with work_folder() as self.work, self.turns:
             threads = [
                 threading.Thread(target=self._worker, args=(slot,), daemon=True)
@@ -127,7 +131,7 @@ class Grading:
             return None
 
     def _worker(self, slot: int) -> None:
-        with closing(self.forks[slot]):
+        with closing(self.servers[slot]):
             while (task := self._next()) is not None:
                 self._try(task, slot)
 
@@ -150,8 +154,8 @@ class Grading:
     def _stop(self) -> None:
         with self.lock:
             self.stopping = True
-        for forks in self.forks:
-            forks.stop()
+        for server in self.servers:
+            server.stop()
 
     # ---- one submission ----
 
@@ -165,7 +169,7 @@ class Grading:
         except OSError as error:
             fresh = self._blank(task, "")
             attempt = results.attempt(path, fresh, task.again)
-            attempt.result.status = "infra-error"
+            attempt.result.status = Status.INFRA_ERROR
             attempt.result.note = f"cannot read the submission: {error.strerror}"
             attempt.save()
             self._finished(task, attempt.result, begun)
@@ -177,7 +181,8 @@ class Grading:
         if taken.refusal is not None:
             attempt = results.attempt(path, fresh, task.again)
             attempt.result.settle(self.lab)
-            attempt.result.status, attempt.result.note = "refused", taken.refusal
+            attempt.result.status = Status.REFUSED
+            attempt.result.note = taken.refusal
             attempt.save()
             self._finished(task, attempt.result, begun, stays=attempt.beside)
             return
@@ -192,8 +197,8 @@ class Grading:
         if stored is not None:
             self._finished(task, stored, begun, skipped=True)
         else:
-            self._run(task, shelter, path, taken, fresh)
-            self._after(task, path, fresh, begun)
+            parked = self._run(task, shelter, path, taken, fresh)
+            self._after(task, path, fresh, begun, parked)
 
     def _kept(self, taken: Submission, path: Path) -> Result | None:
         """A grade that stays: where several labs are graded at once, a submission of
@@ -201,7 +206,7 @@ class Grading:
         if not self.plan.only_handed_in or not taken.untouched:
             return None
         stored = results.load(path)
-        if stored is None or stored.status != "graded":
+        if stored is None or stored.status != Status.GRADED:
             return None
         # If the grade is the starter's own, it is made again like any other.
         return stored if stored.submission != taken.hash else None
@@ -219,11 +224,13 @@ class Grading:
         )
         fresh.folder = self.folder
         if taken is not None:
-            starter = taken.refusal is None and taken.untouched
-            fresh.remarks = [*taken.remarks, *([STARTER] if starter else [])]
+            fresh.untouched = taken.refusal is None and taken.untouched
+            fresh.remarks = [*taken.remarks, *([STARTER] if fresh.untouched else [])]
         return fresh
 
-    def _after(self, task: Task, path: Path, fresh: Result, begun: float) -> None:
+    def _after(
+        self, task: Task, path: Path, fresh: Result, begun: float, parked: bool
+    ) -> None:
         attempt = results.attempt(path, fresh)
         task.spent_s += time.monotonic() - begun
         task.again = False
@@ -232,10 +239,10 @@ class Grading:
         outcome = attempt.result
         if outcome.complete:
             self._finished(task, outcome, begun)
-        elif outcome.note == "parked":
+        elif parked:
             task.parked = True
             self._put_off(task, "parked: it is slow, the others go first")
-        elif outcome.status == "infra-error" and task.tries + 1 < INFRA_TRIES:
+        elif outcome.status == Status.INFRA_ERROR and task.tries + 1 < INFRA_TRIES:
             task.tries += 1
             self._put_off(task, "the grader failed; this submission is tried again")
         else:
@@ -248,7 +255,8 @@ class Grading:
 
     def _run(
         self, task: Task, shelter: Shelter, path: Path, taken: Submission, fresh: Result
-    ) -> None:
+    ) -> bool:
+        """Runs the tests of a submission. Returns True if it was parked."""
         log = self.plan.out / "logs" / f"{task.source.student.file}.log"
         patience = self.options.park_after or self.lab.limits.park_s
         job = Job(
@@ -261,24 +269,24 @@ class Grading:
             path,
             None if task.parked else patience,
             self.plan.pytest_args,
+            self.plan.backend,
         )
         limit = 2 * (self.options.total_s or self.lab.limits.total_s) + 120
-        code = self.forks[shelter.slot].run(job, log, limit)
-        if code == EXIT_STORE:
-            raise StoreError(log_sentence(log) or f"cannot write below {self.plan.out}")
-        crashed = code not in (0, 1, 2, 5)
+        end = self.servers[shelter.slot].run(job, log, limit)
+        if end.store_error:
+            raise StoreError(end.store_error)
+        crashed = end.status not in NORMAL_PYTEST_EXITS
         attempt = results.attempt(path, fresh, again=task.again and crashed)
-        if self.stopping or attempt.result.complete:
-            return
         outcome = attempt.result
-        partial = bool(self.plan.pytest_args) and code in (0, 1, 2, 5)
-        if outcome.status == "pending" and outcome.note != "parked" and not partial:
-            outcome.status = "infra-error"
-            outcome.note = f"pytest ended with {code}; see {log}"
-            attempt.save()
-        elif outcome.status == "pending" and not outcome.note:
+        if self.stopping or end.parked or outcome.status != Status.PENDING:
+            return end.parked
+        if crashed or not self.plan.pytest_args:
+            outcome.status = Status.INFRA_ERROR
+            outcome.note = f"pytest ended with {end.status}; see {log}"
+        elif not outcome.note:
             outcome.note = "not all tests were run: the arguments after -- select some"
-            attempt.save()
+        attempt.save()
+        return False
 
     # ---- progress ----
 
@@ -323,13 +331,6 @@ class Grading:
             )
 
 
-def log_sentence(log: Path) -> str:
-    """The sentence with which the plugin left ('!!! _pytest...Exit: SENTENCE !!!')."""
-    text = log.read_text("utf-8", "replace")
-    found = [line.strip("! ") for line in text.splitlines() if "Exit: " in line]
-    return found[-1].partition("Exit: ")[2] if found else ""
-
-
 def check_tools(lab: Lab, options: Options) -> None:
     for suite in SUITES:
         judge = judge_path(options.judges, lab, suite)
@@ -345,7 +346,7 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
     options = plan.options
     check_tools(plan.lab, options)
     with out_folder(plan.out, plan.shared):
-        level = options.module("sandbox.slot").detect(options.confine, options.sandbox)
+        level = plan.backend.detect_sandbox(options.confine, options.sandbox)
         grading = Grading(plan, level)
         say(
             f"{plan.lab.label}{of_course(plan.lab)}: "

@@ -1,6 +1,6 @@
 """Where one submission is tried: built in a sandbox, then judged.
 
-The bench does each step when the first test needs it, and once. Student code never
+Each step runs once, when the first test needs it. Student code never
 runs in this process nor in the judge's; see slot.py for where it runs.
 """
 
@@ -10,7 +10,7 @@ import shutil
 import time
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Callable, Sequence
+from typing import Callable, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
@@ -20,15 +20,17 @@ from grader.grading.judge_process import (
     Judge,
     JudgeDied,
     Slow,
-    Verdict,
+    TestOutcome,
     judge_memory_mb,
 )
 from grader.grading.reference_files import build_with_reference
 from grader.grading.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
 from grader.results.result import Build, Need, Result
+from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from grader.results.version import grading_seed_of, race_seed
 from grader.sandbox.command_prefix import host_limits
+from grader.sandbox.slot import Slot
 from labs.course.lab import Test
 
 LIST_MAX = 64 * 1024  # bytes of the list of files
@@ -43,53 +45,78 @@ class Parked(Exception):
     """This submission is slow: let the others go first."""
 
 
-def _ended(known: Result) -> set[str]:
-    """The tests, and "build", that an earlier run left as ended from outside."""
-    found = {
-        t.name
-        for t in known.tests
-        if t.verdict == "infra-error" and machine_faults.is_outside(t.message)
-    }
-    if known.build is not None and machine_faults.is_outside(known.build.log):
-        found.add("build")
-    return found
+def _external_faults(known: Result) -> set[str]:
+    """Returns the names of the tests, and "build", that had an external fault in the
+    previous run. Results of earlier releases do not record faults, so their tests are
+    retried as if for the first time."""
+    names = {test.name for test in known.tests if test.fault == Fault.EXTERNAL}
+    if known.build is not None and known.build.fault == Fault.EXTERNAL:
+        names.add("build")
+    return names
 
 
-def _from_outside(verdict: Verdict) -> bool:
-    return verdict.verdict == "infra-error" and machine_faults.is_outside(
-        verdict.message
-    )
+class SubmissionRun:
+    """Builds one submission and runs its tests.
 
-
-class Bench:
-    """`known`: what earlier runs of this grading have stored. `selected`: gives the
-    tests of a suite that still need a verdict."""
+    `known` is the result that earlier runs of this grading stored. `remaining` returns
+    the selected tests that have no outcome yet. With `one_by_one`, each test gets its
+    own judge process.
+    """
 
     def __init__(
         self,
         job: Job,
         known: Result,
-        selected: Callable[[str], Sequence[str]],
+        remaining: Callable[[], Sequence[Test]],
         one_by_one: bool = False,
     ) -> None:
         self.job, self.lab, self.options = job, job.lab, job.options
-        self.selected, self.one_by_one = selected, one_by_one
+        self.backend = job.backend
+        self.remaining, self.one_by_one = remaining, one_by_one
         self.total_s = job.options.total_s or job.lab.limits.total_s
         # Time that the grader itself lost does not count.
-        spent_ms = 0 if known.status == "infra-error" else known.spent_ms
+        spent_ms = 0 if known.status == Status.INFRA_ERROR else known.spent_ms
         self.left_s = self.total_s - spent_ms / 1000
         self.budget = Budget(self.total_s, self.left_s)  # starts again with the build
-        self.ended = _ended(known)
+        self.earlier_faults = _external_faults(known)
+        self.stored_tests = {
+            test.name: test
+            for test in known.tests
+            if test.verdict != Verdict.INFRA_ERROR
+        }
+        self.stored_build: Build | None = None
+        if known.build is not None and known.build.status != BuildStatus.INFRA_ERROR:
+            self.stored_build = known.build
         self.built: Build | None = None
-        self.needs: list[Need] = []  # whose files of earlier labs, once it is built
-        self.files: list[str] = []  # the student's that the host was built from
+        self.needs: list[Need] = known.needs  # the origin of the files of earlier labs
+        self.files = known.files  # the student's files that the host was built from
         self.flags: list[str] = []
-        self.slot: Any = None
+        self.slot: Slot | None = None
         shelter = job.shelter
-        self.private = shelter.root / f"bench{shelter.slot}"  # not for the sandbox
+        self.private = shelter.root / f"private{shelter.slot}"  # not for the sandbox
         self.judges: dict[str, Judge] = {}
         self.every_judge: list[Judge] = []  # also those that are gone
         self.died: set[str] = set()  # suites whose judge died: now one judge per test
+
+    @property
+    def last_build(self) -> Build | None:
+        """The build of this run if there is one, otherwise the stored build."""
+        return self.built or self.stored_build
+
+    def build_outcome(self) -> TestOutcome:
+        """Returns the outcome of the build. The submission is not rebuilt if all of its
+        tests have stored verdicts."""
+        build = self.stored_build
+        if build is None or any(
+            t.name not in self.stored_tests for t in self.lab.tests
+        ):
+            build = self.build()
+        if build.status == BuildStatus.OK:
+            return TestOutcome(Verdict.PASSED, ms=build.ms)
+        if build.status == BuildStatus.INFRA_ERROR:
+            return TestOutcome.infra_error(build.log)
+        message = build.log or "It does not build."
+        return TestOutcome(Verdict.FAILED, Kind.BUILD, message, build.ms)
 
     def build(self) -> Build:
         """Build the submission, once."""
@@ -98,20 +125,17 @@ class Bench:
             self.budget = Budget(self.total_s, self.left_s)
             try:
                 refusal = self.job.submission.refusal
-                self.built = Build("refused", refusal) if refusal else self._build()
+                self.built = (
+                    Build(BuildStatus.REFUSED, refusal) if refusal else self._build()
+                )
             except (OSError, GraderError) as error:
-                self.built = Build("infra-error", f"{type(error).__name__}: {error}")
+                log = f"{type(error).__name__}: {error}"
+                self.built = Build(BuildStatus.INFRA_ERROR, log, fault=Fault.KIT)
             self.built.ms = int((time.monotonic() - begun) * 1000)
         return self.built
 
     def _build(self) -> Build:
-        sandbox, builder = self.options.module("sandbox.slot"), self.options.module(
-            "grading.build"
-        )
-        shelter = self.job.shelter
-        self.slot = sandbox.Slot(
-            shelter.confine, shelter.level, shelter.slot, shelter.root
-        ).__enter__()
+        slot = self.slot = self.backend.slot(self.job.shelter).__enter__()
         shutil.rmtree(self.private, ignore_errors=True)
         self.private.mkdir(parents=True, mode=0o700)
         out = Path("host")
@@ -119,23 +143,21 @@ class Bench:
             self.lab,
             self.job.submission,
             self.options.reference,
-            lambda names, files: builder.build(
-                self.slot, self.options.kit, self.lab.id, names, files, out
+            lambda names, files: self.backend.build(
+                slot, self.options.kit, self.lab.id, names, files, out
             ),
         )
-        if done.status == "ok":
-            self.files = self._built_from(out)
-            limits = host_limits(self.lab.limits.heap_mb)
-            self.flags = self.slot.host_flags(out, limits)
-        if done.status == "infra-error" and machine_faults.is_outside(done.log):
-            return self._whose_build(done.log)
-        return Build(done.status, done.log)
+        if done.status == BuildStatus.OK:
+            self.files = self._built_from(slot.host_file(out)) or self.files
+            self.flags = slot.host_flags(out, host_limits(self.lab.limits.heap_mb))
+        build = Build(done.status, done.log, fault=done.fault)
+        return self._attribute_build(build) if done.fault == Fault.EXTERNAL else build
 
-    def _built_from(self, out: Path) -> list[str]:
+    def _built_from(self, host: Path) -> list[str]:
         """As build-host.sh lists them. The list comes from the sandbox, so it can only
         choose among the files that were handed in."""
         try:
-            place = self.slot.host_file(out).with_name("sources")
+            place = host.with_name("sources")
             said = read_regular(place, LIST_MAX).decode("utf-8", "replace")
         except (OSError, Refusal):
             return []
@@ -143,55 +165,61 @@ class Bench:
         submission = self.job.submission
         return [name for name in submission.files | submission.earlier if name in used]
 
-    def _whose_build(self, log: str) -> Build:
-        """Of a build that was ended from outside; see machine_faults.py for the
-        rule."""
-        if "build" not in self.ended:
-            return Build("infra-error", log)
-        trouble = self._trouble()
+    def _attribute_build(self, build: Build) -> Build:
+        """Decides whether an external fault of the build counts against the student.
+        machine_faults.py states the rule."""
+        if "build" not in self.earlier_faults:
+            return build
+        trouble = self._machine_trouble()
         if trouble is not None:
-            return Build("infra-error", f"{log}\n{trouble}")
-        return Build("compile-error", f"{machine_faults.OWN}.\n{log}")
+            return replace(build, log=f"{build.log}\n{trouble}")
+        return Build(BuildStatus.COMPILE_ERROR, f"{machine_faults.OWN}.\n{build.log}")
 
-    def _trouble(self) -> str | None:
-        """What is wrong with this machine, or None."""
+    def _machine_trouble(self) -> str | None:
+        """Returns a description of this machine's problem, or None if it is healthy."""
+        assert self.slot is not None
         self._stop_judges()
-        module = self.options.module("grading.machine_faults")
-        trouble: str | None = module.trouble(
-            self.slot, self.options.kit, self.lab.limits.heap_mb
-        )
-        return trouble
+        heap_mb = self.lab.limits.heap_mb
+        return self.backend.machine_trouble(self.slot, self.options.kit, heap_mb)
 
-    def verdict(self, test: Test) -> Verdict:
-        """The judge's verdict on a test, or the grader's if there is no host."""
-        built = self.build()
-        if built.status == "infra-error":
-            return Verdict("infra-error", "infra", f"The build failed: {built.log}")
-        if built.status != "ok":
-            return Verdict("failed", "build", NOT_BUILT)
+    def outcome(self, test: Test) -> TestOutcome:
+        """Returns the stored outcome of a test, or runs the test if there is none."""
+        stored = self.stored_tests.get(test.name)
+        if stored is not None:
+            return TestOutcome(
+                stored.verdict, stored.kind, stored.message, stored.ms, stored.measures
+            )
+        build = self.build()
+        if build.status == BuildStatus.INFRA_ERROR:
+            # The test has not run, so this must not count as its own external fault.
+            return TestOutcome.infra_error(f"The build failed: {build.log}")
+        if build.status != BuildStatus.OK:
+            return TestOutcome(Verdict.FAILED, Kind.BUILD, NOT_BUILT)
         try:
-            found = self._judged(test)
-            if not _from_outside(found) or self.budget.is_over():
-                return found
+            outcome = self._judged(test)
+            if outcome.fault != Fault.EXTERNAL or self.budget.is_over():
+                return outcome
             self._stop_judges()
             self.died.add(test.suite)
-            found = self._judged(test)
-            return self._whose_end(test, found) if _from_outside(found) else found
+            outcome = self._judged(test)
+            if outcome.fault != Fault.EXTERNAL:
+                return outcome
+            return self._attribute_test(test, outcome)
         except OSError as error:
-            return Verdict("infra-error", "infra", f"{type(error).__name__}: {error}")
+            return TestOutcome.infra_error(f"{type(error).__name__}: {error}")
 
-    def _whose_end(self, test: Test, found: Verdict) -> Verdict:
-        """Of a host or judge that was ended from outside; machine_faults.py has the
-        rule."""
-        if test.name not in self.ended:
-            return found
-        trouble = self._trouble()
+    def _attribute_test(self, test: Test, outcome: TestOutcome) -> TestOutcome:
+        """Decides whether a repeated external fault of a test counts against the
+        student. machine_faults.py states the rule."""
+        if test.name not in self.earlier_faults:
+            return outcome
+        trouble = self._machine_trouble()
         if trouble is not None:
-            return replace(found, message=f"{found.message.strip()}\n{trouble}")
-        message = f"  Seen      {machine_faults.OWN}.\n{found.message}"
-        return replace(found, verdict="failed", kind="crash", message=message)
+            return replace(outcome, message=f"{outcome.message.strip()}\n{trouble}")
+        message = f"  Seen      {machine_faults.OWN}.\n{outcome.message}"
+        return TestOutcome(Verdict.FAILED, Kind.CRASH, message, outcome.ms)
 
-    def _judged(self, test: Test) -> Verdict:
+    def _judged(self, test: Test) -> TestOutcome:
         for first in (True, False):
             judge = self._judge(test, alone=not first)
             try:
@@ -202,10 +230,10 @@ class Bench:
                 self.died.add(test.suite)
                 del self.judges[test.suite]
                 if not first or alone:
-                    return Verdict("infra-error", "infra", str(death))
+                    return TestOutcome.infra_error(str(death), death.fault)
         raise AssertionError
 
-    def _waited(self, judge: Judge, test: Test) -> Verdict:
+    def _waited(self, judge: Judge, test: Test) -> TestOutcome:
         while True:
             try:
                 return judge.wait(test.name, self.budget.until, self.job.patience)
@@ -219,18 +247,22 @@ class Bench:
                 judge.stop()
                 late = TIME_UP.format(limit=self.total_s)
                 if starved and not self._is_sleeper(test):
-                    return Verdict(
-                        "infra-error", "infra", f"{machine_faults.BUSY}. {late}"
-                    )
-                return Verdict("failed", "time", late)
+                    message = f"{machine_faults.BUSY}. {late}"
+                    return TestOutcome.infra_error(message, Fault.EXTERNAL)
+                return TestOutcome(Verdict.FAILED, Kind.TIME, late)
 
     def _is_sleeper(self, test: Test) -> bool:
         """Whether this code waits by itself: for the second time it took no time of a
         machine that has some."""
-        return (
-            test.name in self.ended
-            and not self.options.module("grading.machine_faults").is_busy()
-        )
+        return test.name in self.earlier_faults and not self.backend.is_busy()
+
+    def _unjudged(self, suite: str) -> list[str]:
+        """Returns the names of the selected tests of a suite that need a verdict."""
+        return [
+            test.name
+            for test in self.remaining()
+            if test.suite == suite and test.name not in self.stored_tests
+        ]
 
     def _judge(self, test: Test, alone: bool) -> Judge:
         running = self.judges.get(test.suite)
@@ -239,7 +271,7 @@ class Bench:
         if running is not None:
             running.stop()
         alone = alone or self.one_by_one or test.suite in self.died
-        todo = [test.name] if alone else list(self.selected(test.suite))
+        todo = [test.name] if alone else self._unjudged(test.suite)
         if test.name not in todo:
             todo = [test.name]
         grading_seed = grading_seed_of(self.job.fresh)

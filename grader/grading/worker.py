@@ -1,8 +1,6 @@
-"""The process that grades one submission. fork_server.py starts it, and passes it a
-Job.
+"""The process that grades one submission by running the lab's tests under pytest.
 
-It runs the lab's tests by pytest. The plugin (pytest_plugin.py) stores the verdicts as
-they come.
+fork_server.py starts it and sends it a Job.
 """
 
 from __future__ import annotations
@@ -12,44 +10,44 @@ import sys
 
 import pytest
 
-from grader import pytest_plugin
-from grader.grading.fork_server import end_job, next_job
+from grader.grading import pytest_hooks
+from grader.grading.fork_server import JobProcess, serve
 from grader.grading.job import Job, unpacked
 from labs.course.lab import ROOT
 
-SPREAD = ("-n", "--numprocesses", "--dist", "--tx")  # arguments for several processes
-# Plugins of pytest that only an instructor's own arguments can need. They would be
-# loaded for each submission, and called for each test.
-OPTIONAL = """capture debugging doctest faulthandler freeze_support junitxml legacypath
-logging monkeypatch nose pastebin python_path recwarn setuponly setupplan skipping
-threadexception tmpdir unittest unraisableexception""".split()
+XDIST_OPTIONS = ("-n", "--numprocesses", "--dist", "--tx")
 
 
-class Handover:
-    """Gives the plugin its job."""
+class JobPlugin:
+    """Passes the job to the grader's pytest plugin."""
 
     def __init__(self, job: Job) -> None:
         self.job = job
+        self.config: pytest.Config | None = None
 
     def pytest_configure(self, config: pytest.Config) -> None:
-        pytest_plugin.JOB[config] = self.job
+        self.config = config
+        pytest_hooks.JOB[config] = self.job
 
 
-def main() -> int:
-    job = unpacked(next_job(parent=int(sys.argv[1])))
-    words = ["-c", os.devnull, f"--rootdir={ROOT}", "--noconftest", "-q"]
-    words += ["--assert=plain", "-p", "no:cacheprovider"]
-    plugins: list[object] = [Handover(job)]
-    if job.pytest_args:
-        words += ["-p", pytest_plugin.__name__]  # xdist's workers need the name
-    else:
-        plugins.append(pytest_plugin)
-        words += [f"-pno:{name}" for name in OPTIONAL]
-    if any(word.startswith(SPREAD) for word in job.pytest_args):
-        words += ["-p", "xdist"]
-    words += [str(job.lab.path), *job.pytest_args]
-    return int(pytest.main(words, plugins))
+def _pytest_arguments(job: Job) -> list[str]:
+    arguments = ["-c", os.devnull, f"--rootdir={ROOT}", "--noconftest", "-q"]
+    arguments += ["--assert=plain", "--capture=no", "-p", "no:cacheprovider"]
+    arguments += ["-p", pytest_hooks.__name__]
+    if any(argument.startswith(XDIST_OPTIONS) for argument in job.pytest_args):
+        arguments += ["-p", "xdist"]
+    return [*arguments, str(job.lab.path), *job.pytest_args]
+
+
+def run(process: JobProcess) -> None:
+    job = unpacked(process.job)
+    plugin = JobPlugin(job)
+    status = int(pytest.main(_pytest_arguments(job), [plugin]))
+    recorder = pytest_hooks.RECORDER.get(plugin.config) if plugin.config else None
+    if recorder is not None:
+        process.report(recorder.parked, recorder.store_error)
+    process.exit(status)
 
 
 if __name__ == "__main__":
-    end_job(main())
+    run(serve(parent=int(sys.argv[1])))

@@ -15,11 +15,12 @@ import re
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.common.text import cut, storable
+from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from labs.course.lab import Lab
 
 SCHEMA = 1
@@ -30,13 +31,19 @@ STARTER = (
     "This is the starter as it was handed out. If that was a mistake, hand in the file "
     "that you have worked on."
 )
+# Results without the field "untouched" identify the starter by this remark. Never
+# reword it: it must match the text that earlier releases stored.
+_LEGACY_STARTER_REMARK = (
+    "This is the starter as it was handed out. If that was a mistake, hand in the file "
+    "that you have worked on."
+)
 # What the kit says of a broken rule ("ring.c:7: it has inline assembler"), and not what
 # the compiler says of the place of a warning.
 RULE = re.compile(
     r"(?m)^[^\s:][^:\n]*:(?:\d+:)? "
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
-TOLD = ("student", "remarks", "folder")  # known before any test is run
+TOLD = ("student", "remarks", "untouched", "folder")  # known before any test is run
 
 
 @dataclass(frozen=True)
@@ -46,7 +53,7 @@ class Measure:
     name: str
     unit: str
     value: float
-    best: str  # "least" | "most"
+    best: Literal["least", "most"]
 
     @property
     def title(self) -> str:
@@ -60,24 +67,26 @@ class TestResult:
     suite: str
     points: float
     max: float
-    verdict: str
-    kind: str = ""
+    verdict: Verdict
+    kind: Kind = Kind.NONE
     message: str = ""
     ms: int = 0
     measures: tuple[Measure, ...] = ()
+    fault: Fault | None = None  # set only for an infrastructure error
 
     __test__ = False
 
     @property
     def passed(self) -> bool:
-        return self.verdict == "passed"
+        return self.verdict == Verdict.PASSED
 
 
 @dataclass
 class Build:
-    status: str
+    status: BuildStatus
     log: str = ""
     ms: int = 0
+    fault: Fault | None = None  # set only for an infrastructure error
 
     @property
     def rule(self) -> str:
@@ -93,7 +102,7 @@ class Need:
     reference's."""
 
     file: str
-    whose: str
+    whose: Literal["own", "reference"]
     why: str = ""
     log: str = ""  # the build log with the student's own
 
@@ -110,12 +119,13 @@ class Result:
     grading_seed: str = ""  # where `seed` comes from, if not from `lab_version`
     level: str = ""
     reason: str = ""
-    status: str = "pending"
+    status: Status = Status.PENDING
     note: str = ""
     build: Build | None = None
     needs: list[Need] = field(default_factory=list)
     files: list[str] = field(default_factory=list)  # the student's that were built
     remarks: list[str] = field(default_factory=list)  # how the files were taken
+    untouched: bool = False  # the unmodified starter; the last remark then says so
     folder: str = ""
     tests: list[TestResult] = field(default_factory=list)
     spent_ms: int = 0
@@ -126,12 +136,14 @@ class Result:
     @property
     def complete(self) -> bool:
         """Whether the grader has nothing left to do."""
-        return self.status in ("graded", "refused")
+        return self.status in (Status.GRADED, Status.REFUSED)
 
     @property
     def counts(self) -> bool:
         """Whether this is a grade."""
-        return self.status == "graded" or (self.status == "refused" and self.zero)
+        return self.status == Status.GRADED or (
+            self.status == Status.REFUSED and self.zero
+        )
 
     @property
     def score(self) -> float:
@@ -141,11 +153,6 @@ class Result:
     def key(self) -> tuple[str, str, str, str, str]:
         """Two results with one key are of the same grading."""
         return (self.lab, self.submission, self.grader, self.lab_version, self.seed)
-
-    @property
-    def untouched(self) -> bool:
-        """Whether the starter was handed in as it was handed out."""
-        return STARTER in self.remarks
 
     def test(self, name: str) -> TestResult | None:
         return next((test for test in self.tests if test.name == name), None)
@@ -165,18 +172,18 @@ class Result:
     def settle(self, lab: Lab, note: str = "") -> None:
         """Set the status according to the verdicts."""
         verdicts = {test.name: test.verdict for test in self.tests}
-        if "infra-error" in verdicts.values() or (
-            self.build is not None and self.build.status == "infra-error"
+        if Verdict.INFRA_ERROR in verdicts.values() or (
+            self.build is not None and self.build.status == BuildStatus.INFRA_ERROR
         ):
-            self.status = "infra-error"
+            self.status = Status.INFRA_ERROR
             self.note = note or next(
-                (t.message for t in self.tests if t.verdict == "infra-error"),
+                (t.message for t in self.tests if t.verdict == Verdict.INFRA_ERROR),
                 self.build.log if self.build else "",
             )
         elif all(test.name in verdicts for test in lab.tests):
-            self.status, self.note = "graded", ""
+            self.status, self.note = Status.GRADED, ""
         else:
-            self.status, self.note = "pending", note
+            self.status, self.note = Status.PENDING, note
         self.graded_at = datetime.now(timezone.utc).isoformat(timespec="seconds")
 
     def summary(self) -> dict[str, Any]:
@@ -199,8 +206,10 @@ class Result:
             (table["student"], "canvas"),
             (table, "files"),
             (table, "remarks"),
+            (table, "untouched"),
             (table, "folder"),
             (table, "grading_seed"),
+            *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
             if not place[key]:
                 del place[key]
@@ -223,6 +232,7 @@ class Result:
             "needs",
             "files",
             "remarks",
+            "untouched",
             "folder",
             "tests",
             "spent_ms",
@@ -234,9 +244,18 @@ class Result:
 
 def _parse_test(table: dict[str, Any]) -> TestResult:
     test = TestResult(**table)
+    test.verdict, test.kind = Verdict.lenient(test.verdict), Kind.lenient(test.kind)
+    test.fault = Fault.lenient(test.fault) if test.fault else None
     measures = table.get("measures")
     test.measures = tuple(Measure(**each) for each in measures) if measures else ()
     return test
+
+
+def _parse_build(table: dict[str, Any]) -> Build:
+    build = Build(**table)
+    build.status = BuildStatus.lenient(build.status)
+    build.fault = Fault.lenient(build.fault) if build.fault else None
+    return build
 
 
 def _parse_student(table: dict[str, Any]) -> Student:
@@ -253,6 +272,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
                 f"{where} is a result of schema {table['schema']!r}, "
                 f"not {SCHEMA}; grade into another folder"
             )
+        remarks = list(map(str, table.get("remarks", [])))
         return (kind or Result)(
             lab=table["lab"],
             submission=table["submission"],
@@ -260,7 +280,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             lab_version=table["lab_version"],
             seed=table["seed"],
             max=table["max"],
-            status=table["status"],
+            status=Status.lenient(table["status"]),
             note=table["note"],
             spent_ms=table["spent_ms"],
             graded_at=table["graded_at"],
@@ -268,10 +288,11 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             student=_parse_student(table["student"]),
             level=table["sandbox"].get("level", ""),
             reason=table["sandbox"].get("reason", ""),
-            build=Build(**table["build"]) if table["build"] else None,
+            build=_parse_build(table["build"]) if table["build"] else None,
             needs=[Need(**need) for need in table.get("needs", [])],
             files=list(map(str, table.get("files", []))),
-            remarks=list(map(str, table.get("remarks", []))),
+            remarks=remarks,
+            untouched=bool(table.get("untouched")) or _LEGACY_STARTER_REMARK in remarks,
             folder=str(table.get("folder", "")),
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
@@ -348,7 +369,7 @@ def graded(path: Path, fresh: Result) -> Result | None:
     if current is None or not current.counts or current.key != fresh.key:
         return None
     attempt = load(next_path(path))
-    if attempt is not None and attempt.status == "refused":
+    if attempt is not None and attempt.status == Status.REFUSED:
         next_path(path).unlink(missing_ok=True)  # what is handed in now is this one
         return current
     return None if attempt is not None and attempt.key == fresh.key else current

@@ -13,6 +13,7 @@ from grader.common.options import Options
 from grader.common.paths import judge_path, reference_object
 from grader.common.students import Student
 from grader.results.result import Result
+from grader.results.statuses import Status
 from labs.course.lab import ROOT, SUITES, Lab
 
 # Paths below grader/ whose code cannot change a grade. Everything else is hashed, so
@@ -136,7 +137,7 @@ def earlier_seed(results: Iterable[Result]) -> str | None:
     keep their random inputs, so that nobody loses a point by other ones."""
     for result in results:
         own = default_seed(result.lab, result.lab_version)
-        if result.status == "graded" and chosen_seed(result) in (None, own):
+        if result.status == Status.GRADED and chosen_seed(result) in (None, own):
             return grading_seed_of(result)
     return None
 

@@ -18,11 +18,12 @@ from grader.grading.progress import Tally
 from grader.intake.find_submissions import only, survey
 from grader.results.result import Result, load
 from grader.sandbox.slot import Level
-from grader.tests.kept_forks import KeptForks
+from grader.tests.fake_backend import FakeBackend
+from grader.tests.shared_fork_server import SharedForkServer
 from labs.course.lab import ROOT, Lab, load_lab
 
 HERE = Path(__file__).parent
-TOOLBOX = "grader.tests.fake_toolbox"
+FAKE_BACKEND = "grader.tests.fake_backend"  # for python -m and pytest -p
 PUBLIC = ("Ring.Opens", "Ring.Finds", "Lists.Walk")
 HIDDEN = ("Ring.SecretlyMinimal", "Concealed.DependsOnMembers")
 TOML = """
@@ -79,7 +80,6 @@ class Course:
             kit=self.root / "kit",
             judges=self.root / "judge",
             confine=self.root / "confine",
-            toolbox=TOOLBOX,
         )
         given = {f.name: more.pop(f.name) for f in fields(options) if f.name in more}
         plan = scheduler.Plan(
@@ -87,6 +87,7 @@ class Course:
             submissions=self.submissions,
             out=self.out,
             options=replace(options, **given),
+            backend=FakeBackend(),
         )
         return replace(plan, **more)
 
@@ -104,14 +105,13 @@ class Course:
             f"--kit={self.root / 'kit'}",
             f"--judges={self.root / 'judge'}",
             f"--confine={self.root / 'confine'}",
-            f"--toolbox={TOOLBOX}",
         ]
 
     def cli(self, *words: str) -> list[str]:
         return [
             "/usr/bin/python3",
             "-m",
-            "grader",
+            FAKE_BACKEND,
             words[0],
             f"--lab={self.lab.path}",
             *words[1:],
@@ -126,6 +126,8 @@ class Course:
                 "pytest",
                 "-p",
                 "grader.pytest_plugin",
+                "-p",
+                FAKE_BACKEND,
                 "-c",
                 os.devnull,
                 f"--rootdir={ROOT}",
@@ -149,7 +151,7 @@ def call(course: Course, *words: str, tools: bool = True) -> int:
     """A command on the results of a course."""
     more = course.flags() if words[0] in ("grade", "regrade") else course.flags()[:2]
     out = [f"--out={course.out}", *(more if tools else [])]
-    return main([words[0], f"--lab={course.lab.path}", *words[1:], *out])
+    return main([words[0], f"--lab={course.lab.path}", *words[1:], *out], FakeBackend())
 
 
 def write_lab(root: Path) -> Lab:
@@ -217,12 +219,12 @@ def pytest_configure() -> None:
 
 
 def pytest_sessionfinish() -> None:
-    for kept in KeptForks.idle:
+    for kept in SharedForkServer.idle:
         kept.end()
 
 
 @pytest.fixture
 def course(tmp_path: Path, confine: Path, monkeypatch: pytest.MonkeyPatch) -> Course:
-    monkeypatch.setattr(scheduler, "Forks", KeptForks.take)
+    monkeypatch.setattr(scheduler, "ForkServer", SharedForkServer.take)
     (tmp_path / "confine").symlink_to(confine)
     return Course(tmp_path, write_lab(tmp_path))

@@ -12,23 +12,13 @@ import os
 import sys
 import time
 
-ENDED = "The judge could not do its work: a host was ended from outside: signal 9."
 
-
-def emit(file, test, verdict, kind="", message="", ms=1):
-    file.write(
-        json.dumps(
-            {
-                "test": test,
-                "verdict": verdict,
-                "kind": kind,
-                "message": message,
-                "seed": "0x1",
-                "ms": ms,
-            }
-        )
-        + "\n"
-    )
+def emit(file, test, verdict, kind="", message="", fault="student"):
+    line = {"test": test, "verdict": verdict, "kind": kind, "message": message}
+    line.update(seed="0x1", ms=1)
+    if verdict != "passed":
+        line["fault"] = fault
+    file.write(json.dumps(line) + "\n")
     file.flush()
 
 
@@ -80,9 +70,9 @@ def main():
             if word == "hang":
                 emit(out, test, "failed", "hang", "no answer")
             elif word == "ended":
-                emit(out, test, "infra-error", "infra", ENDED)
+                emit(out, test, "infra-error", "infra", "a host was killed", "external")
             elif word == "infra":
-                emit(out, test, "infra-error", "infra", "no socket")
+                emit(out, test, "infra-error", "infra", "no socket", "kit")
             elif word == "fail":
                 message = json.loads(more) if more.startswith('"') else more
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")

@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from grader.grading.build import Built, build
+from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.slot import Slot, detect
 
@@ -59,7 +60,7 @@ def make(slot: Slot, kit: Path, tmp_path: Path) -> Maker:
 
 
 def test_a_host_is_built(make: Maker) -> None:
-    assert make(WORKS) == Built("ok", "")
+    assert make(WORKS) == Built(BuildStatus.OK, "")
     assert make.slot.host_file(make.folder / "out").is_file()
 
 

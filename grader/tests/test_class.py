@@ -17,6 +17,7 @@ from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 pytestmark = pytest.mark.xdist_group("class")  # the works are judged once
 HERE = Path(__file__).parent
 THOROUGH = os.environ.get("THOROUGH") == "1"
+GRADER = "grader" if THOROUGH else "grader.tests.replay_backend"
 # What works are worth; of the mistake it is only known that it costs something.
 WORTH = {
     "right": 100,
@@ -30,9 +31,9 @@ WORTH = {
 HAND_WRITTEN = {16: "EX", 20: "55.00"}  # cells that the roster holds already
 
 
-def grader(*words: object) -> str:
+def grader(*words: object, module: str = "grader") -> str:
     done = subprocess.run(
-        ["/usr/bin/python3", "-m", "grader", *map(str, words)],
+        ["/usr/bin/python3", "-m", module, *map(str, words)],
         cwd=ROOT,
         capture_output=True,
         text=True,
@@ -76,7 +77,6 @@ def tools(
     return [
         f"--kit={place / 'kit'}",
         f"--judges={place / 'judge'}",
-        "--toolbox=grader.tests.replay_toolbox",
     ]
 
 
@@ -129,7 +129,9 @@ def test_every_cell_of_the_gradebook_is_right(
 
     def grade(round_: str) -> str:
         place = FORMS[form](tmp_path / round_, pupils)
-        said = grader("grade", "--lab", "lab1", "--out", out, *tools, place)
+        said = grader(
+            "grade", "--lab", "lab1", "--out", out, *tools, place, module=GRADER
+        )
         classes.write_roster(roster, pupils, cells)
         book = tmp_path / f"{round_}.csv"
         said += grader(

@@ -3,6 +3,7 @@ escapes its grade by it."""
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import threading
@@ -14,9 +15,10 @@ from typing import Any, cast
 
 import pytest
 
-from grader.grading import machine_faults
+from grader.grading import machine_faults, scheduler
 from grader.grading.build import LARGE_MB, Built, build
 from grader.grading.judge_process import judge_memory_mb
+from grader.results.statuses import BuildStatus, Fault, Verdict
 from grader.sandbox import command_prefix
 from grader.sandbox.command_prefix import BUILD_LIMITS, host_limits
 from grader.sandbox.process import Completed
@@ -81,6 +83,7 @@ def built_after(slot: Slot, folder: Path, *ends: Completed) -> tuple[Built, int]
         ),
         Completed(1, b"ring.c:1:10: fatal error: stdio.h: Input/output error\n"),
         Completed(1, b"/usr/bin/ld: final link failed: No space left on device\n"),
+        Completed(125, b"confine: cannot fork: Resource temporarily unavailable\n"),
         Completed(1, b"cc1: out of memory allocating 65536 bytes\n"),
     ],
     ids=lambda end: f"{end.returncode}-{end.output[:40]!r}",
@@ -89,11 +92,11 @@ def test_a_compiler_ended_from_outside(
     slot: Slot, tmp_path: Path, end: Completed
 ) -> None:
     """It is tried once more; then it is our fault, and the student's in no case."""
-    assert built_after(slot, tmp_path, end) == (Built("ok", ""), 2)
+    assert built_after(slot, tmp_path, end) == (Built(BuildStatus.OK, ""), 2)
     (tmp_path / "again").mkdir()
     built, builds = built_after(slot, tmp_path / "again", end, end)
     assert (built.status, builds) == ("infra-error", 2)
-    assert machine_faults.is_outside(built.log)
+    assert built.fault == Fault.EXTERNAL
 
 
 def test_a_compiler_that_takes_all_memory_is_the_codes_doing(
@@ -120,7 +123,7 @@ def test_a_mistake_is_told_at_once(
 ) -> None:
     code = 1 if status == "compile-error" else 2
     built, builds = built_after(slot, tmp_path, Completed(code, said))
-    assert (built, builds) == (Built(status, said.decode()), 1)
+    assert (built, builds) == (Built(BuildStatus(status), said.decode()), 1)
 
 
 def test_a_kit_that_is_built_meanwhile_costs_nothing(
@@ -135,7 +138,7 @@ def test_a_kit_that_is_built_meanwhile_costs_nothing(
         return run(self, *args, **named)
 
     monkeypatch.setattr(Ends, "run_build", while_make_runs)
-    assert built_after(slot, tmp_path, missing) == (Built("ok", ""), 2)
+    assert built_after(slot, tmp_path, missing) == (Built(BuildStatus.OK, ""), 2)
     (tmp_path / "again").mkdir()
     built, builds = built_after(slot, tmp_path / "again", missing, missing)
     assert (built.status, builds) == ("infra-error", 2)
@@ -242,3 +245,28 @@ def test_a_build_that_ends_each_time_is_the_codes(course: Course) -> None:
     assert (ada.complete, ada.score) == (True, 0)
     assert ada.build is not None and ada.build.status == "compile-error"
     assert machine_faults.OWN in ada.build.log
+
+
+@pytest.mark.parametrize("script", ["Ring.Finds ended", "build ends"])
+def test_a_stored_error_without_a_fault_costs_no_points(
+    course: Course, script: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Earlier releases stored no fault, so their errors do not count as a first run."""
+    monkeypatch.setattr(scheduler, "INFRA_TRIES", 1)
+    course.hand_in("ada", script)
+    assert course.grade().results["ada"].status == "infra-error"
+    path = course.out / "results/ada.json"
+    table = json.loads(path.read_text())
+    faults = [each.pop("fault", None) for each in (table["build"], *table["tests"])]
+    assert faults.count("external") == 1
+    path.write_text(json.dumps(table))
+    assert course.grade().results["ada"].status == "infra-error"
+    assert course.grade().results["ada"].status == "graded"
+
+
+def test_a_repeated_fault_of_the_kit_is_never_the_students(course: Course) -> None:
+    course.hand_in("ada", "Ring.Finds infra")
+    for _ in range(2):
+        test = course.grade().results["ada"].test("Ring.Finds")
+        assert test is not None
+        assert (test.verdict, test.fault) == (Verdict.INFRA_ERROR, Fault.KIT)

@@ -31,7 +31,9 @@ from grader.grading.progress import remark
 from grader.results import result as results
 from grader.results.reader import everything
 from grader.results.result import Build, Measure, Result, TestResult, load
+from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
+from grader.tests.fake_backend import FakeBackend
 from labs.course.lab import Lab, all_labs, load_lab
 
 GOLDEN = Path(__file__).parent / "golden"
@@ -45,7 +47,7 @@ def graded(
     lab: Lab,
     fail: dict[str, str] | None = None,
     name: str = "Ada",
-    kind: str = "expectation",
+    kind: Kind = Kind.EXPECTATION,
 ) -> Result:
     """A finished result in which nothing depends on this machine."""
     result = Result(
@@ -57,7 +59,7 @@ def graded(
         seed="0x0000000000000007",
         max=lab.points,
         level="full",
-        build=Build("ok", "ring.c:3: warning: unused", 812),
+        build=Build(BuildStatus.OK, "ring.c:3: warning: unused", 812),
         spent_ms=2_345,
     )
     for test in lab.tests:
@@ -70,8 +72,8 @@ def graded(
                 test.suite,
                 test.points if passed else 0,
                 test.points,
-                "passed" if passed else "failed",
-                "" if passed else kind,
+                Verdict.PASSED if passed else Verdict.FAILED,
+                Kind.NONE if passed else kind,
                 message or "",
                 5,
             ),
@@ -139,9 +141,11 @@ def test_nothing_hidden_reaches_a_student(course: Course, kind: str) -> None:
             HIDDEN[1]: "secret-value",
             "Ring.Finds": f"the log names {HIDDEN[0]} and SecretlyMinimal",
         },
-        kind=kind,
+        kind=Kind(kind),
     )
-    result.build = Build("ok", f"note: {HIDDEN[1]} and DependsOnMembers in Concealed")
+    result.build = Build(
+        BuildStatus.OK, f"note: {HIDDEN[1]} and DependsOnMembers in Concealed"
+    )
     for text in student_outputs(result, course.lab):
         for word in (
             "secret-value",
@@ -169,10 +173,10 @@ class Tags(HTMLParser):
 
 def test_pages_are_inert_and_self_contained(course: Course) -> None:
     result = graded(course.lab, {"Ring.Finds": EVIL, HIDDEN[0]: EVIL}, name=EVIL)
-    result.build = Build("ok", EVIL)
+    result.build = Build(BuildStatus.OK, EVIL)
     result.note = EVIL
-    refused = replace(result, status="refused", note=EVIL, tests=[])
-    trouble = replace(result, status="infra-error", note=EVIL)
+    refused = replace(result, status=Status.REFUSED, note=EVIL, tests=[])
+    trouble = replace(result, status=Status.INFRA_ERROR, note=EVIL)
     pages = [student_page(row(course.lab, r)) for r in (result, refused, trouble)]
     pages.append(
         overview.overview_page(
@@ -241,7 +245,7 @@ def test_formulas_are_neutralised(course: Course) -> None:
 
 def test_no_grade_is_an_empty_cell(course: Course) -> None:
     bad = graded(course.lab)
-    bad.add(replace(bad.tests[0], verdict="infra-error", points=0), course.lab)
+    bad.add(replace(bad.tests[0], verdict=Verdict.INFRA_ERROR, points=0), course.lab)
     bad.settle(course.lab)
     rows = gradebook.rows([book(course.lab, bad)])
     assert rows[0][5] == ""
@@ -251,7 +255,7 @@ def test_no_grade_is_an_empty_cell(course: Course) -> None:
 
 def test_gradescope_limits(course: Course) -> None:
     result = graded(course.lab, {"Ring.Finds": "x" * 300_000})
-    result.build = Build("ok", "y" * 300_000)
+    result.build = Build(BuildStatus.OK, "y" * 300_000)
     table: dict[str, Any] = gradescope_results.results_json(row(course.lab, result))
     assert all(len(t["output"]) <= 100_000 for t in table["tests"])
     assert len(table["output"]) <= 100_000
@@ -292,7 +296,7 @@ def test_the_class_is_ranked(course: Course) -> None:
         graded(course.lab, name="Dan"),  # has not passed it
     ]
     unfinished = raced(course.lab, "Eve", 1, 9000, "e")
-    unfinished.status = "pending"
+    unfinished.status = Status.PENDING
     rows = [row(course.lab, result) for result in [*results, unfinished]]
     tail, rate = leaderboard.of(rows)
     assert [(p.rank, p.who) for p in tail.places] == [
@@ -353,12 +357,12 @@ def test_gradescope_run(course: Course, capsys: Any) -> None:
         f"--folder={folder}",
         *course.flags(),
     ]
-    assert main(words) == 0
+    assert main(words, FakeBackend()) == 0
     table = json.loads((folder / "results/results.json").read_text())
     assert table["score"] == 60 and len(table["tests"]) == 5
     (folder / "results/results.json").unlink()
     (folder / "submission/ring.c").write_text("Ring.Finds die")
-    assert main(words) == 2  # no score rather than a wrong one
+    assert main(words, FakeBackend()) == 2  # no score rather than a wrong one
     assert not (folder / "results/results.json").exists()
     assert "No score was stored" in capsys.readouterr().err
 
@@ -426,7 +430,7 @@ def test_the_rule_that_was_broken_is_told(course: Course) -> None:
         "ring.c: it is not built\n"
     )
     result = graded(course.lab)
-    result.build = Build("refused", log)
+    result.build = Build(BuildStatus.REFUSED, log)
     rule = "breaks a rule: ring.c:95: the attribute 'constructor' changes how the code"
     assert class_statistics.attention(Entry(course.lab, result))[0].startswith(rule)
     assert remark(result).strip().startswith(rule)
@@ -443,12 +447,20 @@ def test_a_students_page_begins_with_what_failed(course: Course) -> None:
 
 def test_the_overview_begins_with_what_to_know(course: Course) -> None:
     refused = graded(course.lab)
-    refused.student, refused.status = Student("bob", "bob"), "refused"
+    refused.student, refused.status = Student("bob", "bob"), Status.REFUSED
     books = [book(course.lab, graded(course.lab), refused)]
     page = report.write_all(books, course.out).read_text("utf-8")
     head = " ".join(page[page.index("<header>") : page.index("</header>")].split())
     assert "2 handed in, 1 graded, <b" in head and "1 without a grade" in head
     assert f"collect --lab {course.lab.path} --out {course.out} --roster" in head
+
+
+def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
+    out = course.root / "a,b"
+    warnings = ["Canvas will make an assignment"]
+    page = report.write_all([book(course.lab, graded(course.lab))], out, warnings)
+    (command,) = re.findall("<code>(.*?)</code>", page.read_text("utf-8"))
+    assert command.endswith(f"--out {out} --roster canvas.csv --to import.csv")
 
 
 def test_diff_leaves_out_tests_that_end_as_before() -> None:

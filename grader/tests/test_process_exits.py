@@ -15,8 +15,8 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
-from grader.grading import machine_faults
 from grader.grading.build import build
+from grader.results.statuses import Fault
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import LEVELS, Slot, detect
 from labs.course.lab import ROOT, find_lab, load_lab, with_split
@@ -113,7 +113,7 @@ def test_an_end_is_told_as_what_it_was(told: Told, misdeed: str) -> None:
 
 
 def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
-    """The judge's words are those by which the grader knows it (machine_faults.py)."""
+    """The judge reports the fault that machine_faults.py's rule depends on."""
     itself = "raw(SYS_getpid, 0, 0, 0, 0), raw(SYS_gettid, 0, 0, 0, 0)"
     kills = f"raw(SYS_tgkill, {itself}, 9, 0);"
     text = bad_ring.source({"is_killed": kills})
@@ -123,7 +123,8 @@ def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
     host = bad_ring.committing(program, 1, tmp_path / "host")
     judged = bad_ring.judge(host, results=tmp_path / "results")
     assert judged.result["verdict"] == "infra-error"
-    assert judged.message.startswith(f"{machine_faults.HOST}: signal 9 (Killed)")
+    assert judged.result["fault"] == Fault.EXTERNAL
+    assert "signal 9 (Killed)" in judged.message
 
 
 @pytest.mark.skipif(

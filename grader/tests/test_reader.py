@@ -14,11 +14,12 @@ from grader.grades.pages.class_statistics import facts, table
 from grader.grades.visibility import view
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result, TestResult, load
+from grader.results.statuses import Kind, Status, Verdict
 from grader.tests.conftest import Course
 from labs.course.lab import Lab
 
 MESSAGES = ("", "wrong", "é\n   \U0001f600", "x" * 3000, ',\n   "ms": 1\n  }')
-VERDICTS = ("passed", "passed", "passed", "failed", "infra-error")
+VERDICTS = (*[Verdict.PASSED] * 3, Verdict.FAILED, Verdict.INFRA_ERROR)
 
 
 def result(lab: Lab, chance: Random, name: str) -> Result:
@@ -26,11 +27,11 @@ def result(lab: Lab, chance: Random, name: str) -> Result:
     made = Result(lab.id, Student(name, name), "a", "1", "2", "3", lab.points)
     for test in lab.tests:
         got = TestResult(
-            test.name, test.part, test.suite, test.points, test.points, "passed"
+            test.name, test.part, test.suite, test.points, test.points, Verdict.PASSED
         )
         if chance.random() < 0.5:
             got.verdict, got.message = chance.choice(VERDICTS), chance.choice(MESSAGES)
-            got.kind = chance.choice(("", "hang", "build"))
+            got.kind = chance.choice((Kind.NONE, Kind.HANG, Kind.BUILD))
             got.points = chance.choice((0, test.points))
         if chance.random() < 0.2:
             got.measures = (Measure("time", "ms", 2.5, "least"),) * chance.randint(1, 2)
@@ -121,7 +122,7 @@ def test_the_class_is_counted_test_by_test(course: Course) -> None:
     for one in several[:5]:
         del one.tests[chance.randrange(5)]
     for one in several:
-        one.status = "graded"
+        one.status = Status.GRADED
     students = [row(lab, one) for one in several]
     found = facts(students, table(students, [], None)).counts[lab.id]
     for test in lab.tests:

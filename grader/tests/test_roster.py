@@ -12,6 +12,7 @@ from grader.common.students import Student
 from grader.grades import gradebook, roster
 from grader.grades.class_results import Book
 from grader.results.result import Result
+from grader.results.statuses import Status
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded
 
@@ -48,7 +49,7 @@ def cells(text: str, delimiter: str = ",") -> list[list[str]]:
 
 
 def test_only_cells_with_a_grade_change(course: Course) -> None:
-    refused = replace(result(course, "wtan"), status="refused", tests=[])
+    refused = replace(result(course, "wtan"), status=Status.REFUSED, tests=[])
     done = filled(course, TABLE, result(course, "iferro", 61.5), refused)
     want = cells(TABLE)
     want[3][5] = "61.50"
@@ -145,7 +146,7 @@ def test_strangers_are_told_and_get_no_row(course: Course) -> None:
         result(course, "iferro"),
         result(course, "Iva Ferro", 10),
         result(course, "=1+1", 20),
-        replace(result(course, "nobody"), status="refused"),
+        replace(result(course, "nobody"), status=Status.REFUSED),
     )
     want = cells(TABLE)
     want[3][5] = "70"

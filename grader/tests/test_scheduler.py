@@ -265,6 +265,7 @@ def test_a_full_disk_loses_nothing(course: Course) -> None:
         timeout=200,
     )
     assert done.returncode == 2, done.stderr
+    assert "ada.next.json: File too large" in done.stderr
     assert "cannot write" in done.stderr and done.stderr.count("\n") == 1
     assert (course.out / "results/ada.json").read_bytes() == stored
     course.grade()

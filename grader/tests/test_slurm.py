@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests.conftest import Course, call
+from grader.tests.conftest import FAKE_BACKEND, Course, call
 from labs.course.lab import ROOT
 
 NEEDED = ("munged", "slurmctld", "slurmd", "sbatch")
@@ -131,8 +131,11 @@ def said(environment: dict[str, str], *words: str) -> str:
 
 def submitted(slurm: dict[str, str], course: Course) -> subprocess.Popen[str]:
     """The array job, with its own output beside the results."""
+    script = course.root / "slurm.sh"
+    text = (ROOT / "grader/slurm.sh").read_text()
+    script.write_text(text.replace("-m grader grade", f"-m {FAKE_BACKEND} grade"))
     words = ["sbatch", "--wait", "--parsable", "--array=1-4", "--mem=100", "-c1"]
-    words += [f"--output={course.root}/slurm-%a.out", "grader/slurm.sh"]
+    words += [f"--output={course.root}/slurm-%a.out", str(script)]
     words += [f"--lab={course.lab.path}", f"--out={course.out}", *course.flags()]
     return subprocess.Popen(
         [*words, str(course.submissions)],

@@ -22,6 +22,7 @@ from grader.results import result as results
 from grader.results.result import STARTER, load, next_path
 from grader.results.version import default_seed
 from grader.tests.conftest import Course, call
+from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_outputs import graded
 from labs.course.lab import ROOT
 
@@ -197,7 +198,7 @@ def test_gradescope_tells_at_once_why(course: Course) -> None:
     (folder / "submission").mkdir(parents=True)
     (folder / "submission/notes.txt").write_text("ring.c follows")
     words = [f"--lab={course.lab.path}", f"--folder={folder}", *course.flags()]
-    assert main(["gradescope-run", *words]) == 0
+    assert main(["gradescope-run", *words], FakeBackend()) == 0
     table = json.loads(Path(folder, "results/results.json").read_text())
     assert table["score"] == 0 and "was not taken. " in table["output"]
     assert "no grade" not in table["output"]

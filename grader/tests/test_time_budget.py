@@ -8,6 +8,7 @@ import pytest
 
 from grader.grading.time_budget import Budget, processor_s
 from grader.tests.conftest import Course
+from grader.tests.fake_backend import FakeBackend
 
 # Uses a second of a processor in a child that ends, then waits to be asked.
 SPENDS = """
@@ -57,11 +58,8 @@ def test_who_got_too_little_has_more_once(monkeypatch: pytest.MonkeyPatch) -> No
     assert purse.is_over() and not purse.extend() and purse.is_over()
 
 
-def test_what_a_busy_machine_did_not_finish_has_no_grade(
-    course: Course, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("FAKE_BUSY", "1")  # for the toolbox
+def test_what_a_busy_machine_did_not_finish_has_no_grade(course: Course) -> None:
     course.hand_in("ada", "Lists.Walk slow 60")
-    ada = course.grade(total_s=1).results["ada"]
+    ada = course.grade(total_s=1, backend=FakeBackend(busy=True)).results["ada"]
     assert (ada.complete, ada.status) == (False, "infra-error")
     assert ada.note.startswith("This machine was busy with other programs.")

@@ -26,6 +26,7 @@ from grader.common.options import Options
 from grader.common.students import Student, safe_name
 from grader.common.submission import Submission
 from grader.results.result import Build, Result, TestResult
+from grader.results.statuses import BuildStatus, Kind, Verdict
 from grader.results.version import (
     blank,
     default_seed,
@@ -74,14 +75,16 @@ def result(lab: Lab, student: Student, chance: random.Random) -> Result:
         seed="",
         max=lab.points,
         level="full",
-        build=Build("ok", ms=800),
+        build=Build(BuildStatus.OK, ms=800),
         spent_ms=chance.randrange(10000, 20000),
     )
     own = default_seed(lab, made.lab_version)
     made.seed = submission_seed(own, made.submission)
     for test in lab.tests:
         passed = chance.random() < 0.8
-        about = ("passed",) if passed else ("failed", "assertion", MESSAGE)
+        about = (
+            (Verdict.PASSED,) if passed else (Verdict.FAILED, Kind.EXPECTATION, MESSAGE)
+        )
         made.tests.append(
             TestResult(
                 test.name,
@@ -129,8 +132,8 @@ def _whole(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
     taken = Submission(data)
     made = blank(lab, student, taken.hash, tested(lab), None)
     for test in lab.tests:
-        about = (test.name, test.part, test.suite, test.points, test.points, "passed")
-        made.tests.append(TestResult(*about))
+        about = (test.name, test.part, test.suite, test.points, test.points)
+        made.tests.append(TestResult(*about, Verdict.PASSED))
     made.settle(lab)
     return made
 

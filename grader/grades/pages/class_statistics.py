@@ -14,6 +14,7 @@ from markupsafe import Markup
 from grader.grades.class_results import Book, Entry, Row
 from grader.grades.pages.templating import render
 from grader.results.result import Result, TestResult
+from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from labs.course.lab import Lab
 
 
@@ -23,7 +24,7 @@ class Count:
 
     passed: int = 0
     judged: int = 0
-    kinds: Counter[str] = field(default_factory=Counter)
+    kinds: Counter[Kind] = field(default_factory=Counter)
     ms: list[int] = field(default_factory=list)  # of those that ran to their end
 
     def add(self, test: TestResult) -> None:
@@ -31,9 +32,9 @@ class Count:
             self.passed += 1
         elif test.kind:
             self.kinds[test.kind] += 1
-        if test.verdict != "infra-error":
+        if test.verdict != Verdict.INFRA_ERROR:
             self.judged += 1
-            if test.kind not in ("build", "time"):
+            if test.kind not in (Kind.BUILD, Kind.TIME):
                 self.ms.append(test.ms)
 
 
@@ -51,22 +52,22 @@ def attention(entry: Entry) -> list[str]:
     result, why = entry.result, []
     if result is None:
         return []
-    if result.status == "refused":
+    if result.status == Status.REFUSED:
         why.append(f"refused, and counts as 0: {result.note}")
     kinds = Counter(test.kind for test in result.tests_of(entry.lab) if test)
     for kind, words in (
-        ("hang", "hangs or is far too slow"),
-        ("time", "ran out of its total time"),
-        ("memory", "ran out of memory"),
-        ("flood", "floods its output"),
-        ("channel", "touched the judge's channel"),
-        ("forbidden", "made a forbidden system call"),
+        (Kind.HANG, "hangs or is far too slow"),
+        (Kind.TIME, "ran out of its total time"),
+        (Kind.MEMORY, "ran out of memory"),
+        (Kind.FLOOD, "floods its output"),
+        (Kind.CHANNEL, "touched the judge's channel"),
+        (Kind.FORBIDDEN, "made a forbidden system call"),
     ):
         if count := kinds[kind]:
             why.append(f"{words} ({count} test{'s' if count > 1 else ''})")
-    if result.build is not None and result.build.status == "compile-error":
+    if result.build is not None and result.build.status == BuildStatus.COMPILE_ERROR:
         why.append("does not build")
-    if result.build is not None and result.build.status == "refused":
+    if result.build is not None and result.build.status == BuildStatus.REFUSED:
         why.append(f"breaks a rule: {result.build.rule}")
     why += [
         f"the reference's {need.file} was used: {need.why}"

@@ -12,6 +12,7 @@ from grader.grades.class_results import Book, Row, label, rows
 from grader.grades.pages.class_statistics import Count, Facts, facts, table
 from grader.grades.pages.templating import environment
 from grader.results.result import Result
+from grader.results.statuses import Status
 from grader.results.version import chosen_seed
 from labs.course.lab import Lab
 
@@ -96,11 +97,11 @@ def rates(lab: Lab, counts: dict[str, Count]) -> list[TestRate]:
 
 def missing(result: Result) -> str:
     """Why a submission has no grade, and what to do; of one with a grade nothing."""
-    if result.status == "refused" and not result.zero:
+    if result.status == Status.REFUSED and not result.zero:
         return f"refused: {result.note}"
-    if result.status == "infra-error":
+    if result.status == Status.INFRA_ERROR:
         return f"the grader failed: {result.note}. Grade again"
-    if result.status == "pending":
+    if result.status == Status.PENDING:
         return f"not graded to the end: {result.note or 'interrupted'}. Grade again"
     return ""
 
@@ -163,7 +164,7 @@ def _ungraded(rows: list[Row]) -> list[Need]:
             for result, stays in pairs:
                 if result is not None and (why := missing(result)):
                     found.append(Need(row, entry.lab, result, [why], stays))
-    order = ("refused", "infra-error", "pending")
+    order = (Status.REFUSED, Status.INFRA_ERROR, Status.PENDING)
     return sorted(found, key=lambda need: order.index(need.result.status))
 
 

@@ -6,8 +6,9 @@ from dataclasses import dataclass, field
 
 from grader.grades.class_results import Entry, Row, label
 from grader.grades.pages.templating import environment
-from grader.grades.visibility import FAILED, PASSED, Shown, View, reason, view
+from grader.grades.visibility import Shown, ShownStatus, View, reason, view
 from grader.results.result import Result
+from grader.results.statuses import BuildStatus, Status
 from labs.course.lab import Lab, Part
 
 MAX_FAILED_NAMES = 10  # listed at the top of each lab
@@ -44,7 +45,7 @@ class LabView:
 
 
 def _failed_names(seen: View) -> str:
-    names = [test.name for test in seen.tests if test.status == FAILED]
+    names = [test.name for test in seen.tests if test.status == ShownStatus.FAILED]
     omitted = len(names) - MAX_FAILED_NAMES
     more = f" and {omitted} more" if omitted > 0 else ""
     return ", ".join(names[:MAX_FAILED_NAMES]) + more
@@ -60,11 +61,11 @@ def _lab_view(entry: Entry) -> LabView:
         PartView(part, [test for test in seen.tests if test.part == part.id])
         for part in lab.parts
     ]
-    shown.passed = sum(test.status == PASSED for test in seen.tests)
-    shown.built = result.build is None or result.build.status == "ok"
+    shown.passed = sum(test.status == ShownStatus.PASSED for test in seen.tests)
+    shown.built = result.build is None or result.build.status == BuildStatus.OK
     if result.build is not None and shown.built:
         shown.failed = _failed_names(seen)
-    if entry.newer is not None and entry.newer.status == "refused":
+    if entry.newer is not None and entry.newer.status == Status.REFUSED:
         shown.refused = reason(entry.newer, lab)
     return shown
 

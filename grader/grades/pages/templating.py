@@ -9,18 +9,18 @@ import jinja2
 import markupsafe
 
 from grader.common.paths import INSTALLED
-from grader.common.text import number, visible
+from grader.common.text import Advice, number, visible
 
 TEMPLATES = Path(__file__).parent / "templates"
 
 
 def commands(text: str) -> markupsafe.Markup:
-    """A sentence in which commands stand out."""
-    safe = str(markupsafe.escape(visible(text[:1].upper() + text[1:])))
-    found = re.sub(
-        r"\b(?:python3 -m grader|dynamo-labs|make) [^,;]*", r"<code>\g<0></code>", safe
-    )
-    return markupsafe.Markup(found)
+    """Capitalizes a message and, if it is an Advice, formats its commands as code."""
+    html = str(markupsafe.escape(visible(text[:1].upper() + text[1:])))
+    for command in text.commands if isinstance(text, Advice) else ():
+        escaped = str(markupsafe.escape(visible(command)))
+        html = html.replace(escaped, f"<code>{escaped}</code>")
+    return markupsafe.Markup(html)
 
 
 def breakable(name: str) -> markupsafe.Markup:

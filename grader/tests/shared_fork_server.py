@@ -1,48 +1,47 @@
 """Lets the gradings of many tests share the process that imports pytest.
 
 That process runs no job itself (fork_server.py), so one test cannot affect the next.
-Tests
-that run the grader as a command, and the attacks, start processes of their own.
+Tests that run the grader as a command, and the attacks, start processes of their own.
 """
 
 import os
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from grader.grading.fork_server import Forks
+from grader.grading.fork_server import ForkServer, JobExit
 from grader.grading.job import Job
 
 
-class KeptForks:
-    """Takes the place of Forks, but close() keeps the process for a later grading."""
+class SharedForkServer:
+    """Replaces ForkServer, but close() keeps the process for a later grading."""
 
-    idle: list["KeptForks"] = []
+    idle: list["SharedForkServer"] = []
 
     def __init__(self) -> None:
-        self.forks = Forks()
+        self.server = ForkServer()
         self.environment = environment()
         self.thread = ThreadPoolExecutor(1)  # the process ends with its parent thread
 
     @classmethod
-    def take(cls) -> "KeptForks":
+    def take(cls) -> "SharedForkServer":
         while cls.idle:
             kept = cls.idle.pop()
-            if kept.environment == environment() and not kept.forks.stopping:
+            if kept.environment == environment() and not kept.server.stopping:
                 return kept
             kept.end()
         return cls()
 
-    def run(self, job: Job, log: Path, limit: float) -> int:
-        return self.thread.submit(self.forks.run, job, log, limit).result()
+    def run(self, job: Job, log: Path, limit: float) -> JobExit:
+        return self.thread.submit(self.server.run, job, log, limit).result()
 
     def stop(self) -> None:
-        self.forks.stop()
+        self.server.stop()
 
     def close(self) -> None:
         self.idle.append(self)
 
     def end(self) -> None:
-        self.forks.close()
+        self.server.close()
         self.thread.shutdown()
 
 

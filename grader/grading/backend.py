@@ -1,0 +1,41 @@
+"""The operations of grading that depend on the machine."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from grader.grading import machine_faults
+from grader.grading.build import Built, build
+from grader.sandbox.slot import Level, Shelter, Slot, detect
+
+
+class Backend:
+    """Provides the sandbox, the compiler and the machine's health checks.
+
+    The grader's own tests substitute a subclass. Instances are pickled as part of a
+    Job.
+    """
+
+    def detect_sandbox(self, confine: Path, wanted: str) -> Level:
+        return detect(confine, wanted)
+
+    def slot(self, shelter: Shelter) -> Slot:
+        return Slot(shelter.confine, shelter.level, shelter.slot, shelter.root)
+
+    def build(
+        self,
+        slot: Slot,
+        kit: Path,
+        lab: str,
+        names: Sequence[str],
+        files: Mapping[str, bytes],
+        out: Path,
+    ) -> Built:
+        return build(slot, kit, lab, names, files, out)
+
+    def machine_trouble(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
+        return machine_faults.trouble(slot, kit, heap_mb)
+
+    def is_busy(self) -> bool:
+        return machine_faults.is_busy()

@@ -1,0 +1,59 @@
+"""The verdicts, kinds and statuses of results. Their values are part of the JSON
+format and must not change."""
+
+from grader.common.string_enum import StringEnum
+
+
+class Status(StringEnum):
+    """The state of a submission's result."""
+
+    GRADED = "graded"  # every test has passed or failed
+    REFUSED = "refused"  # the submitted files were not accepted
+    PENDING = "pending"  # some tests have not run yet
+    INFRA_ERROR = "infra-error"  # the grader or the machine failed
+
+
+class BuildStatus(StringEnum):
+    OK = "ok"
+    COMPILE_ERROR = "compile-error"
+    REFUSED = "refused"  # the code breaks a rule of the kit
+    INFRA_ERROR = "infra-error"
+
+
+class Verdict(StringEnum):
+    PASSED = "passed"
+    FAILED = "failed"
+    INFRA_ERROR = "infra-error"
+
+
+class Kind(StringEnum):
+    """The reason why a test did not pass."""
+
+    NONE = ""
+    # Reported by the judge; see ViolationKind in tests/harness/base/violation.h.
+    EXPECTATION = "expectation"
+    CRASH = "crash"
+    SANITIZER = "sanitizer"
+    LEAK = "leak"
+    HANG = "hang"
+    EXIT = "exit"
+    FLOOD = "flood"
+    MEMORY = "memory"
+    CHANNEL = "channel"
+    FORBIDDEN = "forbidden"
+    NONDETERMINISM = "nondeterminism"
+    # Reported by the judge or the grader, with Verdict.INFRA_ERROR.
+    INFRA = "infra"
+    # Reported by the grader.
+    BUILD = "build"  # the submission did not build
+    TIME = "time"  # the submission exceeded its total time limit
+
+
+class Fault(StringEnum):
+    """The cause of an infrastructure error. The judge also reports "student" for a
+    failed test, which the grader ignores because the verdict implies it."""
+
+    # A process was killed externally or could not start, or the machine was overloaded.
+    # grading/machine_faults.py explains when this counts against the student.
+    EXTERNAL = "external"
+    KIT = "kit"  # any other cause

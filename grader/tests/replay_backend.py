@@ -1,0 +1,48 @@
+"""A backend that replays recorded builds, for testing whole classes.
+
+A class of forty has only eight distinct solutions. The real tools build and judge each
+of them once, and this module and replay_judge.py replay the outcome for every
+submission with the same text. Archives are still opened in the real sandbox.
+
+Running this module runs the grader's command line with this backend.
+"""
+
+import json
+import sys
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from grader.grading.build import Built
+from grader.results.statuses import BuildStatus
+from grader.sandbox.slot import Level, Slot, detect
+from grader.tests.fake_backend import FakeBackend
+from grader.tests.replay_judge import key_of
+
+
+class ReplayBackend(FakeBackend):
+    def detect_sandbox(self, confine: Path, wanted: str) -> Level:
+        return detect(confine, wanted)
+
+    def build(
+        self,
+        slot: Slot,
+        kit: Path,
+        lab: str,
+        names: Sequence[str],
+        files: Mapping[str, bytes],
+        out: Path,
+    ) -> Built:
+        source = files[names[0]]
+        recorded = json.loads((kit.parent / "replay.json").read_text("utf-8"))
+        build = recorded[key_of(source)]["build"]
+        slot.host_file(out).write_bytes(source)
+        return Built(BuildStatus(build["status"]), build["log"])
+
+
+if __name__ == "__main__":
+    from grader.cli import main
+
+    # Import the class by name, because a worker cannot unpickle it from __main__.
+    from grader.tests import replay_backend
+
+    sys.exit(main(backend=replay_backend.ReplayBackend()))

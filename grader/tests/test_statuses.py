@@ -1,0 +1,80 @@
+"""The enums of results keep their spellings, and older results remain readable."""
+
+import copy
+import csv
+import io
+import json
+import pickle
+import re
+from pathlib import Path
+
+import jinja2
+import pytest
+
+from grader.common.string_enum import StringEnum
+from grader.results import result as results
+from grader.results.statuses import BuildStatus, Kind, Status, Verdict
+from grader.tests.conftest import Course, call
+from labs.course.lab import ROOT
+
+GOLDEN = Path(__file__).parent / "golden/result.json"
+
+
+@pytest.mark.parametrize(
+    "member, text",
+    [
+        (Status.INFRA_ERROR, "infra-error"),
+        (Kind.NONE, ""),
+        (Kind.lenient("retired"), "retired"),
+    ],
+)
+def test_a_member_is_written_as_its_value(member: StringEnum, text: str) -> None:
+    assert str(member) == f"{member}" == "%s" % member == text
+    assert f"{member:>12}" == f"{text:>12}"
+    assert json.dumps({member: member}) == json.dumps({text: text})
+    assert jinja2.Template("{{ x }}", autoescape=True).render(x=member) == text
+    table = io.StringIO()
+    csv.writer(table).writerow([member, 1])
+    assert table.getvalue() == f"{text},1\r\n"
+    for clone in (pickle.loads(pickle.dumps(member)), copy.deepcopy(member)):
+        assert (type(clone), clone) == (type(member), text)
+    assert bool(member) == bool(text)
+
+
+def test_only_lenient_accepts_unknown_values() -> None:
+    assert Verdict.lenient("passed") is Verdict.PASSED
+    assert Verdict.lenient("found") not in list(Verdict)
+    with pytest.raises(ValueError):
+        Verdict("found")
+
+
+def test_the_grader_knows_every_kind_of_the_judge() -> None:
+    header = (ROOT / "tests/harness/base/violation.h").read_text()
+    body = header.partition("enum class ViolationKind {")[2].partition("};")[0]
+    names = re.findall(r"(?m)^ +(\w+),", body)
+    assert names and {name.upper() for name in names} <= set(Kind.__members__)
+
+
+def test_a_result_with_unknown_values_is_preserved(course: Course) -> None:
+    table = json.loads(GOLDEN.read_text())
+    table["status"], table["build"]["status"] = "withdrawn", "cached"
+    table["complete"] = False
+    table["tests"][1].update(verdict="skipped", kind="assertion")
+    result = results.parse(table, GOLDEN)
+    assert result.build is not None and isinstance(result.build.status, BuildStatus)
+    assert json.loads(json.dumps(result.json())) == table
+    (course.out / "results").mkdir(parents=True)
+    (course.out / "results/ada.json").write_text(json.dumps(table))
+    assert call(course, "report") == 0
+    assert "<td>withdrawn" in (course.out / "overview.html").read_text()
+
+
+def test_the_starter_is_recognized_in_older_results() -> None:
+    table = json.loads(GOLDEN.read_text())
+    assert not results.parse(table, GOLDEN).untouched
+    old_remark = (
+        "This is the starter as it was handed out. If that was a mistake, hand in the "
+        "file that you have worked on."
+    )
+    assert results.parse(table | {"remarks": [old_remark]}, GOLDEN).untouched
+    assert results.parse(table | {"untouched": True}, GOLDEN).untouched
