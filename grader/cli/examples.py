@@ -20,6 +20,7 @@ from typing import Sequence
 from grader.common.errors import GraderError
 from labs.course.lab import ROOT, Lab, read_toml, with_split
 from labs.course.merged_source import whole
+from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import starter_of
 
 MUTANTS = 8  # wrong submissions to a lab
@@ -28,20 +29,8 @@ MUTANTS = 8  # wrong submissions to a lab
 def mutated(mutant: Path, lab: Lab, root: Path = ROOT) -> dict[str, str]:
     """The solution's files with a mutant's edits."""
     files = {name: whole(name, root) for name in lab.files}
-    for edit in read_toml(mutant).get("edit", []):
-        name, old = str(edit.get("file")), edit.get("find")
-        if name in lab.needs and name not in files:
-            files[name] = whole(name, root)
-        if name not in files or not isinstance(old, str):
-            raise GraderError(f"{mutant}: an [[edit]] needs a file of the lab and find")
-        count = files[name].count(old)
-        if count != 1:
-            raise GraderError(
-                f"{mutant}: its find occurs {count} times in "
-                f"solution/{name}, not once"
-            )
-        files[name] = files[name].replace(old, str(edit.get("replace", "")))
-    return files
+    edits = read_toml(mutant).get("edit", [])
+    return files | apply_edits(str(mutant), edits, lab, root)
 
 
 def assemble(

@@ -10,37 +10,41 @@ from __future__ import annotations
 
 import re
 import sys
+from collections.abc import Callable
 from pathlib import Path
 
 from labs.course.lab import ROOT, with_split
 
-_INCLUDE = re.compile(r'#include ["<](.*)[">]\n')
+_INCLUDE = re.compile(r'^#include ["<](.*?)[">].*\n', re.MULTILINE)
 _PROTOTYPE = re.compile(r"^(?=[a-z][^(){};]*\()", re.MULTILINE)
+
+
+def inline_headers(text: str, folder: Path, adapt: Callable[[str], str]) -> str:
+    """Replaces each #include of a header in `folder` with the header's text, after
+    passing that text through `adapt`. Repeated includes of any header are dropped."""
+    included: set[str] = set()
+
+    def expand(match: re.Match[str]) -> str:
+        if match[1] in included:
+            return ""
+        included.add(match[1])
+        header = folder / match[1]
+        if not header.is_file():
+            return match[0]
+        return _INCLUDE.sub(expand, adapt(header.read_text("utf-8")))
+
+    return _INCLUDE.sub(expand, text)
 
 
 def whole(file: str, root: Path = ROOT) -> str:
     """The text of solution/FILE, and of all that was split from it, as one file. What
     its parts share is static there, as helpers in one file are."""
-    first = root / "solution" / file
-    included: set[str] = set()
-
-    def lines(path: Path) -> str:
-        text = ""
-        for line in path.read_text("utf-8").splitlines(keepends=True):
-            include = _INCLUDE.fullmatch(line)
-            if include is None:
-                text += line
-            elif include[1] not in included:
-                included.add(include[1])
-                beside = path.parent / include[1]
-                text += header(beside) if beside.is_file() else line
-        return text
-
-    def header(path: Path) -> str:
-        return _PROTOTYPE.sub("static ", lines(path))
-
-    names = with_split(first.parent, [file])
-    return "\n".join(lines(first.parent / name) for name in names if name[-2:] == ".c")
+    folder = root / "solution"
+    names = [name for name in with_split(folder, [file]) if name.endswith(".c")]
+    text = "\n".join((folder / name).read_text("utf-8") for name in names)
+    return inline_headers(
+        text, folder, lambda header: _PROTOTYPE.sub("static ", header)
+    )
 
 
 if __name__ == "__main__":

@@ -29,9 +29,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from labs.course.errors import UserError
+from labs.course.merged_source import inline_headers
 
 _MARK = re.compile(r" */\* @(solution|provided|part)((?: [\w.]+)*) \*/\n")
-_INCLUDE = re.compile(r'#include ["<](.*?)[">].*\n')
 _GUARD = re.compile(r"#ifndef (\w+)\n#define \1\n(.*)#endif\n*\Z", re.DOTALL)
 
 
@@ -107,26 +107,14 @@ def starter(found: list[Piece], writes: Writes, folder: Path) -> str:
             instead = writes(piece)
             shown = not instead
         text += piece.text if shown else ""
-    return re.sub(r"\n{3,}", "\n\n", _whole(text, folder))
+    return re.sub(r"\n{3,}", "\n\n", inline_headers(text, folder, _header_body))
 
 
-def _whole(text: str, folder: Path) -> str:
-    """With the headers that the reference's own files share, and each header once."""
-    included: set[str] = set()
-
-    def include(match: re.Match[str]) -> str:
-        if match[1] in included:
-            return ""
-        included.add(match[1])
-        beside = folder / match[1]
-        if not beside.is_file():
-            return match[0]
-        header = _GUARD.search(beside.read_text("utf-8"))
-        text = header[2] if header else beside.read_text("utf-8")
-        text = re.sub(r" \(\w+\.c\)(?= ----)", "", text)  # students have one file
-        return _INCLUDE.sub(include, text)
-
-    return _INCLUDE.sub(include, text)
+def _header_body(header: str) -> str:
+    """Removes the include guard, and the file names in section titles, since a starter
+    is a single file."""
+    guarded = _GUARD.search(header)
+    return re.sub(r" \(\w+\.c\)(?= ----)", "", guarded[2] if guarded else header)
 
 
 def code_lines(text: str) -> int:

@@ -30,6 +30,7 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.lab import Lab, lab_of
+from labs.course.mutant_edits import apply_edits
 from tests.solutions.mutants import workbench
 from tests.solutions.mutants.workbench import (
     THOROUGH,
@@ -93,23 +94,8 @@ def load(name: str) -> Mutant:
 
 
 def edited(mutant: Mutant) -> dict[str, str]:
-    """The files that the mutant changes. An edit that no longer fits says so."""
-    texts: dict[str, str] = {}
-    for number, edit in enumerate(mutant.edits, 1):
-        file = edit["file"]
-        assert file in mutant.lab.sources, (
-            f"{mutant.name}.toml: edit {number} is of {file}, which is none of the "
-            f"files that {mutant.lab.id} is built from: {', '.join(mutant.lab.sources)}"
-        )
-        text = texts.get(file) or reference_text(file)
-        times = text.count(edit["find"])
-        assert times == 1, (
-            f"{mutant.name}.toml: what edit {number} finds occurs {times} times "
-            f"in solution/{file} and what was split from it, not once; write the "
-            "mistake anew:\n" + edit["find"]
-        )
-        texts[file] = text.replace(edit["find"], edit["replace"])
-    return texts
+    """Returns the text of each file that the mutant changes, by name."""
+    return apply_edits(f"{mutant.name}.toml", mutant.edits, mutant.lab)
 
 
 @cache
