@@ -28,7 +28,6 @@
 #include <getopt.h>
 #include <grp.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,19 +55,6 @@ struct settings {
     bool supervised, reap;
     struct watch watch;
 };
-
-void give_up(int error, const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    fputs("confine: ", stderr);
-    vfprintf(stderr, format, args);
-    va_end(args);
-    if (error != 0)
-        fprintf(stderr, ": %s", strerror(error));
-    fputc('\n', stderr);
-    _exit(CONFINE_FAILED);
-}
 
 static unsigned long number(const char *option, const char *text)
 {

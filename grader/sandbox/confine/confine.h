@@ -18,6 +18,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+/* ---- fatal.c ---- */
+
 enum { CONFINE_FAILED = 125 };
 
 /* Prints "confine: " and the sentence (with errno's text when `error` is not
