@@ -1,4 +1,18 @@
-"""The grader: takes in submissions of a lab, builds and runs them in a sandbox,
-stores one result each and makes gradebooks and reports of the results."""
+"""The grader reads submissions, builds and tests them in a sandbox, stores one result
+per submission, and produces gradebooks and reports from the results.
+
+The packages are listed from the bottom layer up. tests/test_layers.py enforces the
+order.
+
+common         shared types and helpers
+sandbox        runs compilers and student code in isolation
+results        the format, version and storage of results
+intake         finds submissions and reads their files
+grading        schedules, builds and judges submissions
+grades         turns stored results into gradebooks, pages and exports
+cli            the command line
+pytest_plugin  runs the graded tests of one submission under pytest
+tests          the grader's own tests
+"""
 
 __version__ = "1.0"

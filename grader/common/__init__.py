@@ -1,1 +1,10 @@
-"""Types and helpers that all other packages of the grader share."""
+"""Types and helpers shared by all packages of the grader.
+
+errors       exceptions whose messages are shown to the user
+options      the grading options of the command line and the pytest plugin
+paths        the output folder and the paths of built programs
+string_enum  the base class of string-valued enums
+students     students and the locations of their submissions
+submission   the files of one submission
+text         sanitizes and formats text for output
+"""

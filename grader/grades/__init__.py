@@ -1,10 +1,15 @@
-"""What is made of stored results.
+"""Turns stored results into gradebooks, pages and exports.
 
-course          a student's results in all labs, put together by identity
-gradebook       the CSV file, and Canvas's gradebook, which roster reads
-outcomes        how the tests of a lab went for a student, read quickly
-report          pages: overview (with its facts) is of the class, student_page (with its
-                pieces) of one student; studentview decides what students see
-outdated        grades that today's tests would give anew
-leaderboard, diff, junit
+class_results       combines each student's results across labs
+identity            matches students across labs and rosters
+stored_syllabus     stores the chosen track and parts with the results
+visibility          decides which parts of a result a student may see
+gradebook           writes the gradebook as CSV
+roster              reads and writes the gradebook exported from Canvas
+gradescope_results  writes Gradescope's results.json
+junit               writes JUnit XML
+pages               writes HTML pages
+diff                compares two gradings
+merge               imports results from another machine
+outdated            finds grades that need regrading
 """

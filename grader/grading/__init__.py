@@ -1,1 +1,20 @@
-"""Schedules, builds and judges submissions."""
+"""Schedules, builds and judges submissions.
+
+scheduler        the queue of submissions and its worker threads
+sharding         divides a class among several machines
+progress         progress lines and the final summary
+job              the description of one submission to grade
+fork_server      runs each job in its own process
+worker           the entry point of that process, which runs pytest
+pytest_hooks     the options and hooks of the pytest plugin
+pytest_items     pytest items for the build and the graded tests
+recorder         stores outcomes in the result file
+submission_run   builds one submission and runs its tests
+backend          machine-dependent operations, which tests replace
+build            compiles a submission and classifies build failures
+reference_files  substitutes reference files for missing files of earlier labs
+judge_process    runs a judge and reads its verdicts
+judge_check      checks that lab.toml and the judges list the same tests
+time_budget      the total time limit of a submission
+machine_faults   distinguishes faults of the machine from faults of the student
+"""

@@ -1,11 +1,17 @@
-"""From what a platform gives out to the files of each submission.
+"""Finds the submissions in a platform's download and reads their files.
 
-survey          finds the submissions of a class, and whose they are, by
-                platforms (Canvas, Moodle, GitHub Classroom) and gradescope_export
-take            takes one submission in: its files go on to the sandbox
-    files           reads files from a folder
-    class_zip       reads files from a platform's zip
-    contents        looks at a submission's own files first, then into its archives
-    archives        opens or refuses an archive, by unpack, which runs in the sandbox
-    choice          decides which files are the lab's, by file_names and c_text
+find_submissions     finds the submissions of a class and their students
+platforms            file naming of Canvas, Moodle and GitHub Classroom
+gradescope_export    reads Gradescope's export
+migrate_names        renames results that were stored under upload names
+read_submission      reads one submission, or explains why it is refused
+submission_contents  searches a submission's files first and then its archives
+folder_reader        reads files from a folder
+class_zip            reads files from a platform's zip file
+archives             opens or rejects an archive
+unpack_main          the program that unpacks an archive inside the sandbox
+select_files         decides which files belong to the lab
+file_names           recognizes renamed copies of the lab's files
+split_files          handles source files that were split into several
+source_text          decodes and compares C source text
 """

@@ -34,6 +34,9 @@ _NOT_HASHED = (
     "results/reader.py",
     "tests/",
 )
+# Modules of labs/course/ that can change a grade. They define the default limits, and
+# the starter and reference files that submissions are compared with.
+_HASHED_COURSE_MODULES = ("lab.py", "merged_source.py", "starter.py", "syllabus.py")
 
 
 @cache
@@ -73,7 +76,9 @@ def grading_code(folder: Path) -> list[tuple[str, Path]]:
 @cache
 def grader_version() -> str:
     """The version, and a hash over the code that can change a grade."""
-    code = _hash_files(grading_code(ROOT / "grader"))
+    course = [f"labs/course/{name}" for name in _HASHED_COURSE_MODULES]
+    files = grading_code(ROOT / "grader") + [(name, ROOT / name) for name in course]
+    code = _hash_files(files)
     return f"{__version__}+{code[:12]}"
 
 

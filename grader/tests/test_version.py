@@ -1,5 +1,7 @@
 """The grader's version covers all code that can change a grade."""
 
+import re
+
 from grader.results import version
 from labs.course.lab import ROOT
 
@@ -15,3 +17,14 @@ def test_a_file_in_a_new_folder_is_hashed(tmp_path):
 def test_every_exemption_names_an_existing_path():
     missing = [n for n in version._NOT_HASHED if not (ROOT / "grader" / n).exists()]
     assert missing == []
+
+
+def test_course_modules_used_for_grading_are_hashed():
+    used = {
+        f"{name}.py"
+        for _, path in version.grading_code(ROOT / "grader")
+        for name in re.findall(
+            r"(?m)^ *from labs\.course\.(\w+)", path.read_text("utf-8")
+        )
+    }
+    assert used - {"errors.py"} <= set(version._HASHED_COURSE_MODULES)

@@ -1,1 +1,9 @@
-"""HTML pages: the class overview, one page per student, and the leaderboard."""
+"""HTML pages, rendered from the Jinja templates in templates/.
+
+report            writes all student pages and the overview
+student_page      the page for one student
+overview          the instructor's overview of the class
+class_statistics  per-test and per-submission statistics for the overview
+leaderboard       ranks students by their measurements
+templating        the Jinja environment and its filters
+"""
