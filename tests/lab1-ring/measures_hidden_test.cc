@@ -1,4 +1,4 @@
-// measures_hidden_test.cc: the hidden tests of part C: measures.
+// measures_hidden_test.cc: hidden tests of part C (load and churn metrics).
 #include "harness/api/contract_checks.h"
 #include "lab1-ring/twin_model.h"
 
@@ -22,7 +22,8 @@ GRADED_TEST(
         {{{0, 0}, {0, 0}}, {{0, 0}}},
         {{{0, 0}}, {{UINT64_MAX, UINT64_MAX}}},
         {{{9, 1}}, {{9, 0}}, {{UINT64_MAX / 2, 3}}},
-        // The way round from the last token to the first borrows from hi.
+        // In these layouts, computing the wrap-around distance from the last
+        // token to the first needs a borrow from `hi`.
         {{{7, 5}}, {{7, 9}}},
         {{{7, 9}}, {{7, 5}}},
     };
@@ -65,7 +66,8 @@ GRADED_TEST(
     };
     fail("ring_open", [&] { return StudentOpen(t, Tokens(2)); });
     FailEachOfWalks(t, twin.ring, unchanged);
-    // A call may also do without the memory. Then it must give the same result.
+    // A call may succeed despite a failed allocation. It must then return the
+    // same result as usual.
     fail("ring_shares", [&] { return twin.ring.Shares(2, 3, &shares); });
     std::vector<double> due_shares;
     t.ExpectCode(DYN_OK, twin.ring.Shares(2, 3, &due_shares), "ring_shares");
@@ -103,13 +105,13 @@ GRADED_TEST(
         {{}, 0.15, 1, 0},
         {{0, 0, 0}, 0.15, 1, 0},
         {{7}, 0.15, 1, 0},
-        // Mean 8: 6 and 10 differ by exactly a quarter of it.
+        // The mean is 8, so 6 and 10 differ from it by exactly 25%.
         {{6, 10, 8, 8}, 0.25, 0.8, 0.5},
         {{6, 10, 8, 8}, 0.375, 0.8, 0},
         {{0, 16}, 1, 0.5, 1},
         {{4, 4, 4, 4}, 0, 1, 1},
         {{0, 0, 0, 12}, 0.15, 0.25, 1},
-        // Loads need not be whole numbers.
+        // Loads need not be integers.
         {{0.25, 0.75}, 0.5, 2.0 / 3, 1},
         {{0.25, 0.25, 0.25, 0.75}, 0.5, 0.5, 0.25},
     };
@@ -141,7 +143,7 @@ GRADED_PROPERTY(
         return;
     JoinSome(t, before, 1, 5, 1);
     JoinSome(t, after, 1, 5, 1);
-    keys.push_back(keys[0]); // twice is twice
+    keys.push_back(keys[0]); // a duplicate key counts twice
     const int code = before.ring.Moved(after.ring, n, keys, &seen);
     if (n == 0) {
         t.ExpectCode(DYN_EINVAL, code, "ring_moved, n 0");

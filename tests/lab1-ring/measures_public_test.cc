@@ -1,4 +1,4 @@
-// measures_public_test.cc: the public tests of part C: measures.
+// measures_public_test.cc: public tests of part C (load and churn metrics).
 #include "lab1-ring/student_nulls.h"
 #include "lab1-ring/twin_model.h"
 
@@ -79,7 +79,7 @@ GRADED_PROPERTY(LoadEfficiency, IsTheMeanOverTheHottest, 30,
     std::vector<double> loads = ChooseLoads(t);
     double sum = 0, hottest = 0;
 
-    loads[0] += 1; // not all are 0
+    loads[0] += 1; // ensure that at least one load is nonzero
     for (const double load : loads) {
         sum += load;
         hottest = std::max(hottest, load);
@@ -104,7 +104,8 @@ GRADED_PROPERTY(LoadImbalance, IsTheFractionOfNodesOffTheMean, 30,
     loads[0] += 1;
     for (const double load : loads)
         sum += load;
-    // A threshold that lies on no node's border, so that rounding is no matter.
+    // Move the threshold away from any node's exact deviation, so that rounding
+    // errors cannot affect the result.
     const double mean = sum / static_cast<double>(loads.size());
     double threshold = 0.15;
     for (const double load : loads)
@@ -136,7 +137,8 @@ GRADED_PROPERTY(Metadata, CountsTokensOrPartitions, 20,
              std::to_string(twin.model.Metadata()), std::to_string(seen));
 }
 
-// What a change of membership copies, by the lists before and after.
+// Computes the expected result of ring_moved from the preference lists before
+// and after a membership change.
 struct ring_moved Moved(const std::vector<Nodes> &before,
                         const std::vector<Nodes> &after)
 {
@@ -222,8 +224,8 @@ GRADED_TEST(BadInput, NullPointersAreRefused,
     ExpectNullsRefused(t, false);
 }
 
-// A node that tries a new list and is refused goes on with the old one: it must still be
-// there.
+// A caller keeps using its previous result after an error, so a failed call
+// must not overwrite that result.
 GRADED_TEST(Results, AreAllThatIsWritten,
             "A function writes only its results: nothing after an error, and "
             "nothing beyond the results if there is more room.")
@@ -237,7 +239,7 @@ GRADED_TEST(Results, AreAllThatIsWritten,
 
     for (const node_id member : {1, 2})
         t.ExpectCode(DYN_OK, one.Join(member, 1), "ring_join");
-    // There is more room.
+    // Calls with a larger output array than they need.
     one.MemberCount(9, &list);
     ExpectRestUntouched(t, one.OnlyResults(), "ring_members");
     for (const size_t skip : {0, 1, 2}) {
@@ -246,7 +248,7 @@ GRADED_TEST(Results, AreAllThatIsWritten,
     }
     t.ExpectCode(DYN_OK, one.Shares(1, 9, &shares), "ring_shares");
     ExpectRestUntouched(t, one.OnlyResults(), "ring_shares");
-    // There is an error.
+    // Calls that fail.
     for (const ring_config &config :
          {ring_config{static_cast<ring_strategy>(4), 4, 8, 1}, Tokens(0)}) {
         StudentOpen(t, config, &only);

@@ -1,5 +1,5 @@
-// placement_hidden_test.cc: the hidden tests of placement: those of part A, under strategy
-// 1, and those of part B, under the others.
+// placement_hidden_test.cc: hidden tests of key placement under strategy 1
+// (part A) and strategies 2 and 3 (part B).
 #include "lab1-ring/twin_model.h"
 
 #include <algorithm>
@@ -9,7 +9,8 @@ namespace judge
 namespace
 {
 
-// Two nodes that learnt of the same joins in another order must agree.
+// Two nodes that apply the same joins in different orders must compute the same
+// placement.
 GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 40,
                 "Under strategy 1 the placement depends only on the members, "
                 "not on the order of joins and leaves.")
@@ -25,7 +26,8 @@ GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 40,
         return;
     for (const node_id node : nodes)
         t.ExpectCode(DYN_OK, one.Join(node, 1), "ring_join");
-    // The other ring: another order, and a node that joins and leaves.
+    // Build the second ring in a different order, with an extra node that joins
+    // and then leaves.
     for (size_t i = nodes.size(); i > 1; i--)
         std::swap(nodes[i - 1], nodes[t.Choose(i)]);
     const size_t guest_at = t.Choose(nodes.size());
@@ -83,7 +85,7 @@ GRADED_TEST(Placement, ComparesAll128Bits,
                        {top + 7, 4},
                        {UINT64_MAX, 0}},
                       6);
-    // As many members as a small array might not hold.
+    // Add enough members to overflow a small fixed-size array.
     for (node_id node = 10; node < 80; node++)
         twin.JoinAt(node, {{node, top - node}});
     twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());
@@ -94,7 +96,8 @@ GRADED_TEST(Placement, ComparesAll128Bits,
     t.Expect(seen == due, Show(due), Show(seen));
 }
 
-// Changes two rings in turn, and looks at both.
+// Interleaves membership changes on two rings, then compares both with their
+// models.
 void CheckTwoRings(Trial &t, const ring_config &first,
                    const ring_config &second)
 {
@@ -170,7 +173,8 @@ GRADED_PROPERTY(Successors, CoverTheWalkUnderEveryStrategy, 30,
     CheckSteps(t, ChoosePartitionsConfig(t));
 }
 
-// A store that dies of a full memory, or goes on with half a ring, loses data.
+// Catches an implementation that crashes or leaves the ring half updated when
+// an allocation fails.
 GRADED_PROPERTY(
     OutOfMemory, ChangesNothing, 60,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
@@ -206,7 +210,9 @@ GRADED_PROPERTY(
                  std::to_string(nth) + " of the call failed",
              CodeName(code));
     twin.ring.ExpectMembers(code == DYN_OK ? after.Members() : before[0]);
-    if (code == DYN_OK) { // it did without that memory, so it did all
+    // The call coped with the failed allocation, so the change must be
+    // complete.
+    if (code == DYN_OK) {
         twin.model = after;
         if (after.Size() == 0)
             return;
@@ -226,7 +232,8 @@ GRADED_PROPERTY(Determinism, SameCallsGiveTheSameAnswers, 14,
                 "The same calls give the same answers in every process: no "
                 "answer depends on addresses or on uninitialised memory.")
 {
-    // Strategy 3 draws at random, so it has most to get wrong.
+    // Favour strategy 3, whose random choices make it the most likely to be
+    // nondeterministic.
     const ring_config config = t.Choose(2) == 0
                                    ? ChooseConfig(t, RING_PARTITIONS)
                                    : ChooseAnyConfig(t);

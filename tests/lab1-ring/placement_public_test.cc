@@ -1,4 +1,5 @@
-// placement_public_test.cc: the public tests of part A: tokens, lookup and preference lists.
+// placement_public_test.cc: public tests of part A (tokens, lookup and
+// preference lists).
 #include "lab1-ring/twin_model.h"
 
 #include <algorithm>
@@ -8,7 +9,8 @@ namespace judge
 namespace
 {
 
-// A node that hashes keys in its own way reads and writes where nobody looks.
+// A node that hashes keys differently from its peers would send reads and
+// writes to the wrong replicas.
 GRADED_PROPERTY(RingPosition, IsTheMd5OfTheKeyBigEndian, 30,
                 "A key's position is its MD5 digest, read as one big-endian "
                 "number (section 4.2).")
@@ -39,7 +41,7 @@ GRADED_TEST(RingOpen, TakesWhatIsInRangeAndRefusesTheRest,
             "ring_open refuses an unknown strategy and a number out of range "
             "that its strategy uses; it ignores those that it does not use.")
 {
-    // Strategies 2 and 3 are part B.
+    // Strategies 2 and 3 are tested in part B.
     CheckOpens(t, {{{RING_TOKENS, 1, 0, 1}, DYN_OK},
                    {{RING_TOKENS, RING_TOKENS_MAX, 0, 1}, DYN_OK},
                    {{RING_TOKENS, 1, UINT32_MAX, 1}, DYN_OK},
@@ -66,7 +68,7 @@ GRADED_TEST(
     twin.ring.ExpectMembers({});
     twin.Join(5, 2);
     twin.Join(5, 1);
-    twin.Join(5, 0); // both wrong: the weight is listed first
+    twin.Join(5, 0); // DYN_EINVAL takes precedence over DYN_EEXIST
     twin.JoinAt(5, {{1, 1}});
     twin.ring.ExpectMembers({5});
 }
@@ -83,7 +85,7 @@ GRADED_TEST(RingJoin, TakesTokensOnlyWhereTheyMeanSomething,
                  "ring_join_at with 65,537 tokens");
     t.ExpectCode(DYN_OK, one.JoinAt(1, {{1, 1}, {1, 1}}),
                  "ring_join_at with one position twice");
-    // Both wrong: the count is listed first.
+    // Both errors apply here, and DYN_EINVAL takes precedence over DYN_EEXIST.
     t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, 0),
                  "ring_join_at of a member, with no token");
 }
@@ -167,7 +169,7 @@ GRADED_TEST(RingLookup, FailsInAnEmptyRing,
     CheckEmpty(t, Tokens(4));
 }
 
-// Replicas on one physical node are lost together.
+// Two replicas on the same physical node would fail together.
 GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 40,
                 "The first n nodes of a walk are n distinct physical nodes, in "
                 "the order in which they are first met (section 4.3).")
@@ -193,7 +195,7 @@ GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
         twin.JoinAt(9, {{70, 0}});
         twin.CompareWalks({{10, 0}, {50, 0}, {50, 1}, {80, 0}, {91, 0}}, 4);
     }
-    // A node_id is any number of 32 bits, and has no sign.
+    // A node_id is unsigned and may use all 32 bits.
     Twin far(t, Tokens(1));
     for (const node_id node : {UINT32_MAX, 1u, 1u << 31, 0u, (1u << 31) - 1})
         far.JoinAt(node, {{50, 0}});
@@ -227,7 +229,8 @@ GRADED_PROPERTY(
     t.Expect(seen == due, Show(due), Show(seen));
 }
 
-// A coordinator that steps over nodes that are down asks until none is left.
+// A coordinator that skips failed nodes keeps calling ring_successors until it
+// gets an empty list.
 GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
             "If the ring has at most `skip` nodes, ring_successors gives "
             "DYN_OK and no node, for any `skip`.")
@@ -250,7 +253,8 @@ GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
     }
 }
 
-// A machine with twice the disk should carry twice the keys (section 4.2).
+// A machine with twice the disk space should store twice as many keys (section
+// 4.2).
 GRADED_PROPERTY(Weights, MultiplyTheTokensOfANode, 25,
                 "A node of weight w has the tokens 0 .. w*T-1.")
 {
@@ -260,7 +264,8 @@ GRADED_PROPERTY(Weights, MultiplyTheTokensOfANode, 25,
     twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
 }
 
-// Consistent hashing's whole point: a change moves only what it must.
+// Checks the defining property of consistent hashing: a join or leave moves
+// only the keys that have to move.
 void CheckChurn(Trial &t, bool join)
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
@@ -271,7 +276,7 @@ void CheckChurn(Trial &t, bool join)
         node++;
     const size_t n = t.Between(1, twin.model.Size());
     const std::vector<Position> keys = ChoosePositions(t, 16);
-    // A leave is a join seen backwards, but through other code.
+    // A leave is the inverse of a join, but it exercises different code.
     if (!join)
         twin.Join(node, 1);
     const std::vector<Nodes> before = twin.ring.PreferenceLists(keys, n);

@@ -1,4 +1,5 @@
-// Lab 1's store (labs/lab1-ring/store.c) on real processes, each with its own copy of your ring.
+// real_public_test.cc: runs lab 1's store (labs/lab1-ring/store.c) as real
+// processes, each with its own copy of your ring.
 #include "harness/api/placement_model.h"
 #include "harness/scenario/real_test.h"
 #include "harness/scenario/replicas.h"
@@ -22,7 +23,8 @@ RealSetup RingStore(Trial &t)
     return setup;
 }
 
-// Stores "value of KEY" under each key, through all nodes in turn. Returns the put of each key.
+// Stores "value of KEY" under each key, sending the puts to the nodes
+// round-robin. Returns the operation ID of each key's put.
 std::map<std::string, int> PutAll(RealTest &store,
                                   const std::vector<std::string> &keys)
 {
@@ -37,7 +39,7 @@ std::map<std::string, int> PutAll(RealTest &store,
     return puts;
 }
 
-// The nodes that have each key on their disks.
+// Maps each key to the nodes that have it on disk.
 std::map<std::string, std::vector<node_id>> Holders(RealTest &store)
 {
     std::map<std::string, std::vector<node_id>> holders;
@@ -48,7 +50,8 @@ std::map<std::string, std::vector<node_id>> Holders(RealTest &store)
     return holders;
 }
 
-// Reads all keys through one node. Exactly the keys of `failed` (0: no node) must be unavailable.
+// Reads every key through one node. The keys stored on node `failed` must be
+// unavailable, and all others must be readable. Pass 0 if no node has failed.
 void GetAll(RealTest &store, node_id through, node_id failed)
 {
     const char *const rule = "a key is available exactly while its owner is";
@@ -65,8 +68,9 @@ void GetAll(RealTest &store, node_id through, node_id failed)
     }
 }
 
-// Nodes that compute different owners cannot find each other's keys. The test stores equally many keys
-// on each node, so every fault makes some of them unavailable.
+// Nodes that compute different owners cannot find each other's keys. The test
+// stores the same number of keys on each node, so every fault makes some keys
+// unavailable.
 GRADED_REAL(
     RealRing, LosesOnlyTheKeysOfAFailedNode,
     "In a running store, each key is on the disk of its owner only. It is "
@@ -103,8 +107,9 @@ GRADED_REAL(
     GetAll(store, 3, 0);
 }
 
-// A node rebuilds the table of owners when it restarts. If the result depends on anything but the
-// order of the joins, the node looks for keys in the wrong place.
+// A node rebuilds the table of owners when it restarts. If the table depends on
+// anything other than the sequence of joins, the restarted node looks for keys
+// on the wrong nodes.
 GRADED_REAL(RealRing, KeepsPartitionsTogetherAcrossARestart,
             "In a running store with strategy 3, all keys of a partition are "
             "on one node, and a restarted node finds them there.")

@@ -126,7 +126,7 @@ uint32_t RingModel::PartitionOf(Position at) const
 
 Nodes RingModel::Walk(Position at, const Nodes &owners) const
 {
-    std::vector<node_id> order; // of tokens or partitions, from the start on
+    std::vector<node_id> order; // token or partition owners, clockwise
     std::set<node_id> met;
     Nodes walk;
 
@@ -150,7 +150,8 @@ Nodes RingModel::Walk(Position at, const Nodes &owners) const
     return walk;
 }
 
-// A position in few digits: of random ones the first eight are enough.
+// Abbreviates a position. The first eight hex digits are enough to distinguish
+// random positions.
 static std::string Brief(const Position &at)
 {
     char text[24];
@@ -166,11 +167,11 @@ Position RingModel::WalkStart(Position at) const
 {
     if (config_.strategy != RING_TOKENS_PARTITIONS)
         return at;
-    // The first position that lies in the next partition.
+    // Compute the first position of the next partition.
     const uint64_t q = config_.partitions, p = PartitionOf(at);
     const uint64_t top = ((p + 1) * (uint64_t{1} << 32) + q - 1) / q;
 
-    return {top << 32, 0}; // 2^32 wraps to 0, as the circle does
+    return {top << 32, 0}; // 2^32 wraps around to position 0
 }
 
 std::string RingModel::ExplainWalk(Position at, const Nodes &owners) const
@@ -247,7 +248,7 @@ std::vector<double> RingModel::Shares(size_t n, const Nodes &owners) const
     if (config_.strategy == RING_TOKENS) {
         const auto tokens = Tokens();
         Position before = tokens.back().first;
-        bool whole = true; // as long as all tokens are at one place
+        bool whole = true; // true if all tokens have the same position
 
         for (const auto &[at, node] : tokens)
             whole = whole && at == tokens.front().first;
@@ -311,8 +312,8 @@ uint64_t RingModel::FewestMoves(const std::map<node_id, uint64_t> &owned) const
     const std::map<node_id, Quota> quotas = Quotas();
     uint64_t give = 0, take = 0;
 
-    // Somebody must give up what lies above its most, and somebody must be
-    // given what is missing to its least; one move can do both.
+    // Nodes above their maximum must lose partitions, and nodes below their
+    // minimum must gain partitions. A single move can serve both purposes.
     for (const auto &[node, count] : owned) {
         const uint64_t most = quotas.count(node) ? quotas.at(node).most : 0;
 

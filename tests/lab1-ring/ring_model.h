@@ -1,5 +1,5 @@
-// ring_model.h: the ring as the contract defines it, in the plainest way: every
-// question is answered by looking at everything. Shares no code with solution/.
+// ring_model.h: a brute-force reference model of ring.h. It favours simplicity
+// over speed and shares no code with solution/.
 #pragma once
 
 #include "lab1-ring/student_ring.h"
@@ -14,7 +14,7 @@ namespace judge
 Position PositionOf(const std::string &key);
 Position TokenOf(uint64_t seed, node_id node, uint32_t index);
 
-// A table's bytes and then their MD5, as ring_encode ends them.
+// Appends the MD5 checksum to an encoded table, as ring_encode does.
 std::string Sealed(const std::string &bytes);
 
 struct ModelMember {
@@ -22,7 +22,8 @@ struct ModelMember {
     std::vector<Position> tokens; // strategies 1 and 2
 };
 
-// How many partitions a member may own under strategy 3.
+// The minimum and maximum number of partitions that a member may own under
+// strategy 3.
 struct Quota {
     uint64_t least, most;
 };
@@ -34,7 +35,8 @@ class RingModel
     {
     }
 
-    // As the contract: DYN_OK or the error due; an error changes nothing.
+    // These methods return DYN_OK or the error that ring.h specifies. A failed
+    // call changes nothing.
     int Join(node_id node, uint32_t weight);
     int JoinAt(node_id node, const std::vector<Position> &tokens);
     int Leave(node_id node);
@@ -49,8 +51,9 @@ class RingModel
         return members_.count(node) > 0;
     }
 
-    // The walk of a position: all members in order. Strategy 3 walks the table
-    // of owners that the student's ring has; the model does not choose one.
+    // Returns the walk of a position, which lists all members in order. The
+    // model does not assign partitions itself, so strategy 3 needs the
+    // student's table of owners in `owners`.
     Nodes Walk(Position at, const Nodes &owners = {}) const;
     Nodes Walk(Position at, size_t n, const Nodes &owners = {}) const;
     uint32_t PartitionOf(Position at) const;
@@ -58,8 +61,9 @@ class RingModel
     uint64_t Metadata() const;
 
     std::map<node_id, Quota> Quotas() const;
-    // The fewest partitions whose owner must change to come from a table in
-    // which nodes own `owned` partitions to the present quotas.
+    // Returns the minimum number of partitions that must change owner to
+    // satisfy the current quotas. `owned` is each node's partition count before
+    // the change.
     uint64_t FewestMoves(const std::map<node_id, uint64_t> &owned) const;
     std::string Encoding(const Nodes &owners) const;
 
@@ -68,21 +72,24 @@ class RingModel
         return config_;
     }
 
-    // Why the last join had the result it had; empty where that is plain.
+    // Explains the result of the last join. Returns an empty string if the
+    // result needs no explanation.
     const std::string &Why() const
     {
         return why_;
     }
-    // What a walk meets first: "the tokens from there on: node 1 at 0x..".
+    // Describes the first tokens or partition owners on a walk, for use in a
+    // failure report.
     std::string ExplainWalk(Position at, const Nodes &owners) const;
-    // Which field of an encoding a byte belongs to.
+    // Returns the name of the encoded field that contains the given byte
+    // offset.
     std::string FieldAt(size_t offset) const;
 
   private:
-    std::vector<std::pair<Position, node_id>> Tokens() const; // in order
+    std::vector<std::pair<Position, node_id>> Tokens() const; // sorted
     uint64_t TotalWeight() const;
 
-    // Where the walk of a position starts (strategies 1 and 2).
+    // Returns the position at which a walk starts (strategies 1 and 2).
     Position WalkStart(Position at) const;
 
     ring_config config_;
@@ -90,11 +97,11 @@ class RingModel
     std::string why_;
 };
 
-// Configurations of strategies 1 and 3.
+// These functions build configurations for strategies 1 and 3, respectively.
 ring_config Tokens(uint32_t tokens, uint64_t seed = 1);
 ring_config Partitions(uint32_t partitions, uint64_t seed = 1);
 
-// How often each node occurs.
+// Counts the partitions that each node owns.
 std::map<node_id, uint64_t> Count(const Nodes &owners);
 
 } // namespace judge

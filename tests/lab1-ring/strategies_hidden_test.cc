@@ -1,4 +1,5 @@
-// strategies_hidden_test.cc: the hidden tests of part B: strategies 2 and 3, and their tables.
+// strategies_hidden_test.cc: hidden tests of part B (strategies 2 and 3, and
+// the encoded partition table).
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
 #include "lab1-ring/twin_model.h"
@@ -17,8 +18,9 @@ GRADED_PROPERTY(
     "Under strategy 3 every member owns floor(s) or ceil(s) partitions, with s "
     "= Q * weight / sum of weights, and as few partitions as possible move.")
 {
-    // The shares are 3, 1.5 and 4.5 of nine. One partition is left over, and not for the node
-    // whose share is a whole number, whichever joins last.
+    // With nine partitions, the shares are 1.5, 3 and 4.5. Rounding down leaves
+    // one partition over. Regardless of the join order, it must not go to the
+    // node whose share is exactly 3.
     std::vector<uint32_t> weights = {1, 2, 3};
     do {
         Twin exact(t, Partitions(9));
@@ -29,7 +31,8 @@ GRADED_PROPERTY(
     } while (std::next_permutation(weights.begin(), weights.end()));
     ring_config config = ChooseConfig(t, RING_PARTITIONS);
 
-    // Often so few that a heavy newcomer leaves no partition for a light node.
+    // Often use so few partitions that a heavy node's join would push a light
+    // node's share below 1.
     config.partitions =
         static_cast<uint32_t>(t.Between(1, t.Choose(2) == 0 ? 60 : 10));
     Twin twin(t, config);
@@ -46,8 +49,8 @@ GRADED_PROPERTY(
     }
 }
 
-// Neighbours that always follow each other would share the load of a failed
-// node between two, not among all.
+// If a node's partitions were always followed by those of the same neighbour,
+// that neighbour would take over the node's entire load when it fails.
 GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
             "A node's partitions are scattered over the circle: nearly every "
             "other node follows it somewhere, and few neighbouring partitions "
@@ -71,8 +74,9 @@ GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
             runs += owners[p] == next;
             successors.insert({owners[p], next});
         }
-        // At random about 100 neighbours have one owner (more than 200 or
-        // fewer than 1 in 10^20 tables), and all 90 pairs occur.
+        // In a random table, about 100 pairs of adjacent partitions have the
+        // same owner, and all 90 ordered pairs of nodes occur. Fewer than 1 in
+        // 10^20 random tables exceed the limit of 200.
         t.Expect(runs <= 200,
                  "about 100 of 1000 neighbouring partitions have one owner, at "
                  "most 200",
@@ -91,7 +95,8 @@ GRADED_PROPERTY(Table, GoesOnAfterDecodingAsBefore, 25,
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
     JoinSome(t, twin, 0, 6, 2);
-    // Nodes that have left are not in the encoding, so they must not matter later.
+    // Former members are not part of the encoding, so they must not influence
+    // later changes.
     for (uint64_t i = t.Choose(3); i > 0 && twin.model.Size() > 0; i--)
         twin.Leave(twin.model.Members()[t.Choose(twin.model.Size())]);
     StudentRing copy(t, twin.ring.Encode());
@@ -121,8 +126,8 @@ GRADED_PROPERTY(Table, RefusesDamagedBytes, 20,
     JoinSome(t, twin, 0, 4, 2);
     const std::string sound = twin.ring.Encode();
     std::string bytes;
-    // Cut short: at each of the first lengths, where fields would be read that
-    // are not there, and at one of the others.
+    // Truncate to every length below 40, where a careless decoder would read
+    // missing fields, and to one random length.
     for (size_t size = 0; size <= 40 && size < sound.size(); size++) {
         const size_t cut = size < 40 ? size : t.Choose(sound.size());
 
@@ -149,7 +154,8 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
             "A function that runs out of memory returns DYN_ENOMEM and leaves "
             "the table of owners as it was.")
 {
-    // A call may also do without the memory. Then it must give the same table as `calm`.
+    // A call may succeed despite a failed allocation. It must then produce the
+    // same table as `control`, whose allocations never fail.
     StudentRing table(t, Partitions(5)), calm(t, Partitions(5));
     const auto same_as_calm = [&](int code, const std::string &what) {
         t.ExpectCode(DYN_OK, code, what);
@@ -204,7 +210,7 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
     same_as_calm(calm.Leave(2), "ring_leave");
 }
 
-// A table that some other node made, with its digest right.
+// Builds an encoded table from arbitrary fields, with a correct checksum.
 std::string Forge(uint32_t partitions, uint32_t count,
                   const std::vector<std::pair<uint32_t, uint32_t>> &who,
                   const Nodes &owners, const std::string &magic = "DYR3")
@@ -284,7 +290,7 @@ GRADED_TEST(Table, RefusesTablesThatBreakARule,
          Forge(5, 2, {{1, 1}, {2, 1}}, {1, 1, 2, 2, 9}), DYN_ECORRUPT},
         {"a member with too few partitions",
          Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 1, 1}), DYN_ECORRUPT},
-        // Each of these breaks one of the two bounds and keeps the other.
+        // The next two cases each violate only one of the two quota bounds.
         {"a member with too many partitions, and none with too few",
          Forge(5, 3, {{1, 1}, {2, 1}, {3, 1}}, {1, 2, 3, 3, 3}), DYN_ECORRUPT},
         {"a member with too few partitions, and none with too many",

@@ -1,4 +1,5 @@
-// strategies_public_test.cc: the public tests of part B: strategies 2 and 3, and their tables.
+// strategies_public_test.cc: public tests of part B (strategies 2 and 3, and
+// the encoded partition table).
 #include "lab1-ring/student_nulls.h"
 #include "lab1-ring/twin_model.h"
 
@@ -15,7 +16,7 @@ GRADED_PROPERTY(RingPartition, IsTheShareOfTheTopmost32Bits, 40,
         t, t.Choose(2) == 0 ? RING_TOKENS_PARTITIONS : RING_PARTITIONS);
     uint32_t seen;
 
-    if (t.Choose(6) == 0) // such a table takes long to make
+    if (t.Choose(6) == 0) // rarely, because a large table is slow to build
         config.partitions =
             RING_PARTITIONS_MAX - static_cast<uint32_t>(t.Choose(1000));
     StudentRing ring(t, config);
@@ -87,14 +88,15 @@ GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
             "Under strategy 2 a walk starts at the first token at or after the "
             "end of the position's partition.")
 {
-    // Four partitions: 0x00.., 0x40.., 0x80.., 0xc0...
+    // The four partitions start at 0x00.., 0x40.., 0x80.. and 0xc0..,
+    // respectively.
     Twin twin(t, {RING_TOKENS_PARTITIONS, 1, 4, 1});
     const uint64_t quarter = uint64_t{1} << 62;
 
-    twin.JoinAt(1, {{quarter / 2, 0}});         // within partition 0
-    twin.JoinAt(2, {{quarter, 0}});             // where partition 1 begins
-    twin.JoinAt(3, {{2 * quarter + 1, 0}});     // within partition 2
-    twin.JoinAt(4, {{UINT64_MAX, UINT64_MAX}}); // the end of 3 lies after it
+    twin.JoinAt(1, {{quarter / 2, 0}});         // inside partition 0
+    twin.JoinAt(2, {{quarter, 0}});             // at the start of partition 1
+    twin.JoinAt(3, {{2 * quarter + 1, 0}});     // inside partition 2
+    twin.JoinAt(4, {{UINT64_MAX, UINT64_MAX}}); // last position in partition 3
     twin.CompareWalks({{0, 0},
                        {quarter / 2, 0},
                        {quarter - 1, UINT64_MAX},
@@ -103,8 +105,9 @@ GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
                        {3 * quarter, 0},
                        {UINT64_MAX, UINT64_MAX}},
                       4);
-    // Three partitions: the second begins at the smallest position whose
-    // topmost 32 bits, times 3, reach 2^32: at 0x55555556.
+    // With three partitions, the second partition starts at the smallest
+    // position whose top 32 bits h satisfy 3 * h >= 2^32, which is h =
+    // 0x55555556.
     Twin thirds(t, {RING_TOKENS_PARTITIONS, 1, 3, 1});
     const uint64_t begin = uint64_t{0x55555556} << 32;
 
@@ -122,7 +125,7 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 40,
 
     JoinSome(t, twin, 1, 8, 3);
     twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
-    // ring_owner names the first node of the same walk.
+    // ring_owner must return the first node of the partition's walk.
     const uint32_t p =
         static_cast<uint32_t>(t.Choose(twin.model.Config().partitions));
     const uint64_t q = twin.model.Config().partitions;
@@ -134,8 +137,9 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 40,
              "node " + std::to_string(seen));
 }
 
-// A random history of joins and leaves under strategy 3. Weights up to
-// `heaviest`; after each change `check` sees the tables before and after.
+// Runs a random sequence of joins and leaves under strategy 3, with weights up
+// to `max_weight`. After each change, calls `check` with the old and new tables
+// of owners.
 template <class Check>
 void History(Trial &t, uint32_t heaviest, size_t changes, Check check)
 {
@@ -146,7 +150,7 @@ void History(Trial &t, uint32_t heaviest, size_t changes, Check check)
     Nodes before;
     const uint64_t count = t.Between(1, changes);
     for (uint64_t i = 0; i < count; i++) {
-        // Two joins for a leave, so that rings grow.
+        // Make joins twice as likely as leaves, so that the ring tends to grow.
         if (t.Choose(3) < 2 || twin.model.Size() == 0) {
             twin.Join(ChooseNode(t),
                       static_cast<uint32_t>(t.Between(1, heaviest)));
@@ -172,14 +176,16 @@ GRADED_PROPERTY(Strategy3, GivesEveryNodeItsShareOfPartitions, 30,
     });
 }
 
-// A partition that moves is a file copied over the network.
+// Every partition that changes owner has to be copied over the network.
 GRADED_PROPERTY(Strategy3, MovesAsFewPartitionsAsItCan, 30,
                 "A join or leave changes the owner of the fewest partitions "
                 "that bring every member to its share (section 6.2).")
 {
     History(t, 1, 12, [&](Twin &twin, const Nodes &before, const Nodes &after) {
         CheckMoves(t, twin.model, before, after);
-        if (twin.model.Size() > 0) // a ring that moves none would pass alone
+        // Check the quotas too, or a ring that never moves a partition would
+        // pass.
+        if (twin.model.Size() > 0)
             CheckQuotas(t, twin.model, after);
     });
 }
@@ -192,10 +198,11 @@ GRADED_TEST(Strategy3, RefusesMoreNodesThanPartitions,
 
     for (node_id node = 1; node <= 4; node++)
         twin.Join(node, 1);
-    twin.Join(2, 1); // a member: that is listed before DYN_ERANGE
+    twin.Join(2, 1); // DYN_EEXIST takes precedence over DYN_ERANGE
     twin.ring.ExpectMembers({1, 2, 3});
     CheckQuotas(t, twin.model, twin.ring.Owners());
-    // Light nodes beside heavy ones, whichever came first.
+    // Mix light and heavy nodes. A join can make either the new node's share or
+    // an existing member's share too small.
     Twin heavy(t, Partitions(8));
     heavy.Join(1, 1);
     heavy.Join(3, 8);
@@ -303,7 +310,8 @@ GRADED_PROPERTY(Table, DecodesToTheRingThatWasEncoded, 25,
     t.Expect(seen == due, Show(due), Show(seen));
 }
 
-// A node that tries a new table and is refused goes on with the old one.
+// A node that rejects a new table keeps using the old table, so a failed call
+// must not overwrite its output arguments.
 GRADED_TEST(Results, OfPartitionsAreAllThatIsWritten,
             "A function about partitions writes only its results, and nothing "
             "after an error.")
@@ -333,7 +341,8 @@ GRADED_TEST(Results, OfPartitionsAreAllThatIsWritten,
     ExpectNoResult(t, one.OnlyResults(), "ring_encode under strategy 1");
     three.Encode(30);
     ExpectNoResult(t, three.OnlyResults(), "ring_encode into too little room");
-    // Damage that shows at once, and some that shows late.
+    // Try one corruption that a decoder detects immediately and one that it
+    // detects only at the end.
     std::string bytes = three.Encode();
     StudentDecode(t, bytes.substr(0, bytes.size() - 1), "cut short", &only);
     ExpectNoResult(t, only, "ring_decode of damaged bytes");

@@ -12,10 +12,10 @@ namespace
 
 struct Call {
     const char *text;
-    int due; // a code, or a count
+    int due; // an error code or a count
 };
 
-// In the order of labs/lab1-ring/nulls.c.
+// The order must match labs/lab1-ring/null_arguments.c.
 const Call kCalls[] = {
     {"ring_open(NULL, ...)", DYN_EINVAL},
     {"ring_open(&ring, NULL)", DYN_EINVAL},

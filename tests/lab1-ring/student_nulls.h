@@ -1,4 +1,5 @@
-// student_nulls.h: the functions of ring.h, each called with each pointer NULL.
+// student_nulls.h: calls each function in ring.h with NULL for each of its
+// pointer arguments.
 #pragma once
 
 #include "lab1-ring/student_ring.h"
@@ -6,8 +7,9 @@
 namespace judge
 {
 
-// Every function refuses a NULL pointer, and takes one for an array of no items: those of
-// part B, which are about partitions, or all others.
+// Checks that functions reject NULL pointers, except for arrays of length 0. If
+// `partition_functions` is true, checks the partition functions of part B.
+// Otherwise, checks all other functions.
 void ExpectNullsRefused(Trial &t, bool of_partitions);
 
 } // namespace judge

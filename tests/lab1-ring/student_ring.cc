@@ -28,7 +28,7 @@ json Flat(const std::vector<Position> &positions)
     return flat;
 }
 
-// Keys and tables; "d41d8c".
+// Formats a key or an encoded table as hex digits, such as "d41d8c".
 std::string ShowDigits(const std::string &bytes)
 {
     std::string text;
@@ -57,10 +57,11 @@ json OpenArguments(int handle, const ring_config &config)
                         config.partitions, config.seed});
 }
 
-// A handle of its own, so that many bytes can be tried.
+// A reserved handle that is reused for every decode attempt, so that a test can
+// try many inputs without running out of handles.
 constexpr int kAside = 63;
 
-// Leaves the ring open.
+// Calls ring_decode with the reserved handle and leaves the ring open.
 int DecodeAside(Trial &t, const std::string &bytes, const std::string &what,
                 bool *only_results)
 {
@@ -82,7 +83,7 @@ std::string Show(const Position &position)
 {
     char text[48];
 
-    // Small ones, as tests choose them by hand, are easier to read short.
+    // Omit leading zeros for the small positions that tests choose by hand.
     const bool small = position.hi < 65536 && position.lo < 65536;
 
     std::snprintf(text, sizeof text,
@@ -253,8 +254,9 @@ Nodes StudentRing::Members()
     return nodes;
 }
 
-// What an error has written to breaks a rule of its own (err.h). Only the test of that
-// rule looks at it, so that one mistake does not fail many tests.
+// Checks that a successful call stored its result. A failing call must not
+// write any output (err.h), but that is only recorded here. Dedicated tests
+// check it, so that one bug does not fail many tests.
 void StudentRing::CheckStored(int code, bool untouched,
                               const std::string &function)
 {
@@ -555,7 +557,8 @@ int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
 void FailEachOfWalks(Trial &t, StudentRing &ring,
                      const std::function<void()> &unchanged)
 {
-    // Whichever node a wrong result names, it is not the owner of them all.
+    // Try positions all around the circle, so that a wrong result cannot happen
+    // to match the owner every time.
     for (uint64_t eighth = 0; eighth < 8; eighth++) {
         const Position at = {eighth << 61, 1};
         node_id node = 0;

@@ -1,4 +1,5 @@
-// student_ring.h: ring.h as a test sees it, with the student's code far away.
+// student_ring.h: test-side proxy for ring.h. The student's code runs in the
+// host process.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -14,7 +15,7 @@ namespace judge
 
 using Nodes = std::vector<node_id>;
 
-// As in the contract, but with an order.
+// Equivalent to struct position, with comparison operators.
 struct Position {
     uint64_t hi = 0, lo = 0;
 
@@ -33,24 +34,28 @@ std::string Show(const Position &position);  // hi and lo: "0x2a:0x0"
 std::string Show(const ring_config &config); // "strategy 1, T 4, seed 0x7"
 std::string ShowDoubles(const std::vector<double> &numbers);
 
-// One ring in the host, closed when its trial ends. Each function is the one
-// of the contract; those with a plain result expect DYN_OK.
+// A ring in the host process. It is closed when the trial ends. Each method
+// calls the corresponding function in ring.h. Methods that return a result
+// instead of an error code fail the test unless the call returns DYN_OK.
 class StudentRing
 {
   public:
-    // ring_open, which must succeed.
+    // Calls ring_open, which must succeed.
     StudentRing(Trial &t, const ring_config &config);
-    // ring_decode of bytes, which must succeed.
+    // Calls ring_decode, which must succeed.
     StudentRing(Trial &t, const std::string &bytes);
 
-    // ring_decode of sound bytes, which may fail. One such ring is open at a time.
+    // Calls ring_decode on valid input and returns its error code. Only one
+    // ring created this way can be open at a time.
     static int Decode(Trial &t, const std::string &bytes,
                       std::optional<StudentRing> *ring);
 
     int Join(node_id node, uint32_t weight);
     int JoinAt(node_id node, const std::vector<Position> &tokens);
     int JoinAt(node_id node, const std::vector<Position> &tokens,
-               uint64_t count); // more: the others lie at one place
+               // If `count` exceeds tokens.size(), the remaining tokens all
+               // have the same position.
+               uint64_t count);
     int Leave(node_id node);
     void Close();
 
@@ -62,25 +67,26 @@ class StudentRing
     node_id Lookup(Position at);
     int PreferenceList(Position at, size_t n, Nodes *list);
     Nodes PreferenceList(Position at, size_t n);
-    // Many at once: quick, and a step each.
+    // Looks up many positions in one round trip. Each call still appears as a
+    // separate step in the failure report.
     std::vector<Nodes> PreferenceLists(const std::vector<Position> &at,
                                        size_t n);
     int Successors(Position at, size_t skip, size_t capacity, Nodes *list);
 
     int Partition(Position at, uint32_t *partition);
     int Owner(uint32_t partition, node_id *node);
-    Nodes Owners(); // of every partition
+    Nodes Owners(); // indexed by partition
 
     Encoded Encode(size_t capacity);
-    std::string Encode(); // with room enough
+    std::string Encode(); // uses a 64 KB buffer
 
     int Shares(size_t n, size_t capacity, std::vector<double> *shares);
     uint64_t Metadata();
     int Moved(StudentRing &after, size_t n, const std::vector<Position> &keys,
               struct ring_moved *moved);
 
-    // Whether the last call wrote its results and nothing else, so nothing at all if it
-    // failed (err.h).
+    // Returns true if the last call wrote nothing except its results. For a
+    // call that failed, this means that it wrote nothing at all (err.h).
     bool OnlyResults() const
     {
         return only_results_;
@@ -100,7 +106,7 @@ class StudentRing
     }
 
   private:
-    // Of a ring that has been decoded.
+    // Wraps a ring that has already been decoded.
     StudentRing(Trial &t, const std::string &bytes, int handle);
     void Decoded(const std::string &bytes);
     void CloseAtEnd();
@@ -113,18 +119,20 @@ class StudentRing
     std::shared_ptr<bool> open_;
 };
 
-// FailEachOfQuestion for ring_lookup, ring_preference_list and ring_successors of a ring
-// with three members.
+// Tests ring_lookup, ring_preference_list and ring_successors under allocation
+// failures. The ring must have three members.
 void FailEachOfWalks(Trial &t, StudentRing &ring,
                      const std::function<void()> &unchanged);
 
-// Functions that need no ring, and calls with arguments that are wrong.
+// The remaining proxies take no ring, or accept invalid arguments.
 Position StudentPosition(Trial &t, const std::string &key);
 Position StudentToken(Trial &t, uint64_t seed, node_id node, uint32_t index);
-// Closed at once. *only_results: as StudentRing::OnlyResults.
+// Calls ring_open, closes the ring immediately, and returns the error code.
+// *only_results has the same meaning as StudentRing::OnlyResults.
 int StudentOpen(Trial &t, const ring_config &config,
                 bool *only_results = nullptr);
-// The same; `what` tells in the story what the bytes are.
+// Like StudentOpen, but calls ring_decode. `what` describes the input in the
+// failure report.
 int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
                   bool *only_results = nullptr);
 double StudentEfficiency(Trial &t, const std::vector<double> &loads);

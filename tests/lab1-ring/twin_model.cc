@@ -101,7 +101,8 @@ void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
                     Show(lists[i]));
         }
     }
-    // A separate implementation of lookup may forget a strategy.
+    // Check ring_lookup too. It may be implemented separately from
+    // ring_preference_list and handle a strategy incorrectly.
     const node_id first = lists[0][0], seen = ring.Lookup(positions[0]);
     t_.Expect(seen == first,
               "node " + std::to_string(first) +
@@ -134,7 +135,8 @@ ring_config ChooseConfig(Trial &t, ring_strategy strategy)
 
 node_id ChooseNode(Trial &t)
 {
-    // Mostly small numbers, which collide; now and then any of the 2^32.
+    // Usually pick a small ID, so that IDs repeat. Occasionally pick any 32-bit
+    // ID.
     if (t.Choose(8) < 7)
         return static_cast<node_id>(t.Choose(10));
     return static_cast<node_id>(UINT32_MAX - t.Choose(uint64_t{1} << 32));
@@ -213,7 +215,7 @@ void ChangeMembers(Trial &t, Twin &twin)
         }
         [[fallthrough]];
     default:
-        // Mostly a member.
+        // Usually remove an existing member.
         if (t.Choose(4) > 0 && twin.model.Size() > 0) {
             const Nodes members = twin.model.Members();
 

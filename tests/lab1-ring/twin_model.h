@@ -1,5 +1,6 @@
-// twin_model.h: a student's ring beside the model of it, and what tests of several parts do
-// to both and expect of them.
+// twin_model.h: runs the student's ring and the reference model side by side.
+// Also declares the input generators and checks that several parts of the lab
+// share.
 #pragma once
 
 #include "lab1-ring/ring_model.h"
@@ -11,15 +12,16 @@
 namespace judge
 {
 
-// Strategy 3: every member owns partitions within its quota, and nobody else.
+// Checks that only members own partitions, and that each member's partition
+// count is within its quota (strategy 3).
 void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners);
-// From table to table, as few partitions changed their owner as the present
-// quotas allow; an empty table has none to change.
+// Checks that no more partitions changed owner between the two tables than the
+// current quotas require. Does nothing if either table is empty.
 void CheckMoves(Trial &t, const RingModel &model, const Nodes &before,
                 const Nodes &after);
 
-// A student's ring and the model, taken through the same history. Each call
-// compares the codes.
+// Applies the same calls to the student's ring and to the model, and checks
+// that both return the same error code.
 class Twin
 {
   public:
@@ -32,8 +34,8 @@ class Twin
     int JoinAt(node_id node, const std::vector<Position> &tokens);
     int Leave(node_id node);
 
-    // The first n >= 1 of the walks of these positions, compared with the model's;
-    // and what a lookup of the first position finds.
+    // Compares the first n nodes (n >= 1) of each position's walk with the
+    // model. Also checks ring_lookup for the first position.
     void CompareWalks(const std::vector<Position> &positions, size_t n);
 
     StudentRing ring;
@@ -43,49 +45,55 @@ class Twin
     Trial &t_;
 };
 
-// Fails with the name of the first field in which two encodings differ.
+// Compares two encodings. On a mismatch, the failure report names the first
+// field that differs.
 void CompareEncodings(Trial &t, const RingModel &model, const std::string &due,
                       const std::string &seen);
 
-// Random inputs, simplest first.
+// Random input generators. Smaller choices produce simpler inputs.
 ring_config ChooseConfig(Trial &t, ring_strategy strategy);
-ring_config ChooseAnyConfig(Trial &t);        // of any strategy
-ring_config ChoosePartitionsConfig(Trial &t); // of strategy 2 or 3
+ring_config ChooseAnyConfig(Trial &t);        // any strategy
+ring_config ChoosePartitionsConfig(Trial &t); // strategy 2 or 3
 node_id ChooseNode(Trial &t);
 Position ChoosePosition(Trial &t);
 std::vector<Position> ChoosePositions(Trial &t, size_t count);
-// Joins `least` to `most` members of random weight (1 .. heaviest).
+// Joins between `min` and `max` nodes, each with a random weight in 1 ..
+// max_weight.
 void JoinSome(Trial &t, Twin &twin, size_t least, size_t most,
               uint32_t heaviest);
-// A join or a leave, legal or not.
+// Performs a random join or leave, which may be invalid.
 void ChangeMembers(Trial &t, Twin &twin);
 
-// Whether the student has written what the ring's strategy needs. Strategies 2 and 3 are
-// part B, and part C can be done without it.
+// Returns true if the student has implemented the ring's strategy. Strategies 2
+// and 3 belong to part B, and students may complete part C without them.
 bool IsWritten(Twin &twin);
 
-// ---- Checks of every strategy ----
+// ---- Checks that apply to every strategy ----
 
-// ring_open of configurations, and what it is to return.
+// Calls ring_open with each configuration and expects the paired error code.
 void CheckOpens(Trial &t,
                 const std::vector<std::pair<ring_config, int>> &cases);
 void CheckLeaves(Trial &t, const ring_config &config);
-void CheckEmpty(Trial &t, const ring_config &config);   // lookups
-void CheckLengths(Trial &t, const ring_config &config); // of preference lists
+// lookups in an empty ring
+void CheckEmpty(Trial &t, const ring_config &config);
+// preference list lengths
+void CheckLengths(Trial &t, const ring_config &config);
 
-// A number of items whose size in bytes wraps around to a small number, as the number
-// itself does in 32 bits.
+// An element count whose size in bytes overflows to a small number. The count
+// itself also becomes small if it is truncated to 32 bits.
 constexpr uint64_t kWraps = uint64_t{1} << 62;
 
-// More than there can be: DYN_ERANGE, or DYN_ENOMEM from code that asks for memory before
-// it counts.
+// Checks the result of a call with an impossibly large count. Expects
+// DYN_ERANGE, but also accepts DYN_ENOMEM from code that allocates before it
+// validates the count.
 void ExpectTooMany(Trial &t, int code, const std::string &of);
 
-// `holds`: OnlyResults() after a call that had more room than it needed, or that failed.
+// These functions check that a call did not write past its results, and that a
+// failed call wrote nothing, respectively. Pass OnlyResults() as `holds`.
 void ExpectRestUntouched(Trial &t, bool holds, const std::string &call);
 void ExpectNoResult(Trial &t, bool holds, const std::string &call);
 
-// The nodes of `from` that are not in `in`.
+// Returns the nodes that are in `from` but not in `in`.
 Nodes Missing(const Nodes &from, const Nodes &in);
 
 } // namespace judge

@@ -1,11 +1,14 @@
-// figures_main.cc: the numbers of lab 2's figures, as JSON: what staleness.c
-// predicts, and what register.c does in simulated clusters with the same delays.
+// figures_main.cc: prints the data for lab 2's figures as JSON. It compares the
+// predictions of staleness.c with the behaviour of register.c in simulated
+// clusters that have the same delays.
 //
-//     lab2-figures [--trials=1000] [--seed=1]
-//     lab2-figures --run=stale-get
+//       lab2-figures [--trials=1000] [--seed=1]
+//       lab2-figures --run=stale-get
 //
-// The second prints the trace of one run instead.
-// Like an explorer it runs student code in its own process, so it judges nothing.
+// The second form prints the trace of a single run instead.
+//
+// This program runs student code in its own process, without isolation, so it
+// must not be used for grading.
 #include "lab2-quorum/figures_measure.h"
 #include "lab2-quorum/figures_run.h"
 
@@ -28,9 +31,9 @@ namespace
 using nlohmann::json;
 
 constexpr uint32_t kN = 3;
-constexpr size_t kSamples = 10000; // of a leg: the tail has to be in them
+constexpr size_t kSamples = 10000; // per leg; enough to capture the tail
 constexpr size_t kPlays = 100000;
-constexpr uint32_t kSettledMs = 500; // longer than any message takes
+constexpr uint32_t kSettledMs = 500; // longer than any message delay
 const uint32_t kWaitsMs[] = {0, 1, 2, 3, 5, 8, 12, 20, 30, 45, 60};
 const uint32_t kCurveUs[] = {
     0,     250,   500,   750,   1000,  1500,  2000,  2500,  3000,  4000,
@@ -56,7 +59,7 @@ void Progress(const char *what, const quorum_sizes &sizes)
                  std::to_string(sizes.w));
 }
 
-// The smallest value that so large a part does not exceed, in milliseconds.
+// Returns the percentiles listed in kPercentiles, converted to milliseconds.
 json Percentiles(std::vector<uint64_t> us)
 {
     json list = json::array();
@@ -72,7 +75,7 @@ json Percentiles(std::vector<uint64_t> us)
     return list;
 }
 
-// ---- What the student's staleness.c says ----
+// ---- Predictions from the student's staleness.c ----
 
 json Predicted(const quorum_sizes &sizes, const Legs &legs, uint64_t seed)
 {
@@ -98,8 +101,9 @@ json Predicted(const quorum_sizes &sizes, const Legs &legs, uint64_t seed)
     Must(staleness_wait(outcomes.data(), kPlays, 0.999, &wait_us),
          "staleness_wait");
     for (const staleness_outcome &outcome : outcomes) {
-        // A put of the register first asks r replicas for their versions, which
-        // takes as long as a get does; both are drawn independently.
+        // A put in the register first queries r replicas for their versions,
+        // which takes as long as a get. The two latencies are drawn
+        // independently.
         put.push_back(outcome.get_us + outcome.put_us);
         get.push_back(outcome.get_us);
     }
@@ -124,7 +128,7 @@ json PredictedAvailability(const quorum_sizes &sizes)
     return rows;
 }
 
-// ---- What the student's register does ----
+// ---- Measurements of the student's register ----
 
 json Freshness(const quorum_sizes &sizes, const Legs &legs,
                const Arguments &arguments)
@@ -175,8 +179,8 @@ json AllOf(const Arguments &arguments)
             const quorum_sizes sizes = {kN, r, w, 0};
             json of = {{"r", r}, {"w", w}};
 
-            // Student code may allocate; what it has when a node is not running
-            // is nobody's.
+            // Student code may allocate memory, but no node is running here to
+            // own it. Provide a temporary heap.
             direct_heap *const heap = direct_heap_open();
             direct_heap_enter(heap);
             Progress("predictions", sizes);

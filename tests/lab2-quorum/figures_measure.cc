@@ -13,10 +13,13 @@ namespace
 
 constexpr uint32_t kNodes = 5;
 constexpr uint64_t kClients = 100;
-constexpr uint64_t kTrialsOfAWorld = 4000; // a world's events are limited
+// Maximum number of trials per simulation. A simulation can process only a
+// limited number of events.
+constexpr uint64_t kTrialsOfAWorld = 4000;
 
-// With the chance `share` a Pareto distribution from `least_ms` on, of that
-// shape; else an exponential one of that rate.
+// A mixture of two distributions. With probability `share`, the delay is
+// Pareto-distributed with minimum `min_ms` and the given shape. Otherwise, it
+// is exponentially distributed with the given rate.
 struct Fit {
     double share, least_ms, shape, rate;
 
@@ -29,11 +32,12 @@ struct Fit {
     }
 };
 
-// PBS, table 3: LNKD-DISK.
+// The LNKD-DISK fits from Table 3 of the PBS paper (Bailis et al., 2012).
 constexpr Fit kWrite = {0.38, 1.05, 1.51, 0.183},
               kOther = {0.9122, 0.235, 10, 1.66};
 
-// The middles of `count` equally likely parts of the distribution.
+// Splits the distribution into `count` equally likely intervals and returns the
+// median of each.
 std::vector<uint32_t> Quantiles(const Fit &fit, size_t count)
 {
     std::vector<uint32_t> us(count);
@@ -57,7 +61,8 @@ Setup RegisterFor(const quorum_sizes &sizes)
 {
     Setup setup = RegisterOf(kNodes, sizes.n, sizes.r, sizes.w);
 
-    // Nothing is lost, so nobody has to ask again before all have answered.
+    // No messages are lost, so use timeouts that are long enough to avoid
+    // retries.
     setup.retry_ms = 5000;
     setup.give_up_ms = 20000;
     setup.read_at_the_end = false;

@@ -1,9 +1,9 @@
-// figures_measure.h: what a student's register does in simulated clusters: how
-// often the first get after a put is fresh, how long both take, and which
-// operations succeed while nodes are down.
+// figures_measure.h: measures the student's register in simulated clusters. The
+// measurements are how often the first get after a put is fresh, the latencies
+// of both operations, and which operations succeed while nodes are down.
 //
-// Puts and gets go through nodes that are no replicas of the key, so that every
-// message takes its time, as in the model of staleness.h.
+// Puts and gets are coordinated by nodes that are not replicas of the key.
+// Every message therefore crosses the network, as in the model of staleness.h.
 #pragma once
 
 #include "harness/world/world.h"
@@ -14,27 +14,30 @@
 namespace judge
 {
 
-// LinkedIn's stores with disks, by the fits that PBS publishes: `write` of
-// messages that have something stored, the others of all others. Each has
-// `count` delays, all equally likely, ascending.
+// Returns delay samples from the distributions that the PBS paper fits to
+// LinkedIn's disk-backed stores. The `write` leg has its own distribution, and
+// the other three legs share one. Each leg has `count` equally likely samples
+// in ascending order.
 Legs DiskLegs(size_t count);
 
-// Many trials, each of a key of its own: a put; `wait_ms` after its answer a
-// get; a second get as soon as that is answered, through another node.
+// The results of many trials, each on a separate key. A trial consists of a
+// put, a get issued `wait_ms` after the put returns, and a second get through a
+// different node as soon as the first get returns.
 struct Measured {
     uint64_t trials = 0;
     uint64_t fresh = 0;                   // the first get saw the put
-    uint64_t back = 0;                    // it did, and the second get did not
-    std::vector<uint64_t> put_us, get_us; // the first get's
+    uint64_t back = 0;                    // only the first get saw the put
+    std::vector<uint64_t> put_us, get_us; // get_us is for the first get
 };
 Measured Measure(const quorum_sizes &sizes, const Legs &legs, uint32_t wait_ms,
                  uint64_t trials, uint64_t seed);
 
-// Each set of replicas being down in turn; bit i of `down`: the i-th of the key.
-// The coordinators are up.
+// The outcome of a put and a get while a subset of the replicas is down. Bit i
+// of `down` is set if the key's i-th replica is down. The coordinators are
+// always up.
 struct Survived {
     uint32_t down = 0;
-    bool put = false, get = false; // was answered DYN_OK
+    bool put = false, get = false; // true if the operation returned DYN_OK
 };
 std::vector<Survived> Survive(const quorum_sizes &sizes);
 

@@ -1,4 +1,5 @@
-// figures_run.h: single runs of a student's register, as traces to look at.
+// figures_run.h: produces example traces of the student's register for the
+// trace viewer.
 #pragma once
 
 #include <string>
@@ -6,8 +7,9 @@
 namespace judge
 {
 
-// A get that misses a put, though the same client made it and had its answer,
-// and nothing is lost: N = 3, R = W = 1. JSON Lines (labs/trace/schema.md).
+// Returns the trace of a run in which a get misses the same client's
+// acknowledged put, although no message is lost (N = 3, R = W = 1). The format
+// is JSON Lines (labs/trace/schema.md).
 std::string StaleGet();
 
 } // namespace judge

@@ -1,5 +1,5 @@
-// masking_hidden_test.cc: part C among liars, the tests that only instructors
-// have.
+// masking_hidden_test.cc: hidden tests of the masking register (part C) with
+// Byzantine replicas.
 #include "check/safe.h"
 #include "lab2-quorum/worlds_model.h"
 
@@ -10,14 +10,15 @@ namespace
 
 const Lie kLies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate, Lie::Replay};
 
-// A store that breaks it: is for one liar, or trusts as many as there are.
+// Catches an implementation that hard-codes f = 1, or that trusts a value
+// reported by only f replicas.
 GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 16, 0,
              "Nine replicas mask two liars as five mask one.")
 {
     Setup setup = MaskingOf(9, 7, 2);
     const uint32_t first = static_cast<uint32_t>(t.Choose(9));
     const uint32_t second = (first + 1 + uint32_t(t.Choose(8))) % 9;
-    // Often both say the same.
+    // Usually make both Byzantine nodes behave the same way.
     const Lie lie = kLies[t.Choose(4)];
 
     setup.liars = {{first, lie},
@@ -34,7 +35,8 @@ GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 16, 0,
     world.Close();
 }
 
-// A store that breaks it: finds nothing, or something else, beside a liar.
+// Catches an implementation that returns no value or a wrong value when a
+// replica is Byzantine.
 GRADED_WORLD(
     Masking, GivesBackWhatWasPut, 1, 0,
     "With one operation after the other, a get returns the last put's value at "
@@ -46,7 +48,8 @@ GRADED_WORLD(
     for (const bool two : {false, true})
         for (const Lie lie : kLies) {
             Setup setup = two ? MaskingOf(9, 7, 2) : MaskingOf(5, 4, 1);
-            // Those that are asked first, if any order is kept.
+            // Corrupt the first replicas in the preference list, because a
+            // coordinator is likely to contact them first.
             const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
 
             setup.liars = {{replicas[0], lie}};
@@ -68,8 +71,9 @@ GRADED_WORLD(
         }
 }
 
-// A store that breaks it: wants f + 1 replicas to name one counter; after puts
-// that were broken off none is named twice, and no put ends any more.
+// Catches an implementation that waits for f + 1 replicas to report the same
+// counter. After several interrupted puts, all counters differ, so no later put
+// would ever complete.
 GRADED_WORLD(Masking, PutsGoOnAfterSomeThatWereBrokenOff, 4, 0,
              "Puts that never ended leave replicas with different versions. "
              "The next put still succeeds, and gets return it.")
@@ -81,7 +85,8 @@ GRADED_WORLD(Masking, PutsGoOnAfterSomeThatWereBrokenOff, 4, 0,
     setup.liars = {{4, kLies[t.Choose(4)]}};
     World world(t, setup);
     PutNow(&world, 0, "x", "a", 120, rule);
-    // Each of three replicas alone holds what it wrote, under another counter.
+    // Leave three replicas each holding a value that no other replica has, with
+    // a different counter.
     for (uint32_t node = 0; node < 3; node++) {
         for (uint32_t times = 0; times <= node; times++) {
             PutHalfWay(&world, setup, node, "x",

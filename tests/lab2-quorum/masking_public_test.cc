@@ -1,4 +1,5 @@
-// masking_public_test.cc: part C among liars: what a masking register promises.
+// masking_public_test.cc: public tests of the masking register (part C) with
+// Byzantine replicas.
 #include "check/quorum_sizes.h"
 #include "check/safe.h"
 #include "harness/world/lone_node.h"
@@ -11,7 +12,8 @@ namespace
 
 const Lie kLies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate, Lie::Replay};
 
-// A store that breaks it: believes one replica, or waits for the liar.
+// Catches an implementation that trusts a single replica, or that waits for the
+// Byzantine replica to reply.
 GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 300,
              "However a replica lies, a get that no put overlaps returns the "
              "last put's value, and succeeds.")
@@ -29,7 +31,8 @@ GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 300,
     world.Close();
 }
 
-// A store that breaks it: is safe only while every correct replica answers.
+// Catches an implementation that is safe only as long as every correct replica
+// replies.
 GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
              "A get returns the last put's value, even with a liar, lost "
              "messages and crashes of correct replicas.")
@@ -37,7 +40,9 @@ GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
     Setup setup = MaskingOf(5, 4, 1);
 
     setup.liars = {{static_cast<uint32_t>(t.Choose(5)), kLies[t.Choose(4)]}};
-    setup.calm_must_finish = false; // a put that a crash broke off overlaps all
+    // A put that is interrupted by a crash overlaps all later operations, so
+    // later gets need not succeed.
+    setup.calm_must_finish = false;
     setup.faults = DrawFaults(t, Everything());
     World world(t, setup);
     AddClients(t, &world, Load{});
@@ -46,22 +51,30 @@ GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
     world.Close();
 }
 
-// A store that breaks it: runs with quorums that liars can outvote or block.
+// Catches an implementation that accepts quorum sizes with which Byzantine
+// nodes can outvote or block the correct nodes.
 GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
             "open gives DYN_EINVAL unless N, R, W and f are safe and live.")
 {
     struct {
         uint32_t n, r, w, f;
         int code;
-    } const cases[] = {{5, 4, 4, 1, DYN_OK},     {9, 7, 7, 2, DYN_OK},
-                       {6, 5, 5, 1, DYN_OK},     {6, 4, 5, 1, DYN_OK},
-                       {3, 2, 2, 0, DYN_OK},     {3, 1, 3, 0, DYN_OK},
-                       {5, 4, 3, 1, DYN_EINVAL}, // share 2, and need 3
-                       {5, 3, 4, 1, DYN_EINVAL}, {3, 2, 2, 1, DYN_EINVAL},
-                       {3, 1, 2, 0, DYN_EINVAL}, // may miss each other
-                       {5, 5, 5, 1, DYN_EINVAL}, // a silent liar blocks them
-                       {5, 5, 4, 1, DYN_EINVAL}, {5, 4, 5, 1, DYN_EINVAL},
-                       {4, 4, 4, 1, DYN_EINVAL}, {8, 7, 7, 2, DYN_EINVAL}};
+    } const cases[] = {{5, 4, 4, 1, DYN_OK},
+                       {9, 7, 7, 2, DYN_OK},
+                       {6, 5, 5, 1, DYN_OK},
+                       {6, 4, 5, 1, DYN_OK},
+                       {3, 2, 2, 0, DYN_OK},
+                       {3, 1, 3, 0, DYN_OK},
+                       {5, 4, 3, 1, DYN_EINVAL}, // overlap is 2, but must be 3
+                       {5, 3, 4, 1, DYN_EINVAL},
+                       {3, 2, 2, 1, DYN_EINVAL},
+                       {3, 1, 2, 0, DYN_EINVAL}, // quorums may be disjoint
+                       // a silent node blocks progress
+                       {5, 5, 5, 1, DYN_EINVAL},
+                       {5, 5, 4, 1, DYN_EINVAL},
+                       {5, 4, 5, 1, DYN_EINVAL},
+                       {4, 4, 4, 1, DYN_EINVAL},
+                       {8, 7, 7, 2, DYN_EINVAL}};
 
     for (const auto &c : cases) {
         Setup setup = MaskingOf(c.n, c.r, c.f);
@@ -74,8 +87,8 @@ GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
     }
 }
 
-// A store that breaks it: has R answers that do not suffice, and waits for the node that
-// has not answered, a silent liar.
+// Catches an implementation that, after R inconclusive replies, waits only for
+// the remaining replica. That replica may be Byzantine and never reply.
 GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
              "A get without a value that f + 1 replicas agree on asks all "
              "replicas again, and ends once enough of them agree.")
@@ -87,13 +100,15 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     const uint32_t reader = 3, liar = 4;
     std::vector<int> puts;
 
-    setup.retry_ms = 1000; // time enough to read before a put is sent again
+    setup.retry_ms = 1000; // leaves time to read before the puts are retried
     setup.give_up_ms = 20000;
     setup.liars = {{liar, lies[t.Choose(3)]}};
     World world(t, setup);
     PutNow(&world, 0, "x", "a", 2 * setup.retry_ms + 10, "a put is answered");
-    // Three puts at once lack one answer, the reader's. When that comes, what
-    // they send arrives nowhere: each correct replica holds something else.
+    // Start three concurrent puts that each need one more version reply, from
+    // the reader. Cut their outgoing links before that reply arrives. Each
+    // coordinator then stores only its own value, so all correct replicas
+    // disagree.
     CutFrom(&world, liar, {0, 1, 2});
     world.Pause(reader);
     for (uint32_t node = 0; node < 3; node++)
@@ -118,14 +133,15 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     world.Close();
 }
 
-// A store that breaks it: takes the highest counter that anybody names, and has
-// none left after 2^64 - 1.
+// Catches an implementation that adopts the highest counter in any reply, and
+// so runs out of counters when a Byzantine node reports 2^64 - 1.
 GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
              "Whatever version a liar claims, a put's counter is one more than "
              "the last, and the put waits for W replicas.")
 {
     KeepEvents(t);
-    // R and W differ: a store that confuses them answers too early.
+    // Use different values for R and W, so that a coordinator that confuses
+    // them replies too early.
     Setup setup = MaskingOf(6, 4, 1);
     const Lie lies[] = {Lie::Forge, Lie::Equivocate};
     const uint32_t liar = static_cast<uint32_t>(t.Choose(6));

@@ -1,4 +1,5 @@
-// The register on real processes: TCP, disks, SIGKILL, SIGSTOP and partitions.
+// real_public_test.cc: runs the register as real processes, with TCP, disk
+// storage, SIGKILL, SIGSTOP and network partitions.
 #include "check/acknowledged.h"
 #include "check/linearizable.h"
 #include "harness/scenario/real_test.h"
@@ -13,7 +14,8 @@ Finding IsLinearizable(const History &history)
     return Linearizable(history);
 }
 
-// A replica that keeps a value or its version only in memory passes every test without a restart.
+// Catches a replica that keeps a value or its version only in memory. That bug
+// is invisible until the node restarts.
 GRADED_REAL(
     RealRegister, KeepsAcknowledgedWritesWhenAllNodesAreKilled,
     "After all node processes are killed and restarted from their disks, a get "
@@ -36,8 +38,8 @@ GRADED_REAL(
     store.Expect(IsLinearizable);
 }
 
-// A node that answers without a quorum returns stale values, or acknowledges a put that the
-// majority never sees.
+// Catches a node that replies without a quorum. Such a node returns stale
+// values, or acknowledges a put that never reaches the majority.
 GRADED_REAL(
     RealRegister, ServesOnlyTheMajorityOfAPartition,
     "While real nodes are partitioned or paused, the majority serves requests, "
@@ -47,7 +49,8 @@ GRADED_REAL(
     const node_id alone = node_id(t.Between(1, 3));
     const node_id second = alone % 3 + 1, third = second % 3 + 1;
 
-    // Over slow links, a put that is acknowledged too early has not reached the majority yet.
+    // Slow down the links, so that a put that is acknowledged too early has not
+    // yet reached the majority.
     store.Slow(alone, kTickMs);
     store.Put(alone, "x", "a");
     store.Isolate({alone});
@@ -69,7 +72,8 @@ GRADED_REAL(
     store.Expect(IsLinearizable);
 }
 
-// Messages to a killed process are lost, so an operation in flight succeeds only if it is retried.
+// Messages to a killed process are lost, so an operation in flight succeeds
+// only if it is retried.
 GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
             "The history stays linearizable when real nodes are killed in the "
             "middle of concurrent operations, and an operation succeeds once a "

@@ -1,4 +1,4 @@
-// register_hidden_test.cc: part B, the tests that only instructors have.
+// register_hidden_test.cc: hidden tests of the register (part B).
 #include "check/acknowledged.h"
 #include "check/invented.h"
 #include "check/linearizable.h"
@@ -12,8 +12,8 @@ namespace judge
 namespace
 {
 
-// A store that breaks it: puts a key where nobody else looks for it, or counts
-// a coordinator that is no replica.
+// Catches an implementation that stores a key on the wrong nodes, or that
+// counts a non-replica coordinator towards a quorum.
 GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
              "The first N nodes of a key's preference list store it. No other "
              "node is needed, whichever node coordinates.")
@@ -31,16 +31,17 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         const std::string first = ValueName(uint64_t(i) * 2),
                           second = ValueName(uint64_t(i) * 2 + 1);
 
-        // Without the other nodes.
+        // Operations must succeed while all non-replicas are unreachable.
         for (const uint32_t node : others)
             CutFromAll(&world, node);
         PutNow(&world, replicas[t.Choose(3)], key, first, 120, rule);
         GetNow(&world, replicas[t.Choose(3)], key, first, 120, rule);
-        // Through one of those that hold nothing of it.
+        // Now coordinate through a node that is not a replica.
         JoinTo(&world, other, replicas);
         GetNow(&world, other, key, first, 120, rule);
         PutNow(&world, other, key, second, 120, rule);
-        // It is no replica, so it does not make two of one.
+        // The coordinator is not a replica, so it cannot form a quorum of two
+        // together with a single replica.
         const int put = PutHalfWay(&world, setup, other, key,
                                    "broken off " + first, {replicas[2]});
         world.Quiet(300);
@@ -51,7 +52,8 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         ExpectPending(&world, get, "a get waits for R replicas");
         world.Quiet(setup.give_up_ms);
         JoinAll(&world);
-        // What was broken off may have a higher version than this, and come back.
+        // Do not check the value that is read. The interrupted put may have a
+        // higher version than this put and reappear.
         PutNow(&world, other, key, second, 120, rule);
         const int last = world.Invoke(others[0], false, key, "");
         world.Quiet(120);
@@ -61,9 +63,10 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
     world.Close();
 }
 
-// Gets through each replica, while it reaches just one other, must agree. The
-// other may be asked only when the first has not answered; then they go twice
-// back and forth, at 21 ms a message at most.
+// Issues gets through each replica while it can reach only one other replica,
+// so that the caller can check that they agree. The coordinator may contact the
+// reachable replica only on a retry. The get then needs two round trips, at up
+// to 21 ms per message.
 void ReadInPairs(World *world, const Setup &setup,
                  const std::vector<uint32_t> &replicas)
 {
@@ -81,8 +84,8 @@ void ReadInPairs(World *world, const Setup &setup,
             }
 }
 
-// A store that breaks it: gives two puts that run at the same time one version,
-// so that replicas hold different values and nobody can tell which is newer.
+// Catches an implementation that assigns the same version to two concurrent
+// puts. The replicas then hold different values with no way to order them.
 GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
              "Puts of one key through one node at the same time have different "
              "versions, so every replica stores them in the same order.")
@@ -103,8 +106,9 @@ GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
     world.Close();
 }
 
-// A store that breaks it: counts from what R replicas hold, and gives a version
-// again that it gave before the crash, to a put that reached another replica.
+// Catches an implementation that derives its counter only from R replies. After
+// a crash, it can reuse the version of an interrupted put that reached a
+// different replica.
 GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
              "A node that crashed during a put never gives that put's version "
              "to another put.")
@@ -119,7 +123,7 @@ GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
         PutNow(&world, other, "x", ValueName(number++), 40,
                "a put is answered");
     for (int life = 0; life < 3; life++) {
-        // One replica gets what the put stores; then its node dies.
+        // The put reaches a single replica, and then its coordinator crashes.
         const uint32_t reached = replicas[t.Choose(3)];
 
         PutHalfWay(&world, setup, other, "x", ValueName(number++), {reached});
@@ -137,12 +141,13 @@ GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
     world.Close();
 }
 
-// A store that breaks it: waits for more than it was told to, or invents.
+// Catches an implementation that waits for more replies than configured, or
+// that returns a value that was never written.
 GRADED_WORLD(RegisterSizes, MayBeTooSmallToOverlap, 12, 0,
              "With R + W <= N a get may miss puts, but R and W answers are "
              "enough, and a get returns only values that were put.")
 {
-    // Timid sizes, and all that can go wrong.
+    // Combine non-overlapping quorums with every kind of fault.
     struct {
         uint32_t n, r, w;
     } const sizes[] = {{3, 1, 1}, {3, 1, 2}, {3, 2, 1}, {5, 2, 2}, {5, 1, 3}};
@@ -157,8 +162,8 @@ GRADED_WORLD(RegisterSizes, MayBeTooSmallToOverlap, 12, 0,
     world.Close();
 }
 
-// A store that breaks it: asks more replicas than R, or hides what R = W = 1
-// means: that is a register which trades consistency for answers.
+// Catches an implementation that waits for more than R replicas. With R = W =
+// 1, the register is supposed to trade consistency for availability.
 GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
              "With R = W = 1, a replica that is cut off serves puts and gets "
              "alone, and misses the puts of the others.")
@@ -177,7 +182,7 @@ GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     World world(t, setup);
     PutNow(&world, replicas[0], "x", "a", 120, rule);
-    world.Quiet(300); // until all replicas have the put
+    world.Quiet(300); // wait for the put to reach all replicas
     CutFromAll(&world, replicas[2]);
     PutNow(&world, replicas[0], "x", "b", 120, rule);
     GetNow(&world, replicas[2], "x", "a", 120,
@@ -186,8 +191,8 @@ GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
     world.Close();
 }
 
-// A store that breaks it: takes an answer that it asked for before it crashed for one
-// to what it asks now, since it numbers both alike.
+// Catches an implementation that reuses operation numbers after a restart, and
+// so matches an old reply to a new request.
 GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
              "After a restart, a node ignores answers to questions that it "
              "asked before the crash.")
@@ -198,8 +203,9 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
 
-    // What replicas say is long on its way: that nothing was put, and then that
-    // a put is stored.
+    // Delay replies until after the coordinator has restarted. The first
+    // simulation delays "value" replies that report an unwritten key, and the
+    // second delays "stored" replies.
     setup.latencies_us = {{MESSAGE_VALUE, {150 * 1000}}};
     KeepEvents(t);
     {
@@ -231,8 +237,8 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
     world.Close();
 }
 
-// A store that breaks it: has numbers for a thousand operations, and begins with the
-// first of them again when it has done more than that.
+// Catches an implementation that reserves only about a thousand operation
+// numbers per restart, and reuses numbers if it runs more operations than that.
 GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
             "After a restart, a node ignores answers to questions that it "
             "asked before the crash, however many those were.")
@@ -244,7 +250,8 @@ GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
     const StudentProgram::Questions before = node.BeginGets("x", kGets);
-    // It is no replica: a get waits for answers, or was refused.
+    // The node is not a replica, so a get that sent no requests must have
+    // failed. Report its error code.
     if (before.empty())
         t.ExpectCode(DYN_OK, node.Serve("x", {}).replied.value_or(DYN_OK),
                      "a get");
@@ -263,7 +270,8 @@ GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
     node.Close();
 }
 
-// A store that breaks it: counts an answer twice, or one to an earlier question.
+// Catches an implementation that counts a reply twice, or counts a reply to an
+// earlier request.
 GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
              "A put is answered when W replicas hold it, a get when R replicas "
              "have answered, whatever happens to messages and nodes.")
@@ -284,8 +292,8 @@ GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
     world.Close();
 }
 
-// A store that breaks it: has one moment at which a crash, or a lost message,
-// does harm that it does not make good.
+// Catches an implementation that cannot recover from a crash or a lost message
+// at one specific point.
 GRADED_SCHEDULES(Register, IsLinearizableWhereverItIsStruck, 1, 1500, 0, 0,
                  "Every get returns the last put before it, whenever a node "
                  "crashes and whichever message is lost.")
@@ -299,7 +307,7 @@ GRADED_SCHEDULES(Register, IsLinearizableWhereverItIsStruck, 1, 1500, 0, 0,
                         {{false, "x", "", 2, 0}}});
 }
 
-// A store that breaks it: is right as long as every node is a replica.
+// Catches an implementation that works only if every node is a replica.
 GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
              "Every get returns the last put before it, even with more nodes "
              "than replicas, several keys and every kind of fault.")
@@ -314,8 +322,8 @@ GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
     ExpectLinearizable(t, setup, load);
 }
 
-// A store that breaks it: says 'stored' first and stores then, so that a crash
-// between the two takes back what a client was told.
+// Catches an implementation that replies "stored" before it stores the value. A
+// crash between the two steps loses an acknowledged put.
 GRADED_WORLD(
     Register, HoldsWhatItAcknowledged, 8, 0,
     "Every acknowledged put is there in the end, although nodes keep crashing.")
@@ -326,7 +334,8 @@ GRADED_WORLD(
     Setup setup = RegisterOf(3, 3, 2, 2);
     Load load;
 
-    // All that a node has not made durable is lost, right after it answered.
+    // Crash a replica right after it has replied, which discards everything
+    // that it has not made durable.
     {
         World world(t, simple);
 
@@ -357,8 +366,8 @@ GRADED_WORLD(
     world.Close();
 }
 
-// A store that breaks it: dies with all its clients' requests when one of them is too
-// much for the machine.
+// Catches an implementation that crashes, and so drops all pending requests,
+// when one request runs out of memory.
 GRADED_TEST(Register, BearsThatThereIsNoMemory,
             "A node that runs out of memory answers DYN_ENOMEM or does without "
             "the memory. It continues, and leaks nothing.")
@@ -367,7 +376,8 @@ GRADED_TEST(Register, BearsThatThereIsNoMemory,
                         [] { return "x"; });
 }
 
-// A store that breaks it: runs, and goes wrong later.
+// Catches an implementation that starts with an invalid configuration or local
+// store and misbehaves later.
 GRADED_TEST(RegisterOpen, RefusesWhatItCannotRun,
             "open gives DYN_EINVAL for a configuration outside its ranges, and "
             "DYN_ECORRUPT for a store that another program wrote.")

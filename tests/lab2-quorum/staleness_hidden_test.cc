@@ -1,5 +1,5 @@
-// staleness_hidden_test.cc: the graded tests of lab 2's part D that only
-// instructors have.
+// staleness_hidden_test.cc: hidden tests of part D (staleness and
+// availability).
 #include "lab2-quorum/staleness_model.h"
 
 #include <cmath>
@@ -9,7 +9,7 @@ namespace judge
 namespace
 {
 
-// Two delays below 2^32 add up to more.
+// The sum of two 32-bit delays can overflow 32 bits.
 GRADED_TEST(StalenessOnce, HoldsForTheLargestNumbers,
             "All delays are legal, up to 2^32 - 1 us, and 64 replicas.")
 {
@@ -40,8 +40,8 @@ GRADED_TEST(StalenessOnce, HoldsForTheLargestNumbers,
     }
 }
 
-// Replicas that share their luck, or runs that do, look safer or worse than
-// they are.
+// Reusing a random draw across replicas or trials correlates the delays and
+// biases the prediction.
 GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
                 "Every delay is drawn separately, and a second call continues "
                 "with the same generator.")
@@ -57,7 +57,8 @@ GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
     while (DrawsOf(sizes, legs) > 10000)
         sizes = {sizes.n - 1, 1, 1, 0};
     ComparePlays(t, sizes, legs, seed);
-    // The same from the same seed; others from where the generator stands.
+    // The same seed must reproduce the outcomes, and continuing with the
+    // advanced generator must produce different outcomes.
     sizes = {3, 1, 1, 0};
     const auto play = [&](uint64_t *generator,
                           std::vector<staleness_outcome> *outcomes) {
@@ -84,7 +85,7 @@ GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
              "the same 60 outcomes again, or the generator did not move");
 }
 
-// A number of nines is what availability is talked of in.
+// Availability is quoted in nines, so small errors close to 1 matter.
 GRADED_TEST(Staleness, KeepsItsDigits,
             "Availability is exact to 1e-12 with 64 replicas, and the ends of "
             "all ranges are right.")
@@ -97,7 +98,7 @@ GRADED_TEST(Staleness, KeepsItsDigits,
     for (const quorum_sizes &sizes : cases)
         for (const double up : chances) {
             staleness_availability seen, due = {0, 0, 0};
-            long double choose = 1; // n over k
+            long double choose = 1; // n choose k
 
             for (uint32_t k = 0; k <= sizes.n; k++) {
                 const double likely = static_cast<double>(

@@ -27,7 +27,7 @@ std::string Real(double number)
     return text;
 }
 
-// The earliest of the times at which `needed` of them have come.
+// Returns the earliest time by which `needed` of the given times have passed.
 uint64_t WhenSoMany(const std::vector<uint64_t> &times, uint32_t needed)
 {
     uint64_t earliest = UINT64_MAX;
@@ -43,8 +43,9 @@ uint64_t WhenSoMany(const std::vector<uint64_t> &times, uint32_t needed)
     return earliest;
 }
 
-// Compares two distributions: nowhere may the share of what came up to a time
-// be further than `most` from the chance of that.
+// Compares an observed distribution with the exact distribution. The two
+// cumulative distribution functions must not differ by more than `tolerance` at
+// any point.
 void CompareShares(Trial &t, const std::string &what, const Chances &due,
                    const std::vector<uint64_t> &seen, double most)
 {
@@ -91,7 +92,8 @@ staleness_outcome OutcomeOf(const quorum_sizes &sizes,
     });
     order.resize(sizes.r);
 
-    // Freshness begins at 0, or when a question arrives together with a value.
+    // A get can first become fresh only at time 0, or at a time when its
+    // request reaches a replica at the same moment as the value.
     std::vector<uint64_t> candidates = {0};
     for (const staleness_delays &of : delays) {
         const uint64_t asked = outcome.put_us + of.read_us;
@@ -138,7 +140,8 @@ OutcomeChances ChancesOf(const quorum_sizes &sizes, const Legs &legs)
         chances.get[outcome.get_us] += likely;
         chances.fresh_after[outcome.fresh_after_us] += likely;
 
-        // The next way to draw, as a number of 4n digits is counted up.
+        // Advance to the next combination by incrementing `drawn` as a
+        // mixed-radix number with 4n digits.
         size_t digit = 0;
         while (digit < drawn.size() &&
                ++drawn[digit] == each[digit % 4]->size())
@@ -184,7 +187,8 @@ std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n, uint32_t bound)
     std::vector<staleness_delays> delays(n);
 
     for (staleness_delays &of : delays) {
-        // Values arrive late compared with questions: else all is fresh.
+        // Make writes slower than reads. Otherwise, nearly every get would be
+        // fresh.
         of.write_us = static_cast<uint32_t>(t.Choose(4 * uint64_t{bound}));
         of.ack_us = static_cast<uint32_t>(t.Choose(bound));
         of.read_us = static_cast<uint32_t>(t.Choose(bound));
@@ -215,8 +219,9 @@ void ComparePlays(Trial &t, const quorum_sizes &sizes, const Legs &legs,
         get.push_back(outcome.get_us);
         fresh_after.push_back(outcome.fresh_after_us);
     }
-    // The inequality of Dvoretzky, Kiefer, Wolfowitz and Massart: the chance
-    // that it is exceeded anywhere is 2 exp(-2 n most^2), here 10^-10.
+    // By the Dvoretzky-Kiefer-Wolfowitz-Massart inequality, the probability of
+    // exceeding the tolerance anywhere is at most 2 exp(-2 n tolerance^2).
+    // Choose the tolerance that makes this bound 10^-10.
     const double most = std::sqrt(std::log(2e10) / (2.0 * kPlays));
     CompareShares(t, "put_us", due.put, put, most);
     CompareShares(t, "get_us", due.get, get, most);

@@ -1,6 +1,6 @@
-// staleness_model.h: staleness and availability as the contract defines them, in
-// the plainest way: every time is tried, every draw is made, every set of nodes
-// that may be up is looked at.
+// staleness_model.h: a brute-force reference model of staleness.h. It
+// enumerates every candidate time, every combination of samples, and every
+// subset of live nodes.
 #pragma once
 
 #include "lab2-quorum/student_staleness.h"
@@ -14,36 +14,40 @@ namespace judge
 staleness_outcome OutcomeOf(const quorum_sizes &sizes,
                             const std::vector<staleness_delays> &delays);
 
-// How likely each time is.
+// Maps each time to its probability.
 using Chances = std::map<uint64_t, double>;
 struct OutcomeChances {
     Chances put, get, fresh_after;
 };
-// From all ways to draw, which should be some 10,000 at most.
+// Computes the exact distributions by enumerating all combinations of samples.
+// Keep the number of combinations to about 10,000 or fewer.
 OutcomeChances ChancesOf(const quorum_sizes &sizes, const Legs &legs);
-// How many ways there are.
+// Returns the number of possible combinations of samples.
 double DrawsOf(const quorum_sizes &sizes, const Legs &legs);
 
-// From all sets of nodes that may be up. n is at most 16.
+// Computes the availability by enumerating all subsets of live nodes. n must be
+// at most 16.
 staleness_availability AvailabilityOf(const quorum_sizes &sizes, double up);
 
-// Legal sizes, n at most `most`.
+// Generates valid quorum sizes with n <= max.
 quorum_sizes ChooseStalenessSizes(Trial &t, uint32_t most);
-// Delays of n replicas below `bound`: small ones, so that some are equal.
+// Generates delays for n replicas. Write delays are below 4 * bound, and all
+// other delays are below `bound`. A small bound makes ties likely.
 std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n,
                                            uint32_t bound);
 
-// ---- A student's answers beside the model's ----
+// ---- Comparing the student's results with the model ----
 
 void ExpectOutcome(Trial &t, const staleness_outcome &due,
                    const staleness_outcome &seen);
 
-// Plays many and compares how often each time came with how likely it is. That
-// a right solution fails has a chance of less than 10^-9.
+// Runs staleness_many and compares the observed distributions with the exact
+// distributions. A correct implementation fails with a probability below 10^-9.
 void ComparePlays(Trial &t, const quorum_sizes &sizes, const Legs &legs,
                   uint64_t seed);
 
-// Within 1e-12, as the contract says.
+// Compares the probabilities with the tolerance of 1e-12 that staleness.h
+// specifies.
 void ExpectAvailability(Trial &t, const staleness_availability &due,
                         const staleness_availability &seen);
 

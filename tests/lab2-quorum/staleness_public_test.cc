@@ -1,5 +1,5 @@
-// staleness_public_test.cc: the graded tests of lab 2's part D that students are
-// given: one put and one get, many of them, and availability.
+// staleness_public_test.cc: public tests of part D. They cover a single put and
+// get, the Monte Carlo simulation, and availability.
 #include "lab2-quorum/staleness_model.h"
 
 #include <cmath>
@@ -25,8 +25,8 @@ void ExpectTime(Trial &t, const char *name, uint64_t due, uint64_t seen)
              std::string(name) + " " + std::to_string(seen));
 }
 
-// Catches models that wait for all replicas, or that leave out the way back. The table is the
-// handout's.
+// Catches an implementation that waits for all replicas, or that ignores the
+// delay of the replies. The table comes from the handout.
 GRADED_TEST(StalenessOnce, IsAsPlayedByHand,
             "Three replicas with the delays of the handout's table give the "
             "results of that table.")
@@ -47,20 +47,22 @@ GRADED_TEST(StalenessOnce, IsAsPlayedByHand,
         ExpectOutcome(t, c.due, Once(t, {3, c.r, c.w, 0}, delays));
 }
 
-// The one number that says what 'eventually' means. (And when both end.)
+// Checks fresh_after_us, which quantifies the "eventual" in eventual
+// consistency, as well as the put and get latencies.
 GRADED_PROPERTY(StalenessOnce, SaysWhenAGetIsFresh, 80,
                 "A get is fresh if its question reaches one of the first r "
                 "replicas to answer no earlier than the value does.")
 {
     const quorum_sizes sizes = ChooseStalenessSizes(t, 5);
-    // Delays that are often equal, and some that seldom are.
+    // Usually use a small range of delays, which produces many ties. Sometimes
+    // use a large range.
     const std::vector<staleness_delays> delays =
         ChooseDelays(t, sizes.n, t.Choose(3) == 2 ? 1000 : 3);
 
     ExpectOutcome(t, OutcomeOf(sizes, delays), Once(t, sizes, delays));
 }
 
-// Part A's R + W > N, seen from the other side.
+// The staleness model must agree with the quorum intersection rule from part A.
 GRADED_PROPERTY(Staleness, IsNoneWhereQuorumsMeet, 30,
                 "If R + W > N, every get that begins after the put's answer is "
                 "fresh: the share is exactly 1.")
@@ -84,7 +86,7 @@ GRADED_PROPERTY(Staleness, IsNoneWhereQuorumsMeet, 30,
     t.Expect(fresh == 1, "exactly 1", std::to_string(fresh));
 }
 
-// A prediction is as good as its dice.
+// Biased sampling would make every prediction wrong.
 GRADED_TEST(StalenessMany, IsAsLikelyAsTheSamplesMakeIt,
             "Each time occurs as often as its probability says, over all ways "
             "to draw the 4n delays.")
@@ -95,10 +97,11 @@ GRADED_TEST(StalenessMany, IsAsLikelyAsTheSamplesMakeIt,
 
     for (const quorum_sizes &of : sizes) {
         ComparePlays(t, of, {{1, 9}, {2}, {0, 4}, {1}}, seed++);
-        // One leg has more samples, and one of them twice.
+        // The write leg has more samples than the others, including a
+        // duplicate.
         ComparePlays(t, of, {{3, 40, 3, 12}, {1, 6}, {2}, {0, 5}}, seed++);
     }
-    // A step: nothing is left to chance.
+    // With one sample per leg, the outcome is deterministic.
     ComparePlays(t, {3, 1, 1, 0}, {{70}, {5}, {20}, {9}}, seed);
 }
 
@@ -113,7 +116,9 @@ GRADED_PROPERTY(
         after = static_cast<uint32_t>(t.Choose(2) == 0 ? t.Choose(4)
                                                        : t.Choose(100000));
     const uint32_t some = fresh_after[t.Choose(fresh_after.size())];
-    uint64_t last; // staleness_fresh cannot say that it is not written yet
+    // Call staleness_wait first, because staleness_fresh has no way to return
+    // DYN_ETODO.
+    uint64_t last;
 
     t.ExpectCode(DYN_OK, StudentWait(t, fresh_after, 1, &last),
                  "staleness_wait");
@@ -129,7 +134,8 @@ GRADED_PROPERTY(
         t.Expect(std::fabs(due - seen) < 1e-12, std::to_string(due),
                  std::to_string(seen));
     }
-    // So many of them, or just a little more than one fewer.
+    // Pick a fraction strictly between (enough - 1) / count and enough / count,
+    // so that exactly `enough` outcomes must be fresh.
     const size_t enough = t.Between(1, fresh_after.size());
     const double share =
         (static_cast<double>(enough) - (t.Choose(2) == 0 ? 0.5 : 0.01)) /
@@ -148,7 +154,7 @@ GRADED_PROPERTY(
     ExpectTime(t, "after", due, seen);
 }
 
-// What an operation costs in nodes that have to be up.
+// Larger quorums need more live replicas, which reduces availability.
 GRADED_PROPERTY(StalenessAvailable, IsHowOftenEnoughAreUp, 60,
                 "staleness_available gives the probabilities that r of the n "
                 "replicas are up, that w are, and that both are true.")
@@ -207,7 +213,7 @@ GRADED_TEST(BadInput, StalenessRefusesWhatIsOutOfRange,
                  "staleness_wait for no outcomes");
     t.Expect(StudentFresh(t, none, 5) == 0, "0 of no outcomes",
              "another share");
-    // Not looked at.
+    // The field f must be ignored.
     t.ExpectCode(DYN_OK, StudentOnce(t, {1, 1, 1, 9}, {{1, 1, 1, 1}}, &outcome),
                  "staleness_once with f 9");
     t.ExpectCode(

@@ -37,7 +37,8 @@ uint32_t AnswerUint32(Trial &t, const json &answer, size_t index)
     return static_cast<uint32_t>(number);
 }
 
-// A bool of a struct that the student's function was to fill.
+// Reads a bool field of struct quorum_facts, and checks that the student's
+// function set it to a valid value.
 bool AnswerFlag(Trial &t, const json &answer, size_t index,
                 const std::string &name)
 {
@@ -238,7 +239,8 @@ Facts StudentFacts(Trial &t, const quorum_sizes &sizes)
     return facts;
 }
 
-// As OneNumber, but what was written by an error goes to *only_results.
+// Like OneNumber, but does not fail the test if a failed call wrote to its
+// output. Reports that through *only_results instead.
 static int NumberOf(Trial &t, const json &answer, const std::string &function,
                     uint64_t *number, bool *only_results)
 {

@@ -1,5 +1,5 @@
-// student_quorum.h: quorum.h and the plain functions of masking.h as a test sees
-// them, with the student's code far away.
+// student_quorum.h: test-side proxies for quorum.h and the standalone functions
+// in masking.h. The student's code runs in the host process.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -17,29 +17,30 @@ extern "C" {
 namespace judge
 {
 
-using Facts = struct ::quorum_facts; // a function has the name too
+using Facts = struct ::quorum_facts; // a function has the same name
 
-// "QUORUM_REACHED", an error's name, or the number.
+// Formats a decision as a constant such as "QUORUM_REACHED", an error name, or
+// a number.
 std::string ShowDecision(int decision);
 std::string Show(const quorum_sizes &sizes); // "N 3, R 2, W 2, f 0"
 
-// One vote in the host, closed when its trial ends. Each function is the one of
-// the contract.
+// A quorum in the host process. It is closed when the trial ends. Each method
+// calls the corresponding function in quorum.h.
 class StudentQuorum
 {
   public:
-    // quorum_open, which must succeed.
+    // Calls quorum_open, which must succeed.
     StudentQuorum(Trial &t, const std::vector<node_id> &voters, size_t needed);
 
     int Vote(node_id voter, bool yes);
     int Decision();
     uint64_t Count(bool yes);
     uint64_t Silent(size_t capacity, std::vector<node_id> *nodes);
-    // All of them; there must be no more than 2,000.
+    // Returns all voters that have not voted yet. There must be at most 2,000.
     std::vector<node_id> Silent();
     void Close();
 
-    // As *only_results below, of the last call of Silent.
+    // Returns true if the last call to Silent wrote nothing except its results.
     bool OnlyResults() const
     {
         return only_results_;
@@ -61,11 +62,13 @@ class StudentQuorum
     std::shared_ptr<bool> open_;
 };
 
-// Of the functions below: *only_results tells whether the call wrote its results and
-// nothing else, so nothing at all if it failed (err.h). Only tests of that rule look, so
-// that one mistake does not fail many.
+// The functions below set *only_results to true if the call wrote nothing
+// except its results. For a call that failed, this means that it wrote nothing
+// at all (err.h). Only dedicated tests check the flag, so that one bug does not
+// fail many tests.
 
-// quorum_open with what may be wrong; closed at once.
+// Calls quorum_open with possibly invalid arguments, closes the quorum
+// immediately, and returns the error code.
 int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
                       uint64_t count, uint64_t needed,
                       bool *only_results = nullptr);
@@ -73,7 +76,7 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
 int StudentFacts(Trial &t, const quorum_sizes &sizes, Facts *facts);
 Facts StudentFacts(Trial &t, const quorum_sizes &sizes);
 
-// What one replica answered.
+// The reply of one replica.
 struct RegisterReply {
     node_id from = 0;
     version at = {0, 0};

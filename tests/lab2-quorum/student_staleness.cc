@@ -28,7 +28,7 @@ json Sizes(const quorum_sizes &sizes)
     return json::array({sizes.n, sizes.r, sizes.w, sizes.f});
 }
 
-// Outcomes come as three numbers each.
+// Parses outcomes from the host's reply, which holds three numbers per outcome.
 std::vector<staleness_outcome> AnswerOutcomes(Trial &t, const json &answer,
                                               size_t index)
 {

@@ -1,5 +1,5 @@
-// student_staleness.h: staleness.h as a test sees it, with the student's code far
-// away.
+// student_staleness.h: test-side proxies for staleness.h. The student's code
+// runs in the host process.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -16,7 +16,7 @@ extern "C" {
 namespace judge
 {
 
-// A message's delays in each leg, in microseconds.
+// The delay samples for each of the four legs, in microseconds.
 struct Legs {
     std::vector<uint32_t> write, ack, read, response;
 };
@@ -26,17 +26,20 @@ std::string Show(const Legs &legs);
 // "put 5, get 2, fresh after 0"
 std::string Show(const staleness_outcome &outcome);
 
-// Each function is the one of the contract; `delays` must be N.
+// Calls staleness_once. `delays` must have one entry for each of the N
+// replicas.
 int StudentOnce(Trial &t, const quorum_sizes &sizes,
                 const std::vector<staleness_delays> &delays,
                 staleness_outcome *outcome);
 
-// `generator` is the seed before, and the generator's state afterwards.
+// Calls staleness_many. *generator holds the seed on entry and the generator's
+// state on return.
 int StudentMany(Trial &t, const quorum_sizes &sizes, const Legs &legs,
                 uint64_t *generator, size_t count,
                 std::vector<staleness_outcome> *outcomes);
 
-// These take outcomes that are fresh after such times.
+// These two functions pass outcomes whose fresh_after_us fields have the given
+// values.
 double StudentFresh(Trial &t, const std::vector<uint32_t> &fresh_after,
                     uint64_t t_us);
 int StudentWait(Trial &t, const std::vector<uint32_t> &fresh_after,

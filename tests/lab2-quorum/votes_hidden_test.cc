@@ -1,5 +1,5 @@
-// votes_hidden_test.cc: the graded tests of lab 2's plain functions that only
-// instructors have.
+// votes_hidden_test.cc: hidden tests of quorum.h and the standalone functions
+// in masking.h.
 #include "lab2-quorum/votes_model.h"
 
 #include <algorithm>
@@ -24,7 +24,7 @@ GRADED_PROPERTY(
     for (uint64_t i = 0; i < votes; i++) {
         const node_id voter =
             t.Choose(4) == 3 ? ChooseNode(t) : voters[t.Choose(voters.size())];
-        // Two votes at once must not know of each other.
+        // Two quorums that are open at the same time must not share state.
         VoteTwin &of = t.Choose(4) == 3 ? other : twin;
 
         of.Vote(voter, t.Choose(2) == 0);
@@ -76,7 +76,7 @@ GRADED_TEST(Quorum, SaysWhenThereIsNoMemory,
                  "quorum_open, with memory again");
 }
 
-// Sums of two numbers below 2^32, and twice a number, need more than 32 bits.
+// Adding or doubling 32-bit sizes can overflow 32 bits.
 GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
             "All sizes in range are legal, even those near 2^32.")
 {
@@ -133,8 +133,8 @@ GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
 
 // ---- Part C ----
 
-// The argument of masking quorums, played: W replicas stored the last value,
-// the others hold older ones, f answer what they like.
+// Simulates the correctness argument for masking quorums. W replicas hold the
+// latest value, the rest hold older values, and up to f replicas are Byzantine.
 GRADED_PROPERTY(
     MaskingChoose, FindsTheLastValueWhateverLiarsSay, 80,
     "If R + W - N >= 2f + 1, any R answers with f lies among them are enough "
@@ -151,7 +151,8 @@ GRADED_PROPERTY(
     const uint64_t last = t.Between(1, 5);
     std::vector<RegisterReply> all(n);
     for (uint32_t i = 0; i < n; i++) {
-        // The first `size` stored the last put, the others one before it.
+        // The first `size` replicas hold the latest put, and the rest hold
+        // earlier puts.
         const uint64_t counter = i < size ? last : t.Choose(last);
         const uint8_t byte = static_cast<uint8_t>('a' + counter);
 
@@ -161,7 +162,7 @@ GRADED_PROPERTY(
                                     : std::vector<uint8_t>{byte, byte};
     }
     const uint64_t lie = t.Choose(3);
-    for (uint32_t i = 0; i < f; i++) { // liars may be anywhere
+    for (uint32_t i = 0; i < f; i++) { // Any replica may be Byzantine.
         RegisterReply &liar = all[t.Choose(n)];
 
         liar.at.counter = lie == 0   ? UINT64_MAX
@@ -185,7 +186,8 @@ GRADED_PROPERTY(
     t.Expect(counter == last, std::to_string(last), std::to_string(counter));
 }
 
-// A liar that says f + 1 times the same would vouch for itself.
+// Otherwise, a Byzantine node could vouch for its own value by replying f + 1
+// times.
 GRADED_TEST(MaskingChoose, CountsANodeOnce,
             "If a node answered more than once, only its first answer counts.")
 {

@@ -20,7 +20,7 @@ int Ones(uint32_t set)
     return __builtin_popcount(set);
 }
 
-// The first reply of each node: the others do not count.
+// Returns the first reply from each node. Later replies do not count.
 std::map<node_id, RegisterReply>
 FirstOfEach(const std::vector<RegisterReply> &replies)
 {

@@ -1,5 +1,5 @@
-// votes_model.h: votes and vouched pairs as the contracts define them, in the
-// plainest way: every question is answered by ticking at everything.
+// votes_model.h: brute-force reference models of vote counting (quorum.h) and
+// of choosing among replies (masking.h).
 #pragma once
 
 #include "lab2-quorum/student_quorum.h"
@@ -11,7 +11,7 @@
 namespace judge
 {
 
-// A vote that remembers each node's first answer.
+// A model of a quorum that records each voter's first vote.
 class VoteModel
 {
   public:
@@ -20,7 +20,7 @@ class VoteModel
     {
     }
 
-    int Vote(node_id voter, bool yes); // the code due
+    int Vote(node_id voter, bool yes); // returns the expected error code
     int Decision() const;
     uint64_t Count(bool yes) const;
     std::vector<node_id> Silent() const;
@@ -35,8 +35,8 @@ class VoteModel
     std::map<node_id, bool> said_;
 };
 
-// A student's vote and the model, taken through the same history. Each call
-// compares what both say.
+// Applies the same votes to the student's quorum and to the model, and compares
+// their results.
 class VoteTwin
 {
   public:
@@ -57,29 +57,29 @@ class VoteTwin
     Trial &t_;
 };
 
-// A legal name for a node: small ones, and those at the ends.
+// Generates a node ID that is either small or at one end of the valid range.
 node_id ChooseNode(Trial &t);
-// From least to most different nodes, in any order.
+// Generates between `min` and `max` distinct node IDs, in random order.
 std::vector<node_id> ChooseVoters(Trial &t, size_t least, size_t most);
 
-// The fewest that a set of a and a set of b of n nodes share, found by trying
-// all sets. n is at most 8.
+// Returns the minimum overlap between subsets of sizes a and b of n nodes, by
+// trying all pairs of subsets. n must be at most 8.
 uint32_t FewestShared(uint32_t n, uint32_t a, uint32_t b);
 
-// Which values masking_choose may choose: those of the highest version that
-// f + 1 different nodes vouch for. Empty: none.
+// The highest version that f + 1 distinct nodes vouch for, and the values that
+// masking_choose may pick for it. `values` is empty if no pair is vouched for.
 struct Vouched {
     version at = {0, 0};
     std::set<std::vector<uint8_t>> values;
 };
 Vouched HighestVouched(const std::vector<RegisterReply> &replies, uint32_t f);
 
-// Compares masking_choose with that.
+// Checks the result of masking_choose against HighestVouched.
 void CompareChoice(Trial &t, const std::vector<RegisterReply> &replies,
                    uint32_t f);
 
-// Compares masking_counter with counting, for each counter that was answered,
-// the nodes that have reached it.
+// Checks the result of masking_counter. The model counts, for each counter in
+// the replies, how many nodes have reached it.
 void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
                     uint32_t f);
 

@@ -1,5 +1,6 @@
-// votes_public_test.cc: the graded tests of lab 2's plain functions that
-// students are given: counting votes, sizes, choosing among liars' answers.
+// votes_public_test.cc: public tests of quorum.h and the standalone functions
+// in masking.h. They cover vote counting, quorum sizes, and choosing among
+// replies when some replicas are Byzantine.
 #include "lab2-quorum/votes_model.h"
 
 #include <algorithm>
@@ -49,7 +50,8 @@ GRADED_TEST(Quorum, OpensWithWhatCanBeReachedAndRefusesTheRest,
     }
 }
 
-// A write that is answered one vote too early can be lost with one disk.
+// If a write is acknowledged one vote too early, a single disk failure may be
+// enough to lose it.
 GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
                 "A quorum is reached as soon as any `needed` voters have said "
                 "yes, and not before.")
@@ -68,7 +70,8 @@ GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
     twin.CompareCounts();
 }
 
-// A client that waits for what cannot come waits until it gives up.
+// Without this decision, a client would wait until its timeout for a quorum
+// that can no longer be reached.
 GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
                 "A quorum is impossible as soon as too few voters are left "
                 "that can still say yes, and not before.")
@@ -83,7 +86,7 @@ GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
     twin.CompareCounts();
 }
 
-// A network that doubles a message must not double a vote.
+// A reply that the network duplicates must not count as two votes.
 GRADED_TEST(Quorum, CountsEachVoterOnce,
             "A node's second vote returns DYN_EEXIST and changes nothing; its "
             "first vote counts.")
@@ -119,7 +122,8 @@ GRADED_TEST(
     twin.CompareSilent();
 }
 
-// The answer of a slow replica comes after the client has had its own.
+// A slow replica may reply after the coordinator has already replied to the
+// client.
 GRADED_TEST(Quorum, KeepsItsDecision,
             "Votes after the decision are counted, and the decision stays.")
 {
@@ -137,7 +141,7 @@ GRADED_TEST(Quorum, KeepsItsDecision,
     impossible.CompareCounts();
 }
 
-// The nodes to ask again after a loss.
+// A coordinator uses this list to decide which nodes to retry.
 GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
                 "quorum_silent counts the voters that have not voted and "
                 "stores those that fit, in the order of the voters.")
@@ -213,7 +217,7 @@ GRADED_PROPERTY(QuorumFacts, SayHowManyNodesMayBeDown, 40,
     const Facts facts = StudentFacts(t, sizes);
     uint32_t down[3] = {0, 0, 0};
 
-    // Take one node after the other away, as long as enough are left.
+    // Remove nodes one at a time for as long as enough remain.
     for (uint32_t left = sizes.n - 1; left >= sizes.r; left--)
         down[0]++;
     for (uint32_t left = sizes.n - 1; left >= sizes.w; left--)
@@ -258,14 +262,15 @@ GRADED_PROPERTY(MaskingFacts, SayWhetherLiarsAreOutvoted, 60,
              facts.masking_live ? "masking_live" : "not masking_live");
 }
 
-// ---- Part C: choosing among answers ----
+// ---- Part C: choosing among replies ----
 
 std::vector<uint8_t> Text(const std::string &text)
 {
     return {text.begin(), text.end()};
 }
 
-// Replies as a few nodes might give them, with a liar's among them.
+// Generates up to `max` random replies. Some carry the largest possible
+// counter, as a Byzantine node's reply might.
 std::vector<RegisterReply> ChooseReplies(Trial &t, size_t most)
 {
     std::vector<RegisterReply> replies(t.Choose(most + 1));
@@ -294,12 +299,14 @@ GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
     CompareChoice(t, {fresh[0], lie, old[0], fresh[1], old[1]}, 1);
     CompareChoice(t, {lie, fresh[0], old[0], old[1]}, 1);
     CompareChoice(t, {lie}, 0);
-    // The same counter: the writer decides, whichever comes first.
+    // If the counters are equal, the higher writer ID wins, regardless of the
+    // order of the replies.
     const RegisterReply a[] = {{3, {5, 1}, Text("a")}, {4, {5, 1}, Text("a")}},
                         b[] = {{1, {5, 2}, Text("b")}, {2, {5, 2}, Text("b")}};
     CompareChoice(t, {b[0], b[1], a[0], a[1]}, 1);
     CompareChoice(t, {a[0], a[1], b[0], b[1]}, 1);
-    // Counters and writers are numbers without a sign, however far apart.
+    // Counters and writer IDs must be compared as unsigned numbers, even if
+    // they are far apart.
     const version ascending[] = {
         {5, 1}, {5, UINT32_MAX}, {6, 0}, {kMax / 2 + 9, 0}, {kMax, 0}};
     for (size_t i = 1; i < 5; i++) {
@@ -310,7 +317,8 @@ GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
     }
 }
 
-// A caller that keeps what it found before goes on with it after an error.
+// Checks that a failed call left its output untouched. A caller may keep using
+// its previous result after an error.
 void ExpectNothingWritten(Trial &t, bool only, const char *function)
 {
     t.Expect(only,
@@ -325,7 +333,7 @@ GRADED_PROPERTY(MaskingChoose, IsRightForAnyReplies, 60,
     CompareChoice(t, ChooseReplies(t, 9), static_cast<uint32_t>(t.Choose(4)));
 }
 
-// What no correct node has said, nobody has written.
+// A value that no correct replica has reported may never have been written.
 GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
             "If no pair was answered by f + 1 different nodes, masking_choose "
             "returns DYN_EUNAVAILABLE.")
@@ -334,14 +342,15 @@ GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
     CompareChoice(t, {{1, {1, 1}, Text("a")}}, 1);
     CompareChoice(t,
                   {{1, {1, 1}, Text("a")},
-                   {2, {1, 1}, Text("b")}, // the same version, another value
+                   {2, {1, 1}, Text("b")}, // same version, different value
                    {3, {2, 1}, Text("a")},
-                   {4, {1, 2}, Text("a")}}, // the same value, other versions
+                   {4, {1, 2}, Text("a")}}, // same value, different version
                   1);
-    // One value begins like the other.
+    // One value is a prefix of the other.
     CompareChoice(t, {{1, {1, 1}, Text("ab")}, {2, {1, 1}, Text("a")}}, 1);
     CompareChoice(t, {{1, {1, 1}, Text("")}, {2, {1, 1}, Text("a")}}, 1);
-    // Never written: that, too, has to be vouched for.
+    // The initial state of an unwritten key must be vouched for like any other
+    // pair.
     CompareChoice(t, {{1, {0, 0}, Text("")}, {2, {0, 0}, Text("")}}, 1);
     uint64_t chosen;
     bool only;
@@ -357,12 +366,12 @@ GRADED_TEST(MaskingCounter, IsWhatOneMoreThanTheLiarsHaveReached,
                         three = {3, {7, 1}, {}}, high = {4, {kMax, 1}, {}},
                         low = {4, {0, 0}, {}};
 
-    CompareCounter(t, {one, two, three, high}, 1); // 7
-    CompareCounter(t, {one, two, three, low}, 1);  // 6
+    CompareCounter(t, {one, two, three, high}, 1); // expect 7
+    CompareCounter(t, {one, two, three, low}, 1);  // expect 6
     CompareCounter(t, {three, low, two, one}, 1);
-    CompareCounter(t, {one, two, three}, 2); // 5
-    CompareCounter(t, {one, two, three}, 0); // 7
-    CompareCounter(t, {one, two, three}, 3); // too few
+    CompareCounter(t, {one, two, three}, 2); // expect 5
+    CompareCounter(t, {one, two, three}, 0); // expect 7
+    CompareCounter(t, {one, two, three}, 3); // too few replies
     CompareCounter(t, {}, 0);
     uint64_t counter;
     bool only;

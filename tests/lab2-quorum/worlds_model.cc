@@ -79,7 +79,7 @@ Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f)
     return setup;
 }
 
-// ---- What is done to a world ----
+// ---- Fault injection ----
 
 int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
                const std::string &key, const std::string &value,
@@ -90,7 +90,8 @@ int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
     for (const uint32_t node : others)
         world->Pause(node);
     const int op = world->Invoke(coordinator, true, key, value);
-    // Long enough to have asked everybody, also those that it asks last.
+    // Wait until the coordinator has queried every replica, including any that
+    // it contacts only on a retry.
     world->Quiet(2 * setup.retry_ms + 10);
     for (const uint32_t node : others)
         if (std::find(reached.begin(), reached.end(), node) == reached.end())
@@ -101,7 +102,7 @@ int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
     return op;
 }
 
-// ---- What is expected ----
+// ---- Checks ----
 
 void ExpectModestCounters(World *world)
 {

@@ -1,4 +1,5 @@
-// worlds_model.h: what the tests of parts B and C set up and look at.
+// worlds_model.h: simulation setups and checks shared by the tests of parts B
+// and C.
 #pragma once
 
 #include "harness/world/scenes.h"
@@ -9,18 +10,19 @@
 namespace judge
 {
 
-// What clients do at random.
+// The parameters of a random client workload.
 struct Load {
     int writers = 2, readers = 2;
-    uint64_t operations = 5; // of a client, at most
+    uint64_t operations = 5; // maximum per client
     uint64_t keys = 1;
-    uint64_t pause_ms = 60; // between two operations of a client, less than
+    uint64_t pause_ms = 60; // exclusive upper bound on a client's think time
 };
 
-// Clients that put and get a few keys through random nodes.
+// Adds clients that put and get a few keys through randomly chosen nodes.
 void AddClients(Trial &t, World *world, const Load &load);
 
-// Whole runs, whose history must be linearizable: of such clients, and of these.
+// Runs a complete simulation and checks that its history is linearizable. The
+// clients run either a random workload or the given operations.
 void ExpectLinearizable(Trial &t, const Setup &setup, const Load &load = {});
 void ExpectLinearizable(
     Trial &t, const Setup &setup,
@@ -29,22 +31,26 @@ void ExpectLinearizable(
 Setup RegisterOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f);
 
-// ---- What is done to a world ----
+// ---- Fault injection ----
 
-// A put that gets stuck half way. Its coordinator learns all versions. What it sends then
-// arrives only at `reached` (and at itself), until the caller joins the links that are cut
-// here. Returns the operation's number. The order in which the coordinator asks nodes does
-// not matter: they are paused until it has asked all, and the cut comes after that, so that
-// no answer is lost.
+// Starts a put that stalls in its write phase, and returns its operation ID.
+// The coordinator completes the version query, but its "store" messages reach
+// only itself and the nodes in `reached`. The other links stay cut until the
+// caller restores them.
+//
+// The order in which the coordinator contacts the replicas does not matter. The
+// other nodes are paused until it has queried them all, and the links are cut
+// only afterwards, so no reply is lost.
 int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
                const std::string &key, const std::string &value,
                const std::vector<uint32_t> &reached);
 
-// ---- What is expected ----
+// ---- Checks ----
 
-// No put has a counter that only liars can have brought in: theirs begin at
-// 1,000. That there are far fewer puts leaves room for whoever skips a few
-// counters. After KeepEvents.
+// Checks that no put adopted a counter from a Byzantine node. Forged counters
+// start at 1,000. The tests issue far fewer puts than that, which leaves
+// headroom for implementations that skip a few counters. Call KeepEvents before
+// the simulation starts.
 void ExpectModestCounters(World *world);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// cart_hidden_test.cc: the graded tests of cart.h that only instructors have.
+// cart_hidden_test.cc: hidden tests of cart.h.
 #include "harness/api/contract_checks.h"
 #include "lab3-vclock/cart_model.h"
 
@@ -15,7 +15,7 @@ GRADED_TEST(Cart, HasNoLimitOfItems, "A cart may have any number of items.")
     Cart both;
     std::optional<StudentCart> back;
 
-    // In no order, of all lengths.
+    // Add items of varying lengths in scrambled order.
     for (uint64_t i = 0; i < 400; i++) {
         const std::string item = std::to_string(i * 7919 % 400) +
                                  std::string(i % (CART_ITEM_MAX - 3), 'x');

@@ -10,12 +10,13 @@ namespace
 
 const char kKey[] = "cart";
 
-// What a put of a client does to the cart: the put's item, and the one removed.
+// The items that one put adds to and removes from the cart.
 struct Change {
     std::string added, removed;
 };
 
-// The put's place in the history, by the order in which puts were asked.
+// Returns the operation IDs of the clients' puts, in the order in which they
+// were issued.
 std::vector<int> PutsOf(const History &history)
 {
     std::vector<int> puts;
@@ -65,7 +66,8 @@ std::optional<Cart> CartOf(const std::string &bytes)
         cart[bytes.substr(at, equals - at)] = std::stoull(count);
         at = end + 1;
     }
-    // Anything else that is wrong shows as a difference from the only valid encoding.
+    // Validate the names and counts. Any other defect is caught by comparing
+    // the input with the canonical encoding.
     for (const auto &[item, count] : cart)
         if (item.empty() || item.size() > CART_ITEM_MAX || count < 1 ||
             count > UINT32_MAX ||
@@ -136,7 +138,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                         const CartClients &clients)
 {
     World world(t, setup);
-    std::vector<Change> changes; // of the puts, in the order of their asking
+    std::vector<Change> changes; // one per put, in the order issued
     uint64_t items = 0;
 
     for (int client = 0; client < clients.clients; client++) {

@@ -1,5 +1,5 @@
-// cart_model.h: carts as the contract defines them, in the plainest way, and
-// clients that fill them.
+// cart_model.h: a simple reference model of cart.h, and simulated clients that
+// share a cart.
 #pragma once
 
 #include "lab3-vclock/store_model.h"
@@ -13,29 +13,32 @@ namespace judge
 
 Cart MergedCarts(const Cart &a, const Cart &b);
 std::string BytesOf(const Cart &cart);
-// nullopt: no cart's bytes.
+// Decodes a cart. Returns nullopt if the input is not a valid encoding.
 std::optional<Cart> CartOf(const std::string &bytes);
 
-// A cart of some items, of few names and counts, so that carts share some.
+// Generates a random cart. Names and counts come from small sets, so that two
+// carts often have items in common.
 Cart ChooseCart(Trial &t);
 
 void ExpectCart(Trial &t, const StudentCart &seen, const Cart &expected,
                 const std::string &what);
 
-// The carts of a history's writes. Fails the trial where the history is none.
+// Returns the cart that each write in a history produces. Fails the test if the
+// history is invalid.
 std::vector<Cart> CartsOf(Trial &t, const cart_history &history);
 
-// Clients with one cart. Each gets it, merges what it was given by the student's
-// cart.c, adds an item that nobody else adds, perhaps removes one that it sees, and
-// puts that with the context of its get.
+// A workload in which several clients share one cart. In each round, a client
+// gets the cart and merges the siblings with the student's cart.c. It adds a
+// unique item, sometimes removes an existing item, and puts the result with the
+// context from its get.
 struct CartClients {
     int clients = 3;
-    uint64_t rounds = 3;   // of a client at most
-    uint64_t pause_ms = 8; // between two operations, less than
+    uint64_t rounds = 3;   // maximum per client
+    uint64_t pause_ms = 8; // exclusive upper bound on a client's think time
 };
 
-// A whole run of them on dvv_program: no version is lost, and no cart lacks an item that was
-// added and never removed.
+// Runs the workload on dvv_program. Checks that no version is lost, and that
+// every item that was added and never removed is still in the cart.
 void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                         const CartClients &clients);
 

@@ -1,4 +1,4 @@
-// cart_public_test.cc: the graded tests of cart.h that students are given.
+// cart_public_test.cc: public tests of cart.h.
 #include "harness/api/contract_checks.h"
 #include "lab3-vclock/cart_model.h"
 
@@ -196,7 +196,7 @@ GRADED_TEST(Resurfacing, BringsBackADeletedItem,
                  history.writes[history.removal].change == CART_REMOVES,
              "`removal` is a write that removes",
              "write " + std::to_string(history.removal) + " does not");
-    // seen[i]: the writes that write i has seen, itself among them.
+    // seen[i] is a bitmask of write i and all writes that it descends from.
     std::vector<uint32_t> seen;
     uint32_t read = 0;
     for (size_t i = 0; i < carts.size(); i++) {
@@ -228,7 +228,7 @@ GRADED_TEST(Resurfacing, BringsBackADeletedItem,
                  "; their carts, merged, are " + Show(left));
 }
 
-// ---- Part F: the cart in the store ----
+// ---- Part F: carts in the replicated store ----
 
 std::string ValueOf(Trial &t, const std::vector<std::string> &found,
                     const std::string &added, const std::string &removed)

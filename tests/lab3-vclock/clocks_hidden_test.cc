@@ -1,4 +1,4 @@
-// clocks_hidden_test.cc: the graded tests of vclock.h that only instructors have.
+// clocks_hidden_test.cc: hidden tests of vclock.h.
 #include "harness/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
@@ -44,7 +44,8 @@ GRADED_TEST(ClockOrder, HoldsForEveryPairOfSmallClocks,
         }
 }
 
-// Subtracting two counters, or comparing 32 bits of them, is right for small ones.
+// Catches an implementation that compares counters by subtracting them or
+// truncates them to 32 bits. Both work only for small counters.
 GRADED_PROPERTY(ClockOrder, HoldsForTheLargestNumbers, 150,
                 "Counters have 64 bits and nodes 32, and no value is special.")
 {
@@ -118,7 +119,7 @@ GRADED_TEST(Clock, HasNoLimitOfPairs,
     t.ExpectCode(DYN_OK, StudentClock::Decode(t, BytesOf(both), &back),
                  "vclock_decode of these bytes");
     ExpectClock(t, *back, both, "what was decoded");
-    // Two that differ in the last pair alone.
+    // Compare two clocks that differ only in their last entry.
     const node_id last = both.rbegin()->first;
     t.ExpectCode(DYN_OK, back->Raise(last, both[last].counter + 1, 7),
                  "vclock_raise");
@@ -162,7 +163,8 @@ GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
     FailEach(
         t, "vclock_merge", [&] { return clock.Merge(from); }, same);
     ExpectClock(t, clock, Merged(a, b), "the merge");
-    // However much room there was: at some pair a clock has to grow.
+    // Add enough entries to force a reallocation, whatever the initial capacity
+    // is.
     Clock grown = Merged(a, b);
     for (node_id node = 100; node < 200; node++) {
         FailEach(

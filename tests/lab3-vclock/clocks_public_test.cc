@@ -1,4 +1,4 @@
-// clocks_public_test.cc: the graded tests of vclock.h that students are given.
+// clocks_public_test.cc: public tests of vclock.h.
 #include "harness/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
@@ -22,7 +22,7 @@ void ExpectCounter(Trial &t, const StudentClock &clock, node_id node,
              std::to_string(counter));
 }
 
-// A counter that goes back names two writes by one number.
+// If a counter could decrease, two different writes could get the same number.
 GRADED_TEST(
     Clock, CountsTheWritesOfEachNode,
     "A node's counter begins at 0. It can be raised, and is never lowered.")
@@ -83,8 +83,8 @@ GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
     }
 }
 
-// A store that takes concurrent versions for ordered ones loses one of them; one
-// that takes ordered ones for concurrent asks its clients about what is settled.
+// Treating concurrent versions as ordered loses a write. Treating ordered
+// versions as concurrent makes clients reconcile conflicts that do not exist.
 GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
                 "a <= b if no node's counter is higher in a than in b. A node "
                 "without a pair has counter 0, and times do not matter.")
@@ -104,8 +104,8 @@ GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
              ShowOrder(x.Compare(x)));
 }
 
-// A context that forgets part of what was read lets a put replace less than it
-// has seen, or name its version like another.
+// If a merged context omits part of the history, a put can fail to supersede
+// versions that it has read, or get the same clock as another version.
 GRADED_PROPERTY(ClockMerge, IsTheLeastUpperBound, 100,
                 "A merged clock has each node's higher counter with its time, "
                 "and for equal counters the later time.")
@@ -160,8 +160,8 @@ GRADED_TEST(Clock, CopiesLiveTheirOwnLives,
     ExpectClock(t, StudentClock(t).Copy(), {}, "a copy of an empty clock");
 }
 
-// Nodes of several makers share a cluster, and equal clocks are found by their
-// bytes.
+// Different implementations must interoperate in one cluster, and equal clocks
+// must have equal encodings.
 GRADED_PROPERTY(ClockBytes, AreThoseOfTheContract, 60,
                 "A clock's bytes are its pairs in ascending order of the node, "
                 "and decode to the same clock.")
@@ -189,7 +189,8 @@ int DecodeClock(Trial &t, const std::string &bytes)
     return StudentClock::Decode(t, bytes, &clock);
 }
 
-// Bytes come from the network: a count that is believed reads what is not there.
+// The input comes from the network. A decoder that trusts the entry count reads
+// out of bounds.
 GRADED_TEST(
     ClockBytes, AreRefusedWhereTheyAreDamaged,
     "vclock_decode refuses bytes that vclock_encode cannot have written.")
@@ -239,7 +240,7 @@ GRADED_TEST(BadInput, ClockRefusesNullPointers,
 
 // ---- Part D ----
 
-// Replicas that truncate one clock to different ones never agree again.
+// Replicas that truncate the same clock differently would never converge.
 GRADED_PROPERTY(
     Truncation, DropsTheOldestPairs, 100,
     "Truncation drops the pairs with the earliest times until at most `most` "
@@ -253,7 +254,7 @@ GRADED_PROPERTY(
     Clock expected = Truncated(clock, most);
     ExpectClock(t, made, expected,
                 Show(clock) + ", truncated to " + std::to_string(most));
-    // What is left is a clock as any other.
+    // A truncated clock must still support all other operations.
     StudentClock copy = made.Copy();
     for (const node_id node : {1u, 8u, 9u}) {
         t.ExpectCode(DYN_OK, copy.Increment(node, 40), "vclock_increment");

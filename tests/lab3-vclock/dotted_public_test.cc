@@ -1,4 +1,4 @@
-// dotted_public_test.cc: the graded tests of dvv.h that students are given.
+// dotted_public_test.cc: public tests of dvv.h.
 #include "harness/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
@@ -7,7 +7,7 @@ namespace judge
 namespace
 {
 
-// ---- Part E: the sets ----
+// ---- Part E: dotted version vectors ----
 
 struct DottedTwin {
     explicit DottedTwin(Trial &t) : set(t)
@@ -34,7 +34,7 @@ void MergeInto(Trial &t, DottedTwin *into, const DottedTwin &from)
     into->model.Merge(from.model);
 }
 
-// The write that the paper's clocks lose.
+// In this scenario, the Dynamo paper's vector clocks lose a write.
 GRADED_TEST(DottedPut, KeepsWhatItsClientHasNotRead,
             "Two puts through one node, by clients that have read the same "
             "values, do not replace each other.")
@@ -68,7 +68,8 @@ GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
     ExpectVersions(t, twin.set, twin.model, "the set");
 }
 
-// What one replica has seen replaced must go from the other, and never come back.
+// A version that has been superseded on one replica must be removed from the
+// other replica too, and must never reappear.
 GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
             "If a set's clock covers a version's dot but the set lacks the "
             "version, that version was replaced: a merge drops it.")
@@ -79,7 +80,7 @@ GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
     MergeInto(t, &b, a);
     MergeInto(t, &old, a);
     PutTo(t, &b, b.model.Context(), 2, 11, "w");
-    // Two values that are equal are two versions all the same.
+    // Two puts of the same value are still distinct versions.
     PutTo(t, &a, {}, 1, 12, "w");
     MergeInto(t, &a, b);
     ExpectVersions(t, a.set, a.model, "both 'w', without 'v'");
@@ -91,8 +92,8 @@ GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
     ExpectVersions(t, b.set, b.model, "both 'w'");
 }
 
-// Replicas, clients that have read from one of them some time ago, and a network
-// that brings one replica's set to another.
+// Simulates several replicas that merge each other's sets, and clients that put
+// with possibly stale contexts.
 GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 150,
                 "A version that only one of two sets has stays if the other "
                 "set's clock does not cover its dot.")
@@ -142,7 +143,7 @@ GRADED_PROPERTY(
             PutTo(t, &twin, context, node, puts,
                   std::to_string(node) + std::to_string(puts));
         }
-        // Some of what the sets before it hold.
+        // Sometimes merge in the previous set, so that the sets overlap.
         if (node > 1 && t.Choose(2) == 1)
             MergeInto(t, &twin, sets[node - 2]);
         sets.push_back(twin);
@@ -196,7 +197,9 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
     model.Put({}, 1, 5, "a");
     model.Put({}, 1, 6, "bc");
     const std::string good = model.Bytes();
-    // Length 4, clock 24, count 4, then node 4, counter 8, length 4, 'a'.
+    // Layout in bytes: clock length (4), clock (24), version count (4), and
+    // then the first version's node (4), counter (8), value length (4) and
+    // value.
     const auto changed = [&](size_t at, char to) {
         std::string bytes = good;
 
@@ -233,7 +236,8 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
     large.Put({}, 1, 5, std::string(VALUE_SIZE_MAX + 1, 'v'));
     two.Put({}, 1, 5, "a");
     two.Put({}, 2, 5, "a");
-    // Length 4, clock 44, count 4, then two versions of 17 bytes.
+    // Layout in bytes: clock length (4), clock (44), version count (4), and
+    // then two versions (17 each).
     const std::string both = two.Bytes();
     ExpectDamageRefused(
         t, both,

@@ -1,5 +1,4 @@
-// dotted_store_public_test.cc: the graded tests of dvv_program that students are
-// given.
+// dotted_store_public_test.cc: public tests of dvv_program.
 #include "lab3-vclock/store_model.h"
 
 namespace judge
@@ -7,7 +6,7 @@ namespace judge
 namespace
 {
 
-// ---- Part E: the program ----
+// ---- Part E: dvv_program ----
 
 GRADED_WORLD(DottedStore, KeepsBothOfTwoWritesThroughOneCoordinator, 1, 0,
              "Two puts through one coordinator, by clients that have read the "

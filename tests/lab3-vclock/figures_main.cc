@@ -1,10 +1,11 @@
-// figures_main.cc: the numbers of lab 3's figures, as JSON: what the paper's clocks
-// lose where clients put through one coordinator, what dots lose, and how many
-// versions a get finds.
+// figures_main.cc: prints the data for lab 3's figures as JSON. It measures how
+// many writes plain vector clocks and dotted version vectors lose when clients
+// share a coordinator, and how many siblings a get returns.
 //
-//     lab3-figures [--rounds=2000] [--seed=1]
+//       lab3-figures [--rounds=2000] [--seed=1]
 //
-// Like an explorer it runs student code in its own process, so it judges nothing.
+// This program runs student code in its own process, without isolation, so it
+// must not be used for grading.
 #include "lab3-vclock/figures_measure.h"
 
 #include "harness/cases/choices.h"
@@ -21,9 +22,13 @@ namespace
 using nlohmann::json;
 
 const uint32_t kCrowds[] = {1, 2, 3, 4, 6, 8, 12, 16};
-constexpr uint32_t kBusyMs = 20; // between a client's rounds in a crowd
+// Mean think time between a client's rounds when the number of clients is
+// varied.
+constexpr uint32_t kBusyMs = 20;
 const uint32_t kPausesMs[] = {3, 10, 30, 100, 300, 1000, 3000};
-constexpr uint64_t kQuietTimes = 5; // more rounds where little happens
+// Multiplier for the number of rounds when the think time is varied, because
+// conflicts are rare in those runs.
+constexpr uint64_t kQuietTimes = 5;
 
 struct Arguments {
     uint64_t rounds = 2000, seed = 1;

@@ -12,12 +12,12 @@ namespace
 {
 
 constexpr uint32_t kNodes = 5;
-// A world's events are limited, and its time.
+// A simulation is limited both in its number of events and in its duration.
 constexpr uint64_t kOperationsOfAWorld = 4000, kMsOfAWorld = 30 * 1000;
 constexpr uint32_t kJitterUs = 2000, kMsOfARound = 20;
 
-// The values of `history` that these replace, and they themselves: what their
-// clients had read, and so on.
+// Returns the given values together with all values that they supersede,
+// directly or transitively.
 std::set<std::string> Covered(const History &history,
                               const std::set<std::string> &values)
 {
@@ -57,7 +57,8 @@ void Count(const History &history, Measured *sum)
             sum->puts++;
             continue;
         }
-        if (operation.client < 0) { // the test reads at the end
+        if (operation.client < 0) {
+            // This is one of the test's own reads at the end of the run.
             last.insert(operation.values.begin(), operation.values.end());
             continue;
         }
@@ -82,7 +83,7 @@ Measured Measure(const Crowd &crowd)
 
     setup.faults.jitter_us = kJitterUs;
     setup.afterwards = "";
-    setup.retry_ms = 5000; // nothing is lost, so nobody has to ask again
+    setup.retry_ms = 5000; // no messages are lost, so avoid retries
     setup.give_up_ms = 20000;
     while (left > 0) {
         Trial trial(nullptr, Choices(MixSeed(crowd.seed, part++)));

@@ -1,5 +1,6 @@
-// figures_measure.h: what a student's store does in simulated clusters when clients
-// write one key at the same time: what is lost, and how many versions gets find.
+// figures_measure.h: measures the student's store in simulated clusters while
+// clients write one key concurrently. Counts the lost writes and the number of
+// siblings that gets return.
 #pragma once
 
 #include "check/history.h"
@@ -11,26 +12,28 @@
 namespace judge
 {
 
-// Clients that each get the key and put it at once, again and again, through
-// replicas of the key. Nothing fails.
+// A workload without faults. Each client repeatedly gets the key and then
+// immediately puts it through one of the key's replicas.
 struct Crowd {
-    std::string program;          // vclock, dvv
-    uint32_t clients = 2;         // at least 1
-    bool one_coordinator = false; // all puts go through one replica; else each
-                                  // through one that is drawn
-    uint32_t pause_ms = 20; // from a put's answer to the next get, in the mean
-    uint64_t rounds = 100;  // a get and a put, of each client
+    std::string program;  // "vclock" or "dvv"
+    uint32_t clients = 2; // at least 1
+    // If true, all puts go through the same replica. Otherwise, each put goes
+    // through a random replica.
+    bool one_coordinator = false;
+    uint32_t pause_ms = 20; // mean time from a put's reply to the next get
+    uint64_t rounds = 100;  // get-and-put rounds per client
     uint64_t seed = 1;
 };
 
 struct Measured {
-    uint64_t puts = 0; // acknowledged
-    uint64_t lost = 0; // of them: neither found at the end nor replaced
-    uint64_t gets = 0; // of clients
-    std::vector<uint64_t> versions; // gets that found so many
+    uint64_t puts = 0; // acknowledged puts
+    uint64_t lost = 0; // puts that were neither read at the end nor superseded
+    uint64_t gets = 0; // gets issued by clients
+    std::vector<uint64_t> versions; // versions[i]: gets that returned i values
 };
 
-// Throws std::runtime_error with a sentence if an operation fails.
+// Runs the workload. Throws std::runtime_error with a description if an
+// operation fails.
 Measured Measure(const Crowd &crowd);
 
 } // namespace judge

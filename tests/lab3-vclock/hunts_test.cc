@@ -1,7 +1,10 @@
-// hunts_test.cc: runs in which the paper's clocks fail, to be found by students in
-// their own part C (make search-lab3). A hunt breaks one of the conditions under
-// which vclock_program keeps its promise, and keeps the others. What is
-// drawn is small where choices are small, so what is found comes out small.
+// hunts_test.cc: searches for runs in which the Dynamo paper's vector clocks
+// fail. Students run these searches against their own part C with `make
+// search-lab3`.
+//
+// Each search violates exactly one of the preconditions of vclock_program's
+// guarantees. Smaller random choices produce smaller workloads, so the runs
+// that are found shrink well.
 #include "lab3-vclock/store_model.h"
 
 namespace judge
@@ -9,7 +12,8 @@ namespace judge
 namespace
 {
 
-// The run is what is looked for if its first broken rule is that one.
+// Reports the run as a match if its first consistency violation is of the kind
+// `pattern`.
 void LookFor(Trial &t, World *world, const std::string &pattern)
 {
     const Finding finding = NothingIsLost(world->Operations(), {});
@@ -53,13 +57,14 @@ HUNT(Race, LosesAWrite, 16, 3000, "race",
     world.Close();
 }
 
-// ---- Truncation: twelve replicas, each with a client of its own ----
+// ---- Truncation: twelve replicas, each with its own client ----
 
 constexpr uint32_t kReplicas = 12;
 
-// In each round some of the clients get the key, all at a time, and then put it, each
-// through its own node. One node may be cut off for some rounds. Then each node is
-// asked, until what is looked for is there.
+// Runs a random number of rounds. In each round, some clients get the key
+// concurrently, and then each puts it through its own node. One node may be
+// isolated for several rounds. Finally, reads through each node in turn until
+// the violation appears.
 void PlayRounds(Trial &t, World *world, const std::string &pattern)
 {
     const uint64_t rounds = t.Choose(kReplicas + 2);
@@ -97,7 +102,8 @@ void PlayRounds(Trial &t, World *world, const std::string &pattern)
     LookFor(t, world, pattern);
 }
 
-// One node's clock may be a second behind.
+// Searches for a violation caused by truncation. One node's clock may be one
+// second slow.
 void HuntTruncation(Trial &t, const std::string &pattern)
 {
     Setup setup = StoreOf("vclock", kReplicas, kReplicas, 7, 6);
@@ -115,8 +121,9 @@ HUNT(TruncatedStore, MakesAFalseConflict, 4, 3000, "part-d",
     HuntTruncation(t, "kept too long");
 }
 
-// Only where truncation drops the pair of a new version, which the contract forbids: then one
-// of 50 to 300 runs loses a write.
+// This search succeeds only if truncation drops the new version's own entry,
+// which siblings.h forbids. In that case, about one run in 50 to 300 loses a
+// write.
 HUNT(TruncatedStore, LosesAWrite, 4, 600, "part-d",
      "Every acknowledged put is returned, or was replaced by a client that had "
      "read it.")

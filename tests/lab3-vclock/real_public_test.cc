@@ -1,4 +1,5 @@
-// Get and put on real processes: TCP, disks, SIGKILL, SIGSTOP and partitions.
+// real_public_test.cc: runs get and put on real processes, with TCP, disk
+// storage, SIGKILL, SIGSTOP and network partitions.
 #include "check/causal.h"
 #include "harness/scenario/real_test.h"
 #include "harness/scenario/replicas.h"
@@ -15,8 +16,9 @@ Finding LosesNothing(const History &history)
     return NothingIsLost(history, {});
 }
 
-// A store that picks a winner silently drops one client's write. A store that never drops a
-// replaced version returns more and more siblings.
+// Catches an implementation that picks a winner among siblings, which silently
+// drops one client's write. Also catches one that never discards superseded
+// versions, so that siblings accumulate.
 GRADED_REAL(
     RealStore, KeepsSiblingsUntilAClientReconcilesThem,
     "Concurrent puts to real nodes become siblings. They survive SIGKILL and a "
@@ -46,7 +48,8 @@ GRADED_REAL(
                        "a put replaces the versions that its client has read");
 }
 
-// A put that is acknowledged before W replicas have stored it disappears with its coordinator.
+// If a put is acknowledged before W replicas have stored it, it can be lost
+// when its coordinator fails.
 GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
             "A put to a real node, forwarded or not, is acknowledged only when "
             "W replicas have it on disk, so it survives SIGKILL of any node.")
@@ -72,8 +75,8 @@ GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
     store.Expect(LosesNothing);
 }
 
-// Without read repair, a replica that missed a put stays stale, and the next failure may take the
-// last up-to-date copy.
+// Without read repair, a replica that missed a put stays stale, and the next
+// failure may destroy the last up-to-date copy.
 GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
             "A get brings the disk of a real replica up to date, after the "
             "replica has missed a put because it was down.")
@@ -89,7 +92,8 @@ GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
     const int read = store.Get(other, "x");
     store.Crash(stale);
     store.Put(other, "x", value, read);
-    // A coordinator may keep retrying an acknowledged put, but not after its own restart.
+    // A coordinator may keep retrying an acknowledged put. Restart it, so that
+    // only read repair can update the stale replica.
     store.KillAndRestart({other});
     store.Restart(stale);
     store.Get(other, "x");
@@ -99,7 +103,8 @@ GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
     store.ExpectOnDisk(stale, "x", {value}, rule);
 }
 
-// With plain vector clocks, the second put through a coordinator replaces the first one.
+// With plain vector clocks, the second put through a coordinator would
+// supersede the first.
 GRADED_REAL(RealDottedStore, LosesNothingWhileProcessesAreKilled,
             "With dots, real nodes keep every acknowledged put of concurrent "
             "clients, also when they share a coordinator and nodes are killed "

@@ -1,5 +1,5 @@
-// replica_public_test.cc: the graded tests of vclock_program that students are given, in
-// which one node is alone, and the test speaks to it as its neighbours would.
+// replica_public_test.cc: public tests that run a single vclock_program node.
+// The test takes the role of the node's peers.
 #include "harness/base/bytes.h"
 #include "harness/world/lone_node.h"
 #include "lab3-vclock/store_model.h"
@@ -15,10 +15,11 @@ namespace
 
 // ---- Part C ----
 
-// A put whose context has as many pairs as a clock may have, all of that time.
+// Checks a put whose context already has the maximum number of entries, all
+// with the timestamp `time_ms`.
 void ExpectTruncated(Trial &t, uint64_t time_ms)
 {
-    constexpr uint64_t kNowMs = 1000; // what the node's clock says
+    constexpr uint64_t kNowMs = 1000; // the time on the node's clock
     const std::string rule = "a put with a context of VCLOCK_PAIRS_MAX pairs, "
                              "all of " +
                              std::to_string(time_ms) + " ms, at " +
@@ -48,8 +49,8 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
         OutcomesOfPut(model, clock, self, kNowMs, "b", VCLOCK_PAIRS_MAX)[0];
     ask.kind = MESSAGE_ASK_VERSIONS;
     const std::string held = node.Ask(9, ask, rule).versions;
-    // Where the new pair is the oldest the put may be refused. A node that says DYN_OK all
-    // the same does as an earlier contract said (OutcomesOfPut).
+    // If the new entry is the oldest, the put may be rejected. DYN_OK with an
+    // unchanged set is also accepted, for the reason given at OutcomesOfPut.
     if (time_ms > kNowMs && held == model.Bytes()) {
         t.Expect(code == DYN_EEXIST || code == DYN_OK,
                  rule + ": DYN_OK, or DYN_EEXIST", CodeName(code));
@@ -60,7 +61,8 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
     node.Close();
 }
 
-// Two puts of one node, of which the second arrives first.
+// Checks that two puts forwarded by the same node are both applied if they
+// arrive out of order.
 void ExpectOvertakenPutMade(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 5, 3, 2, 1);
@@ -82,8 +84,8 @@ void ExpectOvertakenPutMade(Trial &t)
     node.Close();
 }
 
-// A second version of one put is a second put: it comes back when the first has
-// been replaced.
+// Applying a put twice creates a second version, which resurfaces after the
+// first version has been superseded.
 GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
              "A put is made once, even if its \"forward\" arrives several "
              "times, after a later put, or after a crash of the coordinator. "
@@ -103,7 +105,8 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     forward.value = "a";
     ask.kind = MESSAGE_ASK_VERSIONS;
     ask.operation = 1;
-    // `or_this`: as well, of what became of a put in an earlier life.
+    // `alternative` is a second acceptable code, for puts that were first
+    // received before a crash.
     const auto expect = [&](const OwnedMessage &message, int code,
                             int or_this = 1) {
         const OwnedMessage answer = node.Ask(from, message, rule);
@@ -137,7 +140,9 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     forward.context = "damaged";
     expect(forward, DYN_ECORRUPT);
     forward.context.clear();
-    // 100, then as many later ones as may come before it is forgotten; 101 is late.
+    // Send operation 100, followed by as many later operations as the node must
+    // be able to track alongside it. Hold back operation 101 so that it arrives
+    // late.
     for (uint64_t i = 0; i < FORWARDS_KEPT; i++) {
         forward.operation = i == 0 ? 100 : 101 + i;
         expect(forward, DYN_OK);
@@ -155,7 +160,8 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     if (!CanTruncate(t))
         return;
     ExpectTruncated(t, 500);
-    // The new pair is the oldest: without it the version would look old.
+    // Here the new entry is the oldest. If it were dropped, the new version
+    // would look no newer than the old version.
     ExpectTruncated(t, 5000);
 }
 
@@ -210,7 +216,8 @@ void ExpectQuestionsAnswered(Trial &t)
     model.Merge(more);
     node.LiveAgain();
     holds(model.Bytes());
-    // A coordinator that hears "merged" relies on it, wherever in the handler the power fails.
+    // Once "merged" has been sent, the set must be durable, no matter where in
+    // the handler the node crashes.
     more = {};
     more.Add({{4, {1, 8}}}, "e");
     merge.versions = more.Bytes();

@@ -1,5 +1,4 @@
-// siblings_hidden_test.cc: the graded tests of siblings.h and dvv.h that only
-// instructors have.
+// siblings_hidden_test.cc: hidden tests of siblings.h and dvv.h.
 #include "harness/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
@@ -74,7 +73,8 @@ GRADED_TEST(Siblings, HaveNoLimit, "There may be any number of siblings.")
     t.ExpectCode(DYN_OK, merged.Merge(*back), "siblings_merge");
     ExpectVersions(t, merged, model,
                    "what was decoded, merged into an empty set");
-    // Clocks of more than ten pairs, truncated to more than ten, or not.
+    // A clock may have more than ten entries if truncation is disabled or its
+    // limit is higher.
     for (const size_t most : {0, 12}) {
         const StudentClock context(t, Truncated(all, 11));
         SiblingsModel expected;
@@ -147,7 +147,7 @@ GRADED_PROPERTY(SiblingsBytes, AreRefusedOrComeBackAsTheyWere, 60,
         t.ExpectCode(DYN_ECORRUPT, code, "siblings_decode of such bytes");
 }
 
-// ---- Part E: the sets ----
+// ---- Part E: dotted version vectors ----
 
 GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
             "A call that runs out of memory returns DYN_ENOMEM, changes "

@@ -1,4 +1,4 @@
-// siblings_public_test.cc: the graded tests of siblings.h that students are given.
+// siblings_public_test.cc: public tests of siblings.h.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
 #include "lab3-vclock/versions_model.h"
@@ -10,7 +10,8 @@ namespace
 
 // ---- Part B ----
 
-// A student's set and the model, taken through the same history.
+// The student's set and the reference model. Tests apply the same operations to
+// both.
 struct SetTwin {
     explicit SetTwin(Trial &t) : set(t)
     {
@@ -39,8 +40,8 @@ std::string Value(uint64_t number)
     return std::string(1, static_cast<char>('a' + number % 26));
 }
 
-// A store that keeps what was replaced shows a client deleted things; one that
-// drops what was not loses a write.
+// Keeping a superseded version shows clients deleted data. Dropping a version
+// that is not superseded loses a write.
 GRADED_PROPERTY(Siblings, AreTheVersionsThatNothingReplaces, 100,
                 "A set keeps exactly the versions that no other one replaces, "
                 "in whatever order they were added.")
@@ -71,7 +72,7 @@ GRADED_TEST(
     ExpectVersions(t, twin.set, twin.model, "one version that replaces both");
 }
 
-// A replica that got the versions in another order must not hold others.
+// Replicas that receive the same versions in different orders must converge.
 GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
                 "A merge keeps exactly the versions of both sets that no other "
                 "one replaces, in whatever order sets are merged.")
@@ -82,7 +83,8 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
         for (uint64_t adds = t.Choose(4); adds > 0; adds--) {
             const Clock clock = ChooseClock(t, 3, 2);
 
-            // One version has one value, wherever it is.
+            // Derive the value from the clock, so that a version has the same
+            // value in every set.
             AddTo(t, twin, clock, BytesOf(clock));
         }
     SetTwin left(t), right(t);
@@ -104,7 +106,8 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
     ExpectVersions(t, a.set, a.model, "the set, unchanged");
 }
 
-// A context of only one sibling makes a client replace what it was shown least.
+// If the context covers only one sibling, the client's next put fails to
+// supersede the other siblings that it has read.
 GRADED_PROPERTY(
     SiblingsContext, CoversAllThatIsReturned, 60,
     "The context of a get is the merge of all its versions' clocks.")
@@ -154,8 +157,8 @@ GRADED_TEST(SiblingsPut, ReplacesWhatTheClientHasRead,
     ExpectVersions(t, twin.set, twin.model, "'d', which has seen both");
 }
 
-// A number that is given twice makes one version of two writes: one of them is
-// lost, and on another replica perhaps the other.
+// Reusing a counter gives two writes the same clock. Each replica then keeps
+// only one of them, and not necessarily the same one.
 GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
             "The new counter is one more than the highest that the node has in "
             "the context and in any version of the set.")
@@ -164,11 +167,11 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
 
     AddTo(t, &twin, {{1, {5, 10}}}, "a");
     AddTo(t, &twin, {{2, {3, 10}}}, "b");
-    // A client that has read before 'a' was there.
+    // This client read the key before 'a' was written.
     PutTo(t, &twin, {{1, {3, 7}}}, 1, 20, "c", 0);
     ExpectVersions(t, twin.set, twin.model,
                    "'c' with the counter 6 of node 1, and 'b'");
-    // A client that has read what this replica has not got.
+    // This client has read a version that this replica has not received.
     PutTo(t, &twin, {{2, {8, 7}}}, 2, 21, "d", 0);
     ExpectVersions(t, twin.set, twin.model,
                    "'d' with the counter 9 of node 2, and 'c'");
@@ -178,8 +181,8 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
     ExpectVersions(t, twin.set, twin.model, "the set, unchanged");
 }
 
-// A version without the pair that it was given looks as old as what its client has read:
-// it is lost, and its client was told that it is stored.
+// If truncation drops the new entry, the new version looks no newer than the
+// versions that its client has read. The put is then acknowledged but lost.
 GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
             "Truncation keeps the new pair, even if its time is the earliest; "
             "otherwise the put returns DYN_EEXIST and changes nothing.")
@@ -241,7 +244,8 @@ int DecodeSiblings(Trial &t, const std::string &bytes)
     return StudentSiblings::Decode(t, bytes, &set);
 }
 
-// A set's bytes, whether or not they may be one.
+// Encodes the versions in the given order, without checking that they form a
+// valid set.
 std::string SetOf(const std::vector<ClockedVersion> &versions)
 {
     std::string bytes = BigEndian(versions.size(), 4);

@@ -1,5 +1,4 @@
-// store_hidden_test.cc: the graded tests of the two programs that only instructors
-// have.
+// store_hidden_test.cc: hidden tests of vclock_program and dvv_program.
 #include "harness/api/contract_checks.h"
 #include "harness/world/lone_node.h"
 #include "harness/world/student_program.h"
@@ -23,13 +22,16 @@ void ExpectOpenRefuses(Trial &t, const std::string &program)
                  "open with a store that holds \"rubbish\" under \"?\" only");
 }
 
-// A program, and sets of it as its replicas tell them.
+// A program, together with version sets encoded in that program's format.
 struct Sets {
     std::string program;
-    // With so many versions, of which none replaces another, and this value in each.
+    // Encodes a set of `count` concurrent versions that all have the given
+    // value.
     std::function<std::string(uint32_t count, const std::string &value)> of;
     std::string
-        beside; // a version of VALUE_SIZE_MAX bytes that replaces none of them
+        // An encoded set with one version of VALUE_SIZE_MAX bytes, which is
+        // concurrent with all versions that `encode` generates.
+        beside;
 };
 
 Sets SetsOfVclock()
@@ -73,7 +75,8 @@ void ExpectStoreBearsNoMemory(Trial &t, const Sets &sets)
     merge.versions = sets.of(1, "b");
     forward.kind = MESSAGE_FORWARD;
     forward.value = "c";
-    // A key that the node holds, or one that it does not.
+    // Returns a new key. The node is a replica of that key if and only if
+    // `held` is true.
     const auto next_key = [&](bool held) {
         for (;;) {
             const std::string key = "x" + std::to_string(++keys);
@@ -91,7 +94,8 @@ void ExpectStoreBearsNoMemory(Trial &t, const Sets &sets)
                             {DYN_EUNAVAILABLE});
 }
 
-// A get to which the other replicas answer with one version too many.
+// Checks that a get fails if the replies contain one more version than
+// REPLY_VALUES_MAX.
 void ExpectRefusedGet(Trial &t, const Sets &sets)
 {
     const std::string rule =
@@ -118,8 +122,8 @@ void ExpectRefusedGet(Trial &t, const Sets &sets)
     node.Close();
 }
 
-// A node that holds as many of the largest values as its store has room for, is put one
-// more, and is sent one more to merge.
+// Fills a key with as many maximum-size values as fit in STORE_VALUE_MAX. Then
+// checks that neither a put nor a "merge" can add another.
 void ExpectRefusedWhereItIsFull(Trial &t, const Sets &sets)
 {
     const Setup setup = StoreOf(sets.program, 4, 3, 2, 1);
@@ -154,7 +158,8 @@ void ExpectRefusedWhereItIsFull(Trial &t, const Sets &sets)
     node.Close();
 }
 
-// A put to a node that holds so many versions.
+// Sends a put to a node that holds `count` versions, and expects the result
+// `code`.
 void ExpectPutToMany(Trial &t, const Sets &sets, uint32_t count, int code)
 {
     const Setup setup = StoreOf(sets.program, 5, 3, 2, 1);
@@ -183,8 +188,8 @@ void ExpectPutToMany(Trial &t, const Sets &sets, uint32_t count, int code)
     node.Close();
 }
 
-// A node with more versions than a reply can carry has lost the key for good. A node that
-// confirms a put for which its store has no room has lost the put.
+// A key with more versions than fit in a reply could never be read again. A put
+// that is acknowledged but does not fit in the local store would be lost.
 void ExpectLimits(Trial &t, const Sets &sets)
 {
     ExpectRefusedGet(t, sets);
@@ -193,7 +198,7 @@ void ExpectLimits(Trial &t, const Sets &sets)
     ExpectRefusedWhereItIsFull(t, sets);
 }
 
-// A store of any sizes of which R + W > N.
+// Generates a setup with random quorum sizes that satisfy R + W > N.
 Setup DrawOverlapping(Trial &t, const std::string &program, uint32_t nodes)
 {
     struct {
@@ -214,8 +219,8 @@ GRADED_TEST(StoreOpen, RefusesWhatItCannotRun,
     ExpectOpenRefuses(t, "vclock");
 }
 
-// A store that breaks it: dies with all its clients' requests when one of them is too
-// much for the machine.
+// Catches an implementation that crashes, and so drops all pending requests,
+// when one request runs out of memory.
 GRADED_TEST(Store, BearsThatThereIsNoMemory,
             "A node that runs out of memory answers DYN_ENOMEM or does without "
             "the memory. It continues, and leaks nothing.")
@@ -223,7 +228,8 @@ GRADED_TEST(Store, BearsThatThereIsNoMemory,
     ExpectStoreBearsNoMemory(t, SetsOfVclock());
 }
 
-// A node may answer that is no replica, for instance one that was until just now.
+// Checks that replies from non-replicas do not count towards a quorum. Such a
+// reply can come from a node that was a replica until recently.
 void ExpectOthersUncounted(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 5, 3, 1, 2);
@@ -279,8 +285,8 @@ void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
     world.Close();
 }
 
-// A store that breaks it: puts a key where nobody else looks for it, or counts a
-// coordinator that is no replica.
+// Catches an implementation that stores a key on the wrong nodes, or that
+// counts a non-replica coordinator towards a quorum.
 GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
              "The first N nodes of a key's preference list store it. No other "
              "node is needed, whichever node the client asks.")
@@ -310,7 +316,7 @@ GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
         PutValue(&world, other, key, "b" + std::to_string(i), get, 60, rule);
         GetValues(&world, replicas[t.Choose(3)], key, {"b" + std::to_string(i)},
                   60, rule);
-        // It reaches one replica only, and is none itself.
+        // The coordinator is not a replica and can now reach only one replica.
         CutFrom(&world, other, {replicas[0], replicas[1]});
         const int few = world.Invoke(other, false, key, "");
         world.Quiet(300);
@@ -349,7 +355,7 @@ GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
     setup.faults = DrawFaults(t, Everything());
     World world(t, setup);
     AddShoppers(t, &world, setup, shoppers);
-    world.Run(); // it reads every key through every node at the end
+    world.Run(); // ends by reading every key through every node
     world.Quiet(setup.give_up_ms + 100);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     for (uint32_t node = 0; node < setup.nodes; node++)
@@ -387,7 +393,9 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
     LoneNode node(t, NodeOf(setup, self));
     const std::string rule = "a put that is forwarded again is one put";
     std::map<std::pair<node_id, uint64_t>, int> said;
-    // What came before the last crash may have been made then, for all it knows.
+    // Track each sender's highest operation number. After a crash, the node may
+    // be unable to tell whether it applied a put whose number is at most
+    // `before_crash`.
     std::map<node_id, uint64_t> highest, before_crash;
     OwnedMessage ask;
 
@@ -430,11 +438,12 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
                  "a put that arrives after a later put of the same node is "
                  "made as well: DYN_OK",
                  CodeName(answer.code));
-        // 1: not yet asked.
+        // `before` is 1 if this put has not been forwarded before.
         t.Expect(before == 1 || !made || before == DYN_OK,
                  rule + ": a put that was refused is not made later",
                  "DYN_OK for operation " + std::to_string(forward.operation));
-        // Each put has a counter of its own, so a second version of one shows, too.
+        // Every new version gets its own counter, so applying a put twice would
+        // change the encoded set.
         if (made && before == 1)
             t.Expect(held_now().find(forward.value) != std::string::npos,
                      "a put that is answered DYN_OK is in the set",
@@ -446,9 +455,10 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
         if (before == 1)
             before = answer.code;
     }
-    // A crash after each effect, until the put is answered. A node that keeps the version
-    // must also remember that it made the put. A node that sends the set to itself first
-    // answers in a later handler.
+    // Crash after 0, 1, 2, ... effects, until the node manages to reply. If the
+    // new version survives the crash, the record that the put was applied must
+    // survive too. A node that sends the set to itself replies from a later
+    // handler.
     bool told = false;
     for (size_t effects = 0; effects < 30 && !told; effects++) {
         OwnedMessage forward;
@@ -503,8 +513,8 @@ GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
     ExpectLimits(t, SetsOfVclock());
 }
 
-// A number that comes again is taken for the put before, which is answered
-// already: the second is never made.
+// If a node reuses an operation number, the coordinator treats the new put as a
+// duplicate of an earlier put and never applies it.
 GRADED_WORLD(Forward, NumbersPutsAnewInEveryLife, 1, 0,
              "After a restart, a node gives no forwarded put the number of an "
              "earlier one.")

@@ -1,4 +1,4 @@
-// store_model.h: what the tests of the two programs set up and look at.
+// store_model.h: helpers shared by the tests of vclock_program and dvv_program.
 #pragma once
 
 #include "harness/world/shoppers.h"
@@ -13,7 +13,7 @@ extern "C" {
 namespace judge
 {
 
-// The context of a key with that clock.
+// Encodes the context for a key and clock, as specified in coordinator.h.
 std::string ContextBytes(const std::string &key, const Clock &clock);
 
 } // namespace judge

@@ -1,5 +1,4 @@
-// store_public_test.cc: the graded tests of vclock_program that students are
-// given.
+// store_public_test.cc: public tests of vclock_program.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
 #include "harness/world/lone_node.h"
@@ -37,7 +36,8 @@ GRADED_WORLD(Store, GivesBackWhatWasPut, 3, 0,
     }
     GetValues(&world, 0, "y", {}, 20, rule);
     world.Close();
-    // Each through every node: those that hold it, and one that does not.
+    // Write each unusual key through every node, including the node that is not
+    // a replica.
     const std::string zero("\0", 1), longest(KEY_SIZE_MAX, 'k');
     World beside(t, setup);
     for (const std::string &key :
@@ -53,7 +53,8 @@ GRADED_WORLD(Store, GivesBackWhatWasPut, 3, 0,
     beside.Close();
 }
 
-// The paper's example (section 4.4): a partition, or two clients at a time.
+// This is the paper's example from section 4.4, in which two clients update the
+// same version through different nodes.
 GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
              "A get returns all concurrent versions with one context, and a "
              "put with that context replaces them.")
@@ -79,9 +80,10 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
     world.Close();
 }
 
-// A counter that is given twice loses the later of two puts. The earlier one is lost by the
-// paper's clocks, which have one pair for both; part E mends that, and who mends it here
-// already has all points.
+// Catches an implementation that reuses a counter and so loses the later of two
+// puts. The earlier put may be lost, because the paper's clocks use a single
+// entry for both. Part E fixes that, and an implementation that already keeps
+// both puts here also passes.
 GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
              "After two puts through one coordinator with the same context, a "
              "get returns the later one, and no value that they have replaced.")
@@ -164,8 +166,8 @@ GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 400,
     ExpectShoppersLoseNothing(t, setup, shoppers);
 }
 
-// A put that is handed to a second replica, since the first has not answered in
-// time, is made by both.
+// Catches an implementation that forwards a put to a second replica when the
+// first replica is slow to reply. Both replicas then apply the put.
 GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
              "A put through a node that does not store the key is made once, "
              "whichever messages are lost.")
@@ -197,12 +199,13 @@ GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
     world.Close();
 }
 
-// Lets time pass without an answer, and checks which nodes are asked again, and how often.
+// Advances the clock without delivering any replies, and checks which nodes get
+// retries and how often.
 void ExpectAskedEveryRetry(Trial &t, const Setup &setup, LoneNode *node,
                            const std::vector<uint32_t> &silent,
                            message_kind kind, const std::string &about)
 {
-    constexpr uint64_t kTimes = 10; // one more or less, by when it begins
+    constexpr uint64_t kTimes = 10; // allow +/- 1 for the timer's phase
     std::map<node_id, uint64_t> times;
 
     for (const auto &[to, message] : node->Wait(kTimes * setup.retry_ms))
@@ -229,7 +232,8 @@ void ExpectAskedEveryRetry(Trial &t, const Setup &setup, LoneNode *node,
     }
 }
 
-// A node that asks more often sends each put twice, which answers do not show.
+// Checks the retry interval. Retrying too often wastes bandwidth, but clients
+// cannot observe that, so this check counts messages.
 void ExpectAskedInTime(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 5, 3, 3, 3);
@@ -302,8 +306,8 @@ GRADED_WORLD(
     world.Quiet(setup.retry_ms + 20);
     ExpectFound(&world, get, "a", rule);
     world.Close();
-    // The same for a put that is handed to a replica: the question which replica is up, and
-    // the put itself.
+    // Repeat the check for a forwarded put. First drop the query that finds a
+    // live replica, and then drop the "forward" itself.
     const Setup wide = StoreOf("vclock", 4, 3, 2, 2);
     const uint32_t other = OthersThan(wide, ReplicasOf(wide, "x"))[0];
     for (const bool answered : {false, true}) {
@@ -312,7 +316,7 @@ GRADED_WORLD(
         if (!answered)
             CutFromAll(&beside, other);
         const int handed = beside.Invoke(other, true, "x", "b");
-        beside.Quiet(1); // the replicas' answers are on their way
+        beside.Quiet(1); // the replicas' replies are now in flight
         CutFromAll(&beside, other);
         beside.Quiet(20);
         ExpectPending(&beside, handed, rule);
@@ -362,7 +366,8 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
             World world(t, setup);
             const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
 
-            // So many that one is missing; then as many as are needed.
+            // Try first with one replica too few, and then with exactly enough
+            // replicas.
             for (uint32_t up = size - 1; up <= size; up++) {
                 if (up == 0)
                     continue;
@@ -380,7 +385,8 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
             }
             world.Close();
         }
-    // All N are sent it, also those that nobody waits for.
+    // A put must reach all N replicas, even though the coordinator waits for
+    // only W.
     for (uint32_t w = 1; w <= 2; w++) {
         const std::string all = "all N replicas are sent a put, whatever W is";
         World world(t, StoreOf("vclock", 3, 3, 1, w));
@@ -394,7 +400,8 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
     }
 }
 
-// A node whose neighbour is down for a week must not keep every get of that week.
+// Checks that a coordinator eventually frees the state of a completed get.
+// Otherwise, its memory would grow for as long as a replica is down.
 void ExpectGetsForgotten(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 4, 3, 2, 2);
@@ -432,7 +439,7 @@ void ExpectGetsForgotten(Trial &t)
     }
 }
 
-// A get brings a replica that was away the puts that it missed.
+// Read repair delivers the puts that a replica missed while it was unreachable.
 GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 3, 0,
              "After a get, every replica that lacks a version is sent it, even "
              "if it answers late or coordinates the get itself. Soon after its "
@@ -450,11 +457,13 @@ GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 3, 0,
 
         CutFromAll(&world, away);
         const int put = PutValue(&world, writer, "x", "a", -1, 40, rule);
-        // Nor does it send the put once more: it has forgotten that.
+        // Restart the writer so that it stops retrying the put. Only read
+        // repair can then update the stale replica.
         world.Crash(writer);
         world.Restart(writer);
         JoinAll(&world);
-        // Whichever answers first, all of them do.
+        // All replicas reply to this get, so the order of their replies must
+        // not matter.
         const int get = world.Invoke(reader, false, "x", "");
         world.Quiet(40);
         ExpectAnswer(&world, get, DYN_OK, rule);
@@ -514,7 +523,8 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
     world.Close();
 }
 
-// Nodes of several makers share a cluster.
+// Different implementations must interoperate in one cluster, so they must
+// agree on the context format.
 GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
              "A context is the merged clock, as vclock_encode writes it, and "
              "the MD5 of key and clock.")
@@ -536,7 +546,8 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
         clock[node + 1].counter++;
         const int get = GetValues(&world, 0, "x", {ValueName(i)}, 20, rule);
         const std::string seen = world.ContextOf(get);
-        // Times are the coordinator's.
+        // The coordinator chooses the timestamps, so copy them from the
+        // returned context.
         for (auto &[of, stamp] : clock)
             if (seen.size() == ContextBytes("x", clock).size()) {
                 size_t at = 4;

@@ -1,13 +1,17 @@
-// stress.cc: the program lab3-stress: lab 3's store for a long time, in a process that
-// holds simulator and nodes together.
+// stress.cc: lab3-stress, a long-running test of lab 3's store. The simulator
+// and the nodes run in the same process.
 //
-//     lab3-stress --lab=FILE [--seed=1] [--cases=10000]
+//       lab3-stress --lab=FILE [--seed=1] [--cases=10000]
 //
-// First the explorer: every schedule within bounds that are printed, of two clients
-// that each get and put, twice, through one coordinator. The plain vector clocks
-// lose a put, the dotted ones must not. Then the swarm: random faults and clients,
-// `cases` seeds from `seed` on. Exit status 1 when something was lost that must not,
-// or not found that must.
+// The first stage enumerates every schedule within the printed bounds. Two
+// clients each get and put twice through the same coordinator. Plain vector
+// clocks are expected to lose a put, and dotted version vectors must not.
+//
+// The second stage runs random workloads with random faults, using `cases`
+// seeds starting at `seed`.
+//
+// The exit status is 1 if a put is lost unexpectedly, or if the expected loss
+// is not found.
 #include "harness/runner/stress.h"
 #include "harness/base/options.h"
 #include "harness/cases/case_sequence.h"
@@ -27,7 +31,7 @@ double SecondsSince(Clock::time_point begun)
     return std::chrono::duration<double>(Clock::now() - begun).count();
 }
 
-// ---- The explorer ----
+// ---- Exhaustive schedule enumeration ----
 
 struct Bounds {
     const char *program, *fault;
@@ -35,7 +39,8 @@ struct Bounds {
     size_t turns;
 };
 
-// The first schedule that breaks a rule, or nothing.
+// Runs schedules until one violates a rule, and prints the result. Returns true
+// if a violation is found exactly when `expected` is true.
 bool Explore(const Bounds &bounds, bool expected)
 {
     Setup setup = StoreOf(bounds.program, 3, 3, 2, 2);
@@ -78,10 +83,10 @@ bool Explore(const Bounds &bounds, bool expected)
     return broken.empty() != expected;
 }
 
-// ---- The swarm ----
+// ---- Random workloads and faults ----
 
 constexpr uint32_t kNodes = 5;
-constexpr int kClients = 4, kOperations = 50; // of each
+constexpr int kClients = 4, kOperations = 50; // operations per client
 
 void RunSwarm(Trial &t)
 {

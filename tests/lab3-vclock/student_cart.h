@@ -1,4 +1,5 @@
-// student_cart.h: cart.h as a test sees it, with the student's code far away.
+// student_cart.h: test-side proxy for cart.h. The student's code runs in the
+// host process.
 #pragma once
 
 #include "lab3-vclock/student_clock.h"
@@ -15,16 +16,17 @@ extern "C" {
 namespace judge
 {
 
-// A cart as the contract defines it: how many of each item.
+// The model of a cart maps each item to its count.
 using Cart = std::map<std::string, uint64_t>;
 
 std::string
-Show(const Cart &cart); // "2 of 'book', 1 of 'pen'"; "an empty cart"
+// Formats a cart as "2 of 'book', 1 of 'pen'" or as "an empty cart".
+Show(const Cart &cart);
 
 class StudentCart : public StudentThing
 {
   public:
-    // cart_open, which must succeed; then cart_add for each item.
+    // Calls cart_open and then cart_add for each item. All calls must succeed.
     explicit StudentCart(Trial &t, const Cart &cart = {});
     static int Decode(Trial &t, const std::string &bytes,
                       std::optional<StudentCart> *cart);
@@ -35,14 +37,14 @@ class StudentCart : public StudentThing
     int Remove(const std::string &item);
     uint64_t Count() const;
     int At(uint64_t index, std::string *item, uint64_t *count) const;
-    // All items, which must ascend.
+    // Returns all items, and checks that they are in ascending order.
     Cart All() const;
     int Merge(const StudentCart &from);
     Encoded Encode(uint64_t capacity) const
     {
         return EncodeInto(capacity);
     }
-    std::string Bytes() const; // which must be had
+    std::string Bytes() const; // fails the test if encoding fails
 
   private:
     struct Unmade {
@@ -52,7 +54,7 @@ class StudentCart : public StudentThing
     }
 };
 
-// cart_resurfacing.
+// Calls cart_resurfacing and returns its error code.
 int StudentResurfacing(Trial &t, cart_history *history);
 
 void ExpectCartNullsRefused(Trial &t);

@@ -11,7 +11,7 @@ namespace judge
 
 using nlohmann::json;
 
-// [node, counter, time, ...]
+// The host sends the entries as a flat array: [node, counter, time, ...].
 std::vector<vclock_pair> AnswerPairs(Trial &t, const json &answer, size_t index)
 {
     const json &numbers = AnswerArray(answer, index);

@@ -1,4 +1,5 @@
-// student_clock.h: vclock.h as a test sees it, with the student's code far away.
+// student_clock.h: test-side proxy for vclock.h. The student's code runs in the
+// host process.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -18,7 +19,7 @@ extern "C" {
 namespace judge
 {
 
-// A clock as the contract defines it: counters and times by node.
+// The model of a clock maps each node to a counter and a timestamp.
 struct Stamp {
     uint64_t counter = 0, time_ms = 0;
 
@@ -30,22 +31,26 @@ struct Stamp {
 using Clock = std::map<node_id, Stamp>;
 
 std::string Show(const Clock &clock); // "<1:2 @1000, 3:1 @0>"
-std::string ShowOrder(int order);     // "VCLOCK_BEFORE", or an error's name
+std::string ShowOrder(int order);     // "VCLOCK_BEFORE" or an error name
 
-// Pairs as a host answers them: nothing says yet that they are a clock.
+// Parses clock entries from the host's reply, without checking that they form a
+// valid clock.
 std::vector<vclock_pair> AnswerPairs(Trial &t, const nlohmann::json &answer,
                                      size_t index);
 std::string ShowPairs(const std::vector<vclock_pair> &pairs);
-Clock ClockOf(Trial &t, const std::vector<vclock_pair> &pairs); // must ascend
+// Converts entries to a Clock. Fails the test unless the node IDs are strictly
+// ascending.
+Clock ClockOf(Trial &t, const std::vector<vclock_pair> &pairs);
 
 class StudentClock : public StudentThing
 {
   public:
-    // vclock_open, which must succeed; then vclock_raise for each pair.
+    // Calls vclock_open and then vclock_raise for each entry. All calls must
+    // succeed.
     explicit StudentClock(Trial &t, const Clock &clock = {});
-    // vclock_copy, which must succeed.
+    // Calls vclock_copy, which must succeed.
     StudentClock Copy() const;
-    // vclock_decode: the code; *clock is set if it is DYN_OK.
+    // Calls vclock_decode and returns its error code. Sets *clock on success.
     static int Decode(Trial &t, const std::string &bytes,
                       std::optional<StudentClock> *clock);
 
@@ -53,7 +58,7 @@ class StudentClock : public StudentThing
     int Increment(node_id node, uint64_t time_ms);
     uint64_t Counter(node_id node) const;
     uint64_t Pairs(size_t capacity, std::vector<vclock_pair> *pairs) const;
-    // All pairs, which must ascend.
+    // Returns all entries, and checks that they are in ascending order.
     Clock All() const;
     int Compare(const StudentClock &other) const;
     int Merge(const StudentClock &from);
@@ -62,7 +67,7 @@ class StudentClock : public StudentThing
     {
         return EncodeInto(capacity);
     }
-    std::string Bytes() const; // which must be had
+    std::string Bytes() const; // fails the test if encoding fails
 
   private:
     friend class StudentSiblings;
@@ -74,7 +79,8 @@ class StudentClock : public StudentThing
     }
 };
 
-// vclock_false_conflict and vclock_lost_write.
+// Calls `function`, which is either vclock_false_conflict or vclock_lost_write,
+// and returns its error code.
 int StudentHistory(Trial &t, const std::string &function, uint64_t most,
                    vclock_history *history);
 

@@ -1,4 +1,5 @@
-// student_dvv.h: dvv.h as a test sees it, with the student's code far away.
+// student_dvv.h: test-side proxy for dvv.h. The student's code runs in the host
+// process.
 #pragma once
 
 #include "lab3-vclock/student_clock.h"
@@ -30,7 +31,8 @@ class StudentDvv : public StudentThing
     int Merge(const StudentDvv &from);
     uint64_t Count() const;
     int At(uint64_t index, Dot *dot, std::string *value) const;
-    // All of them: dvv_count, then dvv_at for each; no dot may come twice.
+    // Returns all versions, using dvv_count and dvv_at. Fails the test if a dot
+    // appears twice.
     std::map<Dot, std::string> All() const;
     StudentClock Context() const;
     Encoded Encode(std::optional<uint64_t> capacity) const

@@ -1,4 +1,5 @@
-// student_siblings.h: siblings.h as a test sees it, with the student's code far away.
+// student_siblings.h: test-side proxy for siblings.h. The student's code runs
+// in the host process.
 #pragma once
 
 #include "lab3-vclock/student_clock.h"
@@ -14,7 +15,7 @@ extern "C" {
 namespace judge
 {
 
-// A version as the contracts name it: by its clock, or by its dot.
+// A version that is identified by its vector clock.
 struct ClockedVersion {
     Clock clock;
     std::string value;
@@ -31,9 +32,9 @@ class StudentSiblings : public StudentThing
     int Merge(const StudentSiblings &from);
     uint64_t Count() const;
     int At(uint64_t index, ClockedVersion *version) const;
-    // All of them: siblings_count, then siblings_at for each.
+    // Returns all versions, using siblings_count and siblings_at.
     std::vector<ClockedVersion> All() const;
-    StudentClock Context() const; // which must be had
+    StudentClock Context() const; // fails the test on error
     int Put(const StudentClock &context, node_id node, uint64_t time_ms,
             const std::string &value, uint64_t most);
     Encoded Encode(std::optional<uint64_t> capacity) const

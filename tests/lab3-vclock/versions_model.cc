@@ -32,7 +32,7 @@ std::string Show(const std::map<Dot, std::string> &versions)
     return versions.empty() ? "no versions" : text;
 }
 
-// Whether `a` counts a write that `b` does not.
+// Returns true if some node has a higher counter in `a` than in `b`.
 bool HasMore(const Clock &a, const Clock &b)
 {
     return std::any_of(a.begin(), a.end(), [&](const auto &pair) {
@@ -116,7 +116,7 @@ std::vector<Clock> ClocksOf(const vclock_history &history, size_t most)
 
 bool HasSeen(const vclock_history &history, size_t later, size_t earlier)
 {
-    uint64_t seen = uint64_t{1} << later; // a bit for each write
+    uint64_t seen = uint64_t{1} << later; // one bit per write
 
     for (size_t k = later; k > earlier; k--)
         if ((seen >> k & 1) != 0)
@@ -174,7 +174,7 @@ int SiblingsModel::Put(const Clock &context, node_id node, uint64_t time_ms,
         return DYN_ERANGE;
     clock.erase(node);
     if (most > 0)
-        clock = Truncated(clock, most - 1); // and one is new
+        clock = Truncated(clock, most - 1); // leave room for the new entry
     clock[node] = {highest + 1, time_ms};
     return Add(clock, value);
 }
@@ -188,7 +188,8 @@ std::vector<PutOutcome> OutcomesOfPut(const SiblingsModel &set,
     Clock clock = context;
 
     kept.code = kept.set.Put(context, node, time_ms, value, most);
-    clock[node] = {UINT64_MAX, time_ms}; // whatever its counter is
+    // the counter does not affect truncation
+    clock[node] = {UINT64_MAX, time_ms};
     clock = Truncated(clock, most);
     if (kept.code != DYN_OK || most == 0 || clock.count(node) > 0)
         return {kept};
@@ -286,7 +287,7 @@ bool CanTruncate(Trial &t)
     return StudentClock(t).Truncate(0) != DYN_ETODO;
 }
 
-// ---- What is expected ----
+// ---- Checks ----
 
 void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
                  const std::string &what)
@@ -294,7 +295,7 @@ void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
     const Clock all = seen.All();
 
     t.Expect(all == expected, what + ": " + Show(expected), Show(all));
-    // What is listed must be found, too.
+    // vclock_counter must agree with the entries that vclock_pairs returned.
     for (const auto &[node, stamp] : expected) {
         const uint64_t counter = seen.Counter(node);
 

@@ -1,5 +1,5 @@
-// versions_model.h: clocks and sets of versions as the contracts define them, in
-// the plainest way.
+// versions_model.h: simple reference models of vector clocks, sibling sets and
+// dotted version vectors.
 #pragma once
 
 #include "check/history.h"
@@ -22,12 +22,14 @@ Clock Merged(const Clock &a, const Clock &b);
 Clock Truncated(Clock clock, size_t most);
 std::string BytesOf(const Clock &clock);
 
-// The clocks of a history's writes, each truncated to `most`; 0: none is.
+// Returns the clock of each write in a history, truncated to `most` entries. If
+// `most` is 0, the clocks are not truncated.
 std::vector<Clock> ClocksOf(const vclock_history &history, size_t most);
-// Whether the student has written vclock_truncate, which is part D's. Until then tests of
-// other parts put nothing that it is needed for.
+// Returns true if the student has implemented vclock_truncate, which belongs to
+// part D. If not, the tests of other parts avoid puts that need truncation.
 bool CanTruncate(Trial &t);
-// That the bytes are decoded, and written again as they were.
+// Checks that decoding succeeded, and that encoding the result reproduces the
+// input.
 template <class Thing>
 void ExpectDecoded(Trial &t, int code, const std::optional<Thing> &made,
                    const std::string &bytes)
@@ -36,7 +38,7 @@ void ExpectDecoded(Trial &t, int code, const std::optional<Thing> &made,
     ExpectBytes(t, made->Bytes(), bytes, "the bytes that were decoded");
 }
 
-// Whether the later of two writes has seen the earlier one.
+// Returns true if write `later` descends from write `earlier`.
 bool HasSeen(const vclock_history &history, size_t later, size_t earlier);
 
 // ---- siblings.h ----
@@ -49,7 +51,7 @@ class SiblingsModel
     Clock Context() const;
     int Put(const Clock &context, node_id node, uint64_t time_ms,
             const std::string &value, size_t most);
-    // By the bytes of the clocks.
+    // Returns the versions, keyed by their encoded clocks.
     const std::map<std::string, ClockedVersion> &Versions() const
     {
         return versions_;
@@ -64,12 +66,15 @@ class SiblingsModel
 
 struct PutOutcome {
     int code;
-    SiblingsModel set; // after the put
+    SiblingsModel set; // the set after the put
 };
 
-// What may become of a put: first what SiblingsModel::Put makes of it. There is more where
-// the new pair is the oldest of too many. The contract allows to refuse the put; and an
-// earlier one asked to drop that pair as any other, which still earns all points.
+// Returns the acceptable outcomes of a put. The first is the result of
+// SiblingsModel::Put. Two more are acceptable if the clock has too many entries
+// and the new entry is the oldest:
+// - The put is rejected, which siblings.h allows.
+// - The new entry is truncated like any other. Previously released versions of
+//   siblings.h specified this, so it still earns full points.
 std::vector<PutOutcome> OutcomesOfPut(const SiblingsModel &set,
                                       const Clock &context, node_id node,
                                       uint64_t time_ms,
@@ -98,21 +103,23 @@ class DvvModel
     std::map<Dot, std::string> versions_;
 };
 
-// ---- Inputs ----
+// ---- Input generators ----
 
-// A clock of some of the nodes 1 .. nodes, with counters of 1 .. most.
+// Generates a clock with entries for a random subset of the nodes 1 .. nodes,
+// and counters in 1 .. most.
 Clock ChooseClock(Trial &t, uint64_t nodes, uint64_t most);
-// One with counters, times and nodes at the ends of their ranges.
+// Generates a clock whose node IDs, counters and timestamps are boundary
+// values.
 Clock ChooseWideClock(Trial &t);
 
-// ---- What is expected ----
+// ---- Checks ----
 
 void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
                  const std::string &what);
 void ExpectVersions(Trial &t, const StudentSiblings &seen,
                     const SiblingsModel &expected, const std::string &what);
 bool HasVersions(const StudentSiblings &seen, const SiblingsModel &expected);
-// The versions and the clock.
+// Compares both the versions and the clock of a set with the model.
 void ExpectVersions(Trial &t, const StudentDvv &seen, const DvvModel &expected,
                     const std::string &what);
 
