@@ -13,8 +13,9 @@ namespace
 
 GRADED_TEST(
     Shares, CountEveryPositionOnce,
-    "Each position counts for the first n nodes of its walk, even if one "
-    "token covers the whole circle or several share a position.")
+    "Each position counts towards the shares of the first n nodes of its "
+    "walk, even if one token covers the whole circle or several tokens have "
+    "the same position.")
 {
     const std::vector<std::vector<std::vector<Position>>> layouts = {
         {{{5, 5}}},
@@ -35,15 +36,15 @@ GRADED_TEST(
         for (const std::vector<Position> &tokens : layout)
             twin.JoinAt(node++, tokens);
         for (size_t n = 1; n <= layout.size(); n++) {
-            const std::vector<double> due = twin.model.Shares(n);
+            const std::vector<double> expected = twin.model.Shares(n);
             std::vector<double> seen;
 
             t.ExpectCode(DYN_OK, twin.ring.Shares(n, 8, &seen), "ring_shares");
-            t.Expect(seen.size() == due.size(), "a share for each member",
+            t.Expect(seen.size() == expected.size(), "a share for each member",
                      ShowDoubles(seen));
-            for (size_t i = 0; i < due.size(); i++)
-                t.Expect(std::abs(seen[i] - due[i]) <= 1e-6, ShowDoubles(due),
-                         ShowDoubles(seen));
+            for (size_t i = 0; i < expected.size(); i++)
+                t.Expect(std::abs(seen[i] - expected[i]) <= 1e-6,
+                         ShowDoubles(expected), ShowDoubles(seen));
         }
     }
 }
@@ -65,18 +66,19 @@ GRADED_TEST(
         FailEach(t, what, call, unchanged);
     };
     fail("ring_open", [&] { return StudentOpen(t, Tokens(2)); });
-    FailEachOfWalks(t, twin.ring, unchanged);
+    FailEachAllocationInWalks(t, twin.ring, unchanged);
     // A call may succeed despite a failed allocation. It must then return the
     // same result as usual.
     fail("ring_shares", [&] { return twin.ring.Shares(2, 3, &shares); });
-    std::vector<double> due_shares;
-    t.ExpectCode(DYN_OK, twin.ring.Shares(2, 3, &due_shares), "ring_shares");
+    std::vector<double> expected_shares;
+    t.ExpectCode(DYN_OK, twin.ring.Shares(2, 3, &expected_shares),
+                 "ring_shares");
     t.Expect(
-        std::equal(shares.begin(), shares.end(), due_shares.begin(),
-                   due_shares.end(),
+        std::equal(shares.begin(), shares.end(), expected_shares.begin(),
+                   expected_shares.end(),
                    [](double a, double b) { return std::abs(a - b) <= 2e-6; }),
-        "DYN_ENOMEM, or the shares " + ShowDoubles(due_shares),
-        "DYN_OK, and " + ShowDoubles(shares));
+        "DYN_ENOMEM, or the shares " + ShowDoubles(expected_shares),
+        "DYN_OK with shares " + ShowDoubles(shares));
     Twin others(t, Tokens(2));
     for (const node_id member : {5, 6})
         others.Join(member, 1);
@@ -95,8 +97,8 @@ GRADED_TEST(
 
 GRADED_TEST(
     LoadMeasures, KnowTheirLimits,
-    "Without nodes or load, no node is hotter than another and none is out of "
-    "balance; a node exactly at the threshold is out of balance.")
+    "With no nodes or no load, the efficiency is 1 and the imbalance is 0. A "
+    "node that is exactly at the threshold counts as out of balance.")
 {
     const struct {
         std::vector<double> loads;
@@ -131,27 +133,27 @@ GRADED_TEST(
 
 GRADED_PROPERTY(
     MovedKeys, CompareListsAsSets, 40,
-    "A key moves to a node that was not in its list before. The order of a "
-    "list does not matter, and the rings may have any strategy.")
+    "A key moves if its preference list gains a node. The order within a "
+    "list does not matter, and the two rings may use any strategies.")
 {
     Twin before(t, ChooseAnyConfig(t)), after(t, ChooseAnyConfig(t));
     const size_t n = t.Choose(5);
     std::vector<Position> keys = ChoosePositions(t, 8);
-    struct ring_moved due = {0, 0}, seen;
+    struct ring_moved expected = {0, 0}, seen;
 
-    if (!IsWritten(before) || !IsWritten(after))
+    if (!IsStrategyImplemented(before) || !IsStrategyImplemented(after))
         return;
     JoinSome(t, before, 1, 5, 1);
     JoinSome(t, after, 1, 5, 1);
     keys.push_back(keys[0]); // a duplicate key counts twice
     const int code = before.ring.Moved(after.ring, n, keys, &seen);
     if (n == 0) {
-        t.ExpectCode(DYN_EINVAL, code, "ring_moved, n 0");
+        t.ExpectCode(DYN_EINVAL, code, "ring_moved with n = 0");
         return;
     }
     if (n > before.model.Size() || n > after.model.Size()) {
         t.ExpectCode(DYN_ERANGE, code,
-                     "ring_moved where a ring has fewer than n members");
+                     "ring_moved with a ring that has fewer than n members");
         return;
     }
     t.ExpectCode(DYN_OK, code, "ring_moved");
@@ -167,12 +169,12 @@ GRADED_PROPERTY(
 
         for (const node_id node : after.model.Walk(key, n, owned[1]))
             fresh += std::find(had.begin(), had.end(), node) == had.end();
-        due.keys += fresh > 0;
-        due.copies += fresh;
+        expected.keys += fresh > 0;
+        expected.copies += fresh;
     }
-    t.Expect(seen.keys == due.keys && seen.copies == due.copies,
-             std::to_string(due.keys) + " keys, " + std::to_string(due.copies) +
-                 " copies",
+    t.Expect(seen.keys == expected.keys && seen.copies == expected.copies,
+             std::to_string(expected.keys) + " keys, " +
+                 std::to_string(expected.copies) + " copies",
              std::to_string(seen.keys) + " keys, " +
                  std::to_string(seen.copies) + " copies");
 }

@@ -15,27 +15,29 @@ void CheckShares(Trial &t, Twin &twin, size_t n)
     const Nodes owners = twin.model.Config().strategy == RING_PARTITIONS
                              ? twin.ring.Owners()
                              : Nodes{};
-    const std::vector<double> due = twin.model.Shares(n, owners);
+    const std::vector<double> expected = twin.model.Shares(n, owners);
     std::vector<double> seen;
 
-    t.ExpectCode(DYN_OK, twin.ring.Shares(n, due.size(), &seen), "ring_shares");
-    t.Expect(seen.size() == due.size(), "a share for each member",
+    t.ExpectCode(DYN_OK, twin.ring.Shares(n, expected.size(), &seen),
+                 "ring_shares");
+    t.Expect(seen.size() == expected.size(), "a share for each member",
              ShowDoubles(seen));
-    for (size_t i = 0; i < due.size(); i++)
-        t.Expect(std::abs(seen[i] - due[i]) <= 1e-6,
-                 ShowDoubles(due) + " for members " +
+    for (size_t i = 0; i < expected.size(); i++)
+        t.Expect(std::abs(seen[i] - expected[i]) <= 1e-6,
+                 ShowDoubles(expected) + " for members " +
                      Show(twin.model.Members()),
                  ShowDoubles(seen));
 }
 
 GRADED_PROPERTY(
     Shares, AreThePartsOfTheCircleThatANodeStores, 45,
-    "A member's share is the part of the circle that it stores: the positions "
-    "that have it among the first n nodes of their walk.")
+    "A member's share is the fraction of the circle that it stores. A member "
+    "stores a position if it is among the first n nodes of that position's "
+    "walk.")
 {
     Twin twin(t, ChooseAnyConfig(t));
 
-    if (!IsWritten(twin))
+    if (!IsStrategyImplemented(twin))
         return;
     JoinSome(t, twin, 1, 7, 3);
     if (twin.model.Size() > 0)
@@ -43,7 +45,8 @@ GRADED_PROPERTY(
 }
 
 GRADED_TEST(Shares, RefuseWhatCannotBe,
-            "ring_shares needs n >= 1, n members, and room for all of them.")
+            "ring_shares requires n >= 1, at least n members, and enough "
+            "capacity for all members.")
 {
     StudentRing ring(t, Tokens(2));
     std::vector<double> shares;
@@ -52,15 +55,15 @@ GRADED_TEST(Shares, RefuseWhatCannotBe,
     ring.Join(2, 1);
     for (const size_t capacity : {0, 2})
         t.ExpectCode(DYN_EINVAL, ring.Shares(0, capacity, &shares),
-                     "ring_shares, n 0");
+                     "ring_shares with n = 0");
     t.ExpectCode(DYN_ERANGE, ring.Shares(3, 3, &shares),
-                 "ring_shares, n 3 of 2 members");
-    ExpectTooMany(t, ring.Shares(kWraps + 1, 2, &shares),
-                  "ring_shares, n 2^62 + 1 of 2 members");
+                 "ring_shares with n = 3 and 2 members");
+    ExpectTooMany(t, ring.Shares(kOverflowingCount + 1, 2, &shares),
+                  "ring_shares with n = 2^62 + 1 and 2 members");
     t.ExpectCode(DYN_ERANGE, ring.Shares(1, 1, &shares),
-                 "ring_shares of 2 members into room for 1");
+                 "ring_shares with 2 members and capacity 1");
     t.ExpectCode(DYN_OK, ring.Shares(2, 2, &shares),
-                 "ring_shares of 2 members into room for 2");
+                 "ring_shares with 2 members and capacity 2");
 }
 
 std::vector<double> ChooseLoads(Trial &t)
@@ -74,28 +77,28 @@ std::vector<double> ChooseLoads(Trial &t)
 
 GRADED_PROPERTY(LoadEfficiency, IsTheMeanOverTheHottest, 30,
                 "Load-balancing efficiency is the mean load divided by the "
-                "load of the hottest node (section 6.2).")
+                "maximum load (section 6.2).")
 {
     std::vector<double> loads = ChooseLoads(t);
-    double sum = 0, hottest = 0;
+    double sum = 0, max_load = 0;
 
     loads[0] += 1; // ensure that at least one load is nonzero
     for (const double load : loads) {
         sum += load;
-        hottest = std::max(hottest, load);
+        max_load = std::max(max_load, load);
     }
-    const double due = sum / static_cast<double>(loads.size()) / hottest;
+    const double expected = sum / static_cast<double>(loads.size()) / max_load;
     const double seen = StudentEfficiency(t, loads);
-    t.Expect(std::abs(seen - due) <= 1e-9,
-             std::to_string(due) + ": the mean is " +
+    t.Expect(std::abs(seen - expected) <= 1e-9,
+             std::to_string(expected) + ": the mean is " +
                  std::to_string(sum / static_cast<double>(loads.size())) +
-                 ", the hottest " + std::to_string(hottest),
+                 " and the maximum is " + std::to_string(max_load),
              std::to_string(seen));
 }
 
 GRADED_PROPERTY(LoadImbalance, IsTheFractionOfNodesOffTheMean, 30,
-                "A node is out of balance when its load differs from the mean, "
-                "upwards or downwards, by at least the threshold (Figure 6).")
+                "A node is out of balance if its load is above or below the "
+                "mean by at least threshold * mean (Figure 6).")
 {
     std::vector<double> loads = ChooseLoads(t);
     double sum = 0;
@@ -113,23 +116,25 @@ GRADED_PROPERTY(LoadImbalance, IsTheFractionOfNodesOffTheMean, 30,
             threshold += 1e-4;
     for (const double load : loads)
         out += std::abs(load - mean) >= threshold * mean;
-    const double due = out / static_cast<double>(loads.size());
+    const double expected = out / static_cast<double>(loads.size());
     const double seen = StudentImbalance(t, loads, threshold);
-    t.Expect(std::abs(seen - due) <= 1e-9,
-             std::to_string(due) + ": the mean is " + std::to_string(mean) +
-                 ", and " + std::to_string(out) + " of " +
-                 std::to_string(loads.size()) + " loads differ from it by " +
-                 std::to_string(threshold) + " times the mean or more",
+    t.Expect(std::abs(seen - expected) <= 1e-9,
+             std::to_string(expected) + ": the mean is " +
+                 std::to_string(mean) + ", and " + std::to_string(out) +
+                 " of " + std::to_string(loads.size()) +
+                 " loads differ from it by at least " +
+                 std::to_string(threshold) + " times the mean",
              std::to_string(seen));
 }
 
 GRADED_PROPERTY(Metadata, CountsTokensOrPartitions, 20,
-                "The membership metadata has one entry a token under "
-                "strategies 1 and 2, one a partition under strategy 3.")
+                "Membership metadata has one entry per token under "
+                "strategies 1 and 2, and one entry per partition under "
+                "strategy 3.")
 {
     Twin twin(t, ChooseAnyConfig(t));
 
-    if (!IsWritten(twin))
+    if (!IsStrategyImplemented(twin))
         return;
     JoinSome(t, twin, 0, 6, 3);
     const uint64_t seen = twin.ring.Metadata();
@@ -154,15 +159,15 @@ struct ring_moved Moved(const std::vector<Nodes> &before,
 }
 
 GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 40,
-                "ring_moved counts the keys that some node must newly store, "
-                "and the (key, node) pairs.")
+                "ring_moved counts the keys that gain at least one new "
+                "replica, and the total number of new (key, node) pairs.")
 {
     const ring_strategy strategies[] = {RING_TOKENS, RING_TOKENS_PARTITIONS};
     const ring_config config = ChooseConfig(t, strategies[t.Choose(2)]);
     Twin before(t, config), after(t, config);
     const size_t n = t.Between(1, 3);
 
-    if (!IsWritten(before))
+    if (!IsStrategyImplemented(before))
         return;
     JoinSome(t, before, n, 6, 1);
     JoinSome(t, after, n, 6, 1);
@@ -172,7 +177,7 @@ GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 40,
         lists[0].push_back(before.model.Walk(key, n));
         lists[1].push_back(after.model.Walk(key, n));
     }
-    const struct ring_moved due = Moved(lists[0], lists[1]);
+    const struct ring_moved expected = Moved(lists[0], lists[1]);
     struct ring_moved seen;
     t.ExpectCode(DYN_OK, before.ring.Moved(after.ring, n, keys, &seen),
                  "ring_moved");
@@ -180,16 +185,16 @@ GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 40,
     for (size_t i = 0; i < keys.size() && i < 3; i++)
         text += "\nkey at " + Show(keys[i]) + ": " + Show(lists[0][i]) +
                 " before, " + Show(lists[1][i]) + " after";
-    t.Expect(seen.keys == due.keys && seen.copies == due.copies,
-             std::to_string(due.keys) + " keys, " + std::to_string(due.copies) +
-                 " copies" + text,
+    t.Expect(seen.keys == expected.keys && seen.copies == expected.copies,
+             std::to_string(expected.keys) + " keys, " +
+                 std::to_string(expected.copies) + " copies" + text,
              std::to_string(seen.keys) + " keys, " +
                  std::to_string(seen.copies) + " copies");
 }
 
 GRADED_TEST(MovedKeys, NeedNMembersInBothRings,
-            "ring_moved needs n >= 1, and n members before and after, even for "
-            "a list without keys.")
+            "ring_moved requires n >= 1 and at least n members in both "
+            "rings, even if there are no keys.")
 {
     StudentRing none(t, Tokens(2)), one(t, Tokens(2)), two(t, Tokens(2));
     struct ring_moved seen;
@@ -200,26 +205,27 @@ GRADED_TEST(MovedKeys, NeedNMembersInBothRings,
     for (const std::vector<Position> &keys :
          {std::vector<Position>{{1, 1}}, std::vector<Position>{}}) {
         t.ExpectCode(DYN_EINVAL, none.Moved(one, 0, keys, &seen),
-                     "ring_moved, n 0");
+                     "ring_moved with n = 0");
         t.ExpectCode(DYN_ERANGE, none.Moved(one, 1, keys, &seen),
-                     "ring_moved, n 1 of 0 members before and 1 after");
+                     "ring_moved with n = 1, 0 members before and 1 after");
         t.ExpectCode(DYN_ERANGE, one.Moved(none, 1, keys, &seen),
-                     "ring_moved, n 1 of 1 member before and 0 after");
+                     "ring_moved with n = 1, 1 member before and 0 after");
         t.ExpectCode(DYN_ERANGE, two.Moved(one, 2, keys, &seen),
-                     "ring_moved, n 2 of 2 members before and 1 after");
-        ExpectTooMany(t, two.Moved(two, kWraps + 1, keys, &seen),
-                      "ring_moved, n 2^62 + 1 of 2 members");
+                     "ring_moved with n = 2, 2 members before and 1 after");
+        ExpectTooMany(t, two.Moved(two, kOverflowingCount + 1, keys, &seen),
+                      "ring_moved with n = 2^62 + 1 and 2 members");
         t.ExpectCode(DYN_OK, two.Moved(one, 1, keys, &seen),
-                     "ring_moved, n 1 of 2 members before and 1 after");
+                     "ring_moved with n = 1, 2 members before and 1 after");
     }
-    t.Expect(seen.keys == 0 && seen.copies == 0, "of no keys none moves",
+    t.Expect(seen.keys == 0 && seen.copies == 0,
+             "0 keys, 0 copies for an empty list of keys",
              std::to_string(seen.keys) + " keys, " +
                  std::to_string(seen.copies) + " copies");
 }
 
 GRADED_TEST(BadInput, NullPointersAreRefused,
-            "A NULL pointer gives DYN_EINVAL, or 0 if the result is a count; "
-            "ring_close accepts it.")
+            "Functions reject a NULL pointer with DYN_EINVAL, or with 0 if "
+            "they return a count or a metric. ring_close accepts NULL.")
 {
     ExpectNullsRefused(t, false);
 }
@@ -227,8 +233,9 @@ GRADED_TEST(BadInput, NullPointersAreRefused,
 // A caller keeps using its previous result after an error, so a failed call
 // must not overwrite that result.
 GRADED_TEST(Results, AreAllThatIsWritten,
-            "A function writes only its results: nothing after an error, and "
-            "nothing beyond the results if there is more room.")
+            "A function writes only its results. It writes nothing if it "
+            "fails, and it leaves the unused elements of an output array "
+            "untouched.")
 {
     StudentRing empty(t, Tokens(2)), one(t, Tokens(2));
     struct ring_moved moved;
@@ -252,27 +259,30 @@ GRADED_TEST(Results, AreAllThatIsWritten,
     for (const ring_config &config :
          {ring_config{static_cast<ring_strategy>(4), 4, 8, 1}, Tokens(0)}) {
         StudentOpen(t, config, &only);
-        ExpectNoResult(t, only, "ring_open that is refused");
+        ExpectNoResult(t, only, "ring_open with an invalid configuration");
     }
     empty.Lookup({1, 1}, &node);
-    ExpectNoResult(t, empty.OnlyResults(), "ring_lookup in an empty ring");
+    ExpectNoResult(t, empty.OnlyResults(), "ring_lookup on an empty ring");
     one.PreferenceList({1, 1}, 3, &list);
     ExpectNoResult(t, one.OnlyResults(),
-                   "ring_preference_list of 3 nodes of 2");
+                   "ring_preference_list with n = 3 and 2 members");
     one.Shares(3, 9, &shares);
-    ExpectNoResult(t, one.OnlyResults(), "ring_shares, n 3 of 2 members");
+    ExpectNoResult(t, one.OnlyResults(),
+                   "ring_shares with n = 3 and 2 members");
     one.Shares(1, 1, &shares);
     ExpectNoResult(t, one.OnlyResults(),
-                   "ring_shares of 2 members into room for 1");
+                   "ring_shares with 2 members and capacity 1");
     one.Moved(one, 3, {{1, 1}}, &moved);
-    ExpectNoResult(t, one.OnlyResults(), "ring_moved, n 3 of 2 members");
+    ExpectNoResult(t, one.OnlyResults(), "ring_moved with n = 3 and 2 members");
     one.Moved(empty, 1, {{1, 1}}, &moved);
-    ExpectNoResult(t, one.OnlyResults(), "ring_moved to an empty ring");
+    ExpectNoResult(t, one.OnlyResults(),
+                   "ring_moved with an empty `after` ring");
     t.FailAllocation(1);
     const int code = one.Successors({1, 1}, 0, 2, &list);
     t.FailAllocation(0);
     if (code != DYN_OK)
-        ExpectNoResult(t, one.OnlyResults(), "ring_successors without memory");
+        ExpectNoResult(t, one.OnlyResults(),
+                       "ring_successors with a failed allocation");
 }
 
 } // namespace

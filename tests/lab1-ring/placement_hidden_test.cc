@@ -12,8 +12,8 @@ namespace
 // Two nodes that apply the same joins in different orders must compute the same
 // placement.
 GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 40,
-                "Under strategy 1 the placement depends only on the members, "
-                "not on the order of joins and leaves.")
+                "Under strategy 1, placement depends only on the current "
+                "members, not on the order of joins and leaves.")
 {
     const ring_config config = ChooseConfig(t, RING_TOKENS);
     StudentRing one(t, config), two(t, config);
@@ -30,9 +30,9 @@ GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 40,
     // and then leaves.
     for (size_t i = nodes.size(); i > 1; i--)
         std::swap(nodes[i - 1], nodes[t.Choose(i)]);
-    const size_t guest_at = t.Choose(nodes.size());
+    const size_t extra_join_at = t.Choose(nodes.size());
     for (size_t i = 0; i < nodes.size(); i++) {
-        if (i == guest_at)
+        if (i == extra_join_at)
             t.ExpectCode(DYN_OK, two.Join(99, 2), "ring_join");
         t.ExpectCode(DYN_OK, two.Join(nodes[i], 1), "ring_join");
     }
@@ -42,13 +42,13 @@ GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 40,
     const std::vector<Nodes> b = two.PreferenceLists(at, nodes.size());
     for (size_t i = 0; i < at.size(); i++)
         t.Expect(a[i] == b[i],
-                 "both rings, which have the same members, give " + Show(a[i]),
-                 Show(b[i]) + " in the second");
+                 "two rings with the same members both return " + Show(a[i]),
+                 Show(b[i]) + " from the second ring");
 }
 
 GRADED_PROPERTY(Placement, IsRightAfterAnyHistory, 50,
-                "After any joins and leaves, even refused ones, every walk is "
-                "the one that ring.h defines.")
+                "After any sequence of joins and leaves, including rejected "
+                "calls, every walk matches the definition in ring.h.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     const uint64_t changes = t.Between(1, 16);
@@ -62,8 +62,8 @@ GRADED_PROPERTY(Placement, IsRightAfterAnyHistory, 50,
 }
 
 GRADED_TEST(Placement, ComparesAll128Bits,
-            "Positions are unsigned numbers of 128 bits: hi decides, then lo, "
-            "and the highest bit counts like the others.")
+            "Positions are compared as unsigned 128-bit numbers, first by hi "
+            "and then by lo. The top bit is not a sign bit.")
 {
     Twin twin(t, Tokens(1));
     const uint64_t top = uint64_t{1} << 63;
@@ -89,11 +89,11 @@ GRADED_TEST(Placement, ComparesAll128Bits,
     for (node_id node = 10; node < 80; node++)
         twin.JoinAt(node, {{node, top - node}});
     twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());
-    const Nodes due = twin.model.Walk({40, 0});
+    const Nodes expected = twin.model.Walk({40, 0});
     Nodes seen;
     t.ExpectCode(DYN_OK, twin.ring.Successors({40, 0}, 0, 100, &seen),
                  "ring_successors");
-    t.Expect(seen == due, Show(due), Show(seen));
+    t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
 // Interleaves membership changes on two rings, then compares both with their
@@ -113,8 +113,8 @@ void CheckTwoRings(Trial &t, const ring_config &first,
 }
 
 GRADED_PROPERTY(Placement, KeepsRingsApart, 15,
-                "A ring keeps all its state in itself: what is done to one "
-                "changes no other.")
+                "Rings share no state, so changing one ring never affects "
+                "another.")
 {
     const ring_config first = ChooseConfig(t, RING_TOKENS);
 
@@ -122,8 +122,8 @@ GRADED_PROPERTY(Placement, KeepsRingsApart, 15,
 }
 
 GRADED_PROPERTY(Placement, IsRightUnderEveryStrategy, 50,
-                "Under strategies 2 and 3 as well, every walk is the one that "
-                "ring.h defines, after any joins and leaves.")
+                "Under strategies 2 and 3, every walk matches the definition "
+                "in ring.h after any sequence of joins and leaves.")
 {
     const ring_config first = ChoosePartitionsConfig(t);
 
@@ -155,20 +155,20 @@ void CheckSteps(Trial &t, const ring_config &config)
         t.Expect(walked.size() <= twin.model.Size(),
                  "no more nodes than there are members", Show(walked));
     }
-    const Nodes due = twin.model.Walk(at, owners);
-    t.Expect(walked == due, Show(due), Show(walked));
+    const Nodes expected = twin.model.Walk(at, owners);
+    t.Expect(walked == expected, Show(expected), Show(walked));
 }
 
 GRADED_PROPERTY(Successors, CoverTheWalk, 30,
-                "Repeated calls of ring_successors give every member once, in "
-                "the order of the walk.")
+                "Successive calls to ring_successors return every member "
+                "exactly once, in walk order.")
 {
     CheckSteps(t, ChooseConfig(t, RING_TOKENS));
 }
 
 GRADED_PROPERTY(Successors, CoverTheWalkUnderEveryStrategy, 30,
-                "Under strategies 2 and 3 as well, repeated calls of "
-                "ring_successors give every member once.")
+                "Under strategies 2 and 3, successive calls to "
+                "ring_successors return every member exactly once.")
 {
     CheckSteps(t, ChoosePartitionsConfig(t));
 }
@@ -204,10 +204,10 @@ GRADED_PROPERTY(
     const int code = join ? twin.ring.Join(2000, 1) : twin.ring.Leave(member);
     t.FailAllocation(0);
     RingModel after = twin.model;
-    const int due = join ? after.Join(2000, 1) : after.Leave(member);
-    t.Expect(code == due || code == DYN_ENOMEM,
-             CodeName(due) + ", or DYN_ENOMEM, since allocation " +
-                 std::to_string(nth) + " of the call failed",
+    const int expected = join ? after.Join(2000, 1) : after.Leave(member);
+    t.Expect(code == expected || code == DYN_ENOMEM,
+             CodeName(expected) + ", or DYN_ENOMEM because allocation " +
+                 std::to_string(nth) + " in this call failed",
              CodeName(code));
     twin.ring.ExpectMembers(code == DYN_OK ? after.Members() : before[0]);
     // The call coped with the failed allocation, so the change must be
@@ -221,16 +221,19 @@ GRADED_PROPERTY(
     }
     const std::vector<Nodes> seen = state();
     t.Expect(seen.size() == before.size(),
-             "as many members as before, " + std::to_string(before[0].size()),
+             "an unchanged member count of " + std::to_string(before[0].size()),
              std::to_string(seen[0].size()));
     for (size_t i = 0; i < before.size(); i++)
         t.Expect(seen[i] == before[i],
-                 "the ring is as it was: " + Show(before[i]), Show(seen[i]));
+                 "the same result as before the failed call: " +
+                     Show(before[i]),
+                 Show(seen[i]));
 }
 
 GRADED_PROPERTY(Determinism, SameCallsGiveTheSameAnswers, 14,
-                "The same calls give the same answers in every process: no "
-                "answer depends on addresses or on uninitialised memory.")
+                "The same calls produce the same results in every process. "
+                "No result depends on memory addresses or uninitialised "
+                "memory.")
 {
     // Favour strategy 3, whose random choices make it the most likely to be
     // nondeterministic.
@@ -267,7 +270,7 @@ GRADED_PROPERTY(Determinism, SameCallsGiveTheSameAnswers, 14,
     for (size_t i = 0; i < seen[0].size() && i < seen[1].size(); i++)
         t.Expect(seen[0][i] == seen[1][i],
                  Show(seen[0][i]) + ", as in the first process",
-                 Show(seen[1][i]) + " in the second");
+                 Show(seen[1][i]) + " in the second process");
     t.FirstHost();
 }
 

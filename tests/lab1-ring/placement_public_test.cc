@@ -24,22 +24,24 @@ GRADED_PROPERTY(RingPosition, IsTheMd5OfTheKeyBigEndian, 30,
 }
 
 GRADED_PROPERTY(RingToken, IsTheMd5OfSeedNodeAndIndex, 30,
-                "A token's position is the MD5 of the seed (8 bytes), the node "
-                "(4) and the index (4), each big-endian.")
+                "A token's position is the MD5 digest of the seed (8 bytes), "
+                "the node ID (4 bytes) and the index (4 bytes), each "
+                "big-endian.")
 {
     const uint64_t seed =
         t.Choose(2) == 0 ? t.Choose(256) : t.Choose(UINT64_MAX);
     const node_id node = ChooseNode(t);
     const uint32_t index = static_cast<uint32_t>(t.Choose(RING_TOKENS_MAX));
-    const Position due = TokenOf(seed, node, index);
+    const Position expected = TokenOf(seed, node, index);
     const Position seen = StudentToken(t, seed, node, index);
 
-    t.Expect(seen == due, Show(due), Show(seen));
+    t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
 GRADED_TEST(RingOpen, TakesWhatIsInRangeAndRefusesTheRest,
-            "ring_open refuses an unknown strategy and a number out of range "
-            "that its strategy uses; it ignores those that it does not use.")
+            "ring_open rejects an unknown strategy and any out-of-range "
+            "parameter that the strategy uses. It ignores parameters that "
+            "the strategy does not use.")
 {
     // Strategies 2 and 3 are tested in part B.
     CheckOpens(t, {{{RING_TOKENS, 1, 0, 1}, DYN_OK},
@@ -53,8 +55,9 @@ GRADED_TEST(RingOpen, TakesWhatIsInRangeAndRefusesTheRest,
 
 GRADED_TEST(
     RingJoin, RefusesBadWeightsAndMembers,
-    "A weight is 1 .. RING_WEIGHT_MAX, a node has at most RING_TOKENS_MAX "
-    "tokens, and no node joins twice; a refused join changes nothing.")
+    "ring_join rejects a weight outside 1 .. RING_WEIGHT_MAX, a node with "
+    "more than RING_TOKENS_MAX tokens, and a node that is already a member. "
+    "A rejected join changes nothing.")
 {
     Twin twin(t, Tokens(65)), light(t, Tokens(1));
 
@@ -74,48 +77,51 @@ GRADED_TEST(
 }
 
 GRADED_TEST(RingJoin, TakesTokensOnlyWhereTheyMeanSomething,
-            "ring_join_at takes 1 .. RING_TOKENS_MAX tokens, under strategies "
-            "1 and 2 only.")
+            "ring_join_at accepts 1 .. RING_TOKENS_MAX tokens, and only "
+            "under strategies 1 and 2.")
 {
     StudentRing one(t, Tokens(4));
 
     t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, 0),
-                 "ring_join_at with no token");
+                 "ring_join_at with no tokens");
     t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, RING_TOKENS_MAX + 1),
                  "ring_join_at with 65,537 tokens");
     t.ExpectCode(DYN_OK, one.JoinAt(1, {{1, 1}, {1, 1}}),
-                 "ring_join_at with one position twice");
+                 "ring_join_at with a duplicate position");
     // Both errors apply here, and DYN_EINVAL takes precedence over DYN_EEXIST.
     t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, 0),
-                 "ring_join_at of a member, with no token");
+                 "ring_join_at with an existing member and no tokens");
 }
 
 GRADED_TEST(RingLeave, RefusesStrangersAndSecondLeaves,
-            "Only a member can leave, once; afterwards it may join again.")
+            "Only a current member can leave. A node that has left may join "
+            "again.")
 {
     CheckLeaves(t, Tokens(4));
 }
 
 GRADED_PROPERTY(RingMembers, AreListedInAscendingOrder, 20,
-                "ring_members returns the number of members and stores the "
-                "smallest ones that fit, in ascending order.")
+                "ring_members returns the number of members and stores their "
+                "IDs in ascending order. If they do not all fit, it stores "
+                "the smallest IDs.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
 
     JoinSome(t, twin, 0, 9, 2);
     const size_t capacity = t.Choose(12);
-    Nodes due = twin.model.Members();
+    Nodes expected = twin.model.Members();
     const uint64_t count = twin.ring.MemberCount(capacity, &seen);
-    t.Expect(count == due.size(), std::to_string(due.size()) + " members",
+    t.Expect(count == expected.size(),
+             std::to_string(expected.size()) + " members",
              std::to_string(count));
-    due.resize(std::min(due.size(), capacity));
-    t.Expect(seen == due, Show(due), Show(seen));
+    expected.resize(std::min(expected.size(), capacity));
+    t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
 GRADED_TEST(RingLookup, TakesTheFirstTokenAtOrAfterThePosition,
-            "A position belongs to the node of the first token at or after it, "
-            "clockwise (section 4.2).")
+            "A position belongs to the node that owns the first token at or "
+            "after that position, going clockwise (section 4.2).")
 {
     StudentRing ring(t, Tokens(1));
     const uint64_t far = uint64_t{1} << 63;
@@ -125,28 +131,29 @@ GRADED_TEST(RingLookup, TakesTheFirstTokenAtOrAfterThePosition,
     t.ExpectCode(DYN_OK, ring.JoinAt(30, {{far, 7}}), "ring_join_at");
     const struct {
         Position at;
-        node_id due;
+        node_id expected;
         const char *why;
     } cases[] = {
-        {{150, 0}, 20, "the first token after it is 20's"},
-        {{100, 0}, 10, "it is 10's token itself"},
-        {{100, 1}, 20, "it is just after 10's token"},
-        {{99, UINT64_MAX}, 10, "it is just before 10's token"},
-        {{far, 7}, 30, "it is 30's token itself"},
-        {{far - 1, 8}, 30, "hi decides before lo"},
+        {{150, 0}, 20, "the next token belongs to node 20"},
+        {{100, 0}, 10, "the position equals node 10's token"},
+        {{100, 1}, 20, "the position is just after node 10's token"},
+        {{99, UINT64_MAX}, 10, "the position is just before node 10's token"},
+        {{far, 7}, 30, "the position equals node 30's token"},
+        {{far - 1, 8}, 30, "hi is compared before lo"},
     };
 
     for (const auto &c : cases) {
         const node_id seen = ring.Lookup(c.at);
 
-        t.Expect(seen == c.due, "node " + std::to_string(c.due) + ": " + c.why,
+        t.Expect(seen == c.expected,
+                 "node " + std::to_string(c.expected) + ": " + c.why,
                  "node " + std::to_string(seen));
     }
 }
 
 GRADED_TEST(RingLookup, WrapsPastTheLargestToken,
-            "After the largest position comes 0: a position beyond all tokens "
-            "belongs to the first one.")
+            "The circle wraps around to 0, so a position after the last "
+            "token belongs to the node that owns the first token.")
 {
     StudentRing ring(t, Tokens(1));
 
@@ -157,22 +164,23 @@ GRADED_TEST(RingLookup, WrapsPastTheLargestToken,
         const node_id seen = ring.Lookup(at);
 
         t.Expect(seen == 10,
-                 "node 10, whose token is the first after " + Show(at) +
-                     ", over the top",
+                 "node 10, which owns the first token clockwise from " +
+                     Show(at) + " (the circle wraps around to 0)",
                  "node " + std::to_string(seen));
     }
 }
 
 GRADED_TEST(RingLookup, FailsInAnEmptyRing,
-            "In a ring without members, a lookup returns DYN_ERANGE.")
+            "ring_lookup returns DYN_ERANGE if the ring has no members.")
 {
     CheckEmpty(t, Tokens(4));
 }
 
 // Two replicas on the same physical node would fail together.
 GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 40,
-                "The first n nodes of a walk are n distinct physical nodes, in "
-                "the order in which they are first met (section 4.3).")
+                "A preference list contains n distinct physical nodes, in "
+                "the order in which the walk first reaches them (section "
+                "4.3).")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
@@ -181,8 +189,8 @@ GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 40,
 }
 
 GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
-            "If tokens of several nodes share a position, the smallest node_id "
-            "comes first.")
+            "If tokens of several nodes have the same position, the node "
+            "with the smallest node_id comes first.")
 {
     for (const bool upwards : {true, false}) {
         Twin twin(t, Tokens(1));
@@ -203,16 +211,17 @@ GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
 }
 
 GRADED_TEST(PreferenceList, RefusesZeroAndMoreNodesThanThereAre,
-            "A preference list has at least one node and at most as many as "
-            "there are members, however many tokens they have.")
+            "The length of a preference list must be between 1 and the "
+            "number of members, no matter how many tokens the members have.")
 {
     CheckLengths(t, Tokens(4));
 }
 
 GRADED_PROPERTY(
     Successors, GoOnWhereThePreferenceListEnds, 40,
-    "ring_successors gives the walk after its first `skip` nodes, "
-    "so that nodes that are down can be stepped over (section 4.6).")
+    "ring_successors returns the nodes that follow the first `skip` nodes of "
+    "the walk, so that a coordinator can skip nodes that are down (section "
+    "4.6).")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
@@ -220,31 +229,33 @@ GRADED_PROPERTY(
     JoinSome(t, twin, 0, 8, 1);
     const Position at = ChoosePosition(t);
     const size_t skip = t.Choose(10), capacity = t.Choose(10);
-    Nodes due = twin.model.Size() > 0 ? twin.model.Walk(at) : Nodes{};
-    due.erase(due.begin(),
-              due.begin() + static_cast<long>(std::min(skip, due.size())));
-    due.resize(std::min(due.size(), capacity));
+    Nodes expected = twin.model.Size() > 0 ? twin.model.Walk(at) : Nodes{};
+    expected.erase(expected.begin(),
+                   expected.begin() +
+                       static_cast<long>(std::min(skip, expected.size())));
+    expected.resize(std::min(expected.size(), capacity));
     t.ExpectCode(DYN_OK, twin.ring.Successors(at, skip, capacity, &seen),
                  "ring_successors");
-    t.Expect(seen == due, Show(due), Show(seen));
+    t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
 // A coordinator that skips failed nodes keeps calling ring_successors until it
 // gets an empty list.
 GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
-            "If the ring has at most `skip` nodes, ring_successors gives "
-            "DYN_OK and no node, for any `skip`.")
+            "If the ring has `skip` members or fewer, ring_successors "
+            "returns DYN_OK and no nodes, no matter how large `skip` is.")
 {
     StudentRing ring(t, Tokens(2));
     Nodes seen;
 
     for (const bool empty : {true, false}) {
         for (const uint64_t skip :
-             {uint64_t{3}, uint64_t{4}, kWraps + 1, UINT64_MAX - 2, UINT64_MAX})
+             {uint64_t{3}, uint64_t{4}, kOverflowingCount + 1, UINT64_MAX - 2,
+              UINT64_MAX})
             for (const uint64_t capacity : {0, 2, 3, 4}) {
                 t.ExpectCode(DYN_OK,
                              ring.Successors({5, 5}, skip, capacity, &seen),
-                             "ring_successors beyond the last node");
+                             "ring_successors past the end of the walk");
                 t.Expect(seen.empty(), "no nodes", Show(seen));
             }
         for (const node_id node : {1, 2, 3})
@@ -256,7 +267,7 @@ GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
 // A machine with twice the disk space should store twice as many keys (section
 // 4.2).
 GRADED_PROPERTY(Weights, MultiplyTheTokensOfANode, 25,
-                "A node of weight w has the tokens 0 .. w*T-1.")
+                "A node of weight w gets tokens 0 .. w*T-1.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
@@ -290,23 +301,24 @@ void CheckChurn(Trial &t, bool join)
             join ? Missing(after[i], before[i]) : Missing(before[i], after[i]);
 
         t.Expect(changed.empty() || changed == Nodes{node},
-                 "for position " + Show(keys[i]) + " only node " +
-                     std::to_string(node) + (join ? " is new" : " is gone"),
+                 "in the preference list of position " + Show(keys[i]) +
+                     ", only node " + std::to_string(node) +
+                     (join ? " is added" : " is removed"),
                  Show(before[i]) + " before, " + Show(after[i]) + " after: " +
-                     Show(changed) + (join ? " are new" : " are gone"));
+                     Show(changed) + (join ? " were added" : " were removed"));
     }
 }
 
 GRADED_PROPERTY(Churn, OnlyTheJoiningNodeGainsKeys, 40,
-                "Under strategy 1 a join adds the new node to lists and no "
-                "other node to any (section 6.2).")
+                "Under strategy 1, the joining node is the only node that a "
+                "join adds to any preference list (section 6.2).")
 {
     CheckChurn(t, true);
 }
 
 GRADED_PROPERTY(Churn, OnlyTheLeavingNodeLosesKeys, 40,
-                "Under strategy 1 a leave takes the leaving node out of lists "
-                "and no other node out of any (section 6.2).")
+                "Under strategy 1, the leaving node is the only node that a "
+                "leave removes from any preference list (section 6.2).")
 {
     CheckChurn(t, false);
 }

@@ -54,7 +54,8 @@ std::map<std::string, std::vector<node_id>> Holders(RealTest &store)
 // unavailable, and all others must be readable. Pass 0 if no node has failed.
 void GetAll(RealTest &store, node_id through, node_id failed)
 {
-    const char *const rule = "a key is available exactly while its owner is";
+    const char *const rule =
+        "a key is available if and only if its owner is reachable";
     std::map<int, bool> is_lost;
 
     for (const auto &[key, holders] : Holders(store))
@@ -73,8 +74,9 @@ void GetAll(RealTest &store, node_id through, node_id failed)
 // unavailable.
 GRADED_REAL(
     RealRing, LosesOnlyTheKeysOfAFailedNode,
-    "In a running store, each key is on the disk of its owner only. It is "
-    "unavailable exactly while that node is killed, paused or cut off.")
+    "In a running cluster, each key is stored only on its owner's disk. A "
+    "key is unavailable only while its owner is down, paused or partitioned "
+    "away.")
 {
     const RealSetup setup = RingStore(t);
     RealTest store(t, setup);
@@ -89,8 +91,8 @@ GRADED_REAL(
     const auto puts = PutAll(store, keys);
     for (const auto &[key, holders] : Holders(store))
         if (holders != placement.Owners(key, 1))
-            store.Break("a key is stored on the node of the first token at or "
-                        "after its position",
+            store.Break("a key is stored on the node that owns the first token "
+                        "at or after the key's position",
                         Quoted(key) + " is stored on node " +
                             NodeList(holders) + " instead of node " +
                             NodeList(placement.Owners(key, 1)),
@@ -111,8 +113,9 @@ GRADED_REAL(
 // anything other than the sequence of joins, the restarted node looks for keys
 // on the wrong nodes.
 GRADED_REAL(RealRing, KeepsPartitionsTogetherAcrossARestart,
-            "In a running store with strategy 3, all keys of a partition are "
-            "on one node, and a restarted node finds them there.")
+            "In a running cluster with strategy 3, all keys of a partition "
+            "are stored on the same node, and a restarted node can still "
+            "find them.")
 {
     constexpr uint32_t kPartitions = 8;
     constexpr uint32_t kShareMax = (kPartitions + kNodes - 1) / kNodes;
@@ -148,7 +151,7 @@ GRADED_REAL(RealRing, KeepsPartitionsTogetherAcrossARestart,
             ++owned[owner] > kShareMax)
             store.Break("each node owns Q/S partitions, rounded up or down",
                         "node " + std::to_string(owner) +
-                            " stores keys of more than " +
+                            " stores keys from more than " +
                             std::to_string(kShareMax) + " of the " +
                             std::to_string(kPartitions) + " partitions");
     store.KillAndRestart({2});

@@ -48,12 +48,12 @@ int RingModel::Join(node_id node, uint32_t weight)
 
     why_.clear();
     if (weight < 1 || weight > RING_WEIGHT_MAX) {
-        why_ = "a weight is 1 to " + std::to_string(RING_WEIGHT_MAX);
+        why_ = "the weight must be 1 to " + std::to_string(RING_WEIGHT_MAX);
         return DYN_EINVAL;
     }
     if (!table && tokens > RING_TOKENS_MAX) {
         why_ = std::to_string(weight) + " * " + std::to_string(config_.tokens) +
-               " = " + std::to_string(tokens) + " tokens are more than " +
+               " = " + std::to_string(tokens) + " tokens, which exceeds " +
                std::to_string(RING_TOKENS_MAX);
         return DYN_EINVAL;
     }
@@ -72,7 +72,7 @@ int RingModel::Join(node_id node, uint32_t weight)
                 why_ = "the share of node " + std::to_string(id) +
                        " would be " + std::to_string(config_.partitions) +
                        " * " + std::to_string(other.weight) + " / " +
-                       std::to_string(sum) + ", below 1";
+                       std::to_string(sum) + ", which is below 1";
                 members_.erase(node);
                 return DYN_ERANGE;
             }
@@ -127,7 +127,7 @@ uint32_t RingModel::PartitionOf(Position at) const
 Nodes RingModel::Walk(Position at, const Nodes &owners) const
 {
     std::vector<node_id> order; // token or partition owners, clockwise
-    std::set<node_id> met;
+    std::set<node_id> visited;
     Nodes walk;
 
     if (config_.strategy == RING_PARTITIONS) {
@@ -145,7 +145,7 @@ Nodes RingModel::Walk(Position at, const Nodes &owners) const
                     order.push_back(node);
     }
     for (const node_id node : order)
-        if (met.insert(node).second)
+        if (visited.insert(node).second)
             walk.push_back(node);
     return walk;
 }
@@ -182,8 +182,8 @@ std::string RingModel::ExplainWalk(Position at, const Nodes &owners) const
     if (config_.strategy == RING_PARTITIONS) {
         const uint32_t q = config_.partitions, first = PartitionOf(at);
 
-        text = "it is in partition " + std::to_string(first) +
-               "; the owners from there on:";
+        text = "the position is in partition " + std::to_string(first) +
+               "; owners, starting with that partition:";
         for (uint32_t i = 0; i < q && shown < 6; i++, shown++)
             text += " " + std::to_string(owners.at((first + i) % q));
         return text;
@@ -193,7 +193,7 @@ std::string RingModel::ExplainWalk(Position at, const Nodes &owners) const
     if (config_.strategy == RING_TOKENS_PARTITIONS)
         text = "its partition, " + std::to_string(PartitionOf(at)) +
                ", ends at " + Show(start) + "; ";
-    text += "the tokens from there on:";
+    text += "next tokens clockwise:";
     for (int turn = 0; turn < 2; turn++)
         for (const auto &[token, node] : tokens)
             if ((turn == 0) == !(token < start) && shown++ < 5)
@@ -211,7 +211,7 @@ std::string RingModel::FieldAt(size_t offset) const
         owners + (members_.empty() ? 0 : 4 * size_t{config_.partitions});
 
     if (offset < 4)
-        return "the letters DYR3";
+        return "the magic string DYR3";
     if (offset < 8)
         return "Q";
     if (offset < 16)
@@ -219,12 +219,13 @@ std::string RingModel::FieldAt(size_t offset) const
     if (offset < 20)
         return "the number of members";
     if (offset < owners)
-        return std::string((offset - 20) % 8 < 4 ? "the node" : "the weight") +
+        return std::string((offset - 20) % 8 < 4 ? "the node ID"
+                                                 : "the weight") +
                " of member " + std::to_string((offset - 20) / 8);
     if (offset < digest)
         return "the owner of partition " +
                std::to_string((offset - owners) / 4);
-    return "the MD5";
+    return "the MD5 checksum";
 }
 
 Nodes RingModel::Walk(Position at, size_t n, const Nodes &owners) const
@@ -310,21 +311,21 @@ std::map<node_id, Quota> RingModel::Quotas() const
 uint64_t RingModel::FewestMoves(const std::map<node_id, uint64_t> &owned) const
 {
     const std::map<node_id, Quota> quotas = Quotas();
-    uint64_t give = 0, take = 0;
+    uint64_t surplus = 0, deficit = 0;
 
     // Nodes above their maximum must lose partitions, and nodes below their
     // minimum must gain partitions. A single move can serve both purposes.
     for (const auto &[node, count] : owned) {
         const uint64_t most = quotas.count(node) ? quotas.at(node).most : 0;
 
-        give += count > most ? count - most : 0;
+        surplus += count > most ? count - most : 0;
     }
     for (const auto &[node, quota] : quotas) {
         const uint64_t count = owned.count(node) ? owned.at(node) : 0;
 
-        take += count < quota.least ? quota.least - count : 0;
+        deficit += count < quota.least ? quota.least - count : 0;
     }
-    return std::max(give, take);
+    return std::max(surplus, deficit);
 }
 
 std::string RingModel::Encoding(const Nodes &owners) const

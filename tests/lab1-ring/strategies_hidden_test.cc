@@ -15,8 +15,9 @@ namespace
 
 GRADED_PROPERTY(
     Strategy3, SharesFollowWeightsThroughAnyHistory, 30,
-    "Under strategy 3 every member owns floor(s) or ceil(s) partitions, with s "
-    "= Q * weight / sum of weights, and as few partitions as possible move.")
+    "Under strategy 3, every member owns floor(s) or ceil(s) partitions, "
+    "where s = Q * weight / sum of weights. A join or leave moves as few "
+    "partitions as possible.")
 {
     // With nine partitions, the shares are 1.5, 3 and 4.5. Rounding down leaves
     // one partition over. Regardless of the join order, it must not go to the
@@ -52,9 +53,9 @@ GRADED_PROPERTY(
 // If a node's partitions were always followed by those of the same neighbour,
 // that neighbour would take over the node's entire load when it fails.
 GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
-            "A node's partitions are scattered over the circle: nearly every "
-            "other node follows it somewhere, and few neighbouring partitions "
-            "have the same owner.")
+            "Each node's partitions are scattered around the circle. Nearly "
+            "every pair of nodes owns adjacent partitions somewhere, and few "
+            "adjacent partitions have the same owner.")
 {
     constexpr uint32_t kNodes = 10, kPartitions = 1000;
 
@@ -78,19 +79,19 @@ GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
         // same owner, and all 90 ordered pairs of nodes occur. Fewer than 1 in
         // 10^20 random tables exceed the limit of 200.
         t.Expect(runs <= 200,
-                 "about 100 of 1000 neighbouring partitions have one owner, at "
-                 "most 200",
+                 "at most 200 of the 1000 pairs of adjacent partitions have "
+                 "the same owner (about 100 is typical)",
                  std::to_string(runs));
         t.Expect(successors.size() >= 80,
-                 "of the 90 pairs of nodes nearly all occur as owners of "
-                 "neighbouring partitions",
+                 "nearly all of the 90 ordered pairs of nodes own adjacent "
+                 "partitions somewhere",
                  std::to_string(successors.size()));
     }
 }
 
 GRADED_PROPERTY(Table, GoesOnAfterDecodingAsBefore, 25,
-                "Equal rings stay equal under equal calls: a decoded ring "
-                "behaves like the one that was encoded.")
+                "A decoded ring behaves like the original: after the same "
+                "joins and leaves, the two rings are still equal.")
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
@@ -105,79 +106,81 @@ GRADED_PROPERTY(Table, GoesOnAfterDecodingAsBefore, 25,
         const node_id node = ChooseNode(t);
 
         if (t.Choose(3) > 0) {
-            const int due = twin.Join(node, 1);
+            const int expected = twin.Join(node, 1);
 
-            t.ExpectCode(due, copy.Join(node, 1), "ring_join in the copy");
+            t.ExpectCode(expected, copy.Join(node, 1),
+                         "ring_join on the decoded ring");
         } else {
-            const int due = twin.Leave(node);
+            const int expected = twin.Leave(node);
 
-            t.ExpectCode(due, copy.Leave(node), "ring_leave in the copy");
+            t.ExpectCode(expected, copy.Leave(node),
+                         "ring_leave on the decoded ring");
         }
     }
     CompareEncodings(t, twin.model, twin.ring.Encode(), copy.Encode());
 }
 
 GRADED_PROPERTY(Table, RefusesDamagedBytes, 20,
-                "ring_decode refuses bytes that are cut short, too long, or "
-                "altered anywhere, with DYN_ECORRUPT.")
+                "ring_decode returns DYN_ECORRUPT if its input is truncated, "
+                "has trailing bytes, or has been modified anywhere.")
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
     JoinSome(t, twin, 0, 4, 2);
-    const std::string sound = twin.ring.Encode();
+    const std::string valid = twin.ring.Encode();
     std::string bytes;
     // Truncate to every length below 40, where a careless decoder would read
     // missing fields, and to one random length.
-    for (size_t size = 0; size <= 40 && size < sound.size(); size++) {
-        const size_t cut = size < 40 ? size : t.Choose(sound.size());
+    for (size_t size = 0; size <= 40 && size < valid.size(); size++) {
+        const size_t cut = size < 40 ? size : t.Choose(valid.size());
 
-        bytes = sound.substr(0, cut);
-        t.ExpectCode(DYN_ECORRUPT, StudentDecode(t, bytes, "cut short"),
-                     "ring_decode of bytes that are cut short");
+        bytes = valid.substr(0, cut);
+        t.ExpectCode(DYN_ECORRUPT, StudentDecode(t, bytes, "truncated"),
+                     "ring_decode of truncated input");
     }
-    bytes = sound;
+    bytes = valid;
     bytes += static_cast<char>(t.Choose(256));
-    t.ExpectCode(DYN_ECORRUPT, StudentDecode(t, bytes, "a byte too many"),
-                 "ring_decode of a byte too many");
-    bytes = sound;
+    t.ExpectCode(DYN_ECORRUPT, StudentDecode(t, bytes, "one trailing byte"),
+                 "ring_decode of input with a trailing byte");
+    bytes = valid;
     const size_t at = t.Choose(bytes.size());
     bytes[at] = static_cast<char>(bytes[at] ^ (1 + t.Choose(255)));
     t.ExpectCode(
         DYN_ECORRUPT,
-        StudentDecode(t, bytes, "byte " + std::to_string(at) + " altered"),
-        "ring_decode of an altered byte");
-    t.ExpectCode(DYN_OK, StudentDecode(t, sound, "sound"),
-                 "ring_decode of sound bytes");
+        StudentDecode(t, bytes, "byte " + std::to_string(at) + " modified"),
+        "ring_decode of input with a modified byte");
+    t.ExpectCode(DYN_OK, StudentDecode(t, valid, "valid input"),
+                 "ring_decode of valid input");
 }
 
 GRADED_TEST(OutOfMemory, IsToldByTables,
-            "A function that runs out of memory returns DYN_ENOMEM and leaves "
-            "the table of owners as it was.")
+            "A function that runs out of memory returns DYN_ENOMEM and "
+            "leaves the table of owners unchanged.")
 {
     // A call may succeed despite a failed allocation. It must then produce the
     // same table as `control`, whose allocations never fail.
-    StudentRing table(t, Partitions(5)), calm(t, Partitions(5));
-    const auto same_as_calm = [&](int code, const std::string &what) {
+    StudentRing table(t, Partitions(5)), control(t, Partitions(5));
+    const auto expect_same_as_control = [&](int code, const std::string &what) {
         t.ExpectCode(DYN_OK, code, what);
-        const Nodes due = calm.Owners(), seen = table.Owners();
+        const Nodes expected = control.Owners(), seen = table.Owners();
 
-        t.Expect(seen == due,
-                 "DYN_ENOMEM, or the owners that " + what +
-                     " gives with enough memory: " + Show(due),
-                 "DYN_OK, and " + Show(seen));
+        t.Expect(seen == expected,
+                 "DYN_ENOMEM, or the same owners that " + what +
+                     " produces when no allocation fails: " + Show(expected),
+                 "DYN_OK with owners " + Show(seen));
     };
 
     FailEach(
         t, "ring_join", [&] { return table.Join(1, 1); },
         [&] { table.ExpectMembers({}); });
-    same_as_calm(calm.Join(1, 1), "ring_join");
+    expect_same_as_control(control.Join(1, 1), "ring_join");
     for (const node_id member : {2, 3})
-        for (StudentRing *ring : {&table, &calm})
+        for (StudentRing *ring : {&table, &control})
             t.ExpectCode(DYN_OK, ring->Join(member, 1), "ring_join");
     const std::string bytes = table.Encode();
     const auto unchanged = [&] {
-        t.Expect(table.Encode() == bytes, "the table is as it was",
-                 "ring_encode gives other bytes");
+        t.Expect(table.Encode() == bytes, "the table is unchanged",
+                 "the output of ring_encode has changed");
     };
     const auto fail = [&](const std::string &what,
                           const std::function<int()> &call) {
@@ -190,35 +193,35 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
         [&] { return StudentRing::Decode(t, bytes, &decoded); }, unchanged,
         [&] {
             const std::string shown =
-                "a ring of " + ShowExactly(decoded->Encode());
+                "a ring that encodes to " + ShowExactly(decoded->Encode());
 
             decoded->Close();
             return shown;
         });
-    FailEachOfWalks(t, table, unchanged);
+    FailEachAllocationInWalks(t, table, unchanged);
     fail("ring_join", [&] { return table.Join(4, 1); });
     table.ExpectMembers({1, 2, 3, 4});
-    same_as_calm(calm.Join(4, 1), "ring_join");
+    expect_same_as_control(control.Join(4, 1), "ring_join");
     const std::string four = table.Encode();
     FailEach(
         t, "ring_leave", [&] { return table.Leave(2); },
         [&] {
-            t.Expect(table.Encode() == four, "the table is as it was",
-                     "ring_encode gives other bytes");
+            t.Expect(table.Encode() == four, "the table is unchanged",
+                     "the output of ring_encode has changed");
         });
     table.ExpectMembers({1, 3, 4});
-    same_as_calm(calm.Leave(2), "ring_leave");
+    expect_same_as_control(control.Leave(2), "ring_leave");
 }
 
 // Builds an encoded table from arbitrary fields, with a correct checksum.
 std::string Forge(uint32_t partitions, uint32_t count,
-                  const std::vector<std::pair<uint32_t, uint32_t>> &who,
+                  const std::vector<std::pair<uint32_t, uint32_t>> &members,
                   const Nodes &owners, const std::string &magic = "DYR3")
 {
     std::string bytes = magic + BigEndian(partitions, 4) + BigEndian(1, 8) +
                         BigEndian(count, 4);
 
-    for (const auto &[node, weight] : who)
+    for (const auto &[node, weight] : members)
         bytes += BigEndian(node, 4) + BigEndian(weight, 4);
     for (const node_id owner : owners)
         bytes += BigEndian(owner, 4);
@@ -226,20 +229,20 @@ std::string Forge(uint32_t partitions, uint32_t count,
 }
 
 GRADED_TEST(Table, RefusesTablesThatBreakARule,
-            "ring_decode returns DYN_ECORRUPT for bytes that break a rule of "
-            "ring.h, even if their MD5 is right.")
+            "ring_decode returns DYN_ECORRUPT for a table that violates a "
+            "rule in ring.h, even if its MD5 checksum is correct.")
 {
     const struct {
         const char *what;
         std::string bytes;
         int code;
     } cases[] = {
-        {"a sound table", Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1}), DYN_OK},
-        {"a sound table without members", Forge(4, 0, {}, {}), DYN_OK},
-        {"a sound table of nodes with the smallest and largest numbers",
+        {"a valid table", Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1}), DYN_OK},
+        {"a valid table with no members", Forge(4, 0, {}, {}), DYN_OK},
+        {"a valid table with the smallest and largest node IDs",
          Forge(3, 3, {{0, 1}, {1, 1}, {UINT32_MAX, 1}}, {UINT32_MAX, 0, 1}),
          DYN_OK},
-        {"a valid table of the lightest and the heaviest node",
+        {"a valid table with the minimum and maximum weights",
          Forge(1025, 2, {{1, 1}, {2, RING_WEIGHT_MAX}},
                [] {
                    Nodes owners(1025, 2);
@@ -247,53 +250,56 @@ GRADED_TEST(Table, RefusesTablesThatBreakARule,
                    return owners;
                }()),
          DYN_OK},
-        {"another last letter",
+        {"a table with a wrong last byte in its magic string",
          Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1}, "DYR2"), DYN_ECORRUPT},
-        {"another first letter",
+        {"a table with a wrong first byte in its magic string",
          Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1}, "CYR3"), DYN_ECORRUPT},
-        {"no partition", Forge(0, 0, {}, {}), DYN_ECORRUPT},
-        {"too many partitions", Forge(RING_PARTITIONS_MAX + 1, 0, {}, {}),
-         DYN_ECORRUPT},
-        {"2^32 - 1 partitions", Forge(UINT32_MAX, 1, {{1, 1}}, {1}),
-         DYN_ECORRUPT},
-        {"2^32 - 1 members", Forge(4, UINT32_MAX, {{1, 1}}, {1, 1, 1, 1}),
-         DYN_ECORRUPT},
-        {"so many members that their bytes wrap at 2^32",
+        {"a table with no partitions", Forge(0, 0, {}, {}), DYN_ECORRUPT},
+        {"a table with too many partitions",
+         Forge(RING_PARTITIONS_MAX + 1, 0, {}, {}), DYN_ECORRUPT},
+        {"a table that claims 2^32 - 1 partitions",
+         Forge(UINT32_MAX, 1, {{1, 1}}, {1}), DYN_ECORRUPT},
+        {"a table that claims 2^32 - 1 members",
+         Forge(4, UINT32_MAX, {{1, 1}}, {1, 1, 1, 1}), DYN_ECORRUPT},
+        {"a table whose member count overflows a 32-bit size in bytes",
          Forge(4, (1u << 29) + 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1}),
          DYN_ECORRUPT},
-        {"a member too few announced",
+        {"a table whose member count is too low by one",
          Forge(4, 1, {{1, 1}, {2, 1}}, {1, 2, 2, 1}), DYN_ECORRUPT},
-        {"an owner too many", Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1, 1}),
-         DYN_ECORRUPT},
-        {"a member too many announced",
+        {"a table with an extra owner",
+         Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1, 1}), DYN_ECORRUPT},
+        {"a table whose member count is too high by one",
          Forge(4, 3, {{1, 1}, {2, 1}}, {1, 2, 2, 1}), DYN_ECORRUPT},
-        {"owners without members", Forge(4, 0, {}, {1, 1, 1, 1}), DYN_ECORRUPT},
-        {"an owner missing", Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2}),
+        {"a table with owners but no members", Forge(4, 0, {}, {1, 1, 1, 1}),
          DYN_ECORRUPT},
-        {"a weight of 0", Forge(4, 2, {{1, 0}, {2, 1}}, {2, 2, 2, 2}),
-         DYN_ECORRUPT},
-        {"weights of 0 only", Forge(4, 2, {{1, 0}, {2, 0}}, {2, 2, 1, 1}),
-         DYN_ECORRUPT},
-        {"a weight too large",
+        {"a table with a missing owner",
+         Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2}), DYN_ECORRUPT},
+        {"a table with a weight of 0",
+         Forge(4, 2, {{1, 0}, {2, 1}}, {2, 2, 2, 2}), DYN_ECORRUPT},
+        {"a table in which all weights are 0",
+         Forge(4, 2, {{1, 0}, {2, 0}}, {2, 2, 1, 1}), DYN_ECORRUPT},
+        {"a table with a weight above RING_WEIGHT_MAX",
          Forge(4, 1, {{1, RING_WEIGHT_MAX + 1}}, {1, 1, 1, 1}), DYN_ECORRUPT},
-        {"a member twice", Forge(4, 2, {{1, 1}, {1, 1}}, {1, 1, 1, 1}),
-         DYN_ECORRUPT},
-        {"members that descend", Forge(4, 2, {{2, 1}, {1, 1}}, {1, 2, 2, 1}),
-         DYN_ECORRUPT},
-        {"more members than partitions",
+        {"a table with a duplicate member",
+         Forge(4, 2, {{1, 1}, {1, 1}}, {1, 1, 1, 1}), DYN_ECORRUPT},
+        {"a table with members in descending order",
+         Forge(4, 2, {{2, 1}, {1, 1}}, {1, 2, 2, 1}), DYN_ECORRUPT},
+        {"a table with more members than partitions",
          Forge(2, 3, {{1, 1}, {2, 1}, {3, 1}}, {1, 2}), DYN_ECORRUPT},
-        {"a share below one partition",
+        {"a table in which a member's share is below one partition",
          Forge(4, 2, {{1, 1}, {2, 4}}, {2, 2, 2, 1}), DYN_ECORRUPT},
-        {"an owner that is no member",
+        {"a table with an owner that is not a member",
          Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 3, 1}), DYN_ECORRUPT},
-        {"an owner that is no member, though all quotas hold",
+        {"a table that meets all quotas but has an owner that is not a member",
          Forge(5, 2, {{1, 1}, {2, 1}}, {1, 1, 2, 2, 9}), DYN_ECORRUPT},
-        {"a member with too few partitions",
+        {"a table in which a member owns too few partitions",
          Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 1, 1}), DYN_ECORRUPT},
         // The next two cases each violate only one of the two quota bounds.
-        {"a member with too many partitions, and none with too few",
+        {"a table in which one member owns too many partitions and none owns "
+         "too few",
          Forge(5, 3, {{1, 1}, {2, 1}, {3, 1}}, {1, 2, 3, 3, 3}), DYN_ECORRUPT},
-        {"a member with too few partitions, and none with too many",
+        {"a table in which one member owns too few partitions and none owns "
+         "too many",
          Forge(4, 3, {{1, 1}, {2, 1}, {3, 1}}, {1, 1, 2, 2}), DYN_ECORRUPT},
     };
 

@@ -9,8 +9,8 @@ namespace
 {
 
 GRADED_PROPERTY(RingPartition, IsTheShareOfTheTopmost32Bits, 40,
-                "A position's partition is floor(h * Q / 2^32), where h is its "
-                "highest 32 bits.")
+                "A position's partition is floor(h * Q / 2^32), where h is "
+                "the top 32 bits of the position.")
 {
     ring_config config = ChooseConfig(
         t, t.Choose(2) == 0 ? RING_TOKENS_PARTITIONS : RING_PARTITIONS);
@@ -22,18 +22,18 @@ GRADED_PROPERTY(RingPartition, IsTheShareOfTheTopmost32Bits, 40,
     StudentRing ring(t, config);
     const RingModel model(config);
     for (const Position &at : ChoosePositions(t, 8)) {
-        const uint32_t due = model.PartitionOf(at);
+        const uint32_t expected = model.PartitionOf(at);
 
         t.ExpectCode(DYN_OK, ring.Partition(at, &seen), "ring_partition");
-        t.Expect(seen == due, "partition " + std::to_string(due),
+        t.Expect(seen == expected, "partition " + std::to_string(expected),
                  "partition " + std::to_string(seen));
     }
 }
 
 GRADED_TEST(BadInput, IsRefusedUnderStrategies2And3,
-            "ring_open refuses a number out of range that its strategy uses, "
-            "and ignores those that it does not use; functions about "
-            "partitions refuse NULL pointers.")
+            "Under strategies 2 and 3, ring_open rejects any out-of-range "
+            "parameter that the strategy uses, and ignores unused "
+            "parameters. The partition functions reject NULL pointers.")
 {
     const ring_strategy two = RING_TOKENS_PARTITIONS, three = RING_PARTITIONS;
 
@@ -51,8 +51,9 @@ GRADED_TEST(BadInput, IsRefusedUnderStrategies2And3,
 }
 
 GRADED_TEST(RingPartition, ExistsOnlyUnderStrategies2And3,
-            "Strategy 1 has no partitions, the others have Q. Part A's rules "
-            "for bad input hold under every strategy.")
+            "Strategy 1 has no partitions, and strategies 2 and 3 have Q "
+            "partitions. The error checks from part A apply under every "
+            "strategy.")
 {
     for (const ring_config &config :
          {ring_config{RING_TOKENS_PARTITIONS, 4, 8, 1}, Partitions(8)}) {
@@ -73,20 +74,20 @@ GRADED_TEST(RingPartition, ExistsOnlyUnderStrategies2And3,
                  "ring_owner under strategy 1");
     for (StudentRing *ring : {&two, &three}) {
         t.ExpectCode(DYN_ERANGE, ring->Owner(0, &node),
-                     "ring_owner in an empty ring");
+                     "ring_owner on an empty ring");
         t.ExpectCode(DYN_EINVAL, ring->Owner(8, &node),
-                     "ring_owner of partition 8 of 8");
+                     "ring_owner with partition 8 and Q = 8");
         ring->Join(1, 1);
         t.ExpectCode(DYN_OK, ring->Owner(7, &node),
-                     "ring_owner of partition 7 of 8");
+                     "ring_owner with partition 7 and Q = 8");
         t.ExpectCode(DYN_EINVAL, ring->Owner(8, &node),
-                     "ring_owner of partition 8 of 8");
+                     "ring_owner with partition 8 and Q = 8");
     }
 }
 
 GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
-            "Under strategy 2 a walk starts at the first token at or after the "
-            "end of the position's partition.")
+            "Under strategy 2, a walk starts at the first token at or after "
+            "the end of the position's partition.")
 {
     // The four partitions start at 0x00.., 0x40.., 0x80.. and 0xc0..,
     // respectively.
@@ -118,8 +119,8 @@ GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
 }
 
 GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 40,
-                "Under strategy 2 all positions of a partition have the same "
-                "walk, and only the tokens determine it.")
+                "Under strategy 2, all positions in a partition have the "
+                "same walk, and that walk depends only on the tokens.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS_PARTITIONS));
 
@@ -130,10 +131,10 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 40,
         static_cast<uint32_t>(t.Choose(twin.model.Config().partitions));
     const uint64_t q = twin.model.Config().partitions;
     const Position begin = {(((uint64_t{p} << 32) + q - 1) / q) << 32, 0};
-    const Nodes due = twin.model.Walk(begin, 1);
+    const Nodes expected = twin.model.Walk(begin, 1);
     node_id seen;
     t.ExpectCode(DYN_OK, twin.ring.Owner(p, &seen), "ring_owner");
-    t.Expect(seen == due[0], "node " + std::to_string(due[0]),
+    t.Expect(seen == expected[0], "node " + std::to_string(expected[0]),
              "node " + std::to_string(seen));
 }
 
@@ -141,7 +142,7 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 40,
 // to `max_weight`. After each change, calls `check` with the old and new tables
 // of owners.
 template <class Check>
-void History(Trial &t, uint32_t heaviest, size_t changes, Check check)
+void History(Trial &t, uint32_t max_weight, size_t changes, Check check)
 {
     ring_config config = ChooseConfig(t, RING_PARTITIONS);
 
@@ -153,7 +154,7 @@ void History(Trial &t, uint32_t heaviest, size_t changes, Check check)
         // Make joins twice as likely as leaves, so that the ring tends to grow.
         if (t.Choose(3) < 2 || twin.model.Size() == 0) {
             twin.Join(ChooseNode(t),
-                      static_cast<uint32_t>(t.Between(1, heaviest)));
+                      static_cast<uint32_t>(t.Between(1, max_weight)));
         } else {
             const Nodes members = twin.model.Members();
 
@@ -167,8 +168,8 @@ void History(Trial &t, uint32_t heaviest, size_t changes, Check check)
 }
 
 GRADED_PROPERTY(Strategy3, GivesEveryNodeItsShareOfPartitions, 30,
-                "Under strategy 3 every one of S members of equal weight owns "
-                "Q/S partitions, give or take one (section 6.2).")
+                "Under strategy 3, each of S members of equal weight owns "
+                "Q/S partitions, rounded up or down (section 6.2).")
 {
     History(t, 1, 12, [&](Twin &twin, const Nodes &, const Nodes &after) {
         if (twin.model.Size() > 0)
@@ -178,8 +179,8 @@ GRADED_PROPERTY(Strategy3, GivesEveryNodeItsShareOfPartitions, 30,
 
 // Every partition that changes owner has to be copied over the network.
 GRADED_PROPERTY(Strategy3, MovesAsFewPartitionsAsItCan, 30,
-                "A join or leave changes the owner of the fewest partitions "
-                "that bring every member to its share (section 6.2).")
+                "A join or leave reassigns only as many partitions as are "
+                "needed to give every member its share (section 6.2).")
 {
     History(t, 1, 12, [&](Twin &twin, const Nodes &before, const Nodes &after) {
         CheckMoves(t, twin.model, before, after);
@@ -191,8 +192,8 @@ GRADED_PROPERTY(Strategy3, MovesAsFewPartitionsAsItCan, 30,
 }
 
 GRADED_TEST(Strategy3, RefusesMoreNodesThanPartitions,
-            "A join after which some member's share would be below one "
-            "partition is refused with DYN_ERANGE.")
+            "ring_join returns DYN_ERANGE if any member's share would fall "
+            "below one partition.")
 {
     Twin twin(t, Partitions(3));
 
@@ -212,8 +213,8 @@ GRADED_TEST(Strategy3, RefusesMoreNodesThanPartitions,
 }
 
 GRADED_TEST(Strategy3, HasNoTokens,
-            "Under strategy 3, T is ignored: it may be any number and limits "
-            "no weight. No node has tokens of its own.")
+            "Strategy 3 ignores T, so T may have any value and does not "
+            "limit weights. Nodes cannot join with explicit tokens.")
 {
     for (const uint32_t tokens : {0u, RING_TOKENS_MAX, UINT32_MAX}) {
         Twin twin(t, {RING_PARTITIONS, tokens, 4096, 1});
@@ -229,8 +230,8 @@ GRADED_TEST(Strategy3, HasNoTokens,
 }
 
 GRADED_PROPERTY(Strategy3, WalksTheOwnersOfThePartitions, 30,
-                "Under strategy 3 a walk visits the owner of the position's "
-                "partition, then those of the partitions that follow.")
+                "Under strategy 3, a walk visits the owner of the position's "
+                "partition, then the owners of the following partitions.")
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
     Nodes seen;
@@ -240,47 +241,49 @@ GRADED_PROPERTY(Strategy3, WalksTheOwnersOfThePartitions, 30,
         return;
     twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
     const Position at = ChoosePosition(t);
-    Nodes due = twin.model.Walk(at, twin.ring.Owners());
-    due.erase(due.begin());
+    Nodes expected = twin.model.Walk(at, twin.ring.Owners());
+    expected.erase(expected.begin());
     t.ExpectCode(DYN_OK, twin.ring.Successors(at, 1, 20, &seen),
                  "ring_successors");
-    t.Expect(seen == due, Show(due), Show(seen));
+    t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
 GRADED_PROPERTY(Table, IsEncodedAsTheContractSays, 25,
-                "ring_encode writes the bytes that ring.h describes, so that "
-                "any node can read them.")
+                "ring_encode produces the format specified in ring.h, so "
+                "that any node can decode it.")
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
     JoinSome(t, twin, 0, 8, 3);
     const Nodes owners = twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
-    const std::string due = twin.model.Encoding(owners);
-    CompareEncodings(t, twin.model, due, twin.ring.Encode());
+    const std::string expected = twin.model.Encoding(owners);
+    CompareEncodings(t, twin.model, expected, twin.ring.Encode());
 }
 
 GRADED_TEST(Table, SaysHowMuchRoomItNeeds,
-            "ring_encode stores the needed length even if there is too little "
-            "room, and then writes nothing else.")
+            "If the buffer is too small, ring_encode stores the required "
+            "length and writes nothing else.")
 {
     StudentRing ring(t, Partitions(5)), one(t, Tokens(2)),
         two(t, ring_config{RING_TOKENS_PARTITIONS, 2, 5, 1});
 
     ring.Join(1, 1);
     ring.Join(2, 1);
-    const uint64_t due = 20 + 2 * 8 + 5 * 4 + 16;
-    for (const uint64_t capacity : {uint64_t{0}, due - 1, due, due + 1}) {
+    const uint64_t expected = 20 + 2 * 8 + 5 * 4 + 16;
+    for (const uint64_t capacity :
+         {uint64_t{0}, expected - 1, expected, expected + 1}) {
         const Encoded seen = ring.Encode(capacity);
 
-        t.ExpectCode(capacity < due ? DYN_ERANGE : DYN_OK, seen.code,
-                     "ring_encode of " + std::to_string(due) + " bytes into " +
+        t.ExpectCode(capacity < expected ? DYN_ERANGE : DYN_OK, seen.code,
+                     "ring_encode of a " + std::to_string(expected) +
+                         "-byte table with capacity " +
                          std::to_string(capacity));
-        t.Expect(seen.length == due, "*length is " + std::to_string(due),
+        t.Expect(seen.length == expected,
+                 "*length is " + std::to_string(expected),
                  "*length is " + std::to_string(seen.length));
-        t.Expect(
-            capacity >= due || ring.OnlyResults(),
-            "nothing is written to bytes[] where the encoding does not fit",
-            "something is");
+        t.Expect(capacity >= expected || ring.OnlyResults(),
+                 "nothing is written to bytes[] if the encoding does not fit",
+                 "bytes[] was modified");
     }
     for (const uint64_t capacity : {0, 1000})
         t.ExpectCode(DYN_EINVAL, one.Encode(capacity).code,
@@ -290,8 +293,8 @@ GRADED_TEST(Table, SaysHowMuchRoomItNeeds,
 }
 
 GRADED_PROPERTY(Table, DecodesToTheRingThatWasEncoded, 25,
-                "ring_decode opens the ring that ring_encode wrote: the same "
-                "members, owners, walks and encoding.")
+                "Decoding the output of ring_encode creates a ring with the "
+                "same members, owners, walks and encoding.")
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
@@ -305,16 +308,16 @@ GRADED_PROPERTY(Table, DecodesToTheRingThatWasEncoded, 25,
     const Nodes owners = twin.ring.Owners(), copied = copy.Owners();
     t.Expect(owners == copied, Show(owners), Show(copied));
     const Position at = ChoosePosition(t);
-    const Nodes due = twin.model.Walk(at, owners);
-    const Nodes seen = copy.PreferenceList(at, due.size());
-    t.Expect(seen == due, Show(due), Show(seen));
+    const Nodes expected = twin.model.Walk(at, owners);
+    const Nodes seen = copy.PreferenceList(at, expected.size());
+    t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
 // A node that rejects a new table keeps using the old table, so a failed call
 // must not overwrite its output arguments.
 GRADED_TEST(Results, OfPartitionsAreAllThatIsWritten,
-            "A function about partitions writes only its results, and nothing "
-            "after an error.")
+            "The partition functions write only their results, and write "
+            "nothing if they fail.")
 {
     StudentRing one(t, Tokens(2)), three(t, Partitions(5));
     uint32_t partition;
@@ -329,28 +332,29 @@ GRADED_TEST(Results, OfPartitionsAreAllThatIsWritten,
     for (const ring_config &config :
          {ring_config{RING_TOKENS_PARTITIONS, 4, 0, 1}, Partitions(0)}) {
         StudentOpen(t, config, &only);
-        ExpectNoResult(t, only, "ring_open that is refused");
+        ExpectNoResult(t, only, "ring_open with an invalid configuration");
     }
     one.Partition({1, 1}, &partition);
     ExpectNoResult(t, one.OnlyResults(), "ring_partition under strategy 1");
     one.Owner(0, &node);
     ExpectNoResult(t, one.OnlyResults(), "ring_owner under strategy 1");
     three.Owner(5, &node);
-    ExpectNoResult(t, three.OnlyResults(), "ring_owner of partition 5 of 5");
+    ExpectNoResult(t, three.OnlyResults(),
+                   "ring_owner with partition 5 and Q = 5");
     one.Encode(1000);
     ExpectNoResult(t, one.OnlyResults(), "ring_encode under strategy 1");
     three.Encode(30);
-    ExpectNoResult(t, three.OnlyResults(), "ring_encode into too little room");
+    ExpectNoResult(t, three.OnlyResults(),
+                   "ring_encode with a buffer that is too small");
     // Try one corruption that a decoder detects immediately and one that it
     // detects only at the end.
     std::string bytes = three.Encode();
-    StudentDecode(t, bytes.substr(0, bytes.size() - 1), "cut short", &only);
-    ExpectNoResult(t, only, "ring_decode of damaged bytes");
+    StudentDecode(t, bytes.substr(0, bytes.size() - 1), "truncated", &only);
+    ExpectNoResult(t, only, "ring_decode of corrupt input");
     bytes.resize(bytes.size() - 16);
     bytes.back() = 9;
-    StudentDecode(t, Sealed(bytes), "with a last owner that is no member",
-                  &only);
-    ExpectNoResult(t, only, "ring_decode of damaged bytes");
+    StudentDecode(t, Sealed(bytes), "the last owner is not a member", &only);
+    ExpectNoResult(t, only, "ring_decode of corrupt input");
 }
 
 } // namespace

@@ -12,7 +12,7 @@ namespace
 
 struct Call {
     const char *text;
-    int due; // an error code or a count
+    int expected; // an error code or a count
 };
 
 // The order must match labs/lab1-ring/null_arguments.c.
@@ -52,7 +52,7 @@ const Call kCalls[] = {
     {"load_imbalance(NULL, count 2, 0)", 0},
     {"ring_members(ring, NULL, capacity 0)", 2},
     {"ring_successors(ring, ..., capacity 0, list NULL, &count)", DYN_OK},
-    {"ring_shares(ring of 2 members, n 1, shares NULL, capacity 0)",
+    {"ring_shares(ring with 2 members, n 1, shares NULL, capacity 0)",
      DYN_ERANGE},
     {"ring_moved(before, after, n 1, keys NULL, count 0, &moved)", DYN_OK},
     {"ring_decode(&ring, bytes NULL, length 0)", DYN_ECORRUPT},
@@ -60,7 +60,7 @@ const Call kCalls[] = {
     {"load_imbalance(NULL, count 0, 0)", 0},
 };
 
-bool IsOfPartitions(const Call &call)
+bool IsPartitionFunction(const Call &call)
 {
     const std::string text = call.text;
 
@@ -73,9 +73,9 @@ bool IsOfPartitions(const Call &call)
 
 } // namespace
 
-void ExpectNullsRefused(Trial &t, bool of_partitions)
+void ExpectNullsRefused(Trial &t, bool partition_functions)
 {
-    StudentRing ring(t, of_partitions ? Partitions(4) : Tokens(1));
+    StudentRing ring(t, partition_functions ? Partitions(4) : Tokens(1));
 
     for (const node_id node : {1, 2})
         t.ExpectCode(DYN_OK, ring.Join(node, 1), "ring_join");
@@ -86,7 +86,7 @@ void ExpectNullsRefused(Trial &t, bool of_partitions)
     for (const Call &call : kCalls) {
         const uint64_t called = number++;
 
-        if (IsOfPartitions(call) != of_partitions)
+        if (IsPartitionFunction(call) != partition_functions)
             continue;
         const int seen = AnswerCode(
             t.Host().Call(
@@ -96,12 +96,12 @@ void ExpectNullsRefused(Trial &t, bool of_partitions)
 
         t.Host().Answered(seen < 0 ? dyn_error_name(seen)
                                    : std::to_string(seen));
-        if (call.due < 0 || seen < 0)
-            t.ExpectCode(call.due, seen, call.text);
+        if (call.expected < 0 || seen < 0)
+            t.ExpectCode(call.expected, seen, call.text);
         else
-            t.Expect(seen == call.due,
+            t.Expect(seen == call.expected,
                      std::string(call.text) + " gives " +
-                         std::to_string(call.due),
+                         std::to_string(call.expected),
                      std::to_string(seen));
     }
 }

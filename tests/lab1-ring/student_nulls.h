@@ -10,6 +10,6 @@ namespace judge
 // Checks that functions reject NULL pointers, except for arrays of length 0. If
 // `partition_functions` is true, checks the partition functions of part B.
 // Otherwise, checks all other functions.
-void ExpectNullsRefused(Trial &t, bool of_partitions);
+void ExpectNullsRefused(Trial &t, bool partition_functions);
 
 } // namespace judge

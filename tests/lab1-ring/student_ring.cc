@@ -59,15 +59,15 @@ json OpenArguments(int handle, const ring_config &config)
 
 // A reserved handle that is reused for every decode attempt, so that a test can
 // try many inputs without running out of handles.
-constexpr int kAside = 63;
+constexpr int kScratchHandle = 63;
 
 // Calls ring_decode with the reserved handle and leaves the ring open.
-int DecodeAside(Trial &t, const std::string &bytes, const std::string &what,
-                bool *only_results)
+int DecodeIntoScratch(Trial &t, const std::string &bytes,
+                      const std::string &what, bool *only_results)
 {
-    const json &answer =
-        t.Host().Call("ring_decode(" + what + ": " + ShowDigits(bytes) + ")",
-                      "ring_decode", json::array({kAside, Binary(bytes)}));
+    const json &answer = t.Host().Call(
+        "ring_decode(" + what + ": " + ShowDigits(bytes) + ")", "ring_decode",
+        json::array({kScratchHandle, Binary(bytes)}));
 
     return OneThing(t, answer, "ring_decode", "*ring", only_results);
 }
@@ -118,7 +118,7 @@ StudentRing::StudentRing(Trial &t, const ring_config &config)
     const int code = AnswerCode(answer, 0);
 
     t.Host().Answered(CodeText(code));
-    t.ExpectCode(DYN_OK, code, "ring_open of a legal configuration");
+    t.ExpectCode(DYN_OK, code, "ring_open with a valid configuration");
     t.Expect(AnswerBool(answer, 1), "ring_open stores a ring in *ring",
              "DYN_OK, but *ring is still NULL");
     CloseAtEnd();
@@ -133,7 +133,7 @@ StudentRing::StudentRing(Trial &t, const std::string &bytes)
     const int code = AnswerCode(answer, 0);
 
     t.Host().Answered(CodeText(code));
-    t.ExpectCode(DYN_OK, code, "ring_decode of what ring_encode wrote");
+    t.ExpectCode(DYN_OK, code, "ring_decode of the output of ring_encode");
     t.Expect(AnswerBool(answer, 1), "ring_decode stores a ring in *ring",
              "DYN_OK, but *ring is still NULL");
     Decoded(bytes);
@@ -148,10 +148,10 @@ StudentRing::StudentRing(Trial &t, const std::string &bytes, int handle)
 int StudentRing::Decode(Trial &t, const std::string &bytes,
                         std::optional<StudentRing> *ring)
 {
-    const int code = DecodeAside(t, bytes, "sound", nullptr);
+    const int code = DecodeIntoScratch(t, bytes, "valid input", nullptr);
 
     if (code == DYN_OK)
-        *ring = StudentRing(t, bytes, kAside);
+        *ring = StudentRing(t, bytes, kScratchHandle);
     return code;
 }
 
@@ -237,11 +237,11 @@ uint64_t StudentRing::MemberCount(size_t capacity, Nodes *nodes)
     return count;
 }
 
-void StudentRing::ExpectMembers(const Nodes &due)
+void StudentRing::ExpectMembers(const Nodes &expected)
 {
     const Nodes seen = Members();
 
-    t_->Expect(seen == due, "members " + Show(due), Show(seen));
+    t_->Expect(seen == expected, "members " + Show(expected), Show(seen));
 }
 
 Nodes StudentRing::Members()
@@ -263,7 +263,7 @@ void StudentRing::CheckStored(int code, bool untouched,
     only_results_ = code == DYN_OK || untouched;
     if (code == DYN_OK)
         t_->Expect(!untouched, "a call that succeeds stores its result",
-                   function + " returned DYN_OK but has not set its result");
+                   function + " returned DYN_OK but did not store its result");
 }
 
 int StudentRing::Lookup(Position at, node_id *node)
@@ -423,8 +423,7 @@ Encoded StudentRing::Encode(size_t capacity)
     encoded.length = AnswerUint(answer, 1);
     if (encoded.code == DYN_ERANGE)
         t_->Expect(encoded.length != 0xeeeeeeeeeeeeeeee,
-                   "*length is stored, also with DYN_ERANGE",
-                   "it was never written");
+                   "*length is set, even on DYN_ERANGE", "*length was not set");
     encoded.bytes = AnswerText(answer, 2);
     t_->Host().Answered(encoded.code == DYN_OK
                             ? std::to_string(encoded.length) + " bytes, " +
@@ -445,9 +444,10 @@ std::string StudentRing::Encode()
 {
     const Encoded encoded = Encode(1 << 16);
 
-    t_->ExpectCode(DYN_OK, encoded.code, "ring_encode with 64 KB of room");
+    t_->ExpectCode(DYN_OK, encoded.code, "ring_encode with a 64 KB buffer");
     t_->Expect(encoded.bytes.size() >= 36,
-               "at least the 36 bytes of a ring without members",
+               "at least 36 bytes, the size of an encoded ring with no "
+               "members",
                std::to_string(encoded.bytes.size()));
     return encoded.bytes;
 }
@@ -545,17 +545,18 @@ int StudentOpen(Trial &t, const ring_config &config, bool *only_results)
 int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
                   bool *only_results)
 {
-    const int code = DecodeAside(t, bytes, what, only_results);
+    const int code = DecodeIntoScratch(t, bytes, what, only_results);
 
     if (code == DYN_OK) {
-        t.Host().Call("ring_close()", "ring_close", json::array({kAside}));
+        t.Host().Call("ring_close()", "ring_close",
+                      json::array({kScratchHandle}));
         t.Host().Answered("done");
     }
     return code;
 }
 
-void FailEachOfWalks(Trial &t, StudentRing &ring,
-                     const std::function<void()> &unchanged)
+void FailEachAllocationInWalks(Trial &t, StudentRing &ring,
+                               const std::function<void()> &unchanged)
 {
     // Try positions all around the circle, so that a wrong result cannot happen
     // to match the owner every time.

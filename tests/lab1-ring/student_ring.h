@@ -52,15 +52,15 @@ class StudentRing
 
     int Join(node_id node, uint32_t weight);
     int JoinAt(node_id node, const std::vector<Position> &tokens);
+    // If `count` exceeds tokens.size(), the remaining tokens all have the same
+    // position.
     int JoinAt(node_id node, const std::vector<Position> &tokens,
-               // If `count` exceeds tokens.size(), the remaining tokens all
-               // have the same position.
                uint64_t count);
     int Leave(node_id node);
     void Close();
 
     Nodes Members();
-    void ExpectMembers(const Nodes &due);
+    void ExpectMembers(const Nodes &expected);
     uint64_t MemberCount(size_t capacity, Nodes *nodes);
 
     int Lookup(Position at, node_id *node);
@@ -121,8 +121,8 @@ class StudentRing
 
 // Tests ring_lookup, ring_preference_list and ring_successors under allocation
 // failures. The ring must have three members.
-void FailEachOfWalks(Trial &t, StudentRing &ring,
-                     const std::function<void()> &unchanged);
+void FailEachAllocationInWalks(Trial &t, StudentRing &ring,
+                               const std::function<void()> &unchanged);
 
 // The remaining proxies take no ring, or accept invalid arguments.
 Position StudentPosition(Trial &t, const std::string &key);

@@ -22,7 +22,7 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners)
     for (const auto &[node, count] : counts)
         t.Expect(model.Has(node), "only members own partitions",
                  "node " + std::to_string(node) + " owns " +
-                     std::to_string(count) + " and is no member");
+                     std::to_string(count) + " but is not a member");
     for (const auto &[node, quota] : model.Quotas()) {
         const uint64_t count = counts.count(node) ? counts.at(node) : 0;
 
@@ -34,7 +34,7 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners)
                           : "") +
                      " of the " + std::to_string(model.Config().partitions) +
                      " partitions",
-                 "it owns " + std::to_string(count) + "; in all, " +
+                 "it owns " + std::to_string(count) + "; overall, " +
                      ShowCounts(counts));
     }
 }
@@ -58,29 +58,29 @@ void CheckMoves(Trial &t, const RingModel &model, const Nodes &before,
 
 int Twin::Join(node_id node, uint32_t weight)
 {
-    const int due = model.Join(node, weight);
+    const int expected = model.Join(node, weight);
 
     const std::string why = model.Why();
 
-    t_.ExpectCode(due, ring.Join(node, weight),
+    t_.ExpectCode(expected, ring.Join(node, weight),
                   "ring_join" + (why.empty() ? "" : " (" + why + ")"));
-    return due;
+    return expected;
 }
 
 int Twin::JoinAt(node_id node, const std::vector<Position> &tokens)
 {
-    const int due = model.JoinAt(node, tokens);
+    const int expected = model.JoinAt(node, tokens);
 
-    t_.ExpectCode(due, ring.JoinAt(node, tokens), "ring_join_at");
-    return due;
+    t_.ExpectCode(expected, ring.JoinAt(node, tokens), "ring_join_at");
+    return expected;
 }
 
 int Twin::Leave(node_id node)
 {
-    const int due = model.Leave(node);
+    const int expected = model.Leave(node);
 
-    t_.ExpectCode(due, ring.Leave(node), "ring_leave");
-    return due;
+    t_.ExpectCode(expected, ring.Leave(node), "ring_leave");
+    return expected;
 }
 
 void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
@@ -92,12 +92,12 @@ void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
     const std::vector<Nodes> lists = ring.PreferenceLists(positions, n);
 
     for (size_t i = 0; i < positions.size(); i++) {
-        const Nodes due = model.Walk(positions[i], n, owners);
+        const Nodes expected = model.Walk(positions[i], n, owners);
 
-        if (lists[i] != due) {
+        if (lists[i] != expected) {
             t_.Host().EndStory(positions.size() - 1 - i);
-            t_.Fail(Show(due) + " for position " + Show(positions[i]) + ": " +
-                        model.ExplainWalk(positions[i], owners),
+            t_.Fail(Show(expected) + " for position " + Show(positions[i]) +
+                        ": " + model.ExplainWalk(positions[i], owners),
                     Show(lists[i]));
         }
     }
@@ -106,19 +106,20 @@ void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
     const node_id first = lists[0][0], seen = ring.Lookup(positions[0]);
     t_.Expect(seen == first,
               "node " + std::to_string(first) +
-                  ", the first of the position's preference list",
+                  ", the first node in the position's preference list",
               "node " + std::to_string(seen));
 }
 
-void CompareEncodings(Trial &t, const RingModel &model, const std::string &due,
-                      const std::string &seen)
+void CompareEncodings(Trial &t, const RingModel &model,
+                      const std::string &expected, const std::string &seen)
 {
-    t.Expect(seen.size() == due.size(), std::to_string(due.size()) + " bytes",
+    t.Expect(seen.size() == expected.size(),
+             std::to_string(expected.size()) + " bytes",
              std::to_string(seen.size()) + " bytes");
-    for (size_t i = 0; i < due.size(); i++)
-        t.Expect(seen[i] == due[i],
+    for (size_t i = 0; i < expected.size(); i++)
+        t.Expect(seen[i] == expected[i],
                  "byte " + std::to_string(i) + ", in " + model.FieldAt(i) +
-                     ", is " + std::to_string(due[i]),
+                     ", is " + std::to_string(expected[i]),
                  std::to_string(seen[i]));
 }
 
@@ -166,10 +167,9 @@ std::vector<Position> ChoosePositions(Trial &t, size_t count)
     return positions;
 }
 
-void JoinSome(Trial &t, Twin &twin, size_t least, size_t most,
-              uint32_t heaviest)
+void JoinSome(Trial &t, Twin &twin, size_t min, size_t max, uint32_t max_weight)
 {
-    const uint64_t wanted = t.Between(least, most);
+    const uint64_t wanted = t.Between(min, max);
     node_id next = 0;
 
     for (uint64_t i = 0; i < wanted; i++) {
@@ -177,7 +177,7 @@ void JoinSome(Trial &t, Twin &twin, size_t least, size_t most,
 
         while (twin.model.Has(node))
             node = next++;
-        twin.Join(node, static_cast<uint32_t>(t.Between(1, heaviest)));
+        twin.Join(node, static_cast<uint32_t>(t.Between(1, max_weight)));
     }
 }
 
@@ -226,7 +226,7 @@ void ChangeMembers(Trial &t, Twin &twin)
     }
 }
 
-bool IsWritten(Twin &twin)
+bool IsStrategyImplemented(Twin &twin)
 {
     uint32_t partition;
 
@@ -236,9 +236,9 @@ bool IsWritten(Twin &twin)
 
 void CheckOpens(Trial &t, const std::vector<std::pair<ring_config, int>> &cases)
 {
-    for (const auto &[config, due] : cases)
-        t.ExpectCode(due, StudentOpen(t, config),
-                     "ring_open of strategy " +
+    for (const auto &[config, expected] : cases)
+        t.ExpectCode(expected, StudentOpen(t, config),
+                     "ring_open with strategy " +
                          std::to_string(config.strategy) + ", T " +
                          std::to_string(config.tokens) + ", Q " +
                          std::to_string(config.partitions));
@@ -267,7 +267,7 @@ void CheckEmpty(Trial &t, const ring_config &config)
     node_id node;
 
     t.ExpectCode(DYN_ERANGE, ring.Lookup({1, 1}, &node),
-                 "ring_lookup in an empty ring");
+                 "ring_lookup on an empty ring");
     t.ExpectCode(DYN_OK, ring.Join(1, 1), "ring_join");
     t.ExpectCode(DYN_OK, ring.Leave(1), "ring_leave");
     t.ExpectCode(DYN_ERANGE, ring.Lookup({1, 1}, &node),
@@ -280,17 +280,17 @@ void CheckLengths(Trial &t, const ring_config &config)
     Nodes list;
 
     t.ExpectCode(DYN_EINVAL, ring.PreferenceList({0, 0}, 0, &list),
-                 "ring_preference_list of 0 nodes, in an empty ring");
+                 "ring_preference_list with n = 0 on an empty ring");
     t.ExpectCode(DYN_OK, ring.Join(1, 1), "ring_join");
     t.ExpectCode(DYN_OK, ring.Join(2, 1), "ring_join");
     t.ExpectCode(DYN_EINVAL, ring.PreferenceList({0, 0}, 0, &list),
-                 "ring_preference_list of 0 nodes");
+                 "ring_preference_list with n = 0");
     t.ExpectCode(DYN_ERANGE, ring.PreferenceList({0, 0}, 3, &list),
-                 "ring_preference_list of 3 nodes of 2");
-    ExpectTooMany(t, ring.PreferenceList({0, 0}, kWraps + 1, &list),
-                  "ring_preference_list of 2^62 + 1 nodes of 2");
+                 "ring_preference_list with n = 3 and 2 members");
+    ExpectTooMany(t, ring.PreferenceList({0, 0}, kOverflowingCount + 1, &list),
+                  "ring_preference_list with n = 2^62 + 1 and 2 members");
     t.ExpectCode(DYN_OK, ring.PreferenceList({0, 0}, 2, &list),
-                 "ring_preference_list of 2 nodes of 2");
+                 "ring_preference_list with n = 2 and 2 members");
 }
 
 void ExpectTooMany(Trial &t, int code, const std::string &of)
@@ -301,14 +301,15 @@ void ExpectTooMany(Trial &t, int code, const std::string &of)
 
 void ExpectRestUntouched(Trial &t, bool holds, const std::string &call)
 {
-    t.Expect(holds, call + " leaves the rest of the room as it was",
-             "it has written there");
+    t.Expect(holds,
+             call + " leaves the unused part of the output array untouched",
+             "the call wrote past the end of its results");
 }
 
 void ExpectNoResult(Trial &t, bool holds, const std::string &call)
 {
-    t.Expect(holds, call + " leaves its results as they were",
-             "it has written to them");
+    t.Expect(holds, call + " leaves its output arguments untouched",
+             "the call modified an output argument");
 }
 
 Nodes Missing(const Nodes &from, const Nodes &in)

@@ -47,8 +47,8 @@ class Twin
 
 // Compares two encodings. On a mismatch, the failure report names the first
 // field that differs.
-void CompareEncodings(Trial &t, const RingModel &model, const std::string &due,
-                      const std::string &seen);
+void CompareEncodings(Trial &t, const RingModel &model,
+                      const std::string &expected, const std::string &seen);
 
 // Random input generators. Smaller choices produce simpler inputs.
 ring_config ChooseConfig(Trial &t, ring_strategy strategy);
@@ -59,14 +59,14 @@ Position ChoosePosition(Trial &t);
 std::vector<Position> ChoosePositions(Trial &t, size_t count);
 // Joins between `min` and `max` nodes, each with a random weight in 1 ..
 // max_weight.
-void JoinSome(Trial &t, Twin &twin, size_t least, size_t most,
-              uint32_t heaviest);
+void JoinSome(Trial &t, Twin &twin, size_t min, size_t max,
+              uint32_t max_weight);
 // Performs a random join or leave, which may be invalid.
 void ChangeMembers(Trial &t, Twin &twin);
 
 // Returns true if the student has implemented the ring's strategy. Strategies 2
 // and 3 belong to part B, and students may complete part C without them.
-bool IsWritten(Twin &twin);
+bool IsStrategyImplemented(Twin &twin);
 
 // ---- Checks that apply to every strategy ----
 
@@ -81,7 +81,7 @@ void CheckLengths(Trial &t, const ring_config &config);
 
 // An element count whose size in bytes overflows to a small number. The count
 // itself also becomes small if it is truncated to 32 bits.
-constexpr uint64_t kWraps = uint64_t{1} << 62;
+constexpr uint64_t kOverflowingCount = uint64_t{1} << 62;
 
 // Checks the result of a call with an impossibly large count. Expects
 // DYN_ERANGE, but also accepts DYN_ENOMEM from code that allocates before it

@@ -32,14 +32,14 @@ using nlohmann::json;
 
 constexpr uint32_t kN = 3;
 constexpr size_t kSamples = 10000; // per leg; enough to capture the tail
-constexpr size_t kPlays = 100000;
+constexpr size_t kModelTrials = 100000;
 constexpr uint32_t kSettledMs = 500; // longer than any message delay
 const uint32_t kWaitsMs[] = {0, 1, 2, 3, 5, 8, 12, 20, 30, 45, 60};
 const uint32_t kCurveUs[] = {
     0,     250,   500,   750,   1000,  1500,  2000,  2500,  3000,  4000,
     5000,  6000,  7000,  8000,  10000, 12000, 14000, 16000, 18000, 20000,
     23000, 26000, 30000, 35000, 40000, 45000, 50000, 55000, 60000};
-const double kParts[] = {0.5, 0.95, 0.99, 0.999};
+const double kPercentiles[] = {0.5, 0.95, 0.99, 0.999};
 
 struct Arguments {
     uint64_t trials = 1000, seed = 1;
@@ -48,9 +48,10 @@ struct Arguments {
 void Must(int code, const char *function)
 {
     if (code != DYN_OK)
-        StopFigures(std::string(function) + " of legal arguments returns " +
+        StopFigures(std::string(function) +
+                    " was called with valid arguments but returned " +
                     CodeName(code) +
-                    ": make test-lab2 'T=Staleness*' tells more.");
+                    ". Run make test-lab2 'T=Staleness*' for details.");
 }
 
 void Progress(const char *what, const quorum_sizes &sizes)
@@ -65,7 +66,7 @@ json Percentiles(std::vector<uint64_t> us)
     json list = json::array();
 
     std::sort(us.begin(), us.end());
-    for (const double part : kParts) {
+    for (const double part : kPercentiles) {
         const auto index =
             static_cast<size_t>(part * static_cast<double>(us.size()) + 0.5);
 
@@ -84,21 +85,22 @@ json Predicted(const quorum_sizes &sizes, const Legs &legs, uint64_t seed)
     };
     const staleness_legs passed = {samples(legs.write), samples(legs.ack),
                                    samples(legs.read), samples(legs.response)};
-    std::vector<staleness_outcome> outcomes(kPlays);
+    std::vector<staleness_outcome> outcomes(kModelTrials);
     std::vector<uint64_t> put, get;
     prng generator = prng_seeded(seed);
     json curve = json::array(), at_waits = json::array();
     uint64_t wait_us = 0;
 
-    Must(staleness_many(&sizes, &passed, &generator, outcomes.data(), kPlays),
+    Must(staleness_many(&sizes, &passed, &generator, outcomes.data(),
+                        kModelTrials),
          "staleness_many");
     for (const uint32_t t_us : kCurveUs)
-        curve.push_back(
-            {t_us / 1000.0, staleness_fresh(outcomes.data(), kPlays, t_us)});
+        curve.push_back({t_us / 1000.0,
+                         staleness_fresh(outcomes.data(), kModelTrials, t_us)});
     for (const uint32_t t_ms : kWaitsMs)
-        at_waits.push_back(
-            staleness_fresh(outcomes.data(), kPlays, uint64_t{t_ms} * 1000));
-    Must(staleness_wait(outcomes.data(), kPlays, 0.999, &wait_us),
+        at_waits.push_back(staleness_fresh(outcomes.data(), kModelTrials,
+                                           uint64_t{t_ms} * 1000));
+    Must(staleness_wait(outcomes.data(), kModelTrials, 0.999, &wait_us),
          "staleness_wait");
     for (const staleness_outcome &outcome : outcomes) {
         // A put in the register first queries r replicas for their versions,
@@ -196,8 +198,12 @@ json AllOf(const Arguments &arguments)
             list.push_back(of);
         }
     ClearProgress();
-    return {{"n", kN},         {"seed", arguments.seed}, {"samples", kSamples},
-            {"plays", kPlays}, {"waits_ms", kWaitsMs},   {"parts", kParts},
+    return {{"n", kN},
+            {"seed", arguments.seed},
+            {"samples", kSamples},
+            {"plays", kModelTrials},
+            {"waits_ms", kWaitsMs},
+            {"parts", kPercentiles},
             {"sizes", list}};
 }
 

@@ -15,18 +15,18 @@ constexpr uint32_t kNodes = 5;
 constexpr uint64_t kClients = 100;
 // Maximum number of trials per simulation. A simulation can process only a
 // limited number of events.
-constexpr uint64_t kTrialsOfAWorld = 4000;
+constexpr uint64_t kMaxTrialsPerWorld = 4000;
 
 // A mixture of two distributions. With probability `share`, the delay is
 // Pareto-distributed with minimum `min_ms` and the given shape. Otherwise, it
 // is exponentially distributed with the given rate.
 struct Fit {
-    double share, least_ms, shape, rate;
+    double share, min_ms, shape, rate;
 
-    double ChanceUpTo(double ms) const
+    double Cdf(double ms) const
     {
         const double pareto =
-            ms > least_ms ? 1 - std::pow(least_ms / ms, shape) : 0;
+            ms > min_ms ? 1 - std::pow(min_ms / ms, shape) : 0;
 
         return share * pareto + (1 - share) * (1 - std::exp(-rate * ms));
     }
@@ -43,14 +43,14 @@ std::vector<uint32_t> Quantiles(const Fit &fit, size_t count)
     std::vector<uint32_t> us(count);
 
     for (size_t i = 0; i < count; i++) {
-        const double chance =
+        const double cumulative =
             (static_cast<double>(i) + 0.5) / static_cast<double>(count);
         double low = 0, high = 1e6;
 
         for (int halves = 0; halves < 60; halves++) {
             const double middle = (low + high) / 2;
 
-            (fit.ChanceUpTo(middle) < chance ? low : high) = middle;
+            (fit.Cdf(middle) < cumulative ? low : high) = middle;
         }
         us[i] = static_cast<uint32_t>(std::lround(1000 * high));
     }
@@ -98,9 +98,9 @@ void MeasureSome(const Setup &setup, uint32_t wait_ms, uint64_t trials,
         for (const Operation *operation : of)
             if (operation->code != DYN_OK)
                 throw std::runtime_error(
-                    Told(*operation) + " is answered " +
+                    Told(*operation) + " returned " +
                     CodeName(operation->code) +
-                    ", though all nodes are up and nothing is lost");
+                    ", although all nodes are up and no messages are lost");
         const bool fresh = of.at(1)->values.size() == 1;
 
         sum->trials++;
@@ -132,7 +132,7 @@ Measured Measure(const quorum_sizes &sizes, const Legs &legs, uint32_t wait_ms,
         {MESSAGE_READ, legs.read},        {MESSAGE_VALUE, legs.response}};
     while (sum.trials < trials)
         MeasureSome(setup, wait_ms,
-                    std::min(kTrialsOfAWorld, trials - sum.trials),
+                    std::min(kMaxTrialsPerWorld, trials - sum.trials),
                     MixSeed(seed, sum.trials), &sum);
     return sum;
 }

@@ -13,7 +13,8 @@ const Lie kLies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate, Lie::Replay};
 // Catches an implementation that hard-codes f = 1, or that trusts a value
 // reported by only f replicas.
 GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 16, 0,
-             "Nine replicas mask two liars as five mask one.")
+             "Nine replicas tolerate two Byzantine nodes, just as five "
+             "replicas tolerate one.")
 {
     Setup setup = MaskingOf(9, 7, 2);
     const uint32_t first = static_cast<uint32_t>(t.Choose(9));
@@ -39,11 +40,13 @@ GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 16, 0,
 // replica is Byzantine.
 GRADED_WORLD(
     Masking, GivesBackWhatWasPut, 1, 0,
-    "With one operation after the other, a get returns the last put's value at "
-    "once, even an empty one, and nothing if nothing was put.")
+    "If operations do not overlap, a get promptly returns the value of the "
+    "last put, even if that value is empty. It returns no value if the key "
+    "was never written.")
 {
-    const char *const rule = "a get that no put overlaps returns the last "
-                             "put's value, and nothing if nothing was put";
+    const char *const rule =
+        "a get that overlaps no put returns the value of the last put, or no "
+        "value if the key was never written";
     KeepEvents(t);
     for (const bool two : {false, true})
         for (const Lie lie : kLies) {
@@ -66,7 +69,7 @@ GRADED_WORLD(
                 GetNow(&world, reader, "x", value, 150, rule);
                 GetNow(&world, writer, "y", std::nullopt, 150, rule);
             }
-            ExpectModestCounters(&world);
+            ExpectNoForgedCounters(&world);
             world.Close();
         }
 }
@@ -75,11 +78,12 @@ GRADED_WORLD(
 // counter. After several interrupted puts, all counters differ, so no later put
 // would ever complete.
 GRADED_WORLD(Masking, PutsGoOnAfterSomeThatWereBrokenOff, 4, 0,
-             "Puts that never ended leave replicas with different versions. "
-             "The next put still succeeds, and gets return it.")
+             "Interrupted puts leave the replicas with different versions. "
+             "The next put must still succeed, and later gets must return "
+             "its value.")
 {
     const char *const rule =
-        "a put that reaches W correct replicas is answered DYN_OK";
+        "a put that reaches W correct replicas returns DYN_OK";
     Setup setup = MaskingOf(5, 4, 1);
 
     setup.liars = {{4, kLies[t.Choose(4)]}};
@@ -89,8 +93,9 @@ GRADED_WORLD(Masking, PutsGoOnAfterSomeThatWereBrokenOff, 4, 0,
     // a different counter.
     for (uint32_t node = 0; node < 3; node++) {
         for (uint32_t times = 0; times <= node; times++) {
-            PutHalfWay(&world, setup, node, "x",
-                       "broken off " + std::to_string(10 * node + times), {});
+            StartStalledPut(&world, setup, node, "x",
+                            "broken off " + std::to_string(10 * node + times),
+                            {});
             world.Crash(node);
             world.Restart(node);
             for (uint32_t to = 0; to < 5; to++)
@@ -105,7 +110,8 @@ GRADED_WORLD(Masking, PutsGoOnAfterSomeThatWereBrokenOff, 4, 0,
     world.Expect(Safe(world.Operations()));
     for (uint32_t node = 0; node < 4; node++)
         GetNow(&world, node, "x", "e", 4 * setup.retry_ms,
-               "when all replicas hold the last put, gets find it");
+               "once all replicas hold the last put, every get returns its "
+               "value");
     world.Close();
 }
 

@@ -15,8 +15,8 @@ const Lie kLies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate, Lie::Replay};
 // Catches an implementation that trusts a single replica, or that waits for the
 // Byzantine replica to reply.
 GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 300,
-             "However a replica lies, a get that no put overlaps returns the "
-             "last put's value, and succeeds.")
+             "No matter what a Byzantine replica does, a get that overlaps "
+             "no put succeeds and returns the value of the last put.")
 {
     Setup setup = MaskingOf(5, 4, 1);
     Load load;
@@ -34,8 +34,9 @@ GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 300,
 // Catches an implementation that is safe only as long as every correct replica
 // replies.
 GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
-             "A get returns the last put's value, even with a liar, lost "
-             "messages and crashes of correct replicas.")
+             "A get that overlaps no put returns the value of the last put, "
+             "even with a Byzantine replica, lost messages and crashes of "
+             "correct replicas.")
 {
     Setup setup = MaskingOf(5, 4, 1);
 
@@ -54,27 +55,21 @@ GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
 // Catches an implementation that accepts quorum sizes with which Byzantine
 // nodes can outvote or block the correct nodes.
 GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
-            "open gives DYN_EINVAL unless N, R, W and f are safe and live.")
+            "open returns DYN_EINVAL unless N, R, W and f satisfy both "
+            "masking_safe and masking_live.")
 {
     struct {
         uint32_t n, r, w, f;
         int code;
-    } const cases[] = {{5, 4, 4, 1, DYN_OK},
-                       {9, 7, 7, 2, DYN_OK},
-                       {6, 5, 5, 1, DYN_OK},
-                       {6, 4, 5, 1, DYN_OK},
-                       {3, 2, 2, 0, DYN_OK},
-                       {3, 1, 3, 0, DYN_OK},
+    } const cases[] = {{5, 4, 4, 1, DYN_OK},     {9, 7, 7, 2, DYN_OK},
+                       {6, 5, 5, 1, DYN_OK},     {6, 4, 5, 1, DYN_OK},
+                       {3, 2, 2, 0, DYN_OK},     {3, 1, 3, 0, DYN_OK},
                        {5, 4, 3, 1, DYN_EINVAL}, // overlap is 2, but must be 3
-                       {5, 3, 4, 1, DYN_EINVAL},
-                       {3, 2, 2, 1, DYN_EINVAL},
+                       {5, 3, 4, 1, DYN_EINVAL}, {3, 2, 2, 1, DYN_EINVAL},
                        {3, 1, 2, 0, DYN_EINVAL}, // quorums may be disjoint
-                       // a silent node blocks progress
-                       {5, 5, 5, 1, DYN_EINVAL},
-                       {5, 5, 4, 1, DYN_EINVAL},
-                       {5, 4, 5, 1, DYN_EINVAL},
-                       {4, 4, 4, 1, DYN_EINVAL},
-                       {8, 7, 7, 2, DYN_EINVAL}};
+                       {5, 5, 5, 1, DYN_EINVAL}, // safe, but not live
+                       {5, 5, 4, 1, DYN_EINVAL}, {5, 4, 5, 1, DYN_EINVAL},
+                       {4, 4, 4, 1, DYN_EINVAL}, {8, 7, 7, 2, DYN_EINVAL}};
 
     for (const auto &c : cases) {
         Setup setup = MaskingOf(c.n, c.r, c.f);
@@ -90,11 +85,12 @@ GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
 // Catches an implementation that, after R inconclusive replies, waits only for
 // the remaining replica. That replica may be Byzantine and never reply.
 GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
-             "A get without a value that f + 1 replicas agree on asks all "
-             "replicas again, and ends once enough of them agree.")
+             "If no value is vouched for by f + 1 replicas, a get queries "
+             "all replicas again, and completes once enough of them agree.")
 {
-    const char *const rule = "where nothing is vouched for a get asks again, "
-                             "also those that have answered";
+    const char *const rule =
+        "if no value is vouched for, a get queries all replicas again, "
+        "including those that have already replied";
     Setup setup = MaskingOf(5, 4, 1);
     const Lie lies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate};
     const uint32_t reader = 3, liar = 4;
@@ -104,7 +100,8 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     setup.give_up_ms = 20000;
     setup.liars = {{liar, lies[t.Choose(3)]}};
     World world(t, setup);
-    PutNow(&world, 0, "x", "a", 2 * setup.retry_ms + 10, "a put is answered");
+    PutNow(&world, 0, "x", "a", 2 * setup.retry_ms + 10,
+           "a put that reaches W correct replicas succeeds");
     // Start three concurrent puts that each need one more version reply, from
     // the reader. Cut their outgoing links before that reply arrives. Each
     // coordinator then stores only its own value, so all correct replicas
@@ -127,7 +124,8 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     JoinAll(&world);
     world.Quiet(4 * setup.retry_ms);
     for (const int put : puts)
-        ExpectAnswer(&world, put, DYN_OK, "a put ends when all is whole again");
+        ExpectAnswer(&world, put, DYN_OK,
+                     "a put completes once the network recovers");
     ExpectAnswer(&world, get, DYN_OK, rule);
     world.Expect(Safe(world.Operations()));
     world.Close();
@@ -136,8 +134,9 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
 // Catches an implementation that adopts the highest counter in any reply, and
 // so runs out of counters when a Byzantine node reports 2^64 - 1.
 GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
-             "Whatever version a liar claims, a put's counter is one more than "
-             "the last, and the put waits for W replicas.")
+             "A Byzantine replica cannot inflate a put's counter by "
+             "reporting a forged version, and the put still waits for W "
+             "replicas.")
 {
     KeepEvents(t);
     // Use different values for R and W, so that a coordinator that confuses
@@ -156,7 +155,7 @@ GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
     sizes.liars = {world.Nodes()[liar]};
     world.Expect(QuorumSizes(ReadTrace(world.Trace().Text()), sizes));
     world.Expect(Safe(world.Operations(), Answering::UnlessOverlapped));
-    ExpectModestCounters(&world);
+    ExpectNoForgedCounters(&world);
     world.Close();
 }
 

@@ -42,8 +42,9 @@ GRADED_REAL(
 // values, or acknowledges a put that never reaches the majority.
 GRADED_REAL(
     RealRegister, ServesOnlyTheMajorityOfAPartition,
-    "While real nodes are partitioned or paused, the majority serves requests, "
-    "the minority refuses them, and the history stays linearizable.")
+    "While real nodes are partitioned or paused, requests succeed on the "
+    "majority side and fail on the minority side, and the history stays "
+    "linearizable.")
 {
     RealTest store(t, RealTestSetup("register", 3));
     const node_id alone = node_id(t.Between(1, 3));
@@ -59,7 +60,8 @@ GRADED_REAL(
     for (const int op :
          {store.BeginGet(alone, "x"), store.BeginPut(alone, "y", "c")})
         store.ExpectCode(op, DYN_EUNAVAILABLE,
-                         "a node that reaches no quorum gives up");
+                         "a request times out if its coordinator cannot "
+                         "reach a quorum");
     store.Heal();
     // The only quorum now includes the replica that missed "b".
     store.Pause(second);
@@ -75,9 +77,9 @@ GRADED_REAL(
 // Messages to a killed process are lost, so an operation in flight succeeds
 // only if it is retried.
 GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
-            "The history stays linearizable when real nodes are killed in the "
-            "middle of concurrent operations, and an operation succeeds once a "
-            "quorum is back.")
+            "The history stays linearizable when real nodes are killed "
+            "during concurrent operations, and a pending operation succeeds "
+            "once a quorum is available again.")
 {
     RealTest store(t, RealTestSetup("register", 3));
     int values = 0;
@@ -103,7 +105,7 @@ GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
     store.Settle();
     store.Restart(3);
     store.ExpectCode(waiting, DYN_OK,
-                     "a coordinator retries until a quorum has answered");
+                     "a coordinator retries until a quorum has replied");
     store.Get(3, "x");
     store.Expect(IsLinearizable);
 }

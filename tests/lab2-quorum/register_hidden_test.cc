@@ -15,11 +15,13 @@ namespace
 // Catches an implementation that stores a key on the wrong nodes, or that
 // counts a non-replica coordinator towards a quorum.
 GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
-             "The first N nodes of a key's preference list store it. No other "
-             "node is needed, whichever node coordinates.")
+             "A key is stored on the first N nodes of its preference list. "
+             "No other node is needed, no matter which node coordinates the "
+             "request.")
 {
     const char *const rule =
-        "an operation ends when its coordinator reaches the key's replicas";
+        "an operation completes if its coordinator can reach the key's "
+        "replicas";
     const Setup setup = RegisterOf(6, 3, 2, 2);
     World world(t, setup);
 
@@ -42,8 +44,8 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         PutNow(&world, other, key, second, 120, rule);
         // The coordinator is not a replica, so it cannot form a quorum of two
         // together with a single replica.
-        const int put = PutHalfWay(&world, setup, other, key,
-                                   "broken off " + first, {replicas[2]});
+        const int put = StartStalledPut(&world, setup, other, key,
+                                        "broken off " + first, {replicas[2]});
         world.Quiet(300);
         ExpectPending(&world, put, "a put waits for W replicas");
         CutFrom(&world, other, {replicas[0], replicas[1]});
@@ -70,16 +72,16 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
 void ReadInPairs(World *world, const Setup &setup,
                  const std::vector<uint32_t> &replicas)
 {
-    const uint64_t soon = 2 * setup.retry_ms + 100;
+    const uint64_t wait_ms = 2 * setup.retry_ms + 100;
 
     for (int round = 0; round < 2; round++)
         for (size_t i = 0; i < 3; i++)
             for (const size_t far : {(i + 1) % 3, (i + 2) % 3}) {
                 CutFromAll(world, replicas[far]);
                 const int get = world->Invoke(replicas[i], false, "x", "");
-                world->Quiet(soon);
+                world->Quiet(wait_ms);
                 ExpectAnswer(world, get, DYN_OK,
-                             "a get that reaches R replicas is answered");
+                             "a get that reaches R replicas succeeds");
                 JoinAll(world);
             }
 }
@@ -87,8 +89,9 @@ void ReadInPairs(World *world, const Setup &setup,
 // Catches an implementation that assigns the same version to two concurrent
 // puts. The replicas then hold different values with no way to order them.
 GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
-             "Puts of one key through one node at the same time have different "
-             "versions, so every replica stores them in the same order.")
+             "Concurrent puts of the same key through the same node get "
+             "different versions, so that all replicas order them the same "
+             "way.")
 {
     Setup setup = RegisterOf(4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -100,7 +103,7 @@ GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
         world.Invoke(coordinator, true, "x", ValueName(i));
     world.Quiet(400);
     for (int op = 0; op < 3; op++)
-        ExpectAnswer(&world, op, DYN_OK, "puts at one time are all answered");
+        ExpectAnswer(&world, op, DYN_OK, "concurrent puts all succeed");
     ReadInPairs(&world, setup, replicas);
     world.Expect(Linearizable(world.Operations()));
     world.Close();
@@ -110,8 +113,8 @@ GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
 // a crash, it can reuse the version of an interrupted put that reached a
 // different replica.
 GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
-             "A node that crashed during a put never gives that put's version "
-             "to another put.")
+             "A node that crashes during a put never reuses that put's "
+             "version for another put.")
 {
     const Setup setup = RegisterOf(4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -121,18 +124,19 @@ GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
 
     if (t.Choose(2) == 0)
         PutNow(&world, other, "x", ValueName(number++), 40,
-               "a put is answered");
+               "a put succeeds when there are no faults");
     for (int life = 0; life < 3; life++) {
         // The put reaches a single replica, and then its coordinator crashes.
         const uint32_t reached = replicas[t.Choose(3)];
 
-        PutHalfWay(&world, setup, other, "x", ValueName(number++), {reached});
+        StartStalledPut(&world, setup, other, "x", ValueName(number++),
+                        {reached});
         world.Crash(other);
         JoinAll(&world);
         world.Restart(other);
         CutFromAll(&world, reached);
         PutNow(&world, other, "x", ValueName(number++), 120,
-               "a put that reaches W replicas is answered");
+               "a put that reaches W replicas succeeds");
         JoinAll(&world);
         world.Quiet(120);
         ReadInPairs(&world, setup, replicas);
@@ -144,8 +148,9 @@ GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
 // Catches an implementation that waits for more replies than configured, or
 // that returns a value that was never written.
 GRADED_WORLD(RegisterSizes, MayBeTooSmallToOverlap, 12, 0,
-             "With R + W <= N a get may miss puts, but R and W answers are "
-             "enough, and a get returns only values that were put.")
+             "If R + W <= N, a get may miss puts. Operations still complete "
+             "after R or W replies, and a get returns only values that were "
+             "written.")
 {
     // Combine non-overlapping quorums with every kind of fault.
     struct {
@@ -165,10 +170,10 @@ GRADED_WORLD(RegisterSizes, MayBeTooSmallToOverlap, 12, 0,
 // Catches an implementation that waits for more than R replicas. With R = W =
 // 1, the register is supposed to trade consistency for availability.
 GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
-             "With R = W = 1, a replica that is cut off serves puts and gets "
-             "alone, and misses the puts of the others.")
+             "With R = W = 1, an isolated replica serves puts and gets by "
+             "itself, and does not see puts made through other nodes.")
 {
-    const char *const rule = "with R = W = 1 one replica is enough";
+    const char *const rule = "with R = W = 1, a single replica is enough";
 
     {
         World world(t, RegisterOf(3, 3, 1, 1));
@@ -186,19 +191,19 @@ GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
     CutFromAll(&world, replicas[2]);
     PutNow(&world, replicas[0], "x", "b", 120, rule);
     GetNow(&world, replicas[2], "x", "a", 120,
-           "a put is sent to all N replicas, even with W = 1, and R = 1 answer "
-           "is enough for a get");
+           "a put is sent to all N replicas even if W = 1, and a get needs "
+           "only one reply if R = 1");
     world.Close();
 }
 
 // Catches an implementation that reuses operation numbers after a restart, and
 // so matches an old reply to a new request.
 GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
-             "After a restart, a node ignores answers to questions that it "
-             "asked before the crash.")
+             "After a restart, a node ignores replies to requests that it "
+             "sent before the crash.")
 {
     const char *const rule =
-        "a node ignores answers to questions that it asked before a crash";
+        "a node ignores replies to requests that it sent before a crash";
     Setup setup = RegisterOf(4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
@@ -214,7 +219,8 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
         const int before = world.Invoke(other, false, "x", "");
         world.Quiet(10);
         world.Crash(other);
-        PutNow(&world, replicas[0], "x", "a", 40, "a put is answered");
+        PutNow(&world, replicas[0], "x", "a", 40,
+               "a put succeeds when there are no faults");
         world.Restart(other);
         const int get = world.Invoke(other, false, "x", "");
         world.Quiet(500);
@@ -231,7 +237,7 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
     world.Quiet(10);
     world.Crash(other);
     world.Restart(other);
-    const int put = PutHalfWay(&world, setup, other, "x", "b", {});
+    const int put = StartStalledPut(&world, setup, other, "x", "b", {});
     world.Quiet(400);
     ExpectPending(&world, put, rule);
     world.Close();
@@ -240,8 +246,8 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
 // Catches an implementation that reserves only about a thousand operation
 // numbers per restart, and reuses numbers if it runs more operations than that.
 GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
-            "After a restart, a node ignores answers to questions that it "
-            "asked before the crash, however many those were.")
+            "After a restart, a node ignores replies to requests that it "
+            "sent before the crash, no matter how many requests it had sent.")
 {
     constexpr int kGets = 1100;
     const Setup setup = RegisterOf(4, 3, 2, 2);
@@ -255,17 +261,18 @@ GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
     if (before.empty())
         t.ExpectCode(DYN_OK, node.Serve("x", {}).replied.value_or(DYN_OK),
                      "a get");
-    t.Expect(!before.empty(), "a get asks the key's replicas",
-             "it asks no node");
+    t.Expect(!before.empty(), "a get queries the key's replicas",
+             "no requests were sent");
     node.Close();
     t.ExpectCode(DYN_OK, node.Open(),
-                 "open with the data that the first run has stored");
+                 "open with the local store left by the first run");
     for (const auto &[to, operation] : node.BeginGets("x", kGets))
         if (before.count({to, operation}) > 0)
             t.Expect(!node.Tell(to, {MESSAGE_VALUE, operation, "x", {}, ""}),
-                     "an answer to a get from before the restart does not "
-                     "count for a new get",
-                     "it is: both have the number " +
+                     "a reply to a get from before the restart does not "
+                     "count towards a new get",
+                     "the reply was counted, because both gets use operation "
+                     "number " +
                          std::to_string(operation));
     node.Close();
 }
@@ -273,8 +280,9 @@ GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
 // Catches an implementation that counts a reply twice, or counts a reply to an
 // earlier request.
 GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
-             "A put is answered when W replicas hold it, a get when R replicas "
-             "have answered, whatever happens to messages and nodes.")
+             "A put completes only after W replicas have stored it, and a "
+             "get only after R replicas have replied, regardless of message "
+             "faults and crashes.")
 {
     KeepEvents(t);
     const uint32_t n = static_cast<uint32_t>(t.Between(2, 5));
@@ -295,8 +303,8 @@ GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
 // Catches an implementation that cannot recover from a crash or a lost message
 // at one specific point.
 GRADED_SCHEDULES(Register, IsLinearizableWhereverItIsStruck, 1, 1500, 0, 0,
-                 "Every get returns the last put before it, whenever a node "
-                 "crashes and whichever message is lost.")
+                 "The register stays linearizable no matter when a node "
+                 "crashes or which message is lost.")
 {
     Setup setup = RegisterOf(3, 3, 2, 2);
 
@@ -309,8 +317,8 @@ GRADED_SCHEDULES(Register, IsLinearizableWhereverItIsStruck, 1, 1500, 0, 0,
 
 // Catches an implementation that works only if every node is a replica.
 GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
-             "Every get returns the last put before it, even with more nodes "
-             "than replicas, several keys and every kind of fault.")
+             "The register stays linearizable with more nodes than replicas, "
+             "several keys and every kind of fault.")
 {
     const bool wide = t.Choose(2) == 1;
     Setup setup = wide ? RegisterOf(7, 5, 3, 3) : RegisterOf(6, 3, 2, 2);
@@ -324,9 +332,8 @@ GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
 
 // Catches an implementation that replies "stored" before it stores the value. A
 // crash between the two steps loses an acknowledged put.
-GRADED_WORLD(
-    Register, HoldsWhatItAcknowledged, 8, 0,
-    "Every acknowledged put is there in the end, although nodes keep crashing.")
+GRADED_WORLD(Register, HoldsWhatItAcknowledged, 8, 0,
+             "No acknowledged put is lost, even if nodes crash repeatedly.")
 {
     const Setup simple = RegisterOf(4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(simple, "x");
@@ -340,13 +347,14 @@ GRADED_WORLD(
         World world(t, simple);
 
         CutFromAll(&world, replicas[0]);
-        PutNow(&world, other, "x", "a", 120, "a put is answered");
+        PutNow(&world, other, "x", "a", 120,
+               "a put that reaches W replicas succeeds");
         world.Crash(replicas[1]);
         world.Restart(replicas[1]);
         JoinAll(&world);
         CutFromAll(&world, replicas[2]);
         GetNow(&world, other, "x", "a", 120,
-               "a replica that has answered 'stored' still holds the value "
+               "a replica that has replied \"stored\" still holds the value "
                "after a crash");
         world.Close();
     }
@@ -369,8 +377,9 @@ GRADED_WORLD(
 // Catches an implementation that crashes, and so drops all pending requests,
 // when one request runs out of memory.
 GRADED_TEST(Register, BearsThatThereIsNoMemory,
-            "A node that runs out of memory answers DYN_ENOMEM or does without "
-            "the memory. It continues, and leaks nothing.")
+            "When an allocation fails, a node either replies DYN_ENOMEM or "
+            "completes the request anyway. It keeps running and leaks "
+            "nothing.")
 {
     ExpectBearsNoMemory(t, NodeOf(RegisterOf(3, 3, 2, 2), 1),
                         [] { return "x"; });
@@ -379,8 +388,8 @@ GRADED_TEST(Register, BearsThatThereIsNoMemory,
 // Catches an implementation that starts with an invalid configuration or local
 // store and misbehaves later.
 GRADED_TEST(RegisterOpen, RefusesWhatItCannotRun,
-            "open gives DYN_EINVAL for a configuration outside its ranges, and "
-            "DYN_ECORRUPT for a store that another program wrote.")
+            "open returns DYN_EINVAL for an out-of-range configuration, and "
+            "DYN_ECORRUPT for a local store written by another program.")
 {
     const NodeSetup good = NodeOf(RegisterOf(4, 3, 2, 2), 2);
 
@@ -390,11 +399,12 @@ GRADED_TEST(RegisterOpen, RefusesWhatItCannotRun,
 
         table.ring = {RING_PARTITIONS, 0, partitions, 1};
         t.ExpectCode(partitions == 4 ? DYN_OK : DYN_EINVAL, CodeOfOpen(table),
-                     "open of 4 members in a ring of strategy 3 with " +
+                     "open with 4 members and a strategy 3 ring of " +
                          std::to_string(partitions) + " partitions");
     }
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(good, {{"?", "rubbish"}}),
-                 "open with a store that holds \"rubbish\" under \"?\" only");
+                 "open with a local store that contains only the value "
+                 "\"rubbish\" under the key \"?\"");
 }
 
 } // namespace

@@ -11,7 +11,8 @@ namespace
 
 // The sum of two 32-bit delays can overflow 32 bits.
 GRADED_TEST(StalenessOnce, HoldsForTheLargestNumbers,
-            "All delays are legal, up to 2^32 - 1 us, and 64 replicas.")
+            "staleness_once handles delays of up to 2^32 - 1 us and up to 64 "
+            "replicas.")
 {
     const uint32_t max = UINT32_MAX;
     std::vector<staleness_delays> many(64);
@@ -35,7 +36,7 @@ GRADED_TEST(StalenessOnce, HoldsForTheLargestNumbers,
     };
     for (const auto &c : cases) {
         t.ExpectCode(DYN_OK, StudentOnce(t, c.sizes, c.delays, &seen),
-                     "staleness_once of legal numbers");
+                     "staleness_once with valid arguments");
         ExpectOutcome(t, OutcomeOf(c.sizes, c.delays), seen);
     }
 }
@@ -43,8 +44,8 @@ GRADED_TEST(StalenessOnce, HoldsForTheLargestNumbers,
 // Reusing a random draw across replicas or trials correlates the delays and
 // biases the prediction.
 GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
-                "Every delay is drawn separately, and a second call continues "
-                "with the same generator.")
+                "Every delay is drawn independently, and a second call "
+                "continues from the generator's current state.")
 {
     const Legs likely[] = {{{0, 10}, {0, 10}, {0, 10}, {0, 10}},
                            {{1, 2, 30}, {5}, {1, 8}, {2}},
@@ -54,50 +55,51 @@ GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
     uint64_t seed = t.Choose(1u << 20), again = seed, third;
     std::vector<staleness_outcome> first, second, next;
 
-    while (DrawsOf(sizes, legs) > 10000)
+    while (CombinationCount(sizes, legs) > 10000)
         sizes = {sizes.n - 1, 1, 1, 0};
-    ComparePlays(t, sizes, legs, seed);
+    CompareSimulation(t, sizes, legs, seed);
     // The same seed must reproduce the outcomes, and continuing with the
     // advanced generator must produce different outcomes.
     sizes = {3, 1, 1, 0};
-    const auto play = [&](uint64_t *generator,
-                          std::vector<staleness_outcome> *outcomes) {
+    const auto simulate = [&](uint64_t *generator,
+                              std::vector<staleness_outcome> *outcomes) {
         t.ExpectCode(DYN_OK,
                      StudentMany(t, sizes, legs, generator, 60, outcomes),
-                     "staleness_many of legal arguments");
+                     "staleness_many with valid arguments");
     };
-    play(&seed, &first);
-    play(&again, &second);
+    simulate(&seed, &first);
+    simulate(&again, &second);
     third = seed;
-    play(&third, &next);
+    simulate(&third, &next);
     bool same = true, stuck = true;
     for (size_t i = 0; i < 60; i++) {
         same = same && Show(first.at(i)) == Show(second.at(i));
         stuck = stuck && Show(first.at(i)) == Show(next.at(i));
     }
     t.Expect(same && seed == again,
-             "the same arguments give the same outcomes, and leave the "
+             "the same arguments produce the same outcomes and leave the "
              "generator in the same state",
-             "others");
+             "different outcomes or a different generator state");
     t.Expect(!stuck && seed != third,
-             "a second call with the generator as the first one left it plays "
-             "others",
-             "the same 60 outcomes again, or the generator did not move");
+             "a second call that continues with the same generator produces "
+             "different outcomes",
+             "the same 60 outcomes again, or an unchanged generator state");
 }
 
 // Availability is quoted in nines, so small errors close to 1 matter.
 GRADED_TEST(Staleness, KeepsItsDigits,
-            "Availability is exact to 1e-12 with 64 replicas, and the ends of "
-            "all ranges are right.")
+            "Availability is accurate to within 1e-12 for up to 64 replicas, "
+            "and results are correct at the limits of every argument's range.")
 {
-    const double chances[] = {0, 1e-9, 0.01, 0.5, 0.9, 0.999, 1 - 1e-9, 1};
+    const double probabilities[] = {0,   1e-9,  0.01,     0.5,
+                                    0.9, 0.999, 1 - 1e-9, 1};
     const quorum_sizes cases[] = {{64, 1, 64, 0},  {64, 32, 33, 0},
                                   {64, 63, 20, 0}, {64, 50, 58, 0},
                                   {13, 7, 4, 0},   {1, 1, 1, 0}};
 
     for (const quorum_sizes &sizes : cases)
-        for (const double up : chances) {
-            staleness_availability seen, due = {0, 0, 0};
+        for (const double up : probabilities) {
+            staleness_availability seen, expected = {0, 0, 0};
             long double choose = 1; // n choose k
 
             for (uint32_t k = 0; k <= sizes.n; k++) {
@@ -105,20 +107,20 @@ GRADED_TEST(Staleness, KeepsItsDigits,
                     choose * std::pow(static_cast<long double>(up), k) *
                     std::pow(1 - static_cast<long double>(up), sizes.n - k));
 
-                due.r_up += k >= sizes.r ? likely : 0;
-                due.w_up += k >= sizes.w ? likely : 0;
-                due.both_up += k >= sizes.r && k >= sizes.w ? likely : 0;
+                expected.r_up += k >= sizes.r ? likely : 0;
+                expected.w_up += k >= sizes.w ? likely : 0;
+                expected.both_up += k >= sizes.r && k >= sizes.w ? likely : 0;
                 choose = choose * (sizes.n - k) / (k + 1);
             }
             t.ExpectCode(DYN_OK, StudentAvailable(t, sizes, up, &seen),
-                         "staleness_available of legal arguments");
-            ExpectAvailability(t, due, seen);
+                         "staleness_available with valid arguments");
+            ExpectAvailability(t, expected, seen);
         }
     const uint32_t max = UINT32_MAX;
     const struct {
         std::vector<uint32_t> fresh_after;
         double share;
-        uint64_t due;
+        uint64_t expected;
     } waits[] = {{{max}, 1, max},
                  {{max, 0, max, 5}, 1, max},
                  {{max, 0, max, 5}, 0.5, 5},
@@ -130,8 +132,9 @@ GRADED_TEST(Staleness, KeepsItsDigits,
         uint64_t seen = 0;
 
         t.ExpectCode(DYN_OK, StudentWait(t, c.fresh_after, c.share, &seen),
-                     "staleness_wait of legal arguments");
-        t.Expect(seen == c.due, std::to_string(c.due), std::to_string(seen));
+                     "staleness_wait with valid arguments");
+        t.Expect(seen == c.expected, std::to_string(c.expected),
+                 std::to_string(seen));
     }
 }
 

@@ -9,7 +9,7 @@ namespace judge
 namespace
 {
 
-constexpr size_t kPlays = 20000;
+constexpr size_t kModelTrials = 20000;
 
 std::string Percent(double share)
 {
@@ -28,16 +28,16 @@ std::string Real(double number)
 }
 
 // Returns the earliest time by which `needed` of the given times have passed.
-uint64_t WhenSoMany(const std::vector<uint64_t> &times, uint32_t needed)
+uint64_t TimeOfNthArrival(const std::vector<uint64_t> &times, uint32_t needed)
 {
     uint64_t earliest = UINT64_MAX;
 
     for (const uint64_t candidate : times) {
-        uint32_t come = 0;
+        uint32_t arrived = 0;
 
         for (const uint64_t time : times)
-            come += time <= candidate;
-        if (come >= needed)
+            arrived += time <= candidate;
+        if (arrived >= needed)
             earliest = std::min(earliest, candidate);
     }
     return earliest;
@@ -46,28 +46,30 @@ uint64_t WhenSoMany(const std::vector<uint64_t> &times, uint32_t needed)
 // Compares an observed distribution with the exact distribution. The two
 // cumulative distribution functions must not differ by more than `tolerance` at
 // any point.
-void CompareShares(Trial &t, const std::string &what, const Chances &due,
-                   const std::vector<uint64_t> &seen, double most)
+void CompareDistributions(Trial &t, const std::string &what,
+                          const Distribution &expected,
+                          const std::vector<uint64_t> &seen, double tolerance)
 {
     std::map<uint64_t, size_t> counts;
-    double chance = 0, share = 0;
+    double cumulative = 0, share = 0;
 
     for (const uint64_t time : seen)
         counts[time]++;
     for (const auto &[time, count] : counts)
-        t.Expect(due.count(time) > 0,
-                 what + " is a time that comes of some draw",
-                 std::to_string(time) + " us, " + std::to_string(count) +
-                     " times, though no draw gives it");
-    for (const auto &[time, likely] : due) {
-        chance += likely;
+        t.Expect(
+            expected.count(time) > 0,
+            what + " is a value that some combination of the samples produces",
+            std::to_string(time) + " us, " + std::to_string(count) +
+                " times, but no combination of the samples produces it");
+    for (const auto &[time, probability] : expected) {
+        cumulative += probability;
         share += static_cast<double>(counts[time]) /
                  static_cast<double>(seen.size());
-        t.Expect(std::fabs(chance - share) <= most,
+        t.Expect(std::fabs(cumulative - share) <= tolerance,
                  what + " is " + std::to_string(time) +
-                     " us or less with a chance of " + Percent(chance),
+                     " us or less with probability " + Percent(cumulative),
                  Percent(share) + " of " + std::to_string(seen.size()) +
-                     " plays, further off than chance explains");
+                     " trials, which is too far off to be sampling error");
     }
 }
 
@@ -85,8 +87,8 @@ staleness_outcome OutcomeOf(const quorum_sizes &sizes,
         answers.push_back(uint64_t{delays[i].read_us} + delays[i].response_us);
         order.push_back(i);
     }
-    outcome.put_us = WhenSoMany(acks, sizes.w);
-    outcome.get_us = WhenSoMany(answers, sizes.r);
+    outcome.put_us = TimeOfNthArrival(acks, sizes.w);
+    outcome.get_us = TimeOfNthArrival(answers, sizes.r);
     std::stable_sort(order.begin(), order.end(), [&](size_t a, size_t b) {
         return answers[a] < answers[b];
     });
@@ -109,10 +111,10 @@ staleness_outcome OutcomeOf(const quorum_sizes &sizes,
                 outcome.fresh_after_us = static_cast<uint32_t>(begins);
                 return outcome;
             }
-    throw std::logic_error("no get is fresh, however late");
+    throw std::logic_error("the model found no time at which the get is fresh");
 }
 
-double DrawsOf(const quorum_sizes &sizes, const Legs &legs)
+double CombinationCount(const quorum_sizes &sizes, const Legs &legs)
 {
     return std::pow(static_cast<double>(legs.write.size()) *
                         static_cast<double>(legs.ack.size()) *
@@ -121,14 +123,15 @@ double DrawsOf(const quorum_sizes &sizes, const Legs &legs)
                     sizes.n);
 }
 
-OutcomeChances ChancesOf(const quorum_sizes &sizes, const Legs &legs)
+OutcomeDistributions DistributionsOf(const quorum_sizes &sizes,
+                                     const Legs &legs)
 {
     const std::vector<uint32_t> *const each[] = {&legs.write, &legs.ack,
                                                  &legs.read, &legs.response};
     std::vector<size_t> drawn(4 * size_t(sizes.n), 0);
     std::vector<staleness_delays> delays(sizes.n);
-    const double likely = 1 / DrawsOf(sizes, legs);
-    OutcomeChances chances;
+    const double probability = 1 / CombinationCount(sizes, legs);
+    OutcomeDistributions distributions;
 
     for (;;) {
         for (size_t i = 0; i < sizes.n; i++)
@@ -136,9 +139,9 @@ OutcomeChances ChancesOf(const quorum_sizes &sizes, const Legs &legs)
                          legs.read[drawn[4 * i + 2]],
                          legs.response[drawn[4 * i + 3]]};
         const staleness_outcome outcome = OutcomeOf(sizes, delays);
-        chances.put[outcome.put_us] += likely;
-        chances.get[outcome.get_us] += likely;
-        chances.fresh_after[outcome.fresh_after_us] += likely;
+        distributions.put[outcome.put_us] += probability;
+        distributions.get[outcome.get_us] += probability;
+        distributions.fresh_after[outcome.fresh_after_us] += probability;
 
         // Advance to the next combination by incrementing `drawn` as a
         // mixed-radix number with 4n digits.
@@ -147,7 +150,7 @@ OutcomeChances ChancesOf(const quorum_sizes &sizes, const Legs &legs)
                ++drawn[digit] == each[digit % 4]->size())
             drawn[digit++] = 0;
         if (digit == drawn.size())
-            return chances;
+            return distributions;
     }
 }
 
@@ -157,26 +160,26 @@ staleness_availability AvailabilityOf(const quorum_sizes &sizes, double up)
 
     for (uint32_t set = 0; set < 1u << sizes.n; set++) {
         uint32_t are_up = 0;
-        double likely = 1;
+        double probability = 1;
 
         for (uint32_t node = 0; node < sizes.n; node++) {
             const bool is_up = (set >> node & 1) == 1;
 
             are_up += is_up;
-            likely *= is_up ? up : 1 - up;
+            probability *= is_up ? up : 1 - up;
         }
-        sum.r_up += are_up >= sizes.r ? likely : 0;
-        sum.w_up += are_up >= sizes.w ? likely : 0;
-        sum.both_up += are_up >= sizes.r && are_up >= sizes.w ? likely : 0;
+        sum.r_up += are_up >= sizes.r ? probability : 0;
+        sum.w_up += are_up >= sizes.w ? probability : 0;
+        sum.both_up += are_up >= sizes.r && are_up >= sizes.w ? probability : 0;
     }
     return sum;
 }
 
-quorum_sizes ChooseStalenessSizes(Trial &t, uint32_t most)
+quorum_sizes ChooseStalenessSizes(Trial &t, uint32_t max)
 {
     quorum_sizes sizes = {};
 
-    sizes.n = static_cast<uint32_t>(t.Between(1, most));
+    sizes.n = static_cast<uint32_t>(t.Between(1, max));
     sizes.r = static_cast<uint32_t>(t.Between(1, sizes.n));
     sizes.w = static_cast<uint32_t>(t.Between(1, sizes.n));
     return sizes;
@@ -197,23 +200,24 @@ std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n, uint32_t bound)
     return delays;
 }
 
-void ExpectOutcome(Trial &t, const staleness_outcome &due,
+void ExpectOutcome(Trial &t, const staleness_outcome &expected,
                    const staleness_outcome &seen)
 {
-    t.Expect(seen.put_us == due.put_us && seen.get_us == due.get_us &&
-                 seen.fresh_after_us == due.fresh_after_us,
-             Show(due), Show(seen));
+    t.Expect(seen.put_us == expected.put_us && seen.get_us == expected.get_us &&
+                 seen.fresh_after_us == expected.fresh_after_us,
+             Show(expected), Show(seen));
 }
 
-void ComparePlays(Trial &t, const quorum_sizes &sizes, const Legs &legs,
-                  uint64_t seed)
+void CompareSimulation(Trial &t, const quorum_sizes &sizes, const Legs &legs,
+                       uint64_t seed)
 {
-    const OutcomeChances due = ChancesOf(sizes, legs);
+    const OutcomeDistributions expected = DistributionsOf(sizes, legs);
     std::vector<staleness_outcome> outcomes;
     std::vector<uint64_t> put, get, fresh_after;
 
-    t.ExpectCode(DYN_OK, StudentMany(t, sizes, legs, &seed, kPlays, &outcomes),
-                 "staleness_many of legal arguments");
+    t.ExpectCode(DYN_OK,
+                 StudentMany(t, sizes, legs, &seed, kModelTrials, &outcomes),
+                 "staleness_many with valid arguments");
     for (const staleness_outcome &outcome : outcomes) {
         put.push_back(outcome.put_us);
         get.push_back(outcome.get_us);
@@ -222,26 +226,27 @@ void ComparePlays(Trial &t, const quorum_sizes &sizes, const Legs &legs,
     // By the Dvoretzky-Kiefer-Wolfowitz-Massart inequality, the probability of
     // exceeding the tolerance anywhere is at most 2 exp(-2 n tolerance^2).
     // Choose the tolerance that makes this bound 10^-10.
-    const double most = std::sqrt(std::log(2e10) / (2.0 * kPlays));
-    CompareShares(t, "put_us", due.put, put, most);
-    CompareShares(t, "get_us", due.get, get, most);
-    CompareShares(t, "fresh_after_us", due.fresh_after, fresh_after, most);
+    const double tolerance = std::sqrt(std::log(2e10) / (2.0 * kModelTrials));
+    CompareDistributions(t, "put_us", expected.put, put, tolerance);
+    CompareDistributions(t, "get_us", expected.get, get, tolerance);
+    CompareDistributions(t, "fresh_after_us", expected.fresh_after, fresh_after,
+                         tolerance);
 }
 
-void ExpectAvailability(Trial &t, const staleness_availability &due,
+void ExpectAvailability(Trial &t, const staleness_availability &expected,
                         const staleness_availability &seen)
 {
     const struct {
         const char *name;
-        double due, seen;
-    } numbers[] = {{"r_up", due.r_up, seen.r_up},
-                   {"w_up", due.w_up, seen.w_up},
-                   {"both_up", due.both_up, seen.both_up}};
+        double expected, seen;
+    } numbers[] = {{"r_up", expected.r_up, seen.r_up},
+                   {"w_up", expected.w_up, seen.w_up},
+                   {"both_up", expected.both_up, seen.both_up}};
 
     for (const auto &number : numbers)
-        t.Expect(std::fabs(number.seen - number.due) <= 1e-12,
-                 std::string(number.name) + " " + Real(number.due) +
-                     ", give or take 1e-12",
+        t.Expect(std::fabs(number.seen - number.expected) <= 1e-12,
+                 std::string(number.name) + " " + Real(number.expected) +
+                     ", to within 1e-12",
                  std::string(number.name) + " " + Real(number.seen));
 }
 

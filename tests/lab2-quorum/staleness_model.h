@@ -15,22 +15,23 @@ staleness_outcome OutcomeOf(const quorum_sizes &sizes,
                             const std::vector<staleness_delays> &delays);
 
 // Maps each time to its probability.
-using Chances = std::map<uint64_t, double>;
-struct OutcomeChances {
-    Chances put, get, fresh_after;
+using Distribution = std::map<uint64_t, double>;
+struct OutcomeDistributions {
+    Distribution put, get, fresh_after;
 };
 // Computes the exact distributions by enumerating all combinations of samples.
 // Keep the number of combinations to about 10,000 or fewer.
-OutcomeChances ChancesOf(const quorum_sizes &sizes, const Legs &legs);
+OutcomeDistributions DistributionsOf(const quorum_sizes &sizes,
+                                     const Legs &legs);
 // Returns the number of possible combinations of samples.
-double DrawsOf(const quorum_sizes &sizes, const Legs &legs);
+double CombinationCount(const quorum_sizes &sizes, const Legs &legs);
 
 // Computes the availability by enumerating all subsets of live nodes. n must be
 // at most 16.
 staleness_availability AvailabilityOf(const quorum_sizes &sizes, double up);
 
 // Generates valid quorum sizes with n <= max.
-quorum_sizes ChooseStalenessSizes(Trial &t, uint32_t most);
+quorum_sizes ChooseStalenessSizes(Trial &t, uint32_t max);
 // Generates delays for n replicas. Write delays are below 4 * bound, and all
 // other delays are below `bound`. A small bound makes ties likely.
 std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n,
@@ -38,17 +39,17 @@ std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n,
 
 // ---- Comparing the student's results with the model ----
 
-void ExpectOutcome(Trial &t, const staleness_outcome &due,
+void ExpectOutcome(Trial &t, const staleness_outcome &expected,
                    const staleness_outcome &seen);
 
 // Runs staleness_many and compares the observed distributions with the exact
 // distributions. A correct implementation fails with a probability below 10^-9.
-void ComparePlays(Trial &t, const quorum_sizes &sizes, const Legs &legs,
-                  uint64_t seed);
+void CompareSimulation(Trial &t, const quorum_sizes &sizes, const Legs &legs,
+                       uint64_t seed);
 
 // Compares the probabilities with the tolerance of 1e-12 that staleness.h
 // specifies.
-void ExpectAvailability(Trial &t, const staleness_availability &due,
+void ExpectAvailability(Trial &t, const staleness_availability &expected,
                         const staleness_availability &seen);
 
 } // namespace judge

@@ -15,28 +15,29 @@ staleness_outcome Once(Trial &t, const quorum_sizes &sizes,
     staleness_outcome outcome = {};
 
     t.ExpectCode(DYN_OK, StudentOnce(t, sizes, delays, &outcome),
-                 "staleness_once of legal sizes");
+                 "staleness_once with valid sizes");
     return outcome;
 }
 
-void ExpectTime(Trial &t, const char *name, uint64_t due, uint64_t seen)
+void ExpectTime(Trial &t, const char *name, uint64_t expected, uint64_t seen)
 {
-    t.Expect(seen == due, std::string(name) + " " + std::to_string(due),
+    t.Expect(seen == expected,
+             std::string(name) + " " + std::to_string(expected),
              std::string(name) + " " + std::to_string(seen));
 }
 
 // Catches an implementation that waits for all replicas, or that ignores the
 // delay of the replies. The table comes from the handout.
 GRADED_TEST(StalenessOnce, IsAsPlayedByHand,
-            "Three replicas with the delays of the handout's table give the "
-            "results of that table.")
+            "staleness_once reproduces the handout's worked example with "
+            "three replicas.")
 {
     const std::vector<staleness_delays> delays = {{1000, 1000, 4000, 1000},
                                                   {9000, 1000, 1000, 1000},
                                                   {6000, 2000, 2000, 1000}};
     const struct {
         uint32_t r, w;
-        staleness_outcome due;
+        staleness_outcome expected;
     } cases[] = {
         {1, 1, {2000, 2000, 6000}}, {2, 1, {2000, 3000, 2000}},
         {3, 1, {2000, 5000, 0}},    {1, 2, {8000, 2000, 0}},
@@ -44,14 +45,14 @@ GRADED_TEST(StalenessOnce, IsAsPlayedByHand,
     };
 
     for (const auto &c : cases)
-        ExpectOutcome(t, c.due, Once(t, {3, c.r, c.w, 0}, delays));
+        ExpectOutcome(t, c.expected, Once(t, {3, c.r, c.w, 0}, delays));
 }
 
 // Checks fresh_after_us, which quantifies the "eventual" in eventual
 // consistency, as well as the put and get latencies.
 GRADED_PROPERTY(StalenessOnce, SaysWhenAGetIsFresh, 80,
-                "A get is fresh if its question reaches one of the first r "
-                "replicas to answer no earlier than the value does.")
+                "A get is fresh if at least one of the first r replicas to "
+                "reply received the value no later than the get's request.")
 {
     const quorum_sizes sizes = ChooseStalenessSizes(t, 5);
     // Usually use a small range of delays, which produces many ties. Sometimes
@@ -64,8 +65,8 @@ GRADED_PROPERTY(StalenessOnce, SaysWhenAGetIsFresh, 80,
 
 // The staleness model must agree with the quorum intersection rule from part A.
 GRADED_PROPERTY(Staleness, IsNoneWhereQuorumsMeet, 30,
-                "If R + W > N, every get that begins after the put's answer is "
-                "fresh: the share is exactly 1.")
+                "If R + W > N, every get that starts after the put has "
+                "returned is fresh, so the fresh fraction is exactly 1.")
 {
     quorum_sizes sizes = ChooseStalenessSizes(t, 7);
     std::vector<staleness_outcome> outcomes;
@@ -78,7 +79,7 @@ GRADED_PROPERTY(Staleness, IsNoneWhereQuorumsMeet, 30,
     t.ExpectCode(DYN_OK,
                  StudentMany(t, sizes, {{1, 500, 90000}, {0, 7}, {0, 3}, {1}},
                              &seed, 200, &outcomes),
-                 "staleness_many of legal arguments");
+                 "staleness_many with valid arguments");
     std::vector<uint32_t> fresh_after;
     for (const staleness_outcome &outcome : outcomes)
         fresh_after.push_back(outcome.fresh_after_us);
@@ -88,27 +89,28 @@ GRADED_PROPERTY(Staleness, IsNoneWhereQuorumsMeet, 30,
 
 // Biased sampling would make every prediction wrong.
 GRADED_TEST(StalenessMany, IsAsLikelyAsTheSamplesMakeIt,
-            "Each time occurs as often as its probability says, over all ways "
-            "to draw the 4n delays.")
+            "The simulated times follow the distribution that results from "
+            "drawing each of the 4n delays uniformly and independently.")
 {
     const quorum_sizes sizes[] = {
         {1, 1, 1, 0}, {2, 1, 1, 0}, {3, 1, 1, 0}, {3, 2, 1, 0}, {3, 1, 2, 0}};
     uint64_t seed = 1;
 
     for (const quorum_sizes &of : sizes) {
-        ComparePlays(t, of, {{1, 9}, {2}, {0, 4}, {1}}, seed++);
+        CompareSimulation(t, of, {{1, 9}, {2}, {0, 4}, {1}}, seed++);
         // The write leg has more samples than the others, including a
         // duplicate.
-        ComparePlays(t, of, {{3, 40, 3, 12}, {1, 6}, {2}, {0, 5}}, seed++);
+        CompareSimulation(t, of, {{3, 40, 3, 12}, {1, 6}, {2}, {0, 5}}, seed++);
     }
     // With one sample per leg, the outcome is deterministic.
-    ComparePlays(t, {3, 1, 1, 0}, {{70}, {5}, {20}, {9}}, seed);
+    CompareSimulation(t, {3, 1, 1, 0}, {{70}, {5}, {20}, {9}}, seed);
 }
 
 GRADED_PROPERTY(
     StalenessFresh, CountsAndWaits, 60,
-    "staleness_fresh is the share of gets that are fresh at a time, and "
-    "staleness_wait the first time at which that share is reached.")
+    "staleness_fresh returns the fraction of gets that are fresh at a given "
+    "time. staleness_wait returns the earliest time at which a given "
+    "fraction is fresh.")
 {
     std::vector<uint32_t> fresh_after(t.Between(1, 16));
 
@@ -128,10 +130,10 @@ GRADED_PROPERTY(
 
         for (const uint32_t after : fresh_after)
             fresh += after <= at;
-        const double due = static_cast<double>(fresh) /
-                           static_cast<double>(fresh_after.size()),
+        const double expected = static_cast<double>(fresh) /
+                                static_cast<double>(fresh_after.size()),
                      seen = StudentFresh(t, fresh_after, at);
-        t.Expect(std::fabs(due - seen) < 1e-12, std::to_string(due),
+        t.Expect(std::fabs(expected - seen) < 1e-12, std::to_string(expected),
                  std::to_string(seen));
     }
     // Pick a fraction strictly between (enough - 1) / count and enough / count,
@@ -140,37 +142,38 @@ GRADED_PROPERTY(
     const double share =
         (static_cast<double>(enough) - (t.Choose(2) == 0 ? 0.5 : 0.01)) /
         static_cast<double>(fresh_after.size());
-    uint64_t due = UINT64_MAX, seen = 0;
+    uint64_t expected = UINT64_MAX, seen = 0;
     for (const uint32_t candidate : fresh_after) {
         size_t fresh = 0;
 
         for (const uint32_t after : fresh_after)
             fresh += after <= candidate;
         if (fresh >= enough)
-            due = std::min(due, uint64_t{candidate});
+            expected = std::min(expected, uint64_t{candidate});
     }
     t.ExpectCode(DYN_OK, StudentWait(t, fresh_after, share, &seen),
                  "staleness_wait");
-    ExpectTime(t, "after", due, seen);
+    ExpectTime(t, "t_us", expected, seen);
 }
 
 // Larger quorums need more live replicas, which reduces availability.
 GRADED_PROPERTY(StalenessAvailable, IsHowOftenEnoughAreUp, 60,
-                "staleness_available gives the probabilities that r of the n "
-                "replicas are up, that w are, and that both are true.")
+                "staleness_available returns the probabilities that at least "
+                "r, at least w, and at least max(r, w) of the n replicas are "
+                "up.")
 {
     const quorum_sizes sizes = ChooseStalenessSizes(t, 9);
     const double up = static_cast<double>(t.Choose(1001)) / 1000;
     staleness_availability seen;
 
     t.ExpectCode(DYN_OK, StudentAvailable(t, sizes, up, &seen),
-                 "staleness_available of legal arguments");
+                 "staleness_available with valid arguments");
     ExpectAvailability(t, AvailabilityOf(sizes, up), seen);
 }
 
 GRADED_TEST(BadInput, StalenessRefusesWhatIsOutOfRange,
-            "NULL pointers, sizes and numbers out of their ranges, and legs "
-            "without samples give DYN_EINVAL, and nothing is written.")
+            "NULL pointers, out-of-range arguments and legs with no samples "
+            "are rejected with DYN_EINVAL, and no output is written.")
 {
     const quorum_sizes wrong[] = {{0, 0, 0, 0}, {0, 1, 1, 0}, {3, 0, 1, 0},
                                   {3, 1, 0, 0}, {3, 4, 1, 0}, {3, 1, 4, 0},
@@ -198,28 +201,29 @@ GRADED_TEST(BadInput, StalenessRefusesWhatIsOutOfRange,
           Legs{one, one, none, one}, Legs{one, one, one, none}})
         t.ExpectCode(DYN_EINVAL,
                      StudentMany(t, {3, 2, 2, 0}, legs, &seed, 2, &outcomes),
-                     "staleness_many with a leg without samples");
+                     "staleness_many with a leg that has no samples");
     for (const double number :
          {-0.001, 1.001, -HUGE_VAL, HUGE_VAL, double{NAN}}) {
         const std::string text = std::to_string(number);
 
         t.ExpectCode(DYN_EINVAL,
                      StudentAvailable(t, {3, 2, 2, 0}, number, &availability),
-                     "staleness_available with up " + text);
+                     "staleness_available with up = " + text);
         t.ExpectCode(DYN_EINVAL, StudentWait(t, {1, 2}, number, &time),
-                     "staleness_wait for a share of " + text);
+                     "staleness_wait with share = " + text);
     }
     t.ExpectCode(DYN_EINVAL, StudentWait(t, none, 0.5, &time),
-                 "staleness_wait for no outcomes");
-    t.Expect(StudentFresh(t, none, 5) == 0, "0 of no outcomes",
-             "another share");
+                 "staleness_wait with no outcomes");
+    t.Expect(StudentFresh(t, none, 5) == 0,
+             "staleness_fresh returns 0 if there are no outcomes",
+             "a nonzero fraction");
     // The field f must be ignored.
     t.ExpectCode(DYN_OK, StudentOnce(t, {1, 1, 1, 9}, {{1, 1, 1, 1}}, &outcome),
-                 "staleness_once with f 9");
+                 "staleness_once with f = 9");
     t.ExpectCode(
         DYN_OK,
         StudentMany(t, {1, 1, 1, 0}, {one, one, one, one}, &seed, 0, &outcomes),
-        "staleness_many of none");
+        "staleness_many with count = 0");
 }
 
 } // namespace

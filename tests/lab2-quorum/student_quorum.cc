@@ -44,8 +44,8 @@ bool AnswerFlag(Trial &t, const json &answer, size_t index,
 {
     const uint64_t byte = AnswerUint(answer, index);
 
-    t.Expect(byte <= 1, "quorum_facts stores " + name,
-             "it was never written, or is no bool");
+    t.Expect(byte <= 1, "quorum_facts sets " + name,
+             "the field was not set, or does not hold a valid bool");
     return byte == 1;
 }
 
@@ -112,8 +112,8 @@ StudentQuorum::StudentQuorum(Trial &t, const std::vector<node_id> &voters,
     const int code = AnswerCode(answer, 0);
 
     t.Host().Answered(CodeText(code));
-    t.ExpectCode(DYN_OK, code, "quorum_open of legal numbers");
-    t.Expect(AnswerBool(answer, 1), "quorum_open stores a vote in *quorum",
+    t.ExpectCode(DYN_OK, code, "quorum_open with valid arguments");
+    t.Expect(AnswerBool(answer, 1), "quorum_open stores a quorum in *quorum",
              "DYN_OK, but *quorum is still NULL");
     open_ = std::make_shared<bool>(true);
     t_->AtEnd([quorum = *this]() mutable { quorum.Close(); });
@@ -183,7 +183,8 @@ std::vector<node_id> StudentQuorum::Silent()
     std::vector<node_id> nodes;
     const uint64_t count = Silent(2000, &nodes);
 
-    t_->Expect(count == nodes.size(), "at most as many as there are voters",
+    t_->Expect(count == nodes.size(),
+               "quorum_silent returns at most the number of voters",
                std::to_string(count));
     return nodes;
 }
@@ -192,7 +193,7 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
                       uint64_t count, uint64_t needed, bool *only_results)
 {
     const int handle = t.NextHandle();
-    const std::string name = "vote " + std::to_string(handle);
+    const std::string name = "quorum " + std::to_string(handle);
     const json &answer =
         t.Host().Call(OpenText(name, voters, count, needed), "quorum_open",
                       OpenArguments(handle, voters, count, needed));
@@ -235,7 +236,7 @@ Facts StudentFacts(Trial &t, const quorum_sizes &sizes)
     Facts facts;
 
     t.ExpectCode(DYN_OK, StudentFacts(t, sizes, &facts),
-                 "quorum_facts of sizes in range");
+                 "quorum_facts with valid sizes");
     return facts;
 }
 

@@ -52,7 +52,7 @@ class StudentQuorum
     }
     std::string Name() const
     {
-        return "vote " + std::to_string(handle_);
+        return "quorum " + std::to_string(handle_);
     }
 
   private:

@@ -134,11 +134,11 @@ int StudentMany(Trial &t, const quorum_sizes &sizes, const Legs &legs,
     if (count > 0)
         ExpectUntouched(t, code, AnswerBool(answer, 2), "staleness_many");
     t.Expect(code == DYN_OK || *generator == before,
-             "a call that fails draws nothing",
+             "a call that fails does not advance the generator",
              "staleness_many returned " + std::string(dyn_error_name(code)) +
-                 " but the generator has moved");
+                 " but changed the generator's state");
     t.Expect(outcomes->size() == (code == DYN_OK ? count : 0),
-             "as many outcomes as were asked for",
+             "as many outcomes as were requested",
              std::to_string(outcomes->size()));
     return code;
 }

@@ -13,8 +13,9 @@ namespace
 
 GRADED_PROPERTY(
     Quorum, IsRightAfterAnyHistory, 60,
-    "The decision, the counts and the list of silent voters are right after "
-    "any votes: of strangers, late ones and second ones too.")
+    "The decision, the vote counts and the list of silent voters are correct "
+    "after any sequence of votes, including late votes, duplicate votes and "
+    "votes from non-voters.")
 {
     const std::vector<node_id> voters = ChooseVoters(t, 1, 6);
     const size_t needed = t.Between(1, voters.size());
@@ -38,7 +39,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_TEST(Quorum, HasNoLimitOfVoters,
-            "A quorum may have any number of voters, with any names.")
+            "A quorum may have any number of voters, with any node IDs.")
 {
     std::vector<node_id> voters;
 
@@ -69,16 +70,18 @@ GRADED_TEST(Quorum, SaysWhenThereIsNoMemory,
         const int code = StudentOpenQuorum(t, {1, 2, 3}, 3, 2);
         t.FailAllocation(0);
         t.Expect(code == DYN_ENOMEM || code == DYN_OK,
-                 "DYN_ENOMEM, or DYN_OK if that memory is not needed",
+                 "DYN_ENOMEM, or DYN_OK if the failed allocation is not "
+                 "needed",
                  CodeName(code));
     }
     t.ExpectCode(DYN_OK, StudentOpenQuorum(t, {1, 2, 3}, 3, 2),
-                 "quorum_open, with memory again");
+                 "quorum_open when no allocation fails");
 }
 
 // Adding or doubling 32-bit sizes can overflow 32 bits.
 GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
-            "All sizes in range are legal, even those near 2^32.")
+            "quorum_facts handles all valid sizes, including those close to "
+            "2^32.")
 {
     const uint32_t max = UINT32_MAX, half = max / 2;
     const quorum_sizes cases[] = {
@@ -105,29 +108,33 @@ GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
             return std::max(int64_t{0}, a + b - n);
         };
 
-        t.Expect(seen.read_write_shared == share(r, w) &&
-                     seen.read_read_shared == share(r, r) &&
-                     seen.write_write_shared == share(w, w),
-                 "shared: " + std::to_string(share(r, w)) + ", " +
-                     std::to_string(share(r, r)) + ", " +
-                     std::to_string(share(w, w)),
-                 std::to_string(seen.read_write_shared) + ", " +
-                     std::to_string(seen.read_read_shared) + ", " +
-                     std::to_string(seen.write_write_shared));
+        t.Expect(
+            seen.read_write_shared == share(r, w) &&
+                seen.read_read_shared == share(r, r) &&
+                seen.write_write_shared == share(w, w),
+            "read_write_shared, read_read_shared and write_write_shared are " +
+                std::to_string(share(r, w)) + ", " +
+                std::to_string(share(r, r)) + ", " +
+                std::to_string(share(w, w)),
+            std::to_string(seen.read_write_shared) + ", " +
+                std::to_string(seen.read_read_shared) + ", " +
+                std::to_string(seen.write_write_shared));
         t.Expect(seen.read_survives == n - r && seen.write_survives == n - w &&
                      seen.register_survives == n - std::max(r, w),
-                 "survives: " + std::to_string(n - r) + ", " +
-                     std::to_string(n - w) + ", " +
-                     std::to_string(n - std::max(r, w)),
+                 "read_survives, write_survives and register_survives are " +
+                     std::to_string(n - r) + ", " + std::to_string(n - w) +
+                     ", " + std::to_string(n - std::max(r, w)),
                  std::to_string(seen.read_survives) + ", " +
                      std::to_string(seen.write_survives) + ", " +
                      std::to_string(seen.register_survives));
         t.Expect(seen.masking_safe == (r + w - n >= 2 * f + 1),
-                 r + w - n >= 2 * f + 1 ? "masking_safe" : "not masking_safe",
-                 "the opposite");
+                 r + w - n >= 2 * f + 1 ? "masking_safe is true"
+                                        : "masking_safe is false",
+                 "the opposite value");
         t.Expect(seen.masking_live == (r <= n - f && w <= n - f),
-                 r <= n - f && w <= n - f ? "masking_live" : "not masking_live",
-                 "the opposite");
+                 r <= n - f && w <= n - f ? "masking_live is true"
+                                          : "masking_live is false",
+                 "the opposite value");
     }
 }
 
@@ -137,16 +144,17 @@ GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
 // latest value, the rest hold older values, and up to f replicas are Byzantine.
 GRADED_PROPERTY(
     MaskingChoose, FindsTheLastValueWhateverLiarsSay, 80,
-    "If R + W - N >= 2f + 1, any R answers with f lies among them are enough "
-    "to choose the last value that W replicas stored. The counter then reaches "
-    "that value's, and exceeds none that was put.")
+    "If R + W - N >= 2f + 1, any R replies are enough to find the latest "
+    "value stored on W replicas, even if f of the replies are forged. "
+    "masking_counter returns that value's counter.")
 {
     const uint32_t f = static_cast<uint32_t>(t.Choose(3));
     const uint32_t n = static_cast<uint32_t>(t.Between(4 * f + 1, 4 * f + 4));
     uint32_t size;
 
     t.ExpectCode(DYN_OK, StudentSize(t, n, f, &size), "masking_size");
-    t.Expect(size >= 1 && size <= n, "1 to N, " + std::to_string(n),
+    t.Expect(size >= 1 && size <= n,
+             "a size between 1 and N = " + std::to_string(n),
              std::to_string(size));
     const uint64_t last = t.Between(1, 5);
     std::vector<RegisterReply> all(n);
@@ -174,11 +182,12 @@ GRADED_PROPERTY(
         std::swap(all[i - 1], all[t.Choose(i)]);
     all.resize(t.Between(size, n));
     uint64_t chosen, counter;
-    const std::vector<uint8_t> due(2, static_cast<uint8_t>('a' + last));
+    const std::vector<uint8_t> expected(2, static_cast<uint8_t>('a' + last));
     t.ExpectCode(DYN_OK, StudentChoose(t, all, f, &chosen),
-                 "masking_choose of R answers, f of them lies");
-    t.Expect(all[chosen].at.counter == last && all[chosen].value == due,
-             "the last value that was stored, of counter " +
+                 "masking_choose with at least R replies, at most f of them "
+                 "forged");
+    t.Expect(all[chosen].at.counter == last && all[chosen].value == expected,
+             "the latest stored value, which has counter " +
                  std::to_string(last),
              Show(all[chosen]));
     t.ExpectCode(DYN_OK, StudentCounter(t, all, f, &counter),
@@ -189,7 +198,7 @@ GRADED_PROPERTY(
 // Otherwise, a Byzantine node could vouch for its own value by replying f + 1
 // times.
 GRADED_TEST(MaskingChoose, CountsANodeOnce,
-            "If a node answered more than once, only its first answer counts.")
+            "If a node replies more than once, only its first reply counts.")
 {
     const RegisterReply lie = {9, {8, 8}, {'l'}}, another = {9, {7, 1}, {'m'}},
                         good = {1, {3, 1}, {'g'}}, same = {2, {3, 1}, {'g'}};
@@ -204,8 +213,8 @@ GRADED_TEST(MaskingChoose, CountsANodeOnce,
 }
 
 GRADED_PROPERTY(MaskingCounter, IsRightForAnyReplies, 40,
-                "For any replies, masking_counter is the highest counter that "
-                "f + 1 different nodes have reached.")
+                "For any set of replies, masking_counter returns the highest "
+                "counter that f + 1 distinct nodes have reached.")
 {
     std::vector<RegisterReply> replies(t.Choose(9));
 
@@ -218,8 +227,8 @@ GRADED_PROPERTY(MaskingCounter, IsRightForAnyReplies, 40,
 }
 
 GRADED_TEST(MaskingChoose, KnowsItsLimits,
-            "f may be any number: f + 1 may need more than 32 bits. Values may "
-            "be long and have any bytes.")
+            "f may have any value, so f + 1 may not fit in 32 bits. Values "
+            "may be long and may contain arbitrary bytes.")
 {
     const uint32_t max = UINT32_MAX;
     std::vector<uint8_t> big(100000, 0), other = big;
@@ -235,9 +244,10 @@ GRADED_TEST(MaskingChoose, KnowsItsLimits,
                   1);
     for (const uint32_t f : {max, max / 4 + 1, max / 2 + 1, 1u << 30})
         t.ExpectCode(DYN_EINVAL, StudentSize(t, max, f, &size),
-                     "masking_size of N 2^32 - 1, f " + std::to_string(f));
+                     "masking_size with N = 2^32 - 1 and f = " +
+                         std::to_string(f));
     t.ExpectCode(DYN_OK, StudentSize(t, max, (1u << 30) - 1, &size),
-                 "masking_size of N 2^32 - 1, f 2^30 - 1");
+                 "masking_size with N = 2^32 - 1 and f = 2^30 - 1");
     t.Expect(size == 3221225471u, "3221225471", std::to_string(size));
 }
 

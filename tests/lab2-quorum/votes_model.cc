@@ -37,15 +37,15 @@ int VoteModel::Vote(node_id voter, bool yes)
 {
     if (std::find(voters_.begin(), voters_.end(), voter) == voters_.end())
         return DYN_ENOENT;
-    return said_.insert({voter, yes}).second ? DYN_OK : DYN_EEXIST;
+    return votes_.insert({voter, yes}).second ? DYN_OK : DYN_EEXIST;
 }
 
 uint64_t VoteModel::Count(bool yes) const
 {
     uint64_t count = 0;
 
-    for (const auto &[voter, said] : said_)
-        count += said == yes;
+    for (const auto &[voter, vote] : votes_)
+        count += vote == yes;
     return count;
 }
 
@@ -62,19 +62,20 @@ std::vector<node_id> VoteModel::Silent() const
     std::vector<node_id> silent;
 
     for (const node_id voter : voters_)
-        if (said_.count(voter) == 0)
+        if (votes_.count(voter) == 0)
             silent.push_back(voter);
     return silent;
 }
 
 void VoteTwin::Vote(node_id voter, bool yes)
 {
-    const int due = model.Vote(voter, yes);
+    const int expected = model.Vote(voter, yes);
 
-    t_.ExpectCode(due, quorum.Vote(voter, yes),
-                  due == DYN_EEXIST   ? "a second vote of one node"
-                  : due == DYN_ENOENT ? "a vote of a stranger"
-                                      : "a voter's first vote");
+    t_.ExpectCode(
+        expected, quorum.Vote(voter, yes),
+        expected == DYN_EEXIST ? "quorum_vote for a node that has already voted"
+        : expected == DYN_ENOENT ? "quorum_vote for a node that is not a voter"
+                                 : "quorum_vote for a voter's first vote");
 }
 
 void VoteTwin::CompareDecision()
@@ -83,9 +84,9 @@ void VoteTwin::CompareDecision()
 
     t_.Expect(seen == model.Decision(),
               ShowDecision(model.Decision()) + ": " +
-                  std::to_string(model.Count(true)) + " said yes, " +
-                  std::to_string(model.Count(false)) + " said no, " +
-                  std::to_string(model.Silent().size()) + " are silent",
+                  std::to_string(model.Count(true)) + " voted yes, " +
+                  std::to_string(model.Count(false)) + " voted no, " +
+                  std::to_string(model.Silent().size()) + " did not vote",
               ShowDecision(seen));
 }
 
@@ -95,7 +96,7 @@ void VoteTwin::CompareCounts()
         const uint64_t seen = quorum.Count(yes);
 
         t_.Expect(seen == model.Count(yes),
-                  std::to_string(model.Count(yes)) + " said " +
+                  std::to_string(model.Count(yes)) + " voted " +
                       (yes ? "yes" : "no"),
                   std::to_string(seen));
     }
@@ -106,7 +107,7 @@ void VoteTwin::CompareSilent()
     const std::vector<node_id> seen = quorum.Silent();
 
     t_.Expect(seen == model.Silent(),
-              ShowList(model.Silent()) + ", in the order of the voters",
+              ShowList(model.Silent()) + ", in the order of `voters`",
               ShowList(seen));
 }
 
@@ -117,9 +118,9 @@ node_id ChooseNode(Trial &t)
     return static_cast<node_id>(any < 12 ? any : any == 12 ? UINT32_MAX : 0);
 }
 
-std::vector<node_id> ChooseVoters(Trial &t, size_t least, size_t most)
+std::vector<node_id> ChooseVoters(Trial &t, size_t min, size_t max)
 {
-    const size_t count = t.Between(least, most);
+    const size_t count = t.Between(min, max);
     std::vector<node_id> voters;
 
     while (voters.size() < count) {
@@ -168,34 +169,37 @@ Vouched HighestVouched(const std::vector<RegisterReply> &replies, uint32_t f)
 void CompareChoice(Trial &t, const std::vector<RegisterReply> &replies,
                    uint32_t f)
 {
-    const Vouched due = HighestVouched(replies, f);
+    const Vouched expected = HighestVouched(replies, f);
     uint64_t chosen;
     const int code = StudentChoose(t, replies, f, &chosen);
     const std::string vouchers =
-        std::to_string(uint64_t{f} + 1) + " different nodes";
+        std::to_string(uint64_t{f} + 1) + " distinct nodes";
 
-    if (due.values.empty()) {
+    if (expected.values.empty()) {
         t.Expect(code == DYN_EUNAVAILABLE,
-                 "DYN_EUNAVAILABLE: no pair is answered by " + vouchers,
+                 "DYN_EUNAVAILABLE, because no (version, value) pair is "
+                 "vouched for by " +
+                     vouchers,
                  code == DYN_OK ? Show(replies[chosen]) : CodeName(code));
         return;
     }
-    const std::string expected = "version " + ShowVersion(due.at) +
-                                 ", the highest that " + vouchers +
-                                 " vouch for";
-    t.Expect(code == DYN_OK, expected, CodeName(code));
+    const std::string description = "version " + ShowVersion(expected.at) +
+                                    ", the highest version that " + vouchers +
+                                    " vouch for";
+    t.Expect(code == DYN_OK, description, CodeName(code));
     const RegisterReply &seen = replies[chosen];
-    t.Expect(seen.at.counter == due.at.counter &&
-                 seen.at.writer == due.at.writer &&
-                 due.values.count(seen.value) > 0,
-             expected, "index " + std::to_string(chosen) + ", " + Show(seen));
+    t.Expect(seen.at.counter == expected.at.counter &&
+                 seen.at.writer == expected.at.writer &&
+                 expected.values.count(seen.value) > 0,
+             description,
+             "index " + std::to_string(chosen) + ", " + Show(seen));
 }
 
 void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
                     uint32_t f)
 {
     const auto first = FirstOfEach(replies);
-    uint64_t due = 0, seen;
+    uint64_t expected = 0, seen;
     bool any = false;
 
     for (const auto &[from, candidate] : first) {
@@ -204,17 +208,17 @@ void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
         for (const auto &[other, reply] : first)
             reached += reply.at.counter >= candidate.at.counter;
         if (reached > f) {
-            due = std::max(due, candidate.at.counter);
+            expected = std::max(expected, candidate.at.counter);
             any = true;
         }
     }
     const int code = StudentCounter(t, replies, f, &seen);
     t.ExpectCode(any ? DYN_OK : DYN_EUNAVAILABLE, code,
-                 "masking_counter of " + std::to_string(first.size()) +
-                     " nodes' answers");
+                 "masking_counter with replies from " +
+                     std::to_string(first.size()) + " nodes");
     if (any)
-        t.Expect(seen == due,
-                 std::to_string(due) + ", the highest counter that " +
+        t.Expect(seen == expected,
+                 std::to_string(expected) + ", the highest counter that " +
                      std::to_string(uint64_t{f} + 1) + " nodes have reached",
                  std::to_string(seen));
 }

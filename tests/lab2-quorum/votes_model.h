@@ -32,7 +32,7 @@ class VoteModel
   private:
     std::vector<node_id> voters_;
     size_t needed_;
-    std::map<node_id, bool> said_;
+    std::map<node_id, bool> votes_;
 };
 
 // Applies the same votes to the student's quorum and to the model, and compares
@@ -60,7 +60,7 @@ class VoteTwin
 // Generates a node ID that is either small or at one end of the valid range.
 node_id ChooseNode(Trial &t);
 // Generates between `min` and `max` distinct node IDs, in random order.
-std::vector<node_id> ChooseVoters(Trial &t, size_t least, size_t most);
+std::vector<node_id> ChooseVoters(Trial &t, size_t min, size_t max);
 
 // Returns the minimum overlap between subsets of sizes a and b of n nodes, by
 // trying all pairs of subsets. n must be at most 8.

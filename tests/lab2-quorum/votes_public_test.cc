@@ -15,8 +15,8 @@ const uint64_t kMax = UINT64_MAX;
 // ---- Part A: votes ----
 
 GRADED_TEST(Quorum, OpensWithWhatCanBeReachedAndRefusesTheRest,
-            "quorum_open takes 1 or more voters, all different, and a `needed` "
-            "of 1 .. count.")
+            "quorum_open requires at least one voter, no duplicate voters, "
+            "and `needed` in the range 1 .. count.")
 {
     const struct {
         std::vector<node_id> voters;
@@ -43,18 +43,17 @@ GRADED_TEST(Quorum, OpensWithWhatCanBeReachedAndRefusesTheRest,
             c.code,
             StudentOpenQuorum(t, c.voters, c.voters.size(), c.needed, &only),
             "quorum_open with " + std::to_string(c.voters.size()) +
-                " voters, of which " + std::to_string(c.needed) +
-                " are needed");
-        t.Expect(only, "quorum_open that fails leaves *quorum as it was",
-                 "it has written there");
+                " voters and needed = " + std::to_string(c.needed));
+        t.Expect(only, "quorum_open leaves *quorum unchanged if it fails",
+                 "*quorum was modified");
     }
 }
 
 // If a write is acknowledged one vote too early, a single disk failure may be
 // enough to lose it.
 GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
-                "A quorum is reached as soon as any `needed` voters have said "
-                "yes, and not before.")
+                "A quorum is reached as soon as any `needed` voters have "
+                "voted yes, and not before.")
 {
     const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
@@ -73,8 +72,8 @@ GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
 // Without this decision, a client would wait until its timeout for a quorum
 // that can no longer be reached.
 GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
-                "A quorum is impossible as soon as too few voters are left "
-                "that can still say yes, and not before.")
+                "A quorum becomes impossible as soon as so many voters have "
+                "voted no that fewer than `needed` remain, and not before.")
 {
     const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
@@ -88,8 +87,8 @@ GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
 
 // A reply that the network duplicates must not count as two votes.
 GRADED_TEST(Quorum, CountsEachVoterOnce,
-            "A node's second vote returns DYN_EEXIST and changes nothing; its "
-            "first vote counts.")
+            "A second vote from the same node returns DYN_EEXIST and changes "
+            "nothing. The first vote stands.")
 {
     VoteTwin twin(t, {4, 2, 9}, 2);
 
@@ -109,7 +108,8 @@ GRADED_TEST(Quorum, CountsEachVoterOnce,
 
 GRADED_TEST(
     Quorum, TurnsStrangersAway,
-    "A vote of a node that is no voter returns DYN_ENOENT and changes nothing.")
+    "A vote from a node that is not a voter returns DYN_ENOENT and changes "
+    "nothing.")
 {
     VoteTwin twin(t, {4, 2, 9}, 1);
 
@@ -125,7 +125,8 @@ GRADED_TEST(
 // A slow replica may reply after the coordinator has already replied to the
 // client.
 GRADED_TEST(Quorum, KeepsItsDecision,
-            "Votes after the decision are counted, and the decision stays.")
+            "Votes that arrive after the decision are counted, but do not "
+            "change the decision.")
 {
     VoteTwin reached(t, {1, 2, 3, 4}, 2), impossible(t, {1, 2, 3, 4}, 3);
 
@@ -143,8 +144,9 @@ GRADED_TEST(Quorum, KeepsItsDecision,
 
 // A coordinator uses this list to decide which nodes to retry.
 GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
-                "quorum_silent counts the voters that have not voted and "
-                "stores those that fit, in the order of the voters.")
+                "quorum_silent returns the number of voters that have not "
+                "voted, and stores as many of them as fit, in the order of "
+                "`voters`.")
 {
     const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
@@ -154,47 +156,51 @@ GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
             twin.Vote(voter, t.Choose(2) == 0);
     twin.CompareSilent();
     const size_t capacity = t.Choose(voters.size() + 1);
-    std::vector<node_id> due = twin.model.Silent(), seen;
+    std::vector<node_id> expected = twin.model.Silent(), seen;
     const uint64_t count = twin.quorum.Silent(capacity, &seen);
-    t.Expect(count == due.size(), std::to_string(due.size()) + " are silent",
+    t.Expect(count == expected.size(),
+             std::to_string(expected.size()) + " silent voters",
              std::to_string(count));
-    due.resize(std::min(due.size(), capacity));
-    t.Expect(seen == due,
-             "the first " + std::to_string(due.size()) + " of them", "others");
+    expected.resize(std::min(expected.size(), capacity));
+    t.Expect(seen == expected,
+             "the first " + std::to_string(expected.size()) +
+                 " silent voters, in the order of `voters`",
+             "a different list");
     t.Expect(twin.quorum.OnlyResults(),
-             "quorum_silent leaves the rest of nodes[] as it was",
-             "it has written there");
+             "quorum_silent leaves the unused elements of nodes[] untouched",
+             "the call wrote past the end of its results");
 }
 
 GRADED_TEST(BadInput, QuorumRefusesNullPointers,
-            "A NULL pointer gives DYN_EINVAL, or 0 if the result is a count; "
-            "quorum_close accepts it.")
+            "Functions reject a NULL pointer with DYN_EINVAL, or with 0 if "
+            "they return a count. quorum_close accepts NULL.")
 {
     ExpectQuorumNullsRefused(t);
 }
 
 // ---- Part A: sizes ----
 
-quorum_sizes ChooseSizes(Trial &t, uint32_t most)
+quorum_sizes ChooseSizes(Trial &t, uint32_t max)
 {
     quorum_sizes sizes;
 
-    sizes.n = static_cast<uint32_t>(t.Between(1, most));
+    sizes.n = static_cast<uint32_t>(t.Between(1, max));
     sizes.r = static_cast<uint32_t>(t.Between(1, sizes.n));
     sizes.w = static_cast<uint32_t>(t.Between(1, sizes.n));
     sizes.f = static_cast<uint32_t>(t.Choose(sizes.n + 1));
     return sizes;
 }
 
-void ExpectNumber(Trial &t, const char *name, uint32_t due, uint32_t seen)
+void ExpectNumber(Trial &t, const char *name, uint32_t expected, uint32_t seen)
 {
-    t.Expect(seen == due, std::string(name) + " " + std::to_string(due),
+    t.Expect(seen == expected,
+             std::string(name) + " " + std::to_string(expected),
              std::string(name) + " " + std::to_string(seen));
 }
 
 GRADED_PROPERTY(QuorumFacts, SayHowManyNodesTwoSetsShare, 60,
-                "The overlap is the smallest number of nodes that any two sets "
-                "of these sizes share.")
+                "Each overlap is the minimum number of nodes that any two "
+                "subsets of the given sizes have in common.")
 {
     const quorum_sizes sizes = ChooseSizes(t, 6);
     const Facts facts = StudentFacts(t, sizes);
@@ -210,8 +216,8 @@ GRADED_PROPERTY(QuorumFacts, SayHowManyNodesTwoSetsShare, 60,
 }
 
 GRADED_PROPERTY(QuorumFacts, SayHowManyNodesMayBeDown, 40,
-                "A read needs R of the N nodes, a write W; a register that "
-                "reads and writes needs both.")
+                "A read needs R of the N nodes, and a write needs W. A "
+                "register that both reads and writes needs max(R, W).")
 {
     const quorum_sizes sizes = ChooseSizes(t, 9);
     const Facts facts = StudentFacts(t, sizes);
@@ -231,7 +237,8 @@ GRADED_PROPERTY(QuorumFacts, SayHowManyNodesMayBeDown, 40,
 }
 
 GRADED_TEST(QuorumFacts, RefuseSizesOutOfRange,
-            "n is at least 1, r and w are 1 .. n, f is 0 .. n.")
+            "quorum_facts requires n >= 1, r and w in 1 .. n, and f in 0 .. "
+            "n.")
 {
     Facts facts;
     const quorum_sizes wrong[] = {
@@ -241,13 +248,16 @@ GRADED_TEST(QuorumFacts, RefuseSizesOutOfRange,
 
     for (const quorum_sizes &sizes : wrong)
         t.ExpectCode(DYN_EINVAL, StudentFacts(t, sizes, &facts), Show(sizes));
-    t.ExpectCode(DYN_OK, StudentFacts(t, {1, 1, 1, 0}, &facts), "N 1");
-    t.ExpectCode(DYN_OK, StudentFacts(t, {3, 2, 2, 3}, &facts), "f 3 of N 3");
+    t.ExpectCode(DYN_OK, StudentFacts(t, {1, 1, 1, 0}, &facts),
+                 "quorum_facts with N = 1");
+    t.ExpectCode(DYN_OK, StudentFacts(t, {3, 2, 2, 3}, &facts),
+                 "quorum_facts with N = 3 and f = 3");
 }
 
 GRADED_PROPERTY(MaskingFacts, SayWhetherLiarsAreOutvoted, 60,
-                "masking_safe is R + W - N >= 2f + 1, masking_live is that R "
-                "and W are at most N - f.")
+                "masking_safe is true exactly when R + W - N >= 2f + 1. "
+                "masking_live is true exactly when R and W are both at most "
+                "N - f.")
 {
     const quorum_sizes sizes = ChooseSizes(t, 12);
     const Facts facts = StudentFacts(t, sizes);
@@ -255,11 +265,13 @@ GRADED_PROPERTY(MaskingFacts, SayWhetherLiarsAreOutvoted, 60,
     const bool safe = r + w - n >= 2 * f + 1, live = r <= n - f && w <= n - f;
 
     t.Expect(facts.masking_safe == safe,
-             safe ? "masking_safe" : "not masking_safe",
-             facts.masking_safe ? "masking_safe" : "not masking_safe");
+             safe ? "masking_safe is true" : "masking_safe is false",
+             facts.masking_safe ? "masking_safe is true"
+                                : "masking_safe is false");
     t.Expect(facts.masking_live == live,
-             live ? "masking_live" : "not masking_live",
-             facts.masking_live ? "masking_live" : "not masking_live");
+             live ? "masking_live is true" : "masking_live is false",
+             facts.masking_live ? "masking_live is true"
+                                : "masking_live is false");
 }
 
 // ---- Part C: choosing among replies ----
@@ -271,9 +283,9 @@ std::vector<uint8_t> Text(const std::string &text)
 
 // Generates up to `max` random replies. Some carry the largest possible
 // counter, as a Byzantine node's reply might.
-std::vector<RegisterReply> ChooseReplies(Trial &t, size_t most)
+std::vector<RegisterReply> ChooseReplies(Trial &t, size_t max)
 {
-    std::vector<RegisterReply> replies(t.Choose(most + 1));
+    std::vector<RegisterReply> replies(t.Choose(max + 1));
 
     for (RegisterReply &reply : replies) {
         reply.from = ChooseNode(t);
@@ -286,8 +298,9 @@ std::vector<RegisterReply> ChooseReplies(Trial &t, size_t most)
 }
 
 GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
-            "Of the pairs that f + 1 different nodes have answered, the one "
-            "with the highest version is chosen.")
+            "Among the (version, value) pairs that f + 1 distinct nodes "
+            "vouch for, masking_choose picks the pair with the highest "
+            "version.")
 {
     const RegisterReply old[] = {{1, {4, 9}, Text("old")},
                                  {2, {4, 9}, Text("old")}},
@@ -322,21 +335,22 @@ GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
 void ExpectNothingWritten(Trial &t, bool only, const char *function)
 {
     t.Expect(only,
-             std::string(function) + " that fails leaves its result as it was",
-             "it has written there");
+             std::string(function) +
+                 " leaves its output argument untouched if it fails",
+             "the output argument was modified");
 }
 
 GRADED_PROPERTY(MaskingChoose, IsRightForAnyReplies, 60,
-                "For any replies, the highest pair that f + 1 different nodes "
-                "have answered is chosen.")
+                "For any set of replies, masking_choose picks the "
+                "highest-versioned pair that f + 1 distinct nodes vouch for.")
 {
     CompareChoice(t, ChooseReplies(t, 9), static_cast<uint32_t>(t.Choose(4)));
 }
 
 // A value that no correct replica has reported may never have been written.
 GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
-            "If no pair was answered by f + 1 different nodes, masking_choose "
-            "returns DYN_EUNAVAILABLE.")
+            "masking_choose returns DYN_EUNAVAILABLE if no (version, value) "
+            "pair is vouched for by f + 1 distinct nodes.")
 {
     CompareChoice(t, {}, 0);
     CompareChoice(t, {{1, {1, 1}, Text("a")}}, 1);
@@ -359,8 +373,9 @@ GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
 }
 
 GRADED_TEST(MaskingCounter, IsWhatOneMoreThanTheLiarsHaveReached,
-            "masking_counter is the highest counter that f + 1 nodes answered "
-            "or exceeded: liars can neither raise nor lower it.")
+            "masking_counter returns the highest counter that f + 1 nodes "
+            "have reached or exceeded, so Byzantine nodes cannot push it "
+            "outside the range that correct nodes report.")
 {
     const RegisterReply one = {1, {5, 1}, {}}, two = {2, {6, 1}, {}},
                         three = {3, {7, 1}, {}}, high = {4, {kMax, 1}, {}},
@@ -380,23 +395,25 @@ GRADED_TEST(MaskingCounter, IsWhatOneMoreThanTheLiarsHaveReached,
 }
 
 GRADED_TEST(MaskingSize, IsTheSmallestQuorumThatMasksLiars,
-            "R = W = the smallest size that is safe and live; below N = 4f + 1 "
-            "there is none.")
+            "masking_size returns the smallest R = W that is both safe and "
+            "live. No such size exists if N < 4f + 1.")
 {
     for (uint32_t n = 0; n <= 14; n++)
         for (uint32_t f = 0; f <= 4; f++) {
-            uint32_t due = 0, seen;
+            uint32_t expected = 0, seen;
 
             for (uint32_t size = n; size >= 1; size--)
                 if (2 * int64_t{size} - n >= 2 * int64_t{f} + 1 &&
                     int64_t{size} <= int64_t{n} - f)
-                    due = size;
+                    expected = size;
             const std::string of =
                 "N " + std::to_string(n) + ", f " + std::to_string(f);
-            t.ExpectCode(due > 0 ? DYN_OK : DYN_EINVAL,
-                         StudentSize(t, n, f, &seen), "masking_size of " + of);
-            if (due > 0)
-                t.Expect(seen == due, std::to_string(due) + " for " + of,
+            t.ExpectCode(expected > 0 ? DYN_OK : DYN_EINVAL,
+                         StudentSize(t, n, f, &seen),
+                         "masking_size with " + of);
+            if (expected > 0)
+                t.Expect(seen == expected,
+                         std::to_string(expected) + " for " + of,
                          std::to_string(seen));
         }
     uint32_t size;
@@ -406,8 +423,8 @@ GRADED_TEST(MaskingSize, IsTheSmallestQuorumThatMasksLiars,
 }
 
 GRADED_TEST(BadInput, MaskingRefusesNullPointers,
-            "A NULL pointer is refused with DYN_EINVAL; an array of 0 replies "
-            "may be NULL.")
+            "Functions reject a NULL pointer with DYN_EINVAL, but an empty "
+            "array of replies may be NULL.")
 {
     ExpectMaskingNullsRefused(t);
     CompareChoice(t, {}, 1);

@@ -81,9 +81,9 @@ Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f)
 
 // ---- Fault injection ----
 
-int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
-               const std::string &key, const std::string &value,
-               const std::vector<uint32_t> &reached)
+int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
+                    const std::string &key, const std::string &value,
+                    const std::vector<uint32_t> &reached)
 {
     const std::vector<uint32_t> others = OthersThan(setup, {coordinator});
 
@@ -104,15 +104,16 @@ int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
 
 // ---- Checks ----
 
-void ExpectModestCounters(World *world)
+void ExpectNoForgedCounters(World *world)
 {
     for (const TraceEvent &event : ReadTrace(world->Trace().Text()).events)
         if (event.kind == "send" && event.label.value_or("") == "store" &&
             std::stoull(event.version.value_or("0")) >= 1000)
-            world->Break("liars cannot make counters grow faster than puts do",
-                         "node " + std::to_string(event.n.value_or(0)) +
-                             " stores under version " + *event.version +
-                             ", after fewer than 20 puts");
+            world->Break(
+                "Byzantine nodes cannot make counters grow faster than puts do",
+                "node " + std::to_string(event.n.value_or(0)) +
+                    " sent a \"store\" with version " + *event.version +
+                    " after fewer than 20 puts");
 }
 
 } // namespace judge

@@ -41,9 +41,9 @@ Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f);
 // The order in which the coordinator contacts the replicas does not matter. The
 // other nodes are paused until it has queried them all, and the links are cut
 // only afterwards, so no reply is lost.
-int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
-               const std::string &key, const std::string &value,
-               const std::vector<uint32_t> &reached);
+int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
+                    const std::string &key, const std::string &value,
+                    const std::vector<uint32_t> &reached);
 
 // ---- Checks ----
 
@@ -51,6 +51,6 @@ int PutHalfWay(World *world, const Setup &setup, uint32_t coordinator,
 // start at 1,000. The tests issue far fewer puts than that, which leaves
 // headroom for implementations that skip a few counters. Call KeepEvents before
 // the simulation starts.
-void ExpectModestCounters(World *world);
+void ExpectNoForgedCounters(World *world);
 
 } // namespace judge

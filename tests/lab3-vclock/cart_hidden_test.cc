@@ -25,12 +25,12 @@ GRADED_TEST(Cart, HasNoLimitOfItems, "A cart may have any number of items.")
                      "cart_add");
     }
     t.ExpectCode(DYN_OK, even.Merge(odd), "cart_merge");
-    ExpectCart(t, even, both, "the merge");
-    t.Expect(even.Bytes() == BytesOf(both), "the bytes of the contract",
-             "others");
+    ExpectCart(t, even, both, "the merged cart");
+    t.Expect(even.Bytes() == BytesOf(both), "the encoding specified in cart.h",
+             "a different encoding");
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, BytesOf(both), &back),
-                 "cart_decode of these bytes");
-    ExpectCart(t, *back, both, "what was decoded");
+                 "cart_decode of a valid encoding");
+    ExpectCart(t, *back, both, "the decoded cart");
 }
 
 GRADED_TEST(Cart, SaysWhenThereIsNoMemory,
@@ -41,7 +41,7 @@ GRADED_TEST(Cart, SaysWhenThereIsNoMemory,
     Cart model, other;
     std::optional<StudentCart> back;
     const auto same = [&] {
-        ExpectCart(t, cart, model, "the cart, unchanged");
+        ExpectCart(t, cart, model, "the cart is unchanged");
     };
 
     for (int i = 0; i < 20; i++) {
@@ -56,11 +56,11 @@ GRADED_TEST(Cart, SaysWhenThereIsNoMemory,
     FailEach(
         t, "cart_merge", [&] { return cart.Merge(from); }, same);
     model = MergedCarts(model, other);
-    ExpectCart(t, cart, model, "the merge");
+    ExpectCart(t, cart, model, "the merged cart");
     FailEach(
         t, "cart_decode",
         [&] { return StudentCart::Decode(t, BytesOf(other), &back); }, [] {});
-    ExpectCart(t, *back, other, "what was decoded");
+    ExpectCart(t, *back, other, "the decoded cart");
     FailEach(
         t, "cart_reconcile",
         [&] {
@@ -69,12 +69,12 @@ GRADED_TEST(Cart, SaysWhenThereIsNoMemory,
         },
         [] {});
     ExpectCart(t, *back, MergedCarts(other, {{"pen", 1}, {"quill", 2}}),
-               "what was reconciled");
+               "the reconciled cart");
 }
 
 GRADED_PROPERTY(CartBytes, AreRefusedOrComeBackAsTheyWere, 200,
-                "cart_decode accepts the bytes of every cart, and no bytes "
-                "that cart_encode would not write again.")
+                "cart_decode accepts every valid encoding, and rejects any "
+                "input that cart_encode could not have produced.")
 {
     static const char some[] = {'0', '1', '9', '=', ' ', 'a', 'b', '\0'};
     std::string bytes = BytesOf(ChooseCart(t));
@@ -96,17 +96,19 @@ GRADED_PROPERTY(CartBytes, AreRefusedOrComeBackAsTheyWere, 200,
     const bool good = CartOf(bytes).has_value();
     t.ExpectCode(good ? DYN_OK : DYN_ECORRUPT,
                  StudentCart::Decode(t, bytes, &cart),
-                 good ? "cart_decode of a cart's bytes"
-                      : "cart_decode of bytes that are no cart");
+                 good ? "cart_decode of a valid encoding"
+                      : "cart_decode of an invalid encoding");
     if (good)
-        t.Expect(cart->Bytes() == bytes, "the bytes '" + bytes + "' again",
+        t.Expect(cart->Bytes() == bytes,
+                 "the decoded cart encodes back to '" + bytes + "'",
                  "'" + cart->Bytes() + "'");
 }
 
 GRADED_WORLD(
     CartStore, LosesNoItemWhileNodesCrash, 10, 0,
-    "Five clients fill one cart while nodes crash, links are cut and messages "
-    "are lost. Every item that was added stays until a client removes it.")
+    "Five clients update one cart while nodes crash, the network is "
+    "partitioned and messages are lost. Every added item stays in the cart "
+    "until a client removes it.")
 {
     Setup setup =
         StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 6)), 3, 2, 2);

@@ -112,9 +112,9 @@ std::vector<Cart> CartsOf(Trial &t, const cart_history &history)
                           number = "write " + std::to_string(i);
         Cart cart;
 
-        t.Expect(write.read >> i == 0, number + " has read earlier writes only",
-                 "a bit of itself or of a later one is set");
-        t.Expect(write.item <= 255, number + " changes an item of 0 .. 255",
+        t.Expect(write.read >> i == 0, number + " has read only earlier writes",
+                 "its `read` mask includes the write itself or a later write");
+        t.Expect(write.item <= 255, number + " has an item ID in 0 .. 255",
                  std::to_string(write.item));
         for (size_t k = 0; k < i; k++)
             if ((write.read >> k & 1) != 0)
@@ -123,11 +123,11 @@ std::vector<Cart> CartsOf(Trial &t, const cart_history &history)
             cart[item]++;
         } else {
             t.Expect(write.change == CART_REMOVES,
-                     number + " has a change of CART_ADDS or CART_REMOVES",
+                     number + " has `change` set to CART_ADDS or CART_REMOVES",
                      std::to_string(write.change));
             t.Expect(cart.erase(item) == 1,
                      number + " removes an item that is in its cart",
-                     Show(cart) + " has no " + item);
+                     Show(cart) + " does not contain " + item);
         }
         carts.push_back(cart);
     }
@@ -165,7 +165,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                 Cart expected;
 
                 t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, found, &cart),
-                             "cart_reconcile of the values of a get");
+                             "cart_reconcile of the values returned by a get");
                 for (const std::string &value : found)
                     expected =
                         MergedCarts(expected, CartOf(value).value_or(Cart{}));
@@ -174,14 +174,14 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                     std::advance(it, which % expected.size());
                     change.removed = it->first;
                     t.ExpectCode(DYN_OK, cart->Remove(change.removed),
-                                 "cart_remove of an item of the cart");
+                                 "cart_remove of an item that is in the cart");
                     expected.erase(it);
                 }
                 t.ExpectCode(DYN_OK, cart->Add(item, 1), "cart_add");
                 expected[item] = 1;
                 const std::string bytes = cart->Bytes();
                 t.Expect(bytes == BytesOf(expected),
-                         "the cart's bytes are '" + BytesOf(expected) + "'",
+                         "the cart encodes to '" + BytesOf(expected) + "'",
                          "'" + bytes + "'");
                 cart->Close();
                 changes.push_back(change);
@@ -201,12 +201,12 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
             continue;
         std::optional<StudentCart> cart;
         t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, get.values, &cart),
-                     "cart_reconcile of the values of a get");
+                     "cart_reconcile of the values returned by a get");
         const Cart seen = cart->All();
         cart->Close();
-        const std::string stands = Told(get) + " finds " + Outcome(get) +
-                                   ", which cart_reconcile takes for " +
-                                   Show(seen);
+        const std::string description =
+            Told(get) + " returned " + Outcome(get) +
+            ", which cart_reconcile merges into " + Show(seen);
         std::set<std::string> added, removed;
         for (size_t i = 0; i < puts.size(); i++) {
             const Operation &put = history[puts[i]];
@@ -224,15 +224,15 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                 removed.count(item) == 0 && seen.count(item) == 0)
                 world.Break("an item that was added stays in the cart until a "
                             "client removes it",
-                            stands + "; '" + item + "' was added by " +
+                            description + "; '" + item + "' was added by " +
                                 Told(put),
                             {get.id, put.id});
         }
         for (const auto &[item, count] : seen)
             if (added.count(item) == 0)
-                world.Break("the cart holds only items that were added",
-                            stands + "; no client has added '" + item + "'",
-                            {get.id});
+                world.Break(
+                    "the cart contains only items that a client has added",
+                    description + "; no client added '" + item + "'", {get.id});
     }
     world.Close();
 }

@@ -10,8 +10,8 @@ namespace
 // ---- Part F: the cart ----
 
 GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
-                "After any additions and removals a cart holds exactly the "
-                "items that remain, in ascending order.")
+                "After any sequence of additions and removals, a cart "
+                "contains exactly the remaining items, in ascending order.")
 {
     static const std::string items[] = {"book", "pen", "a", "ab", "!", "~"};
     StudentCart cart(t);
@@ -26,7 +26,7 @@ GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
                          cart.Remove(item), "cart_remove");
         } else {
             t.ExpectCode(count > 0 ? DYN_OK : DYN_EINVAL, cart.Add(item, count),
-                         "cart_add of " + std::to_string(count));
+                         "cart_add with count " + std::to_string(count));
             if (count > 0)
                 model[item] += count;
         }
@@ -36,7 +36,8 @@ GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
 
 GRADED_PROPERTY(
     CartMerge, IsTheUnion, 60,
-    "A merged cart has the items of both carts, each with the larger count.")
+    "A merged cart contains the items of both carts. An item that is in both "
+    "gets the larger count.")
 {
     const Cart a = ChooseCart(t), b = ChooseCart(t);
     StudentCart into(t, a);
@@ -45,15 +46,16 @@ GRADED_PROPERTY(
     t.ExpectCode(DYN_OK, into.Merge(from), "cart_merge");
     ExpectCart(t, into, MergedCarts(a, b),
                Show(a) + ", merged with " + Show(b));
-    ExpectCart(t, from, b, "what was merged from, unchanged");
-    t.ExpectCode(DYN_OK, into.Merge(from), "cart_merge once again");
+    ExpectCart(t, from, b, "the `from` cart is unchanged");
+    t.ExpectCode(DYN_OK, into.Merge(from),
+                 "cart_merge of the same cart a second time");
     t.ExpectCode(DYN_OK, into.Merge(into), "cart_merge of a cart with itself");
-    ExpectCart(t, into, MergedCarts(a, b), "the same cart");
+    ExpectCart(t, into, MergedCarts(a, b), "the cart is unchanged");
 }
 
 GRADED_PROPERTY(CartReconcile, MergesAllSiblings, 60,
-                "cart_reconcile merges all values of a get, and their order "
-                "does not matter.")
+                "cart_reconcile merges all values returned by a get, "
+                "regardless of their order.")
 {
     std::vector<std::string> values;
     std::optional<StudentCart> cart, back;
@@ -67,17 +69,17 @@ GRADED_PROPERTY(CartReconcile, MergesAllSiblings, 60,
     }
     t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, values, &cart),
                  "cart_reconcile");
-    ExpectCart(t, *cart, merged, "the cart of all values");
+    ExpectCart(t, *cart, merged, "the merge of all values");
     std::reverse(values.begin(), values.end());
     t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, values, &back),
-                 "cart_reconcile of the same values, the last one first");
-    ExpectCart(t, *back, merged, "the cart of all values");
+                 "cart_reconcile of the same values in reverse order");
+    ExpectCart(t, *back, merged, "the merge of all values");
 }
 
 GRADED_PROPERTY(
     CartBytes, AreThoseOfTheContract, 50,
-    "A cart's bytes are those of the contract, and come back as the "
-    "same cart.")
+    "cart_encode produces the format specified in cart.h, and cart_decode "
+    "restores the same cart.")
 {
     const Cart model = ChooseCart(t);
     const StudentCart cart(t, model);
@@ -89,68 +91,67 @@ GRADED_PROPERTY(
           uint64_t{bytes.size() + 7}}) {
         const Encoded encoded = cart.Encode(capacity);
 
-        t.ExpectCode(capacity < bytes.size() ? DYN_ERANGE : DYN_OK,
-                     encoded.code,
-                     "cart_encode of " + std::to_string(bytes.size()) +
-                         " bytes into " + std::to_string(capacity));
+        t.ExpectCode(
+            capacity < bytes.size() ? DYN_ERANGE : DYN_OK, encoded.code,
+            "cart_encode of a " + std::to_string(bytes.size()) +
+                "-byte cart with capacity " + std::to_string(capacity));
         t.Expect(encoded.length == bytes.size(),
-                 "the length " + std::to_string(bytes.size()),
+                 "*length is " + std::to_string(bytes.size()),
                  std::to_string(encoded.length));
         t.Expect(encoded.code != DYN_OK || encoded.bytes == bytes,
-                 "the bytes '" + bytes + "'", "'" + encoded.bytes + "'");
+                 "the encoding '" + bytes + "'", "'" + encoded.bytes + "'");
     }
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, bytes, &back),
-                 "cart_decode of these bytes");
-    ExpectCart(t, *back, model, "what was decoded");
+                 "cart_decode of a valid encoding");
+    ExpectCart(t, *back, model, "the decoded cart");
 }
 
 GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
-            "cart_decode and cart_reconcile refuse bytes that cart_encode "
-            "cannot have written.")
+            "cart_decode and cart_reconcile reject any input that "
+            "cart_encode could not have produced.")
 {
     const std::string longest(CART_ITEM_MAX, 'x');
     const Damage damaged[] = {
-        {"of an item without a count", "book"},
-        {"of an item without a count", "book= pen=1"},
-        {"without an item", "=1"},
+        {"with an item that has no count", "book"},
+        {"with an empty count", "book= pen=1"},
+        {"with an empty item name", "=1"},
         {"with a count of 0", "book=0"},
         {"with a leading zero", "book=02"},
         {"with an invalid count", "book=2x"},
         {"with a negative count", "book=-2"},
         {"with a count of 2^32", "book=4294967296"},
         {"with a count of 2^64 + 1", "book=18446744073709551617"},
-        {"that begin with a space", " book=2"},
-        {"that end with a space", "book=2 "},
-        {"with two spaces", "book=2  pen=1"},
-        {"whose items do not ascend", "pen=1 book=2"},
-        {"with an item twice", "book=1 book=1"},
-        {"with two items that a byte of 0 parts",
-         std::string("book=1\0pen=1", 12)},
-        {"with an item that has a byte of 0", std::string("bo\0k=1", 6)},
-        {"with an item that has a byte above 127", "b\xc3\xb6k=1"},
-        {"with an item that has a tab", "bo\tk=1"},
-        {"with '=' in an item", "bo=k=1"},
-        {"with an item of 65 bytes", longest + "x=1"}};
+        {"with a leading space", " book=2"},
+        {"with a trailing space", "book=2 "},
+        {"with two consecutive spaces", "book=2  pen=1"},
+        {"with items that are not in ascending order", "pen=1 book=2"},
+        {"with a duplicate item", "book=1 book=1"},
+        {"with a NUL byte as a separator", std::string("book=1\0pen=1", 12)},
+        {"with a NUL byte in an item name", std::string("bo\0k=1", 6)},
+        {"with a non-ASCII byte in an item name", "b\xc3\xb6k=1"},
+        {"with a tab in an item name", "bo\tk=1"},
+        {"with '=' in an item name", "bo=k=1"},
+        {"with a 65-byte item name", longest + "x=1"}};
     std::optional<StudentCart> cart;
 
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, "book=2 pen=4294967295", &cart),
-                 "cart_decode of good bytes");
+                 "cart_decode of a valid encoding");
     ExpectCart(t, *cart, {{"book", 2}, {"pen", UINT32_MAX}},
-               "what was decoded");
+               "the decoded cart");
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, longest + "=1", &cart),
-                 "cart_decode of an item of 64 bytes");
+                 "cart_decode of a 64-byte item name");
     for (const auto &[what, bad] : damaged) {
         t.ExpectCode(DYN_ECORRUPT, StudentCart::Decode(t, bad, &cart),
-                     "cart_decode of bytes " + what);
-        t.ExpectCode(
-            DYN_ECORRUPT, StudentCart::Reconcile(t, {"a=1", bad, "c=1"}, &cart),
-            "cart_reconcile of values of which the second has bytes " + what);
+                     "cart_decode of input " + what);
+        t.ExpectCode(DYN_ECORRUPT,
+                     StudentCart::Reconcile(t, {"a=1", bad, "c=1"}, &cart),
+                     "cart_reconcile of three values, the second " + what);
     }
 }
 
 GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
-            "NULL pointers, invalid names, counts that are too high and "
-            "indexes beyond the last are refused.")
+            "NULL pointers, invalid item names, counts that would overflow "
+            "and out-of-range indexes are rejected.")
 {
     const std::string longest(CART_ITEM_MAX, 'x');
     StudentCart cart(t);
@@ -159,34 +160,34 @@ GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
 
     ExpectCartNullsRefused(t);
     t.ExpectCode(DYN_ENOENT, cart.At(0, &item, &count),
-                 "cart_at of an empty cart");
+                 "cart_at on an empty cart");
     for (const std::string &bad :
          {std::string(), longest + "x", std::string("two words"),
           std::string("a=b"), std::string("\x7f"), std::string("\0", 1)}) {
         t.ExpectCode(DYN_EINVAL, cart.Add(bad, 1),
-                     "cart_add of an invalid name");
+                     "cart_add with an invalid item name");
         t.ExpectCode(DYN_EINVAL, cart.Remove(bad),
-                     "cart_remove of an invalid name");
+                     "cart_remove with an invalid item name");
     }
     t.ExpectCode(DYN_OK, cart.Add(longest, 1),
-                 "cart_add of a name of 64 bytes");
+                 "cart_add with a 64-byte item name");
     t.ExpectCode(DYN_OK, cart.Add("pen", UINT32_MAX - 1),
-                 "cart_add of UINT32_MAX - 1");
-    t.ExpectCode(DYN_ERANGE, cart.Add("pen", 2), "cart_add of 2 more");
-    t.ExpectCode(DYN_OK, cart.Add("pen", 1), "cart_add of 1 more");
+                 "cart_add of UINT32_MAX - 1 units");
+    t.ExpectCode(DYN_ERANGE, cart.Add("pen", 2), "cart_add of 2 more units");
+    t.ExpectCode(DYN_OK, cart.Add("pen", 1), "cart_add of 1 more unit");
     t.ExpectCode(DYN_ERANGE, cart.Add("pen", UINT32_MAX),
-                 "cart_add of UINT32_MAX more");
+                 "cart_add of UINT32_MAX more units");
     ExpectCart(t, cart, {{"pen", UINT32_MAX}, {longest, 1}}, "the cart");
     t.ExpectCode(DYN_ENOENT, cart.At(2, &item, &count),
-                 "cart_at of index 2 of two items");
+                 "cart_at with index 2 on a cart of two items");
     t.ExpectCode(DYN_ENOENT, cart.At(UINT64_MAX, &item, &count),
-                 "cart_at of index 2^64 - 1");
+                 "cart_at with index 2^64 - 1");
 }
 
 GRADED_TEST(Resurfacing, BringsBackADeletedItem,
-            "cart_resurfacing gives a history in which an item is removed by a "
-            "client that had seen all that added it, and is in the cart in the "
-            "end.")
+            "cart_resurfacing builds a history in which a removal descends "
+            "from every addition of an item, and yet the item is in the "
+            "final merged cart.")
 {
     cart_history history;
 
@@ -194,8 +195,9 @@ GRADED_TEST(Resurfacing, BringsBackADeletedItem,
     const std::vector<Cart> carts = CartsOf(t, history);
     t.Expect(history.removal < carts.size() &&
                  history.writes[history.removal].change == CART_REMOVES,
-             "`removal` is a write that removes",
-             "write " + std::to_string(history.removal) + " does not");
+             "`removal` is the index of a write that removes an item",
+             "write " + std::to_string(history.removal) +
+                 " does not remove an item");
     // seen[i] is a bitmask of write i and all writes that it descends from.
     std::vector<uint32_t> seen;
     uint32_t read = 0;
@@ -214,18 +216,19 @@ GRADED_TEST(Resurfacing, BringsBackADeletedItem,
 
         t.Expect(write.change != CART_ADDS || write.item != item ||
                      (seen[history.removal] >> i & 1) != 0,
-                 "the removal, write " + std::to_string(history.removal) +
-                     ", has seen every write that adds its item",
-                 "it has not seen write " + std::to_string(i));
+                 "the removal (write " + std::to_string(history.removal) +
+                     ") descends from every write that adds the item",
+                 "the removal does not descend from write " +
+                     std::to_string(i));
         if ((read >> i & 1) == 0) {
             left = MergedCarts(left, carts[i]);
             which += (which.empty() ? "" : ", ") + std::to_string(i);
         }
     }
     t.Expect(left.count("item" + std::to_string(item)) == 1,
-             "item" + std::to_string(item) + " is in the cart that is left",
-             "the writes that no other has seen are " + which +
-                 "; their carts, merged, are " + Show(left));
+             "item" + std::to_string(item) + " is in the final merged cart",
+             "the writes with no descendants are " + which +
+                 "; merging their carts yields " + Show(left));
 }
 
 // ---- Part F: carts in the replicated store ----
@@ -238,7 +241,7 @@ std::string ValueOf(Trial &t, const std::vector<std::string> &found,
 
     for (const std::string &value : found)
         which += (which.empty() ? "" : ", ") + Quoted(value);
-    which = "cart_reconcile of {" + which + "}, which a get has found";
+    which = "cart_reconcile of {" + which + "} (the values returned by a get)";
     t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, found, &cart), which);
     if (!added.empty())
         t.ExpectCode(DYN_OK, cart->Add(added, 1), "cart_add");
@@ -249,13 +252,15 @@ std::string ValueOf(Trial &t, const std::vector<std::string> &found,
 }
 
 GRADED_WORLD(CartStore, KeepsAdditionsAndBringsBackADeletion, 1, 0,
-             "Two clients change the same cart at the same time. The merged "
-             "cart has the additions of both. It also has an item that one of "
-             "them removed, because the other client's cart still had it.")
+             "When two clients update the same cart concurrently, the merged "
+             "cart contains both clients' additions. An item that one client "
+             "removed resurfaces, because the other client's cart still "
+             "contains it.")
 {
     World world(t, StoreOf("dvv", 3, 3, 2, 2));
     const std::string rule =
-        "a get returns the value that was put, and none that it has replaced";
+        "a get returns the values that were written, except those that have "
+        "been superseded";
     const auto found = [&](int get) { return OperationOf(world, get).values; };
 
     PutValue(&world, 0, "cart", ValueOf(t, {}, "book", ""), -1, 40, rule);
@@ -268,7 +273,8 @@ GRADED_WORLD(CartStore, KeepsAdditionsAndBringsBackADeletion, 1, 0,
         GetValues(&world, 2, "cart", {"book=1 pen=1", "cup=1"}, 20, rule);
     const std::string cart = ValueOf(t, found(both), "ink", "");
     t.Expect(cart == "book=1 cup=1 ink=1 pen=1",
-             "the cart 'book=1 cup=1 ink=1 pen=1': the union of both, and ink",
+             "the cart 'book=1 cup=1 ink=1 pen=1', which is the union of "
+             "both siblings plus ink",
              "'" + cart + "'");
     PutValue(&world, 0, "cart", cart, both, 40, rule);
     const int last = GetValues(&world, 1, "cart", {cart}, 20, rule);
@@ -280,8 +286,8 @@ GRADED_WORLD(CartStore, KeepsAdditionsAndBringsBackADeletion, 1, 0,
 }
 
 GRADED_WORLD(CartStore, LosesNoItemWhateverGoesAstray, 10, 0,
-             "Clients fill one cart while messages are lost. Every item that "
-             "was added stays until a client removes it.")
+             "Several clients update one cart while messages are lost. Every "
+             "added item stays in the cart until a client removes it.")
 {
     Setup setup =
         StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);

@@ -10,8 +10,8 @@ namespace
 // ---- Part A ----
 
 GRADED_TEST(ClockOrder, HoldsForEveryPairOfSmallClocks,
-            "Two clocks compare as their counters do, for all clocks of three "
-            "nodes with counters 0 .. 2.")
+            "vclock_compare returns the correct order for every pair of "
+            "clocks with three nodes and counters 0 .. 2.")
 {
     std::vector<Clock> clocks;
     std::vector<StudentClock> made;
@@ -47,7 +47,8 @@ GRADED_TEST(ClockOrder, HoldsForEveryPairOfSmallClocks,
 // Catches an implementation that compares counters by subtracting them or
 // truncates them to 32 bits. Both work only for small counters.
 GRADED_PROPERTY(ClockOrder, HoldsForTheLargestNumbers, 150,
-                "Counters have 64 bits and nodes 32, and no value is special.")
+                "Counters use all 64 bits and node IDs use all 32 bits. No "
+                "value is reserved.")
 {
     const Clock a = ChooseWideClock(t), b = ChooseWideClock(t);
     StudentClock x(t, a);
@@ -63,8 +64,8 @@ GRADED_PROPERTY(ClockOrder, HoldsForTheLargestNumbers, 150,
 }
 
 GRADED_PROPERTY(Clock, IsRightAfterAnyHistory, 50,
-                "After any calls on several clocks, each clock has exactly the "
-                "pairs that the calls gave it.")
+                "After any sequence of calls on several clocks, each clock "
+                "has exactly the entries that vclock.h specifies.")
 {
     std::vector<Clock> expected(3);
     std::vector<StudentClock> clocks;
@@ -97,8 +98,7 @@ GRADED_PROPERTY(Clock, IsRightAfterAnyHistory, 50,
                     "clock number " + std::to_string(i));
 }
 
-GRADED_TEST(Clock, HasNoLimitOfPairs,
-            "A clock may have a pair for any number of nodes.")
+GRADED_TEST(Clock, HasNoLimitOfPairs, "A clock may have any number of entries.")
 {
     StudentClock even(t), odd(t);
     Clock both;
@@ -113,12 +113,13 @@ GRADED_TEST(Clock, HasNoLimitOfPairs,
     t.Expect(even.Compare(odd) == VCLOCK_CONCURRENT, "VCLOCK_CONCURRENT",
              ShowOrder(even.Compare(odd)));
     t.ExpectCode(DYN_OK, even.Merge(odd), "vclock_merge");
-    ExpectClock(t, even, both, "the merge");
-    ExpectBytes(t, even.Bytes(), BytesOf(both), "its bytes");
+    ExpectClock(t, even, both, "the merged clock");
+    ExpectBytes(t, even.Bytes(), BytesOf(both),
+                "the encoding of the merged clock");
     std::optional<StudentClock> back;
     t.ExpectCode(DYN_OK, StudentClock::Decode(t, BytesOf(both), &back),
-                 "vclock_decode of these bytes");
-    ExpectClock(t, *back, both, "what was decoded");
+                 "vclock_decode of a valid encoding");
+    ExpectClock(t, *back, both, "the decoded clock");
     // Compare two clocks that differ only in their last entry.
     const node_id last = both.rbegin()->first;
     t.ExpectCode(DYN_OK, back->Raise(last, both[last].counter + 1, 7),
@@ -129,19 +130,20 @@ GRADED_TEST(Clock, HasNoLimitOfPairs,
 
 GRADED_PROPERTY(
     ClockBytes, AreRefusedOrComeBackAsTheyWere, 80,
-    "vclock_decode accepts only bytes that vclock_encode would write again.")
+    "vclock_decode accepts only input that vclock_encode could have produced.")
 {
-    const std::string sound = BytesOf(ChooseClock(t, 4, 2));
-    std::string bytes = Overwritten(t, sound);
+    const std::string valid = BytesOf(ChooseClock(t, 4, 2));
+    std::string bytes = Overwritten(t, valid);
     std::optional<StudentClock> clock;
 
     if (t.Choose(4) == 3)
         bytes.resize(t.Choose(bytes.size() + 8));
     const int code = StudentClock::Decode(t, bytes, &clock);
-    if (code == DYN_OK || bytes == sound)
+    if (code == DYN_OK || bytes == valid)
         ExpectDecoded(t, code, clock, bytes);
     else
-        t.ExpectCode(DYN_ECORRUPT, code, "vclock_decode of such bytes");
+        t.ExpectCode(DYN_ECORRUPT, code,
+                     "vclock_decode of an invalid encoding");
 }
 
 GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
@@ -154,22 +156,24 @@ GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
     StudentClock clock(t, a);
     const StudentClock from(t, b);
     std::optional<StudentClock> back;
-    const auto same = [&] { ExpectClock(t, clock, a, "the clock, unchanged"); };
+    const auto same = [&] {
+        ExpectClock(t, clock, a, "the clock is unchanged");
+    };
 
     FailEach(
         t, "vclock_decode",
         [&] { return StudentClock::Decode(t, BytesOf(b), &back); }, [] {});
-    ExpectClock(t, *back, b, "what was decoded");
+    ExpectClock(t, *back, b, "the decoded clock");
     FailEach(
         t, "vclock_merge", [&] { return clock.Merge(from); }, same);
-    ExpectClock(t, clock, Merged(a, b), "the merge");
+    ExpectClock(t, clock, Merged(a, b), "the merged clock");
     // Add enough entries to force a reallocation, whatever the initial capacity
     // is.
     Clock grown = Merged(a, b);
     for (node_id node = 100; node < 200; node++) {
         FailEach(
             t, "vclock_increment", [&] { return clock.Increment(node, 1); },
-            [&] { ExpectClock(t, clock, grown, "the clock, unchanged"); });
+            [&] { ExpectClock(t, clock, grown, "the clock is unchanged"); });
         grown[node] = {1, 1};
     }
     ExpectClock(t, clock, grown, "the clock");
@@ -178,8 +182,9 @@ GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
 // ---- Part D ----
 
 GRADED_PROPERTY(Truncation, IsRightForTheLargestNumbers, 60,
-                "Times have 64 bits. Of pairs with the same time, the one of "
-                "the smallest node is dropped first.")
+                "Timestamps use all 64 bits. Among entries with equal "
+                "timestamps, the entry with the smallest node ID is removed "
+                "first.")
 {
     const Clock clock = ChooseWideClock(t);
     const uint64_t most = t.Choose(5);
@@ -189,7 +194,7 @@ GRADED_PROPERTY(Truncation, IsRightForTheLargestNumbers, 60,
     ExpectClock(t, made, Truncated(clock, most),
                 Show(clock) + ", truncated to " + std::to_string(most));
     t.ExpectCode(DYN_OK, made.Truncate(UINT64_MAX), "vclock_truncate");
-    ExpectClock(t, made, Truncated(clock, most), "the clock, unchanged");
+    ExpectClock(t, made, Truncated(clock, most), "the clock is unchanged");
 }
 
 } // namespace

@@ -17,15 +17,14 @@ void ExpectCounter(Trial &t, const StudentClock &clock, node_id node,
     const uint64_t counter = clock.Counter(node);
 
     t.Expect(counter == expected,
-             expected == 0 ? "0 for a node without a pair"
+             expected == 0 ? "0, because the node has no entry"
                            : std::to_string(expected),
              std::to_string(counter));
 }
 
 // If a counter could decrease, two different writes could get the same number.
-GRADED_TEST(
-    Clock, CountsTheWritesOfEachNode,
-    "A node's counter begins at 0. It can be raised, and is never lowered.")
+GRADED_TEST(Clock, CountsTheWritesOfEachNode,
+            "A node's counter starts at 0. It can be raised but never lowered.")
 {
     StudentClock clock(t);
 
@@ -41,17 +40,17 @@ GRADED_TEST(
     t.ExpectCode(DYN_EINVAL, clock.Raise(2, 0, 600),
                  "vclock_raise from 0 to 0");
     ExpectClock(t, clock, {{1, {7, 500}}, {3, {2, 1001}}},
-                "the clock, as it was before");
+                "the clock is unchanged");
     t.ExpectCode(DYN_OK, clock.Raise(1, kMax, 0), "vclock_raise to 2^64 - 1");
     t.ExpectCode(DYN_ERANGE, clock.Increment(1, 1),
-                 "vclock_increment of 2^64 - 1");
+                 "vclock_increment of a counter that is already 2^64 - 1");
     ExpectCounter(t, clock, 1, kMax);
     ExpectCounter(t, clock, 2, 0);
 }
 
 GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
-            "vclock_pairs returns how many pairs there are, and stores the "
-            "first of them in ascending order of the node.")
+            "vclock_pairs returns the number of entries, and stores as many "
+            "of them as fit, in ascending order of node ID.")
 {
     StudentClock clock(t);
     std::vector<vclock_pair> pairs;
@@ -66,7 +65,7 @@ GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
         const uint64_t count = clock.Pairs(capacity, &pairs);
         auto at = expected.begin();
 
-        t.Expect(count == 3 && pairs.size() <= 3, "3 pairs",
+        t.Expect(count == 3 && pairs.size() <= 3, "3 entries",
                  std::to_string(std::max<uint64_t>(count, pairs.size())));
         for (const vclock_pair &pair : pairs) {
             t.Expect(pair.node == at->first &&
@@ -86,8 +85,9 @@ GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
 // Treating concurrent versions as ordered loses a write. Treating ordered
 // versions as concurrent makes clients reconcile conflicts that do not exist.
 GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
-                "a <= b if no node's counter is higher in a than in b. A node "
-                "without a pair has counter 0, and times do not matter.")
+                "a <= b if no node has a higher counter in a than in b. A "
+                "node with no entry has counter 0, and timestamps are "
+                "ignored.")
 {
     const Clock a = ChooseClock(t, 3, 2), b = ChooseClock(t, 3, 2);
     const StudentClock x(t, a), y(t, b);
@@ -96,19 +96,22 @@ GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
     t.Expect(seen == expected,
              ShowOrder(expected) + " for " + Show(a) + " and " + Show(b),
              ShowOrder(seen));
-    const int back = y.Compare(x), turned = OrderOf(b, a);
-    t.Expect(back == turned,
-             ShowOrder(turned) + " for " + Show(b) + " and " + Show(a),
+    const int back = y.Compare(x), expected_reverse = OrderOf(b, a);
+    t.Expect(back == expected_reverse,
+             ShowOrder(expected_reverse) + " for " + Show(b) + " and " +
+                 Show(a),
              ShowOrder(back));
-    t.Expect(x.Compare(x) == VCLOCK_EQUAL, "a clock equals itself",
+    t.Expect(x.Compare(x) == VCLOCK_EQUAL,
+             "VCLOCK_EQUAL when a clock is compared with itself",
              ShowOrder(x.Compare(x)));
 }
 
 // If a merged context omits part of the history, a put can fail to supersede
 // versions that it has read, or get the same clock as another version.
 GRADED_PROPERTY(ClockMerge, IsTheLeastUpperBound, 100,
-                "A merged clock has each node's higher counter with its time, "
-                "and for equal counters the later time.")
+                "For each node, a merge keeps the entry with the higher "
+                "counter. If the counters are equal, it keeps the later "
+                "timestamp.")
 {
     const Clock a = ChooseClock(t, 4, 3), b = ChooseClock(t, 4, 3);
     StudentClock x(t, a);
@@ -117,12 +120,13 @@ GRADED_PROPERTY(ClockMerge, IsTheLeastUpperBound, 100,
     t.ExpectCode(DYN_OK, x.Merge(y), "vclock_merge");
     ExpectClock(t, x, Merged(a, b),
                 "the merge of " + Show(a) + " and " + Show(b));
-    ExpectClock(t, y, b, "what was merged from, unchanged");
+    ExpectClock(t, y, b, "the `from` clock is unchanged");
 }
 
 GRADED_PROPERTY(ClockMerge, IsTheSameInAnyOrder, 60,
-                "Merging is commutative, associative and idempotent: replicas "
-                "that receive the same clocks end with the same clock.")
+                "Merging is commutative, associative and idempotent, so "
+                "replicas that receive the same clocks converge to the same "
+                "clock.")
 {
     const Clock clocks[] = {ChooseClock(t, 3, 3), ChooseClock(t, 3, 3),
                             ChooseClock(t, 3, 3)};
@@ -134,18 +138,18 @@ GRADED_PROPERTY(ClockMerge, IsTheSameInAnyOrder, 60,
     for (const StudentClock *from : {&y, &x, &z})
         t.ExpectCode(DYN_OK, right.Merge(*from), "vclock_merge");
     const Clock a = left.All(), b = right.All();
-    t.Expect(a == b, "the same clock in both orders",
+    t.Expect(a == b, "the same clock for both merge orders",
              Show(a) + " in one order, " + Show(b) + " in the other");
     t.Expect(left.Compare(right) == VCLOCK_EQUAL, "VCLOCK_EQUAL",
              ShowOrder(left.Compare(right)));
     t.ExpectCode(DYN_OK, left.Merge(left),
                  "vclock_merge of a clock with itself");
-    ExpectClock(t, left, a, "the clock, unchanged");
+    ExpectClock(t, left, a, "the clock is unchanged");
 }
 
 GRADED_TEST(Clock, CopiesLiveTheirOwnLives,
-            "A change of a copy does not change the clock, and a change of the "
-            "clock does not change the copy.")
+            "A copy is independent of the original clock. Changing either "
+            "one does not affect the other.")
 {
     StudentClock clock(t, {{1, {1, 10}}, {2, {2, 20}}});
     StudentClock copy = clock.Copy();
@@ -156,15 +160,16 @@ GRADED_TEST(Clock, CopiesLiveTheirOwnLives,
     ExpectClock(t, copy, {{1, {2, 11}}, {2, {2, 20}}}, "the copy");
     clock.Close();
     ExpectClock(t, copy, {{1, {2, 11}}, {2, {2, 20}}},
-                "the copy, after the clock is closed");
+                "the copy, after the original is closed");
     ExpectClock(t, StudentClock(t).Copy(), {}, "a copy of an empty clock");
 }
 
 // Different implementations must interoperate in one cluster, and equal clocks
 // must have equal encodings.
 GRADED_PROPERTY(ClockBytes, AreThoseOfTheContract, 60,
-                "A clock's bytes are its pairs in ascending order of the node, "
-                "and decode to the same clock.")
+                "vclock_encode writes the entries in ascending order of node "
+                "ID, as specified in vclock.h, and vclock_decode restores "
+                "the same clock.")
 {
     const Clock clock = ChooseWideClock(t);
     StudentClock made(t);
@@ -176,10 +181,11 @@ GRADED_PROPERTY(ClockBytes, AreThoseOfTheContract, 60,
     for (const auto &[node, stamp] : pairs)
         t.ExpectCode(DYN_OK, made.Raise(node, stamp.counter, stamp.time_ms),
                      "vclock_raise");
-    ExpectBytes(t, made.Bytes(), BytesOf(clock), "the bytes of " + Show(clock));
+    ExpectBytes(t, made.Bytes(), BytesOf(clock),
+                "the encoding of " + Show(clock));
     t.ExpectCode(DYN_OK, StudentClock::Decode(t, BytesOf(clock), &back),
-                 "vclock_decode of these bytes");
-    ExpectClock(t, *back, clock, "what was decoded");
+                 "vclock_decode of a valid encoding");
+    ExpectClock(t, *back, clock, "the decoded clock");
 }
 
 int DecodeClock(Trial &t, const std::string &bytes)
@@ -191,9 +197,9 @@ int DecodeClock(Trial &t, const std::string &bytes)
 
 // The input comes from the network. A decoder that trusts the entry count reads
 // out of bounds.
-GRADED_TEST(
-    ClockBytes, AreRefusedWhereTheyAreDamaged,
-    "vclock_decode refuses bytes that vclock_encode cannot have written.")
+GRADED_TEST(ClockBytes, AreRefusedWhereTheyAreDamaged,
+            "vclock_decode rejects any input that vclock_encode could not have "
+            "produced.")
 {
     const std::string good = BytesOf({{1, {1, 5}}, {3, {2, 6}}});
     const auto changed = [&](size_t at, char to) {
@@ -203,23 +209,25 @@ GRADED_TEST(
         return bytes;
     };
 
-    t.ExpectCode(DYN_OK, DecodeClock(t, good), "vclock_decode of good bytes");
-    ExpectDamageRefused(t, good,
-                        {{"that count 1 pair and have 2", changed(3, 1)},
-                         {"that count 3 pairs and have 2", changed(3, 3)},
-                         {"that count 2^31 + 2 pairs", changed(0, '\x80')},
-                         {"with a counter of 0", changed(15, 0)},
-                         {"with a pair of node 1 twice", changed(27, 1)},
-                         {"with pairs of the nodes 1 and 0", changed(27, 0)},
-                         {"that count 2^32 - 1 pairs and have none",
-                          std::string("\xff\xff\xff\xff", 4)}},
-                        DecodeClock);
+    t.ExpectCode(DYN_OK, DecodeClock(t, good),
+                 "vclock_decode of a valid encoding");
+    ExpectDamageRefused(
+        t, good,
+        {{"with a count of 1 but 2 entries", changed(3, 1)},
+         {"with a count of 3 but 2 entries", changed(3, 3)},
+         {"with a count of 2^31 + 2 but 2 entries", changed(0, '\x80')},
+         {"with a counter of 0", changed(15, 0)},
+         {"with two entries for node 1", changed(27, 1)},
+         {"with node 1 listed before node 0", changed(27, 0)},
+         {"with a count of 2^32 - 1 but no entries",
+          std::string("\xff\xff\xff\xff", 4)}},
+        DecodeClock);
     ExpectDamageRefused(t, BytesOf(Clock{}), {}, DecodeClock);
 }
 
 GRADED_TEST(ClockBytes, NeedTheirRoom,
-            "vclock_encode returns the needed length, and writes nothing if "
-            "there is less room.")
+            "vclock_encode reports the required length, and writes nothing "
+            "if the buffer is too small.")
 {
     const Clock clocks[] = {{}, {{9, {1, 2}}}, {{9, {1, 2}}, {10, {3, 4}}}};
 
@@ -233,7 +241,7 @@ GRADED_TEST(ClockBytes, NeedTheirRoom,
 }
 
 GRADED_TEST(BadInput, ClockRefusesNullPointers,
-            "A NULL pointer is refused before any other argument is checked.")
+            "A NULL pointer is rejected before any other argument is checked.")
 {
     ExpectClockNullsRefused(t);
 }
@@ -243,8 +251,9 @@ GRADED_TEST(BadInput, ClockRefusesNullPointers,
 // Replicas that truncate the same clock differently would never converge.
 GRADED_PROPERTY(
     Truncation, DropsTheOldestPairs, 100,
-    "Truncation drops the pairs with the earliest times until at most `most` "
-    "are left. Of equal times, the smallest node's pair goes first.")
+    "Truncation removes the entries with the earliest timestamps until at "
+    "most `most` remain. If timestamps are equal, the entry with the "
+    "smallest node ID is removed first.")
 {
     const Clock clock = ChooseClock(t, 6, 2);
     const uint64_t most = t.Choose(7);
@@ -260,15 +269,17 @@ GRADED_PROPERTY(
         t.ExpectCode(DYN_OK, copy.Increment(node, 40), "vclock_increment");
         expected[node] = {CounterOf(expected, node) + 1, 40};
     }
-    ExpectClock(t, copy, expected, "a copy of that, after three more writes");
+    ExpectClock(t, copy, expected,
+                "a copy of the truncated clock, after three more writes");
     t.ExpectCode(DYN_OK, copy.Merge(StudentClock(t, clock)), "vclock_merge");
     ExpectClock(t, copy, Merged(expected, clock),
-                "the same, merged with " + Show(clock));
+                "the copy, merged with " + Show(clock));
 }
 
 GRADED_TEST(Truncation, MakesAFalseConflict,
-            "vclock_false_conflict gives a history in which `second` has seen "
-            "`first`, but their truncated clocks are concurrent.")
+            "vclock_false_conflict builds a history in which `second` "
+            "descends from `first`, but their truncated clocks are "
+            "concurrent.")
 {
     vclock_history history;
 
@@ -280,16 +291,17 @@ GRADED_TEST(Truncation, MakesAFalseConflict,
         const Clock &first = clocks[history.first],
                     &second = clocks[history.second];
 
-        t.Expect(
-            history.first < history.second &&
-                HasSeen(history, history.second, history.first),
-            "`second` has read the version of `first`, or one that had seen "
-            "it",
-            "write " + std::to_string(history.second) + " has not seen write " +
-                std::to_string(history.first));
+        t.Expect(history.first < history.second &&
+                     DescendsFrom(history, history.second, history.first),
+                 "`second` has read the version of `first`, or a descendant of "
+                 "that version",
+                 "write " + std::to_string(history.second) +
+                     " does not descend from write " +
+                     std::to_string(history.first));
         t.Expect(OrderOf(first, second) == VCLOCK_CONCURRENT,
-                 "concurrent clocks once each write is truncated to " +
-                     Count(most, "pair"),
+                 "the clocks are concurrent when every clock is truncated to "
+                 "length " +
+                     std::to_string(most),
                  Show(first) + " and " + Show(second) + " are " +
                      ShowOrder(OrderOf(first, second)));
     }
@@ -297,8 +309,9 @@ GRADED_TEST(Truncation, MakesAFalseConflict,
 
 GRADED_TEST(
     Truncation, LosesAWrite,
-    "vclock_lost_write gives a history in which neither of two writes has seen "
-    "the other, but with truncated clocks `first` seems to be before `second`.")
+    "vclock_lost_write builds a history in which `first` and `second` are "
+    "concurrent, but after truncation the clock of `first` is before the "
+    "clock of `second`.")
 {
     vclock_history history;
 
@@ -310,17 +323,20 @@ GRADED_TEST(
         const std::vector<Clock> clocks = ClocksOf(history, most),
                                  whole = ClocksOf(history, 0);
 
-        t.Expect(first != second && !HasSeen(history, std::max(first, second),
-                                             std::min(first, second)),
-                 "neither has seen the other", "the later one has");
+        t.Expect(first != second &&
+                     !DescendsFrom(history, std::max(first, second),
+                                   std::min(first, second)),
+                 "neither `first` nor `second` descends from the other",
+                 "they are the same write, or the later write descends from "
+                 "the earlier write");
         t.Expect(OrderOf(whole[first], whole[second]) == VCLOCK_CONCURRENT,
-                 "concurrent clocks if nothing is truncated",
+                 "the clocks are concurrent without truncation",
                  Show(whole[first]) + " and " + Show(whole[second]) + " are " +
                      ShowOrder(OrderOf(whole[first], whole[second])));
         t.Expect(OrderOf(clocks[first], clocks[second]) == VCLOCK_BEFORE,
-                 "the clock of `first` is before that of `second` once each "
-                 "write is truncated to " +
-                     Count(most, "pair"),
+                 "the clock of `first` is before the clock of `second` when "
+                 "every clock is truncated to length " +
+                     std::to_string(most),
                  Show(clocks[first]) + " and " + Show(clocks[second]) +
                      " are " +
                      ShowOrder(OrderOf(clocks[first], clocks[second])));
@@ -328,8 +344,8 @@ GRADED_TEST(
 }
 
 GRADED_TEST(BadInput, TruncationRefusesWhatIsOutOfRange,
-            "NULL pointers are refused, and the functions that give a history "
-            "accept 1 .. VCLOCK_PAIRS_MAX pairs.")
+            "NULL pointers are rejected, and the functions that build a "
+            "history require `most` to be in 1 .. VCLOCK_PAIRS_MAX.")
 {
     vclock_history history;
 

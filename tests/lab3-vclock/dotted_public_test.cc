@@ -22,10 +22,11 @@ void PutTo(Trial &t, DottedTwin *twin, Clock context, node_id node,
            uint64_t time_ms, const std::string &value)
 {
     const StudentClock made(t, context);
-    const int due = twin->model.Put(context, node, time_ms, value);
+    const int expected = twin->model.Put(context, node, time_ms, value);
 
-    t.ExpectCode(due, twin->set.Put(made, node, time_ms, value), "dvv_put");
-    ExpectClock(t, made, context, "the context, unchanged");
+    t.ExpectCode(expected, twin->set.Put(made, node, time_ms, value),
+                 "dvv_put");
+    ExpectClock(t, made, context, "the context is unchanged");
 }
 
 void MergeInto(Trial &t, DottedTwin *into, const DottedTwin &from)
@@ -36,8 +37,8 @@ void MergeInto(Trial &t, DottedTwin *into, const DottedTwin &from)
 
 // In this scenario, the Dynamo paper's vector clocks lose a write.
 GRADED_TEST(DottedPut, KeepsWhatItsClientHasNotRead,
-            "Two puts through one node, by clients that have read the same "
-            "values, do not replace each other.")
+            "If two clients read the same values and then put through the "
+            "same node, neither put supersedes the other.")
 {
     DottedTwin twin(t);
 
@@ -46,17 +47,19 @@ GRADED_TEST(DottedPut, KeepsWhatItsClientHasNotRead,
     PutTo(t, &twin, read, 1, 1001, "x");
     PutTo(t, &twin, read, 1, 1002, "y");
     ExpectVersions(t, twin.set, twin.model,
-                   "'x' and 'y', which have seen 'old'");
+                   "'x' and 'y', which both descend from 'old'");
     PutTo(t, &twin, {}, 1, 1003, "blind");
     ExpectVersions(t, twin.set, twin.model,
-                   "'x', 'y', and 'blind', which has seen nothing");
+                   "'x', 'y' and 'blind', which was written with an empty "
+                   "context");
     PutTo(t, &twin, twin.model.Context(), 2, 1004, "all");
-    ExpectVersions(t, twin.set, twin.model, "'all', which has seen them all");
+    ExpectVersions(t, twin.set, twin.model,
+                   "only 'all', which descends from all other versions");
 }
 
 GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
-                "A put drops the versions whose dots its context covers, and "
-                "adds its own with the node's next counter.")
+                "A put removes the versions whose dots its context covers, "
+                "and adds a new version with the coordinator's next counter.")
 {
     DottedTwin twin(t);
     const uint64_t puts = t.Between(1, 5);
@@ -71,8 +74,9 @@ GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
 // A version that has been superseded on one replica must be removed from the
 // other replica too, and must never reappear.
 GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
-            "If a set's clock covers a version's dot but the set lacks the "
-            "version, that version was replaced: a merge drops it.")
+            "If a set's clock covers a version's dot but the set does not "
+            "contain that version, the version has been superseded, and a "
+            "merge drops it.")
 {
     DottedTwin a(t), b(t), old(t);
 
@@ -83,20 +87,23 @@ GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
     // Two puts of the same value are still distinct versions.
     PutTo(t, &a, {}, 1, 12, "w");
     MergeInto(t, &a, b);
-    ExpectVersions(t, a.set, a.model, "both 'w', without 'v'");
+    ExpectVersions(t, a.set, a.model,
+                   "both versions with value 'w', but not 'v'");
     MergeInto(t, &b, old);
-    ExpectVersions(t, b.set, b.model, "'w' alone: 'v' does not come back");
+    ExpectVersions(t, b.set, b.model,
+                   "only 'w', because 'v' must not reappear");
     MergeInto(t, &old, b);
-    ExpectVersions(t, old.set, old.model, "'w' alone: 'v' is gone here too");
+    ExpectVersions(t, old.set, old.model,
+                   "only 'w', because 'v' has been superseded");
     MergeInto(t, &b, a);
-    ExpectVersions(t, b.set, b.model, "both 'w'");
+    ExpectVersions(t, b.set, b.model, "both versions with value 'w'");
 }
 
 // Simulates several replicas that merge each other's sets, and clients that put
 // with possibly stale contexts.
 GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 150,
-                "A version that only one of two sets has stays if the other "
-                "set's clock does not cover its dot.")
+                "A merge keeps a version that is in only one of the two sets "
+                "if the other set's clock does not cover its dot.")
 {
     std::vector<DottedTwin> replicas;
     std::vector<Clock> contexts = {{}};
@@ -154,18 +161,19 @@ GRADED_PROPERTY(
         for (const size_t i : order)
             MergeInto(t, &merged, sets[i]);
         MergeInto(t, &merged, merged);
-        ExpectVersions(t, merged.set, merged.model, "the sets merged");
+        ExpectVersions(t, merged.set, merged.model, "the merged set");
         const std::string seen = merged.set.Bytes();
         if (!bytes.empty())
             ExpectBytes(t, seen, bytes,
-                        "the bytes of another order of merging");
+                        "the same encoding as for the previous merge order");
         bytes = seen;
     }
 }
 
 GRADED_PROPERTY(
     DottedBytes, AreThoseOfTheContract, 50,
-    "A set's bytes are those that dvv.h describes, and decode to the same set.")
+    "dvv_encode produces the format specified in dvv.h, and dvv_decode "
+    "restores the same set.")
 {
     const node_id nodes[] = {1, 0, 256, UINT32_MAX};
     const std::string values[] = {"", "x", std::string("\0\xff\n", 3),
@@ -176,10 +184,11 @@ GRADED_PROPERTY(
     for (uint64_t puts = t.Choose(5); puts > 0; puts--)
         PutTo(t, &twin, t.Choose(2) == 0 ? Clock{} : ChooseWideClock(t),
               nodes[t.Choose(4)], puts, values[t.Choose(4)]);
-    ExpectBytes(t, twin.set.Bytes(), twin.model.Bytes(), "the set's bytes");
+    ExpectBytes(t, twin.set.Bytes(), twin.model.Bytes(),
+                "the encoding of the set");
     t.ExpectCode(DYN_OK, StudentDvv::Decode(t, twin.model.Bytes(), &decoded),
-                 "dvv_decode of these bytes");
-    ExpectVersions(t, *decoded, twin.model, "what was decoded");
+                 "dvv_decode of a valid encoding");
+    ExpectVersions(t, *decoded, twin.model, "the decoded set");
 }
 
 int DecodeDotted(Trial &t, const std::string &bytes)
@@ -190,7 +199,8 @@ int DecodeDotted(Trial &t, const std::string &bytes)
 }
 
 GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
-            "dvv_decode refuses bytes that dvv_encode cannot have written.")
+            "dvv_decode rejects any input that dvv_encode could not have "
+            "produced.")
 {
     DvvModel model;
 
@@ -207,28 +217,30 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
         return bytes;
     };
 
-    t.ExpectCode(DYN_OK, DecodeDotted(t, good), "dvv_decode of good bytes");
+    t.ExpectCode(DYN_OK, DecodeDotted(t, good),
+                 "dvv_decode of a valid encoding");
     ExpectDamageRefused(
         t, good,
-        {{"whose clock is one byte shorter", changed(3, 23)},
-         {"whose clock is one byte longer", changed(3, 25)},
-         {"whose clock is longer than all", changed(0, '\xff')},
-         {"whose clock has 2^32 - 8 bytes",
+        {{"in which the clock's length is one byte too small", changed(3, 23)},
+         {"in which the clock's length is one byte too large", changed(3, 25)},
+         {"in which the clock's length exceeds the size of the input",
+          changed(0, '\xff')},
+         {"in which the clock's length is 2^32 - 8",
           "\xff\xff\xff\xf8" + good.substr(4)},
-         {"with a value of 2^32 - 16 bytes",
+         {"in which a value's length is 2^32 - 16",
           good.substr(0, 44) + "\xff\xff\xff\xf0" + good.substr(48)},
-         {"that count 1 version and have 2", changed(31, 1)},
-         {"that count 3 versions and have 2", changed(31, 3)},
-         {"that count 255 * 2^24 + 2 versions", changed(28, '\xff')},
-         {"with a dot of counter 0", changed(43, 0)},
-         {"with the dot (1, 2) twice", changed(43, 2)},
-         {"with the dot (1, 3), which the clock does not cover",
-          changed(60, 3)},
-         {"with a dot of node 2, which the clock does not know",
+         {"with a count of 1 but 2 versions", changed(31, 1)},
+         {"with a count of 3 but 2 versions", changed(31, 3)},
+         {"with a count of 255 * 2^24 + 2 but 2 versions", changed(28, '\xff')},
+         {"with a dot whose counter is 0", changed(43, 0)},
+         {"in which the dot (1, 2) appears twice", changed(43, 2)},
+         {"with a dot (1, 3) that the clock does not cover", changed(60, 3)},
+         {"with a dot for a node that has no entry in the clock",
           changed(35, 2)},
-         {"with a value that is longer than all", changed(44, '\xff')},
+         {"in which a value's length exceeds the size of the input",
+          changed(44, '\xff')},
          {"with a clock that has a counter of 0", changed(19, 0)},
-         {"whose dots do not ascend",
+         {"with dots that are not in ascending order",
           good.substr(0, 32) + good.substr(49) + good.substr(32, 17)}},
         DecodeDotted);
     ExpectDamageRefused(t, DvvModel().Bytes(), {}, DecodeDotted);
@@ -241,15 +253,15 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
     const std::string both = two.Bytes();
     ExpectDamageRefused(
         t, both,
-        {{"whose nodes descend",
+        {{"with node IDs in descending order",
           both.substr(0, 52) + both.substr(69) + both.substr(52, 17)},
          {"with a value of VALUE_SIZE_MAX + 1 bytes", large.Bytes()}},
         DecodeDotted);
 }
 
 GRADED_TEST(DottedBytes, NeedTheirRoom,
-            "dvv_encode returns the needed length, and writes nothing if there "
-            "is less room.")
+            "dvv_encode reports the required length, and writes nothing if "
+            "the buffer is too small.")
 {
     DottedTwin twin(t);
 
@@ -262,10 +274,9 @@ GRADED_TEST(DottedBytes, NeedTheirRoom,
     }
 }
 
-GRADED_TEST(
-    BadInput, DottedSetsRefuseWhatIsOutOfRange,
-    "NULL pointers, values that are too long, counters that cannot grow "
-    "and indexes beyond the last are refused.")
+GRADED_TEST(BadInput, DottedSetsRefuseWhatIsOutOfRange,
+            "NULL pointers, oversized values, counters that would overflow and "
+            "out-of-range indexes are rejected.")
 {
     DottedTwin twin(t);
     const StudentClock empty(t);
@@ -275,16 +286,16 @@ GRADED_TEST(
 
     ExpectDvvNullsRefused(t);
     t.ExpectCode(DYN_EINVAL, twin.set.Put(empty, 1, 0, longest + "v"),
-                 "dvv_put of a value of VALUE_SIZE_MAX + 1 bytes");
+                 "dvv_put with a value of VALUE_SIZE_MAX + 1 bytes");
     t.ExpectCode(DYN_ENOENT, twin.set.At(0, &dot, &value),
-                 "dvv_at of an empty set");
+                 "dvv_at on an empty set");
     PutTo(t, &twin, {}, 1, 0, longest);
     t.ExpectCode(DYN_ENOENT, twin.set.At(1, &dot, &value),
-                 "dvv_at of index 1 of one version");
+                 "dvv_at with index 1 on a set of one version");
     t.ExpectCode(DYN_ENOENT, twin.set.At(UINT64_MAX, &dot, &value),
-                 "dvv_at of index 2^64 - 1");
+                 "dvv_at with index 2^64 - 1");
     PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX, 3}}}, 2, 4, "b");
-    ExpectVersions(t, twin.set, twin.model, "the set, unchanged");
+    ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
 }
 
 } // namespace

@@ -9,13 +9,13 @@ namespace
 // ---- Part E: dvv_program ----
 
 GRADED_WORLD(DottedStore, KeepsBothOfTwoWritesThroughOneCoordinator, 1, 0,
-             "Two puts through one coordinator, by clients that have read the "
-             "same values, are both kept.")
+             "If two clients read the same values and then put through the "
+             "same coordinator, both puts are kept.")
 {
     Setup setup = StoreOf("dvv", 3, 3, 2, 2);
     World world(t, setup);
     const std::string rule =
-        "a put replaces only the values that its client has read";
+        "a put supersedes only the values that its client has read";
 
     PutValue(&world, 0, "x", "old", -1, 40, rule);
     const int get = GetValues(&world, 1, "x", {"old"}, 20, rule);
@@ -35,8 +35,9 @@ GRADED_WORLD(DottedStore, KeepsBothOfTwoWritesThroughOneCoordinator, 1, 0,
 }
 
 GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
-             "Two clients read and put through one coordinator. No "
-             "acknowledged put is lost, in whatever order messages arrive.")
+             "When two clients get and put through the same coordinator, no "
+             "acknowledged put is lost, regardless of the order in which "
+             "messages arrive.")
 {
     Setup setup = StoreOf("dvv", 3, 3, 2, 2);
 
@@ -46,7 +47,8 @@ GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
 
 GRADED_SCHEDULES(
     DottedStore, LosesNothingWhicheverMessageIsLate, 1, 1500, 2, 2500,
-    "No acknowledged put is lost, whichever one or two messages are late.")
+    "No acknowledged put is lost, no matter which one or two messages are "
+    "delayed.")
 {
     Setup setup = StoreOf("dvv", 3, 3, 2, 2);
 
@@ -55,8 +57,9 @@ GRADED_SCHEDULES(
 }
 
 GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 600,
-             "No put is lost or duplicated, whichever nodes the clients use, "
-             "whether or not they have read, and while messages are lost.")
+             "No put is lost or duplicated when messages are lost, no matter "
+             "which nodes the clients use or whether they read before "
+             "writing.")
 {
     Setup setup =
         StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
@@ -68,8 +71,8 @@ GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 600,
 }
 
 GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 400,
-             "No put is lost or duplicated when a node crashes at any point "
-             "and restarts with its store, whatever clients do.")
+             "No put is lost or duplicated when nodes crash at any point and "
+             "restart from their local stores, no matter what the clients do.")
 {
     Setup setup =
         StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);

@@ -28,7 +28,7 @@ constexpr uint32_t kBusyMs = 20;
 const uint32_t kPausesMs[] = {3, 10, 30, 100, 300, 1000, 3000};
 // Multiplier for the number of rounds when the think time is varied, because
 // conflicts are rare in those runs.
-constexpr uint64_t kQuietTimes = 5;
+constexpr uint64_t kLowLoadMultiplier = 5;
 
 struct Arguments {
     uint64_t rounds = 2000, seed = 1;
@@ -63,9 +63,9 @@ json AllOf(const Arguments &arguments)
                              std::max<uint64_t>(1, arguments.rounds / clients),
                              MixSeed(arguments.seed, number++)}));
     for (const uint32_t pause_ms : kPausesMs)
-        pauses.push_back(
-            Numbers({"dvv", 2, false, pause_ms, arguments.rounds * kQuietTimes,
-                     MixSeed(arguments.seed, number++)}));
+        pauses.push_back(Numbers({"dvv", 2, false, pause_ms,
+                                  arguments.rounds * kLowLoadMultiplier,
+                                  MixSeed(arguments.seed, number++)}));
     ClearProgress();
     return {{"seed", arguments.seed}, {"crowds", crowds}, {"pauses", pauses}};
 }

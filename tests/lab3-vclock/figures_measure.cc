@@ -13,8 +13,8 @@ namespace
 
 constexpr uint32_t kNodes = 5;
 // A simulation is limited both in its number of events and in its duration.
-constexpr uint64_t kOperationsOfAWorld = 4000, kMsOfAWorld = 30 * 1000;
-constexpr uint32_t kJitterUs = 2000, kMsOfARound = 20;
+constexpr uint64_t kMaxOperationsPerWorld = 4000, kMaxMsPerWorld = 30 * 1000;
+constexpr uint32_t kJitterUs = 2000, kMsPerRound = 20;
 
 // Returns the given values together with all values that they supersede,
 // directly or transitively.
@@ -50,9 +50,9 @@ void Count(const History &history, Measured *sum)
 
     for (const Operation &operation : history) {
         if (!Succeeded(operation))
-            throw std::runtime_error(Told(operation) + " fails, though all "
-                                                       "nodes are up and "
-                                                       "nothing is lost");
+            throw std::runtime_error(
+                Told(operation) +
+                " failed, although all nodes are up and no messages are lost");
         if (operation.is_put) {
             sum->puts++;
             continue;
@@ -89,8 +89,8 @@ Measured Measure(const Crowd &crowd)
         Trial trial(nullptr, Choices(MixSeed(crowd.seed, part++)));
         World world(trial, setup);
         const uint64_t rounds =
-            std::min({left, 1 + kOperationsOfAWorld / crowd.clients,
-                      1 + kMsOfAWorld / (crowd.pause_ms + kMsOfARound)});
+            std::min({left, 1 + kMaxOperationsPerWorld / crowd.clients,
+                      1 + kMaxMsPerWorld / (crowd.pause_ms + kMsPerRound)});
         uint64_t number = 0;
 
         for (uint32_t client = 0; client < crowd.clients; client++) {

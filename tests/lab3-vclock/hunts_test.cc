@@ -14,7 +14,7 @@ namespace
 
 // Reports the run as a match if its first consistency violation is of the kind
 // `pattern`.
-void LookFor(Trial &t, World *world, const std::string &pattern)
+void ReportIfFound(Trial &t, World *world, const std::string &pattern)
 {
     const Finding finding = NothingIsLost(world->Operations(), {});
 
@@ -25,8 +25,9 @@ void LookFor(Trial &t, World *world, const std::string &pattern)
 }
 
 HUNT(Race, LosesAWrite, 16, 3000, "race",
-     "If two clients put through one coordinator, every acknowledged put is "
-     "returned, or was replaced by a client that had read it.")
+     "If two clients put through the same coordinator, every acknowledged "
+     "put is either returned by later gets or superseded by a client that "
+     "had read it.")
 {
     const auto n = static_cast<uint32_t>(t.Between(1, 3));
     Setup setup = StoreOf("vclock", n, n, n / 2 + 1, n / 2 + 1);
@@ -53,7 +54,7 @@ HUNT(Race, LosesAWrite, 16, 3000, "race",
         world.Client(operations);
     }
     world.Run();
-    LookFor(t, &world, "lost write");
+    ReportIfFound(t, &world, "lost write");
     world.Close();
 }
 
@@ -65,12 +66,12 @@ constexpr uint32_t kReplicas = 12;
 // concurrently, and then each puts it through its own node. One node may be
 // isolated for several rounds. Finally, reads through each node in turn until
 // the violation appears.
-void PlayRounds(Trial &t, World *world, const std::string &pattern)
+void RunRounds(Trial &t, World *world, const std::string &pattern)
 {
     const uint64_t rounds = t.Choose(kReplicas + 2);
     const uint64_t away = t.Choose(2) * (1 + t.Choose(kReplicas));
     const uint64_t leaves = t.Choose(4);
-    const uint64_t comes_back = leaves + t.Choose(kReplicas);
+    const uint64_t rejoins = leaves + t.Choose(kReplicas);
     uint64_t number = 0;
 
     for (uint64_t round = 0; round < rounds; round++) {
@@ -80,7 +81,7 @@ void PlayRounds(Trial &t, World *world, const std::string &pattern)
 
         if (away > 0 && round == leaves)
             CutFromAll(world, static_cast<uint32_t>(away - 1));
-        if (away > 0 && round == comes_back)
+        if (away > 0 && round == rejoins)
             JoinAll(world);
         for (uint64_t i = 0; i < clients; i++) {
             const auto node = static_cast<uint32_t>((first + i) % kReplicas);
@@ -95,40 +96,40 @@ void PlayRounds(Trial &t, World *world, const std::string &pattern)
     }
     JoinAll(world);
     for (uint32_t node = 0; node < kReplicas; node++) {
-        LookFor(t, world, pattern);
+        ReportIfFound(t, world, pattern);
         world->Invoke(node, false, "x", "");
         world->Quiet(5);
     }
-    LookFor(t, world, pattern);
+    ReportIfFound(t, world, pattern);
 }
 
 // Searches for a violation caused by truncation. One node's clock may be one
 // second slow.
-void HuntTruncation(Trial &t, const std::string &pattern)
+void SearchTruncation(Trial &t, const std::string &pattern)
 {
     Setup setup = StoreOf("vclock", kReplicas, kReplicas, 7, 6);
 
     if (const uint64_t late = t.Choose(2) * (1 + t.Choose(kReplicas)))
         setup.ahead_ms[static_cast<uint32_t>(late - 1)] = -1000;
     World world(t, setup);
-    PlayRounds(t, &world, pattern);
+    RunRounds(t, &world, pattern);
     world.Close();
 }
 
 HUNT(TruncatedStore, MakesAFalseConflict, 4, 3000, "part-d",
-     "A get returns no value that another of its values has replaced.")
+     "A get never returns a value together with a value that supersedes it.")
 {
-    HuntTruncation(t, "kept too long");
+    SearchTruncation(t, "kept too long");
 }
 
 // This search succeeds only if truncation drops the new version's own entry,
 // which siblings.h forbids. In that case, about one run in 50 to 300 loses a
 // write.
 HUNT(TruncatedStore, LosesAWrite, 4, 600, "part-d",
-     "Every acknowledged put is returned, or was replaced by a client that had "
-     "read it.")
+     "Every acknowledged put is either returned by later gets or superseded "
+     "by a client that had read it.")
 {
-    HuntTruncation(t, "lost write");
+    SearchTruncation(t, "lost write");
 }
 
 } // namespace

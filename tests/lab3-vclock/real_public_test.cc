@@ -21,8 +21,9 @@ Finding LosesNothing(const History &history)
 // versions, so that siblings accumulate.
 GRADED_REAL(
     RealStore, KeepsSiblingsUntilAClientReconcilesThem,
-    "Concurrent puts to real nodes become siblings. They survive SIGKILL and a "
-    "restart, and a put whose context covers both replaces them.")
+    "Concurrent puts to real nodes become siblings. The siblings survive "
+    "SIGKILL and a restart, and a put whose context covers both of them "
+    "supersedes them.")
 {
     RealTest store(t, RealTestSetup("vclock", 3));
     const node_id first = node_id(t.Between(1, 3));
@@ -45,14 +46,16 @@ GRADED_REAL(
     store.Restart(third);
     store.Pause(second);
     store.ExpectValues(store.Get(third, "cart"), {"tea, milk, eggs"},
-                       "a put replaces the versions that its client has read");
+                       "a put supersedes the versions that its client has "
+                       "read");
 }
 
 // If a put is acknowledged before W replicas have stored it, it can be lost
 // when its coordinator fails.
 GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
-            "A put to a real node, forwarded or not, is acknowledged only when "
-            "W replicas have it on disk, so it survives SIGKILL of any node.")
+            "Whether or not it is forwarded, a put to a real node is "
+            "acknowledged only after W replicas have it on disk. It "
+            "therefore survives SIGKILL of any node.")
 {
     RealTest store(t, RealTestSetup("vclock", 4));
     const std::string key = "key" + std::to_string(t.Choose(1000));
@@ -68,7 +71,8 @@ GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
     store.Isolate({owners[0]});
     store.ExpectCode(store.BeginPut(owners[0], key, "c", read),
                      DYN_EUNAVAILABLE,
-                     "a put is acknowledged only when W replicas hold it");
+                     "a put is acknowledged only after W replicas have "
+                     "stored it");
     store.Crash(owners[0]);
     store.Get(owners[1], key);
     store.Get(outsider, key);
@@ -78,11 +82,11 @@ GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
 // Without read repair, a replica that missed a put stays stale, and the next
 // failure may destroy the last up-to-date copy.
 GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
-            "A get brings the disk of a real replica up to date, after the "
-            "replica has missed a put because it was down.")
+            "If a real replica misses a put while it is down, a later get "
+            "repairs the data on its disk.")
 {
     const char *const rule =
-        "a get repairs every replica that answered with an older version";
+        "a get repairs every replica that replied with an older version";
     const RealSetup setup = RealTestSetup("vclock", 3);
     RealTest store(t, setup);
     const node_id stale = node_id(t.Between(1, 3)), other = stale % 3 + 1;
@@ -106,9 +110,9 @@ GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
 // With plain vector clocks, the second put through a coordinator would
 // supersede the first.
 GRADED_REAL(RealDottedStore, LosesNothingWhileProcessesAreKilled,
-            "With dots, real nodes keep every acknowledged put of concurrent "
-            "clients, also when they share a coordinator and nodes are killed "
-            "during their puts.")
+            "With dotted version vectors, real nodes keep every acknowledged "
+            "put from concurrent clients, even if the clients share a "
+            "coordinator and nodes are killed during the puts.")
 {
     RealTest store(t, RealTestSetup("dvv", 3));
     std::optional<int> read;

@@ -20,10 +20,10 @@ namespace
 void ExpectTruncated(Trial &t, uint64_t time_ms)
 {
     constexpr uint64_t kNowMs = 1000; // the time on the node's clock
-    const std::string rule = "a put with a context of VCLOCK_PAIRS_MAX pairs, "
-                             "all of " +
-                             std::to_string(time_ms) + " ms, at " +
-                             std::to_string(kNowMs) + " ms";
+    const std::string rule =
+        "a put whose context has VCLOCK_PAIRS_MAX entries with timestamp " +
+        std::to_string(time_ms) + " ms, received at " + std::to_string(kNowMs) +
+        " ms";
     const Setup setup = StoreOf("vclock", 4, 3, 2, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id self = replicas[0] + 1,
@@ -53,7 +53,7 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
     // unchanged set is also accepted, for the reason given at OutcomesOfPut.
     if (time_ms > kNowMs && held == model.Bytes()) {
         t.Expect(code == DYN_EEXIST || code == DYN_OK,
-                 rule + ": DYN_OK, or DYN_EEXIST", CodeName(code));
+                 rule + ", returns DYN_OK or DYN_EEXIST", CodeName(code));
     } else {
         t.ExpectCode(DYN_OK, code, rule);
         ExpectBytes(t, held, kept.set.Bytes(), "the set after " + rule);
@@ -63,14 +63,15 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
 
 // Checks that two puts forwarded by the same node are both applied if they
 // arrive out of order.
-void ExpectOvertakenPutMade(Trial &t)
+void ExpectReorderedPutsApplied(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 5, 3, 2, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id from = OthersThan(setup, replicas)[0] + 1;
     LoneNode node(t, NodeOf(setup, replicas[0] + 1));
     const std::string rule =
-        "a put that arrives after a later put of the same node is made as well";
+        "a put is applied even if it arrives after a later put from the same "
+        "sender";
     OwnedMessage forward;
 
     forward.kind = MESSAGE_FORWARD;
@@ -79,7 +80,7 @@ void ExpectOvertakenPutMade(Trial &t)
         forward.operation = operation;
         forward.value = operation == 8 ? "later" : "overtaken";
         t.ExpectCode(DYN_OK, node.Ask(from, forward, rule).code,
-                     rule + ": number " + std::to_string(operation));
+                     rule + ", so operation " + std::to_string(operation));
     }
     node.Close();
 }
@@ -87,16 +88,18 @@ void ExpectOvertakenPutMade(Trial &t)
 // Applying a put twice creates a second version, which resurfaces after the
 // first version has been superseded.
 GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
-             "A put is made once, even if its \"forward\" arrives several "
-             "times, after a later put, or after a crash of the coordinator. "
-             "The clock of its version has at most VCLOCK_PAIRS_MAX pairs.")
+             "A put is applied only once, even if its \"forward\" is "
+             "duplicated, arrives after a later put, or is retransmitted "
+             "after the coordinator crashes. The new version's clock has at "
+             "most VCLOCK_PAIRS_MAX entries.")
 {
-    ExpectOvertakenPutMade(t);
+    ExpectReorderedPutsApplied(t);
     Setup setup = StoreOf("vclock", 5, 3, 2, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     LoneNode node(t, NodeOf(setup, replicas[0] + 1));
     const node_id from = OthersThan(setup, replicas)[0] + 1;
-    const std::string rule = "a put that is forwarded again is one put";
+    const std::string rule =
+        "a put that is forwarded repeatedly is applied at most once";
     OwnedMessage forward, ask;
 
     forward.kind = MESSAGE_FORWARD;
@@ -108,16 +111,16 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     // `alternative` is a second acceptable code, for puts that were first
     // received before a crash.
     const auto expect = [&](const OwnedMessage &message, int code,
-                            int or_this = 1) {
+                            int alternative = 1) {
         const OwnedMessage answer = node.Ask(from, message, rule);
 
         t.Expect(answer.kind == MESSAGE_FORWARDED &&
                      answer.operation == message.operation &&
                      answer.key == message.key &&
-                     (answer.code == code || answer.code == or_this),
-                 rule + ": \"forward\" with operation " +
+                     (answer.code == code || answer.code == alternative),
+                 rule + ": the reply to \"forward\" with operation " +
                      std::to_string(message.operation) +
-                     " is answered \"forwarded\" with that operation and " +
+                     " is \"forwarded\" with the same operation and " +
                      CodeName(code),
                  std::string("\"") + message_label(answer.kind) +
                      "\" with operation " + std::to_string(answer.operation) +
@@ -128,14 +131,19 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     expect(forward, DYN_OK);
     const std::string once = held();
     expect(forward, DYN_OK);
-    ExpectBytes(t, held(), once, "the same set after the second \"forward\"");
+    ExpectBytes(t, held(), once,
+                "the set is unchanged by a duplicate \"forward\"");
     node.LiveAgain();
     expect(forward, DYN_EUNAVAILABLE, DYN_OK);
-    ExpectBytes(t, held(), once, "the same set after a crash and another one");
+    ExpectBytes(
+        t, held(), once,
+        "the set is unchanged by a duplicate \"forward\" after a crash");
     forward.operation = 8;
     expect(forward, DYN_OK);
-    t.Expect(held() != once, "another operation is another put",
-             "the same set");
+    t.Expect(
+        held() != once,
+        "a \"forward\" with a new operation number is applied as a new put",
+        "the set is unchanged");
     forward.operation = 9;
     forward.context = "damaged";
     expect(forward, DYN_ECORRUPT);
@@ -151,11 +159,12 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     forward.operation = 100;
     expect(forward, DYN_OK);
     ExpectBytes(t, held(), all,
-                "the same set when \"forward\" comes again after " +
-                    std::to_string(FORWARDS_KEPT - 1) + " later ones");
+                "the set is unchanged when a \"forward\" is repeated after " +
+                    std::to_string(FORWARDS_KEPT - 1) + " later puts");
     forward.operation = 101;
     expect(forward, DYN_OK);
-    t.Expect(held() != all, "a put that is late is made", "the same set");
+    t.Expect(held() != all, "a put that arrives late is still applied",
+             "the set is unchanged");
     node.Close();
     if (!CanTruncate(t))
         return;
@@ -165,13 +174,12 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     ExpectTruncated(t, 5000);
 }
 
-void ExpectQuestionsAnswered(Trial &t)
+void ExpectReplicaReplies(Trial &t)
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
     LoneNode node(t, NodeOf(setup, 1));
     const std::string rule =
-        "a replica answers as message.def and coordinator.h "
-        "say";
+        "a replica replies as specified in message.def and coordinator.h";
     SiblingsModel model, more;
     OwnedMessage ask, merge;
 
@@ -185,8 +193,8 @@ void ExpectQuestionsAnswered(Trial &t)
 
         t.Expect(answer.kind == MESSAGE_VERSIONS && answer.operation == 3 &&
                      answer.key == "x",
-                 rule + ": \"versions?\" is answered \"versions\" with its "
-                        "operation and key",
+                 rule + ": the reply to \"versions?\" is \"versions\" with the "
+                        "same operation and key",
                  std::string("\"") + message_label(answer.kind) + "\"");
         ExpectBytes(t, answer.versions, expected, "the set in \"versions\"");
     };
@@ -196,8 +204,8 @@ void ExpectQuestionsAnswered(Trial &t)
 
         t.Expect(answer.kind == MESSAGE_MERGED && answer.operation == 4 &&
                      answer.key == "x",
-                 rule + ": \"merge\" is answered \"merged\" with its operation "
-                        "and key",
+                 rule + ": the reply to \"merge\" is \"merged\" with the same "
+                        "operation and key",
                  std::string("\"") + message_label(answer.kind) + "\"");
     };
 
@@ -221,26 +229,28 @@ void ExpectQuestionsAnswered(Trial &t)
     more = {};
     more.Add({{4, {1, 8}}}, "e");
     merge.versions = more.Bytes();
-    bool told = false;
-    for (size_t effects = 0; effects < 100 && !told; effects++) {
+    bool replied = false;
+    for (size_t effects = 0; effects < 100 && !replied; effects++) {
         node.FailAfter(effects);
-        told = !node.Tell(2, merge).empty();
+        replied = !node.Tell(2, merge).empty();
         node.LiveAgain();
     }
     model.Merge(more);
     holds(model.Bytes());
     merge.versions = "no set";
     t.Expect(node.Tell(2, merge).empty(),
-             "a set that cannot be decoded is not answered", "it is");
+             "a replica does not reply to a \"merge\" whose set cannot be "
+             "decoded",
+             "the replica replied");
     holds(model.Bytes());
     node.Close();
 }
 
 GRADED_WORLD(Replica, AnswersAsTheMessagesSay, 1, 0,
-             "A replica answers \"versions?\" with its set, and \"merge\" with "
-             "\"merged\" once the merged set is in its store.")
+             "A replica replies to \"versions?\" with its set. It replies to "
+             "\"merge\" with \"merged\" once it has stored the merged set.")
 {
-    ExpectQuestionsAnswered(t);
+    ExpectReplicaReplies(t);
 }
 
 } // namespace

@@ -10,8 +10,9 @@ namespace
 // ---- Part B ----
 
 GRADED_PROPERTY(Siblings, AreRightAfterAnyHistory, 40,
-                "After any puts, gets and merges on several replicas, each "
-                "holds exactly the versions that siblings.h defines.")
+                "After any sequence of puts, gets and merges on several "
+                "replicas, each replica holds exactly the versions that "
+                "siblings.h specifies.")
 {
     std::vector<StudentSiblings> sets;
     std::vector<SiblingsModel> models(3);
@@ -30,9 +31,9 @@ GRADED_PROPERTY(Siblings, AreRightAfterAnyHistory, 40,
             const node_id node = static_cast<node_id>(at + 1);
             const std::string value(1, static_cast<char>('a' + i));
             const StudentClock made(t, context);
-            const int due = models[at].Put(context, node, i, value, most);
+            const int expected = models[at].Put(context, node, i, value, most);
 
-            t.ExpectCode(due, sets[at].Put(made, node, i, value, most),
+            t.ExpectCode(expected, sets[at].Put(made, node, i, value, most),
                          "siblings_put");
             break;
         }
@@ -47,10 +48,11 @@ GRADED_PROPERTY(Siblings, AreRightAfterAnyHistory, 40,
         ExpectVersions(t, sets[at], models[at], sets[at].Name());
     }
     for (size_t i = 0; i < sets.size(); i++)
-        ExpectBytes(t, sets[i].Bytes(), models[i].Bytes(), "the set's bytes");
+        ExpectBytes(t, sets[i].Bytes(), models[i].Bytes(),
+                    "the encoding of the set");
 }
 
-GRADED_TEST(Siblings, HaveNoLimit, "There may be any number of siblings.")
+GRADED_TEST(Siblings, HaveNoLimit, "A set may have any number of siblings.")
 {
     StudentSiblings set(t);
     SiblingsModel model;
@@ -65,14 +67,14 @@ GRADED_TEST(Siblings, HaveNoLimit, "There may be any number of siblings.")
         t.ExpectCode(DYN_OK, set.Add(made, "v"), "siblings_add");
     }
     ExpectVersions(t, set, model, "300 siblings");
-    ExpectBytes(t, set.Bytes(), model.Bytes(), "their bytes");
+    ExpectBytes(t, set.Bytes(), model.Bytes(), "the encoding of the set");
     std::optional<StudentSiblings> back;
     t.ExpectCode(DYN_OK, StudentSiblings::Decode(t, model.Bytes(), &back),
-                 "siblings_decode of these bytes");
+                 "siblings_decode of a valid encoding");
     StudentSiblings merged(t);
     t.ExpectCode(DYN_OK, merged.Merge(*back), "siblings_merge");
     ExpectVersions(t, merged, model,
-                   "what was decoded, merged into an empty set");
+                   "the decoded set, merged into an empty set");
     // A clock may have more than ten entries if truncation is disabled or its
     // limit is higher.
     for (const size_t most : {0, 12}) {
@@ -83,23 +85,24 @@ GRADED_TEST(Siblings, HaveNoLimit, "There may be any number of siblings.")
         expected.Put(Truncated(all, 11), 400, 500, "w", most);
         t.ExpectCode(DYN_OK, put.Put(context, 400, 500, "w", most),
                      "siblings_put");
-        ExpectVersions(t, put, expected, "a version of 12 pairs");
+        ExpectVersions(t, put, expected,
+                       "a version whose clock has 12 entries");
     }
-    ExpectClock(t, set.Context(), all, "their context");
+    ExpectClock(t, set.Context(), all, "the context of the set");
 }
 
 GRADED_TEST(Siblings, SayWhenThereIsNoMemory,
             "A call that runs out of memory returns DYN_ENOMEM, changes "
             "nothing, and leaks nothing.")
 {
-    const Clock below = {{1, {1, 5}}}, beside = {{2, {1, 5}}},
+    const Clock below = {{1, {1, 5}}}, concurrent = {{2, {1, 5}}},
                 above = {{1, {2, 6}}}, third = {{3, {1, 5}}};
     StudentSiblings set(t), from(t);
     SiblingsModel model, other;
-    const StudentClock a(t, below), b(t, beside), c(t, above), d(t, third);
+    const StudentClock a(t, below), b(t, concurrent), c(t, above), d(t, third);
     std::optional<StudentSiblings> back;
     const auto same = [&] {
-        ExpectVersions(t, set, model, "the set, unchanged");
+        ExpectVersions(t, set, model, "the set is unchanged");
     };
     const auto made = [&] {
         ExpectVersions(t, set, model, "the set after the call");
@@ -110,7 +113,7 @@ GRADED_TEST(Siblings, SayWhenThereIsNoMemory,
     model.Add(below, "a");
     FailEach(
         t, "siblings_add", [&] { return set.Add(b, "b"); }, same);
-    model.Add(beside, "b");
+    model.Add(concurrent, "b");
     t.ExpectCode(DYN_OK, from.Add(c, "c"), "siblings_add");
     t.ExpectCode(DYN_OK, from.Add(d, "d"), "siblings_add");
     other.Add(above, "c");
@@ -127,12 +130,12 @@ GRADED_TEST(Siblings, SayWhenThereIsNoMemory,
         t, "siblings_decode",
         [&] { return StudentSiblings::Decode(t, model.Bytes(), &back); },
         [] {});
-    ExpectVersions(t, *back, model, "what was decoded");
+    ExpectVersions(t, *back, model, "the decoded set");
 }
 
 GRADED_PROPERTY(SiblingsBytes, AreRefusedOrComeBackAsTheyWere, 60,
-                "siblings_decode accepts only bytes that siblings_encode would "
-                "write again.")
+                "siblings_decode accepts only input that siblings_encode "
+                "could have produced.")
 {
     SiblingsModel model;
     std::optional<StudentSiblings> set;
@@ -144,7 +147,8 @@ GRADED_PROPERTY(SiblingsBytes, AreRefusedOrComeBackAsTheyWere, 60,
     if (code == DYN_OK || bytes == model.Bytes())
         ExpectDecoded(t, code, set, bytes);
     else
-        t.ExpectCode(DYN_ECORRUPT, code, "siblings_decode of such bytes");
+        t.ExpectCode(DYN_ECORRUPT, code,
+                     "siblings_decode of an invalid encoding");
 }
 
 // ---- Part E: dotted version vectors ----
@@ -158,7 +162,7 @@ GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
     const StudentClock empty(t), first(t, {{1, {1, 5}}});
     std::optional<StudentDvv> back;
     const auto same = [&] {
-        ExpectVersions(t, set, model, "the set, unchanged");
+        ExpectVersions(t, set, model, "the set is unchanged");
     };
     const auto made = [&] {
         ExpectVersions(t, set, model, "the set after the call");
@@ -183,12 +187,12 @@ GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
     FailEach(
         t, "dvv_decode",
         [&] { return StudentDvv::Decode(t, model.Bytes(), &back); }, [] {});
-    ExpectVersions(t, *back, model, "what was decoded");
+    ExpectVersions(t, *back, model, "the decoded set");
 }
 
 GRADED_PROPERTY(
     DottedBytes, AreRefusedOrComeBackAsTheyWere, 60,
-    "dvv_decode accepts only bytes that dvv_encode would write again.")
+    "dvv_decode accepts only input that dvv_encode could have produced.")
 {
     DvvModel model;
     std::optional<StudentDvv> set;
@@ -200,10 +204,10 @@ GRADED_PROPERTY(
     if (code == DYN_OK || bytes == model.Bytes())
         ExpectDecoded(t, code, set, bytes);
     else
-        t.ExpectCode(DYN_ECORRUPT, code, "dvv_decode of such bytes");
+        t.ExpectCode(DYN_ECORRUPT, code, "dvv_decode of an invalid encoding");
 }
 
-GRADED_TEST(Dotted, HasNoLimit, "There may be any number of versions.")
+GRADED_TEST(Dotted, HasNoLimit, "A set may have any number of versions.")
 {
     StudentDvv set(t);
     DvvModel model;
@@ -216,14 +220,14 @@ GRADED_TEST(Dotted, HasNoLimit, "There may be any number of versions.")
         t.ExpectCode(DYN_OK, set.Put(empty, node, i, "v"), "dvv_put");
     }
     ExpectVersions(t, set, model, "300 versions");
-    ExpectBytes(t, set.Bytes(), model.Bytes(), "their bytes");
+    ExpectBytes(t, set.Bytes(), model.Bytes(), "the encoding of the set");
     std::optional<StudentDvv> back;
     t.ExpectCode(DYN_OK, StudentDvv::Decode(t, model.Bytes(), &back),
-                 "dvv_decode of these bytes");
+                 "dvv_decode of a valid encoding");
     StudentDvv merged(t);
     t.ExpectCode(DYN_OK, merged.Merge(*back), "dvv_merge");
     ExpectVersions(t, merged, model,
-                   "what was decoded, merged into an empty set");
+                   "the decoded set, merged into an empty set");
 }
 
 } // namespace

@@ -25,14 +25,14 @@ void AddTo(Trial &t, SetTwin *twin, const Clock &clock,
            const std::string &value)
 {
     const StudentClock made(t, clock);
-    const int due = twin->model.Add(clock, value);
+    const int expected = twin->model.Add(clock, value);
 
-    t.ExpectCode(due, twin->set.Add(made, value),
-                 due == DYN_OK
-                     ? "siblings_add of a version that nothing in the "
-                       "set replaces"
-                     : "siblings_add of a version that one in the set "
-                       "replaces or equals");
+    t.ExpectCode(
+        expected, twin->set.Add(made, value),
+        expected == DYN_OK
+            ? "siblings_add of a version that no version in the set supersedes"
+            : "siblings_add of a version that is already in the set or is "
+              "superseded");
 }
 
 std::string Value(uint64_t number)
@@ -43,8 +43,9 @@ std::string Value(uint64_t number)
 // Keeping a superseded version shows clients deleted data. Dropping a version
 // that is not superseded loses a write.
 GRADED_PROPERTY(Siblings, AreTheVersionsThatNothingReplaces, 100,
-                "A set keeps exactly the versions that no other one replaces, "
-                "in whatever order they were added.")
+                "A set keeps exactly the versions that no other version "
+                "supersedes, regardless of the order in which they were "
+                "added.")
 {
     SetTwin twin(t);
     const uint64_t adds = t.Choose(8);
@@ -57,8 +58,8 @@ GRADED_PROPERTY(Siblings, AreTheVersionsThatNothingReplaces, 100,
 
 GRADED_TEST(
     Siblings, MayShareACounter,
-    "Versions with the same counter of a node are siblings if each has a "
-    "counter that the other has not reached.")
+    "Two versions are siblings if each has a higher counter than the other "
+    "for some node, even if their counters for another node are equal.")
 {
     SetTwin twin(t);
 
@@ -69,13 +70,14 @@ GRADED_TEST(
     AddTo(t, &twin, {{1, {2, 9}}, {2, {1, 9}}}, "d");
     ExpectVersions(t, twin.set, twin.model, "the same two siblings");
     AddTo(t, &twin, {{1, {2, 0}}, {2, {1, 0}}, {3, {1, 0}}}, "e");
-    ExpectVersions(t, twin.set, twin.model, "one version that replaces both");
+    ExpectVersions(t, twin.set, twin.model,
+                   "one version that supersedes both siblings");
 }
 
 // Replicas that receive the same versions in different orders must converge.
 GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
-                "A merge keeps exactly the versions of both sets that no other "
-                "one replaces, in whatever order sets are merged.")
+                "A merge keeps exactly the versions from both sets that no "
+                "other version supersedes, regardless of the merge order.")
 {
     SetTwin a(t), b(t), c(t);
 
@@ -97,20 +99,21 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
         right.model.Merge(from->model);
     }
     ExpectVersions(t, left.set, left.model,
-                   "the first, second and third merged");
+                   "the merge of the first, second and third sets");
     ExpectVersions(t, right.set, right.model,
-                   "the third, first and second merged");
-    ExpectVersions(t, a.set, a.model, "what was merged from, unchanged");
+                   "the merge of the third, first and second sets");
+    ExpectVersions(t, a.set, a.model, "the `from` set is unchanged");
     t.ExpectCode(DYN_OK, a.set.Merge(a.set),
                  "siblings_merge of a set with itself");
-    ExpectVersions(t, a.set, a.model, "the set, unchanged");
+    ExpectVersions(t, a.set, a.model, "the set is unchanged");
 }
 
 // If the context covers only one sibling, the client's next put fails to
 // supersede the other siblings that it has read.
 GRADED_PROPERTY(
     SiblingsContext, CoversAllThatIsReturned, 60,
-    "The context of a get is the merge of all its versions' clocks.")
+    "The context that a get returns is the merge of the clocks of all "
+    "versions in the set.")
 {
     SetTwin twin(t);
     const uint64_t adds = t.Choose(5);
@@ -119,7 +122,7 @@ GRADED_PROPERTY(
         AddTo(t, &twin, ChooseClock(t, 4, 2), Value(i));
     ExpectClock(t, twin.set.Context(), twin.model.Context(),
                 "the context of the set");
-    ExpectVersions(t, twin.set, twin.model, "the set, unchanged");
+    ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
 }
 
 void PutTo(Trial &t, SetTwin *twin, const Clock &context, node_id node,
@@ -129,39 +132,41 @@ void PutTo(Trial &t, SetTwin *twin, const Clock &context, node_id node,
     const std::vector<PutOutcome> outcomes =
         OutcomesOfPut(twin->model, context, node, time_ms, value, most);
     const int code = twin->set.Put(made, node, time_ms, value, most);
-    const PutOutcome *due = &outcomes[0];
+    const PutOutcome *expected = &outcomes[0];
 
     if (outcomes.size() > 1)
         for (const PutOutcome &outcome : outcomes)
             if (code == outcome.code && HasVersions(twin->set, outcome.set))
-                due = &outcome;
-    t.ExpectCode(due->code, code, "siblings_put");
-    twin->model = due->set;
-    ExpectClock(t, made, context, "the context, unchanged");
+                expected = &outcome;
+    t.ExpectCode(expected->code, code, "siblings_put");
+    twin->model = expected->set;
+    ExpectClock(t, made, context, "the context is unchanged");
 }
 
 GRADED_TEST(SiblingsPut, ReplacesWhatTheClientHasRead,
-            "A put's version replaces the versions that its context covers; "
-            "the others stay in the set.")
+            "A put supersedes the versions that its context covers. All "
+            "other versions stay in the set.")
 {
     SetTwin twin(t);
 
     PutTo(t, &twin, {}, 1, 1000, "a", 0);
     const Clock read = twin.model.Context();
     PutTo(t, &twin, read, 2, 1001, "b", 0);
-    ExpectVersions(t, twin.set, twin.model, "'b', which has seen 'a'");
+    ExpectVersions(t, twin.set, twin.model,
+                   "only 'b', which descends from 'a'");
     PutTo(t, &twin, read, 3, 1002, "c", 0);
     ExpectVersions(t, twin.set, twin.model,
-                   "'b' and 'c', which have both seen 'a'");
+                   "'b' and 'c', which both descend from 'a'");
     PutTo(t, &twin, twin.model.Context(), 1, 1003, "d", 0);
-    ExpectVersions(t, twin.set, twin.model, "'d', which has seen both");
+    ExpectVersions(t, twin.set, twin.model,
+                   "only 'd', which descends from 'b' and 'c'");
 }
 
 // Reusing a counter gives two writes the same clock. Each replica then keeps
 // only one of them, and not necessarily the same one.
 GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
-            "The new counter is one more than the highest that the node has in "
-            "the context and in any version of the set.")
+            "A put's counter is one more than the coordinator's highest "
+            "counter in the context and in all versions in the set.")
 {
     SetTwin twin(t);
 
@@ -170,22 +175,23 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
     // This client read the key before 'a' was written.
     PutTo(t, &twin, {{1, {3, 7}}}, 1, 20, "c", 0);
     ExpectVersions(t, twin.set, twin.model,
-                   "'c' with the counter 6 of node 1, and 'b'");
+                   "'b', and 'c' with counter 6 for node 1");
     // This client has read a version that this replica has not received.
     PutTo(t, &twin, {{2, {8, 7}}}, 2, 21, "d", 0);
     ExpectVersions(t, twin.set, twin.model,
-                   "'d' with the counter 9 of node 2, and 'c'");
+                   "'c', and 'd' with counter 9 for node 2");
     PutTo(t, &twin, {{7, {UINT64_MAX, 0}}}, 7, 22, "e", 0);
     AddTo(t, &twin, {{7, {UINT64_MAX, 0}}}, "e");
     PutTo(t, &twin, {}, 7, 22, "f", 0);
-    ExpectVersions(t, twin.set, twin.model, "the set, unchanged");
+    ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
 }
 
 // If truncation drops the new entry, the new version looks no newer than the
 // versions that its client has read. The put is then acknowledged but lost.
 GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
-            "Truncation keeps the new pair, even if its time is the earliest; "
-            "otherwise the put returns DYN_EEXIST and changes nothing.")
+            "Truncation keeps a put's new entry, even if it has the earliest "
+            "timestamp. Alternatively, the put may return DYN_EEXIST and "
+            "change nothing.")
 {
     SetTwin twin(t);
     const Clock read = {{2, {1, 100}}, {3, {1, 101}}};
@@ -200,8 +206,8 @@ GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
 
 GRADED_PROPERTY(
     SiblingsPut, IsRightForAnyContext, 80,
-    "A put's clock is its context, with the node's next counter and "
-    "time, truncated.")
+    "A put's clock is its context, updated with the coordinator's next "
+    "counter and the current time, and then truncated.")
 {
     SetTwin twin(t);
     const uint64_t adds = t.Choose(4);
@@ -215,8 +221,9 @@ GRADED_PROPERTY(
 
 GRADED_PROPERTY(
     SiblingsBytes, AreThoseOfTheContract, 50,
-    "A set's bytes are those that siblings.h describes, in whatever order its "
-    "versions were added, and decode to the same set.")
+    "siblings_encode produces the format specified in siblings.h, regardless "
+    "of the order in which versions were added, and siblings_decode restores "
+    "the same set.")
 {
     SetTwin twin(t);
     const std::string values[] = {"", "x", std::string("\0\xff\n", 3),
@@ -230,11 +237,12 @@ GRADED_PROPERTY(
 
         AddTo(t, &twin, clock, values[t.Choose(4)]);
     }
-    ExpectBytes(t, twin.set.Bytes(), twin.model.Bytes(), "the set's bytes");
+    ExpectBytes(t, twin.set.Bytes(), twin.model.Bytes(),
+                "the encoding of the set");
     t.ExpectCode(DYN_OK,
                  StudentSiblings::Decode(t, twin.model.Bytes(), &decoded),
-                 "siblings_decode of these bytes");
-    ExpectVersions(t, *decoded, twin.model, "what was decoded");
+                 "siblings_decode of a valid encoding");
+    ExpectVersions(t, *decoded, twin.model, "the decoded set");
 }
 
 int DecodeSiblings(Trial &t, const std::string &bytes)
@@ -261,7 +269,8 @@ std::string SetOf(const std::vector<ClockedVersion> &versions)
 
 GRADED_TEST(
     SiblingsBytes, AreRefusedWhereTheyAreDamaged,
-    "siblings_decode refuses bytes that siblings_encode cannot have written.")
+    "siblings_decode rejects any input that siblings_encode could not have "
+    "produced.")
 {
     const ClockedVersion a = {{{1, {1, 5}}}, "a"}, b = {{{2, {1, 5}}}, "bc"},
                          above = {{{1, {1, 5}}, {2, {1, 5}}}, "d"},
@@ -278,21 +287,24 @@ GRADED_TEST(
     };
 
     t.ExpectCode(DYN_OK, DecodeSiblings(t, good),
-                 "siblings_decode of good bytes");
+                 "siblings_decode of a valid encoding");
     ExpectDamageRefused(
         t, good,
-        {{"that count 1 version and have 2", changed(3, 1)},
-         {"that count 3 versions and have 2", changed(3, 3)},
-         {"that count 255 * 2^24 + 2 versions", changed(0, '\xff')},
-         {"whose first clock is longer than all", changed(4, '\xff')},
-         {"whose first clock has 2^32 - 4 bytes",
+        {{"with a count of 1 but 2 versions", changed(3, 1)},
+         {"with a count of 3 but 2 versions", changed(3, 3)},
+         {"with a count of 255 * 2^24 + 2 but 2 versions", changed(0, '\xff')},
+         {"in which the first clock's length exceeds the size of the input",
+          changed(4, '\xff')},
+         {"in which the first clock's length is 2^32 - 4",
           good.substr(0, 4) + "\xff\xff\xff\xfc" + good.substr(8)},
-         {"whose first clock is one byte shorter", changed(7, 23)},
-         {"whose first clock is one byte longer", changed(7, 25)},
-         {"whose versions do not ascend", SetOf({b, a})},
-         {"with a version twice", SetOf({a, a})},
-         {"with two versions of equal clocks", SetOf({a, same})},
-         {"with a version that another one replaces", SetOf({a, above})},
+         {"in which the first clock's length is one byte too small",
+          changed(7, 23)},
+         {"in which the first clock's length is one byte too large",
+          changed(7, 25)},
+         {"with versions that are not in ascending order", SetOf({b, a})},
+         {"with a duplicate version", SetOf({a, a})},
+         {"with two versions that have equal clocks", SetOf({a, same})},
+         {"in which one version supersedes another", SetOf({a, above})},
          {"with a clock that has a counter of 0", SetOf({zero})},
          {"with a value of VALUE_SIZE_MAX + 1 bytes", SetOf({large})}},
         DecodeSiblings);
@@ -300,8 +312,8 @@ GRADED_TEST(
 }
 
 GRADED_TEST(SiblingsBytes, NeedTheirRoom,
-            "siblings_encode returns the needed length, and writes nothing if "
-            "there is less room.")
+            "siblings_encode reports the required length, and writes nothing "
+            "if the buffer is too small.")
 {
     SetTwin twin(t);
 
@@ -316,8 +328,7 @@ GRADED_TEST(SiblingsBytes, NeedTheirRoom,
 
 GRADED_TEST(
     BadInput, SiblingsRefuseWhatIsOutOfRange,
-    "NULL pointers, values that are too long and indexes beyond the last "
-    "are refused.")
+    "NULL pointers, oversized values and out-of-range indexes are rejected.")
 {
     const StudentClock clock(t, {{1, {1, 0}}});
     StudentSiblings set(t);
@@ -326,17 +337,17 @@ GRADED_TEST(
 
     ExpectSiblingsNullsRefused(t);
     t.ExpectCode(DYN_EINVAL, set.Add(clock, longest + "v"),
-                 "siblings_add of a value of VALUE_SIZE_MAX + 1 bytes");
+                 "siblings_add with a value of VALUE_SIZE_MAX + 1 bytes");
     t.ExpectCode(DYN_EINVAL, set.Put(clock, 1, 0, longest + "v", 0),
-                 "siblings_put of a value of VALUE_SIZE_MAX + 1 bytes");
+                 "siblings_put with a value of VALUE_SIZE_MAX + 1 bytes");
     t.ExpectCode(DYN_ENOENT, set.At(0, &version),
-                 "siblings_at of an empty set");
+                 "siblings_at on an empty set");
     t.ExpectCode(DYN_OK, set.Add(clock, longest),
-                 "siblings_add of a value of VALUE_SIZE_MAX bytes");
+                 "siblings_add with a value of VALUE_SIZE_MAX bytes");
     t.ExpectCode(DYN_ENOENT, set.At(1, &version),
-                 "siblings_at of index 1 of one version");
+                 "siblings_at with index 1 on a set of one version");
     t.ExpectCode(DYN_ENOENT, set.At(UINT64_MAX, &version),
-                 "siblings_at of index 2^64 - 1");
+                 "siblings_at with index 2^64 - 1");
 }
 
 } // namespace

@@ -19,7 +19,8 @@ void ExpectOpenRefuses(Trial &t, const std::string &program)
 
     ExpectOpenKeepsToRanges(t, setup);
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(setup, {{"?", "rubbish"}}),
-                 "open with a store that holds \"rubbish\" under \"?\" only");
+                 "open with a local store that contains only the value "
+                 "\"rubbish\" under the key \"?\"");
 }
 
 // A program, together with version sets encoded in that program's format.
@@ -27,44 +28,43 @@ struct Sets {
     std::string program;
     // Encodes a set of `count` concurrent versions that all have the given
     // value.
-    std::function<std::string(uint32_t count, const std::string &value)> of;
-    std::string
-        // An encoded set with one version of VALUE_SIZE_MAX bytes, which is
-        // concurrent with all versions that `encode` generates.
-        beside;
+    std::function<std::string(uint32_t count, const std::string &value)> encode;
+    // An encoded set with one version of VALUE_SIZE_MAX bytes, which is
+    // concurrent with all versions that `encode` generates.
+    std::string large_sibling;
 };
 
 Sets SetsOfVclock()
 {
-    const auto of = [](uint32_t count, const std::string &value) {
+    const auto encode = [](uint32_t count, const std::string &value) {
         SiblingsModel model;
 
         for (uint32_t i = 1; i <= count; i++)
             model.Add({{100 + i, {1, i}}}, value);
         return model.Bytes();
     };
-    SiblingsModel beside;
+    SiblingsModel large_sibling;
 
-    beside.Add({{9999, {1, 1}}}, std::string(VALUE_SIZE_MAX, 'v'));
-    return {"vclock", of, beside.Bytes()};
+    large_sibling.Add({{9999, {1, 1}}}, std::string(VALUE_SIZE_MAX, 'v'));
+    return {"vclock", encode, large_sibling.Bytes()};
 }
 
 Sets SetsOfDvv()
 {
-    const auto of = [](uint32_t count, const std::string &value) {
+    const auto encode = [](uint32_t count, const std::string &value) {
         DvvModel model;
 
         for (uint32_t i = 1; i <= count; i++)
             model.Put({}, 100, i, value);
         return model.Bytes();
     };
-    DvvModel beside;
+    DvvModel large_sibling;
 
-    beside.Put({}, 200, 1, std::string(VALUE_SIZE_MAX, 'v'));
-    return {"dvv", of, beside.Bytes()};
+    large_sibling.Put({}, 200, 1, std::string(VALUE_SIZE_MAX, 'v'));
+    return {"dvv", encode, large_sibling.Bytes()};
 }
 
-void ExpectStoreBearsNoMemory(Trial &t, const Sets &sets)
+void ExpectStoreSurvivesAllocationFailures(Trial &t, const Sets &sets)
 {
     const Setup setup = StoreOf(sets.program, 4, 3, 2, 2);
     OwnedMessage ask, merge, forward;
@@ -72,7 +72,7 @@ void ExpectStoreBearsNoMemory(Trial &t, const Sets &sets)
 
     ask.kind = MESSAGE_ASK_VERSIONS;
     merge.kind = MESSAGE_MERGE;
-    merge.versions = sets.of(1, "b");
+    merge.versions = sets.encode(1, "b");
     forward.kind = MESSAGE_FORWARD;
     forward.value = "c";
     // Returns a new key. The node is a replica of that key if and only if
@@ -96,44 +96,45 @@ void ExpectStoreBearsNoMemory(Trial &t, const Sets &sets)
 
 // Checks that a get fails if the replies contain one more version than
 // REPLY_VALUES_MAX.
-void ExpectRefusedGet(Trial &t, const Sets &sets)
+void ExpectOversizedGetFails(Trial &t, const Sets &sets)
 {
     const std::string rule =
-        "a get that finds more than REPLY_VALUES_MAX versions "
-        "is answered DYN_ERANGE";
+        "a get that finds more than REPLY_VALUES_MAX versions returns "
+        "DYN_ERANGE";
     const Setup setup = StoreOf(sets.program, 3, 3, 2, 1);
     LoneNode node(t, NodeOf(setup, 1));
-    const std::string versions = sets.of(REPLY_VALUES_MAX + 1, "v");
+    const std::string versions = sets.encode(REPLY_VALUES_MAX + 1, "v");
     std::optional<int> code;
 
-    for (const auto &[to, asked] : node.Get("x")) {
+    for (const auto &[to, query] : node.Get("x")) {
         OwnedMessage answer;
 
-        if (to == 1 || asked.kind != MESSAGE_ASK_VERSIONS || code)
+        if (to == 1 || query.kind != MESSAGE_ASK_VERSIONS || code)
             continue;
         answer.kind = MESSAGE_VERSIONS;
-        answer.operation = asked.operation;
+        answer.operation = query.operation;
         answer.key = "x";
         answer.versions = versions;
         node.Tell(to, answer);
         code = node.Replied();
     }
-    t.Expect(code == DYN_ERANGE, rule, code ? CodeName(*code) : "no answer");
+    t.Expect(code == DYN_ERANGE, rule, code ? CodeName(*code) : "no reply");
     node.Close();
 }
 
 // Fills a key with as many maximum-size values as fit in STORE_VALUE_MAX. Then
 // checks that neither a put nor a "merge" can add another.
-void ExpectRefusedWhereItIsFull(Trial &t, const Sets &sets)
+void ExpectRejectedWhenFull(Trial &t, const Sets &sets)
 {
     const Setup setup = StoreOf(sets.program, 4, 3, 2, 1);
-    const std::string three = sets.of(3, std::string(VALUE_SIZE_MAX, 'v'));
+    const std::string three = sets.encode(3, std::string(VALUE_SIZE_MAX, 'v'));
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id from = OthersThan(setup, replicas)[0] + 1,
                   other = replicas[1] + 1;
     LoneNode node(t, NodeOf(setup, replicas[0] + 1));
-    const std::string rule = "a node of " + sets.program +
-                             " that holds three values of VALUE_SIZE_MAX";
+    const std::string rule = "a " + sets.program +
+                             " node that holds three values of "
+                             "VALUE_SIZE_MAX bytes";
     OwnedMessage merge, forward, ask;
 
     merge.kind = MESSAGE_MERGE;
@@ -144,17 +145,17 @@ void ExpectRefusedWhereItIsFull(Trial &t, const Sets &sets)
     forward.operation = 1;
     forward.value = std::string(VALUE_SIZE_MAX, 'd');
     t.ExpectCode(DYN_ERANGE, node.Ask(from, forward, rule).code,
-                 "a put of a fourth to " + rule);
+                 "putting a fourth value on " + rule);
     ask.kind = MESSAGE_ASK_VERSIONS;
     ExpectBytes(t, node.Ask(9, ask, rule).versions, three,
-                "the set after the put that was refused");
-    merge.versions = sets.beside;
+                "the set is unchanged by the rejected put");
+    merge.versions = sets.large_sibling;
     t.Expect(node.Tell(other, merge).empty(),
-             "a \"merge\" after which the set would encode to more than "
-             "STORE_VALUE_MAX bytes is not answered",
-             "it is");
+             "a replica does not reply to a \"merge\" if the result would "
+             "encode to more than STORE_VALUE_MAX bytes",
+             "the replica replied");
     ExpectBytes(t, node.Ask(9, ask, rule).versions, three,
-                "the set after the \"merge\" that does not fit");
+                "the set is unchanged by the oversized \"merge\"");
     node.Close();
 }
 
@@ -166,10 +167,10 @@ void ExpectPutToMany(Trial &t, const Sets &sets, uint32_t count, int code)
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id from = OthersThan(setup, replicas)[0] + 1;
     LoneNode node(t, NodeOf(setup, replicas[0] + 1));
-    const std::string versions = sets.of(count, "v"),
-                      rule = "a put of " + sets.program +
-                             " to a set that has " + std::to_string(count) +
-                             " versions, where REPLY_VALUES_MAX is " +
+    const std::string versions = sets.encode(count, "v"),
+                      rule = "a " + sets.program + " put on a set of " +
+                             std::to_string(count) +
+                             " versions with REPLY_VALUES_MAX = " +
                              std::to_string(REPLY_VALUES_MAX);
     OwnedMessage merge, forward, ask;
 
@@ -184,7 +185,7 @@ void ExpectPutToMany(Trial &t, const Sets &sets, uint32_t count, int code)
     ask.kind = MESSAGE_ASK_VERSIONS;
     if (code != DYN_OK)
         ExpectBytes(t, node.Ask(from, ask, rule).versions, versions,
-                    "the set after the put that was refused");
+                    "the set is unchanged by the rejected put");
     node.Close();
 }
 
@@ -192,10 +193,10 @@ void ExpectPutToMany(Trial &t, const Sets &sets, uint32_t count, int code)
 // that is acknowledged but does not fit in the local store would be lost.
 void ExpectLimits(Trial &t, const Sets &sets)
 {
-    ExpectRefusedGet(t, sets);
+    ExpectOversizedGetFails(t, sets);
     ExpectPutToMany(t, sets, REPLY_VALUES_MAX - 1, DYN_OK);
     ExpectPutToMany(t, sets, REPLY_VALUES_MAX, DYN_ERANGE);
-    ExpectRefusedWhereItIsFull(t, sets);
+    ExpectRejectedWhenFull(t, sets);
 }
 
 // Generates a setup with random quorum sizes that satisfy R + W > N.
@@ -213,8 +214,8 @@ Setup DrawOverlapping(Trial &t, const std::string &program, uint32_t nodes)
 // ---- Part C ----
 
 GRADED_TEST(StoreOpen, RefusesWhatItCannotRun,
-            "open gives DYN_EINVAL for a configuration outside its ranges, and "
-            "DYN_ECORRUPT for a store that another program wrote.")
+            "open returns DYN_EINVAL for an out-of-range configuration, and "
+            "DYN_ECORRUPT for a local store written by another program.")
 {
     ExpectOpenRefuses(t, "vclock");
 }
@@ -222,15 +223,16 @@ GRADED_TEST(StoreOpen, RefusesWhatItCannotRun,
 // Catches an implementation that crashes, and so drops all pending requests,
 // when one request runs out of memory.
 GRADED_TEST(Store, BearsThatThereIsNoMemory,
-            "A node that runs out of memory answers DYN_ENOMEM or does without "
-            "the memory. It continues, and leaks nothing.")
+            "When an allocation fails, a node either replies DYN_ENOMEM or "
+            "completes the request anyway. It keeps running and leaks "
+            "nothing.")
 {
-    ExpectStoreBearsNoMemory(t, SetsOfVclock());
+    ExpectStoreSurvivesAllocationFailures(t, SetsOfVclock());
 }
 
 // Checks that replies from non-replicas do not count towards a quorum. Such a
 // reply can come from a node that was a replica until recently.
-void ExpectOthersUncounted(Trial &t)
+void ExpectNonReplicasIgnored(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 5, 3, 1, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x"),
@@ -240,8 +242,9 @@ void ExpectOthersUncounted(Trial &t)
     for (const bool put : {false, true}) {
         const node_id self = (put ? replicas[0] : others[0]) + 1;
         LoneNode node(t, NodeOf(setup, self));
-        const std::string asked = put ? "a put with W = 2" : "a get with R = 1",
-                          said = put ? "\"merged\"" : "\"versions\"";
+        const std::string description =
+                              put ? "a put with W = 2" : "a get with R = 1",
+                          reply_label = put ? "\"merged\"" : "\"versions\"";
         OwnedMessage answer;
 
         answer.kind = put ? MESSAGE_MERGED : MESSAGE_VERSIONS;
@@ -250,22 +253,22 @@ void ExpectOthersUncounted(Trial &t)
         for (const bool counts : {false, true}) {
             std::optional<int> code;
 
-            for (const auto &[to, question] : sent) {
+            for (const auto &[to, request] : sent) {
                 if (to == self || code)
                     continue;
-                answer.operation = question.operation;
+                answer.operation = request.operation;
                 node.Tell(counts ? to : other, answer);
                 code = node.Replied();
             }
             t.Expect(code == (counts ? std::optional(DYN_OK) : std::nullopt),
-                     counts
-                         ? asked + " is answered DYN_OK when a replica says " +
-                               said
-                         : asked +
-                               " keeps waiting when a node that is no replica "
-                               "answers " +
-                               said,
-                     code ? CodeName(*code) : "no answer to the client");
+                     counts ? description +
+                                  " returns DYN_OK when a replica replies " +
+                                  reply_label
+                            : description +
+                                  " keeps waiting when a node that is not a "
+                                  "replica replies " +
+                                  reply_label,
+                     code ? CodeName(*code) : "no reply to the client");
         }
         node.Close();
     }
@@ -288,13 +291,15 @@ void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
 // Catches an implementation that stores a key on the wrong nodes, or that
 // counts a non-replica coordinator towards a quorum.
 GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
-             "The first N nodes of a key's preference list store it. No other "
-             "node is needed, whichever node the client asks.")
+             "A key is stored on the first N nodes of its preference list. "
+             "No other node is needed, no matter which node the client "
+             "contacts.")
 {
-    const std::string rule = "operations need the key's replicas, and no other";
+    const std::string rule =
+        "an operation needs only its coordinator and the key's replicas";
     const Setup setup = StoreOf("vclock", 6, 3, 2, 2);
 
-    ExpectOthersUncounted(t);
+    ExpectNonReplicasIgnored(t);
     ExpectOneReplicaSuffices(t, rule);
     World world(t, setup);
 
@@ -328,9 +333,10 @@ GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
 }
 
 GRADED_WORLD(StoreSizes, MayBeAny, 20, 0,
-             "With R + W > N, no acknowledged put is lost. Otherwise a get may "
-             "miss a put, but it still returns only values that were put, none "
-             "twice, and none next to a value that has replaced it.")
+             "If R + W > N, no acknowledged put is lost. Otherwise, a get "
+             "may miss a put, but it still returns only values that were "
+             "written, with no duplicates and no value alongside one that "
+             "supersedes it.")
 {
     const bool overlap = t.Choose(2) == 0;
     Setup setup = overlap ? DrawOverlapping(t, "vclock", 5)
@@ -366,33 +372,36 @@ GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
 
         world.Quiet(20);
         ExpectAnswer(&world, get, DYN_OK,
-                     "with R = 1 a replica answers by itself");
+                     "with R = 1, an isolated replica can serve a get by "
+                     "itself");
         const Operation &seen = OperationOf(world, get);
         const std::set<std::string> values(seen.values.begin(),
                                            seen.values.end());
         if (i == 0)
             first = values;
         else if (values != first)
-            world.Break("replicas that have been read agree",
-                        Told(seen) + " finds " + Outcome(seen) +
-                            ", and the replica before something else",
+            world.Break("all replicas hold the same versions after read repair",
+                        Told(seen) + " returned " + Outcome(seen) +
+                            ", but the previous replica returned different "
+                            "values",
                         {get, get - 1});
     }
     world.Close();
 }
 
 GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
-             "\"forward\" may arrive in any order, several times and from "
-             "several nodes. A put that is answered DYN_OK is made once, and "
-             "one that is refused is never made.")
+             "\"forward\" messages may be reordered or duplicated, and may "
+             "come from several nodes. A put that returns DYN_OK is applied "
+             "exactly once, and a rejected put is never applied.")
 {
     Setup setup = StoreOf("vclock", 5, 3, 2, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, replicas);
     const node_id self = replicas[0] + 1;
     LoneNode node(t, NodeOf(setup, self));
-    const std::string rule = "a put that is forwarded again is one put";
-    std::map<std::pair<node_id, uint64_t>, int> said;
+    const std::string rule =
+        "a put that is forwarded repeatedly is applied at most once";
+    std::map<std::pair<node_id, uint64_t>, int> first_codes;
     // Track each sender's highest operation number. After a crash, the node may
     // be unable to tell whether it applied a put whose number is at most
     // `before_crash`.
@@ -423,35 +432,37 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
         const OwnedMessage answer = node.Ask(from, forward, rule);
         const bool made = answer.code == DYN_OK;
         int &before =
-            said.try_emplace({from, forward.operation}, 1).first->second;
+            first_codes.try_emplace({from, forward.operation}, 1).first->second;
 
         if (forward.operation > highest[from]) {
             t.Expect(made,
-                     "a number higher than all that have come from a node is "
-                     "that of a new put: DYN_OK",
+                     "DYN_OK, because a number higher than all earlier "
+                     "numbers from the same sender identifies a new put",
                      CodeName(answer.code));
             highest[from] = forward.operation;
         }
         t.Expect(made || answer.code == DYN_EUNAVAILABLE,
-                 rule + ": DYN_OK, or DYN_EUNAVAILABLE", CodeName(answer.code));
+                 rule + ", and returns DYN_OK or DYN_EUNAVAILABLE",
+                 CodeName(answer.code));
         t.Expect(made || before != 1 || forward.operation <= before_crash[from],
-                 "a put that arrives after a later put of the same node is "
-                 "made as well: DYN_OK",
+                 "DYN_OK, because a put is applied even if it arrives after "
+                 "a later put from the same sender",
                  CodeName(answer.code));
         // `before` is 1 if this put has not been forwarded before.
         t.Expect(before == 1 || !made || before == DYN_OK,
-                 rule + ": a put that was refused is not made later",
+                 rule + ", and a rejected put is never applied later",
                  "DYN_OK for operation " + std::to_string(forward.operation));
         // Every new version gets its own counter, so applying a put twice would
         // change the encoded set.
         if (made && before == 1)
             t.Expect(held_now().find(forward.value) != std::string::npos,
-                     "a put that is answered DYN_OK is in the set",
+                     "the set contains the value of a put that returned "
+                     "DYN_OK",
                      ShowBytes(held_now()));
         else
             ExpectBytes(t, held_now(), held,
-                        "the same set after a \"forward\" that is refused, or "
-                        "was answered before");
+                        "the set is unchanged by a rejected or duplicate "
+                        "\"forward\"");
         if (before == 1)
             before = answer.code;
     }
@@ -459,8 +470,8 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
     // new version survives the crash, the record that the put was applied must
     // survive too. A node that sends the set to itself replies from a later
     // handler.
-    bool told = false;
-    for (size_t effects = 0; effects < 30 && !told; effects++) {
+    bool replied = false;
+    for (size_t effects = 0; effects < 30 && !replied; effects++) {
         OwnedMessage forward;
 
         forward.kind = MESSAGE_FORWARD;
@@ -470,24 +481,26 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
         const std::string before = held_now();
         node.FailAfter(effects);
         for (const auto &[to, message] : node.Tell(others[0] + 1, forward))
-            told = told || message.kind == MESSAGE_FORWARDED;
+            replied = replied || message.kind == MESSAGE_FORWARDED;
         node.LiveAgain();
         const std::string once = held_now();
         (void)node.Ask(others[0] + 1, forward, rule);
         if (once != before)
             ExpectBytes(t, held_now(), once,
-                        "the same set when \"forward\" comes again after a "
-                        "crash that kept the version");
+                        "the set is unchanged when \"forward\" is "
+                        "retransmitted after a crash that preserved the new "
+                        "version");
     }
     node.Close();
 }
 
 GRADED_WORLD(
     Forward, IsAnsweredWhenWHoldIt, 1, 0,
-    "A forwarded put, like any other, is answered when W replicas hold it.")
+    "Like any other put, a forwarded put is acknowledged once W replicas "
+    "have stored it.")
 {
-    const std::string rule = "W replicas hold a forwarded put before it is "
-                             "answered";
+    const std::string rule = "a forwarded put is acknowledged once W replicas "
+                             "have stored it, and no sooner";
     Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
@@ -505,10 +518,10 @@ GRADED_WORLD(
 }
 
 GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
-             "A put that would give a set more than REPLY_VALUES_MAX versions "
-             "or STORE_VALUE_MAX bytes is refused and changes nothing. A get "
-             "that finds more versions is refused too, and a \"merge\" of more "
-             "bytes is not answered.")
+             "A put is rejected and changes nothing if the set would exceed "
+             "REPLY_VALUES_MAX versions or STORE_VALUE_MAX bytes. A get that "
+             "finds too many versions also fails, and an oversized \"merge\" "
+             "gets no reply.")
 {
     ExpectLimits(t, SetsOfVclock());
 }
@@ -516,11 +529,11 @@ GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
 // If a node reuses an operation number, the coordinator treats the new put as a
 // duplicate of an earlier put and never applies it.
 GRADED_WORLD(Forward, NumbersPutsAnewInEveryLife, 1, 0,
-             "After a restart, a node gives no forwarded put the number of an "
-             "earlier one.")
+             "After a restart, a node never reuses the operation number of a "
+             "put that it forwarded earlier.")
 {
-    const std::string rule = "a put that is answered DYN_OK is made, even if "
-                             "the node that forwards it has restarted";
+    const std::string rule = "a put that returns DYN_OK has been applied, even "
+                             "if the forwarding node has restarted";
     Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
@@ -539,11 +552,12 @@ GRADED_WORLD(Forward, NumbersPutsAnewInEveryLife, 1, 0,
 // ---- Part E ----
 
 GRADED_WORLD(DottedStore, RefusesWhatItCannotCarry, 1, 0,
-             "dvv_program refuses the same configurations, stores, puts, gets "
-             "and sets as vclock_program, and survives running out of memory.")
+             "dvv_program rejects the same configurations, local stores, "
+             "puts, gets and sets as vclock_program, and survives allocation "
+             "failures.")
 {
     ExpectOpenRefuses(t, "dvv");
-    ExpectStoreBearsNoMemory(t, SetsOfDvv());
+    ExpectStoreSurvivesAllocationFailures(t, SetsOfDvv());
     ExpectLimits(t, SetsOfDvv());
 }
 
@@ -561,8 +575,8 @@ GRADED_WORLD(DottedStore, LosesNothingOnManyNodes, 10, 0,
 }
 
 GRADED_SCHEDULES(DottedStore, LosesNothingWhereverItIsStruck, 1, 3000, 0, 0,
-                 "No acknowledged put is lost or duplicated, whichever message "
-                 "is late or lost, and whenever a node crashes.")
+                 "No acknowledged put is lost or duplicated, no matter which "
+                 "message is delayed or lost, or when a node crashes.")
 {
     Setup setup = StoreOf("dvv", 3, 3, 2, 2);
 

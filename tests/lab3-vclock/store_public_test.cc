@@ -16,14 +16,14 @@ namespace
 // ---- Part C ----
 
 GRADED_WORLD(Store, GivesBackWhatWasPut, 3, 0,
-             "A get through any node returns the last put's value. Keys are "
-             "any 1 to 256 bytes. An empty value is a value, and a key that "
-             "was never put has none.")
+             "A get through any node returns the value of the last put. Keys "
+             "are 1 to 256 arbitrary bytes. An empty value counts as a "
+             "value, and a key that was never written has no values.")
 {
     Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     World world(t, setup);
-    const std::string rule = "if operations do not overlap and nothing fails, "
-                             "a get returns the last put's value";
+    const std::string rule = "if operations do not overlap and there are no "
+                             "faults, a get returns the value of the last put";
     const std::string long_value(100000, 'v');
     int get = GetValues(&world, 0, "x", {}, 20, rule);
 
@@ -39,31 +39,32 @@ GRADED_WORLD(Store, GivesBackWhatWasPut, 3, 0,
     // Write each unusual key through every node, including the node that is not
     // a replica.
     const std::string zero("\0", 1), longest(KEY_SIZE_MAX, 'k');
-    World beside(t, setup);
+    World second_world(t, setup);
     for (const std::string &key :
          {zero, "x" + zero, longest, longest.substr(1) + "l"}) {
         get = -1;
         for (uint32_t node = 0; node < 4; node++) {
             const std::string value = ValueName(node);
 
-            PutValue(&beside, node, key, value, get, 40, rule);
-            get = GetValues(&beside, (node + 1) % 4, key, {value}, 20, rule);
+            PutValue(&second_world, node, key, value, get, 40, rule);
+            get = GetValues(&second_world, (node + 1) % 4, key, {value}, 20,
+                            rule);
         }
     }
-    beside.Close();
+    second_world.Close();
 }
 
 // This is the paper's example from section 4.4, in which two clients update the
 // same version through different nodes.
 GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
-             "A get returns all concurrent versions with one context, and a "
-             "put with that context replaces them.")
+             "A get returns all concurrent versions with a single context, "
+             "and a put with that context supersedes them.")
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
     World world(t, setup);
     const std::string rule =
-        "concurrent versions live side by side until a put "
-        "has seen them";
+        "concurrent versions are kept as siblings until a put that has read "
+        "them supersedes them";
 
     PutValue(&world, 0, "x", "old", GetValues(&world, 0, "x", {}, 20, rule), 40,
              rule);
@@ -85,13 +86,14 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
 // entry for both. Part E fixes that, and an implementation that already keeps
 // both puts here also passes.
 GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
-             "After two puts through one coordinator with the same context, a "
-             "get returns the later one, and no value that they have replaced.")
+             "After two puts with the same context through the same "
+             "coordinator, a get returns the later put, and no value that "
+             "either put has superseded.")
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
     World world(t, setup);
-    const std::string rule = "a version's clock is its context with the "
-                             "coordinator's next counter";
+    const std::string rule = "a new version's clock is the put's context, "
+                             "updated with the coordinator's next counter";
 
     PutValue(&world, 0, "x", "old", -1, 40, rule);
     const int get = GetValues(&world, 1, "x", {"old"}, 20, rule);
@@ -110,7 +112,8 @@ GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
 
 GRADED_WORLD(
     Store, LosesNothingWhenNothingFails, 8, 300,
-    "A get returns every acknowledged put, or a value that has replaced it.")
+    "A get returns the value of every acknowledged put, or a value that "
+    "supersedes it.")
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
     Shoppers shoppers;
@@ -121,7 +124,8 @@ GRADED_WORLD(
 }
 
 GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
-             "No acknowledged put is lost, in whatever order messages arrive.")
+             "No acknowledged put is lost, regardless of the order in which "
+             "messages arrive.")
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -139,8 +143,8 @@ GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
 }
 
 GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 600,
-             "No put is lost or duplicated when messages are lost, duplicated, "
-             "late or reordered.")
+             "No put is lost or duplicated when messages are lost, "
+             "duplicated, delayed or reordered.")
 {
     Setup setup =
         StoreOf("vclock", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
@@ -153,8 +157,8 @@ GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 600,
 }
 
 GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 400,
-             "No put is lost or duplicated when a node crashes at any point "
-             "and restarts with its store.")
+             "No put is lost or duplicated when nodes crash at any point and "
+             "restart from their local stores.")
 {
     Setup setup =
         StoreOf("vclock", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
@@ -169,8 +173,8 @@ GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 400,
 // Catches an implementation that forwards a put to a second replica when the
 // first replica is slow to reply. Both replicas then apply the put.
 GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
-             "A put through a node that does not store the key is made once, "
-             "whichever messages are lost.")
+             "A put sent to a node that is not a replica of the key is "
+             "applied at most once, no matter which messages are lost.")
 {
     Setup setup = StoreOf("vclock", 5, 3, 2, 2);
     const std::vector<uint32_t> others =
@@ -201,9 +205,9 @@ GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
 
 // Advances the clock without delivering any replies, and checks which nodes get
 // retries and how often.
-void ExpectAskedEveryRetry(Trial &t, const Setup &setup, LoneNode *node,
-                           const std::vector<uint32_t> &silent,
-                           message_kind kind, const std::string &about)
+void ExpectRetries(Trial &t, const Setup &setup, LoneNode *node,
+                   const std::vector<uint32_t> &silent, message_kind kind,
+                   const std::string &about)
 {
     constexpr uint64_t kTimes = 10; // allow +/- 1 for the timer's phase
     std::map<node_id, uint64_t> times;
@@ -214,27 +218,27 @@ void ExpectAskedEveryRetry(Trial &t, const Setup &setup, LoneNode *node,
         else
             t.Expect(message.kind == MESSAGE_MERGE ||
                          message.kind == MESSAGE_ASK_VERSIONS,
-                     about + ": no node is sent anything but \"" +
+                     about + ", the coordinator retries with \"" +
                          message_label(kind) + "\"",
                      std::string("\"") + message_label(message.kind) + "\"");
     for (uint32_t who = 0; who < setup.nodes; who++) {
-        const bool is_asked =
+        const bool is_retried =
             std::find(silent.begin(), silent.end(), who) != silent.end();
         const uint64_t seen = times[who + 1];
 
-        t.Expect(is_asked ? seen + 1 >= kTimes && seen <= kTimes + 1
-                          : seen == 0,
-                 about + ": within " + std::to_string(kTimes) +
-                     " times retry_ms node " + std::to_string(who + 1) +
-                     " is sent \"" + message_label(kind) + "\" " +
-                     (is_asked ? std::to_string(kTimes) + " times" : "never"),
-                 std::to_string(seen) + " times");
+        t.Expect(
+            is_retried ? seen + 1 >= kTimes && seen <= kTimes + 1 : seen == 0,
+            about + ", over a period of " + std::to_string(kTimes) +
+                " * retry_ms, node " + std::to_string(who + 1) + " is sent \"" +
+                message_label(kind) + "\" " +
+                (is_retried ? std::to_string(kTimes) + " times" : "0 times"),
+            std::to_string(seen) + " times");
     }
 }
 
 // Checks the retry interval. Retrying too often wastes bandwidth, but clients
 // cannot observe that, so this check counts messages.
-void ExpectAskedInTime(Trial &t)
+void ExpectRetryIntervals(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 5, 3, 3, 3);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -247,48 +251,51 @@ void ExpectAskedInTime(Trial &t)
         LoneNode node(t, NodeOf(setup, other + 1));
         const auto sent = node.Get("x");
 
-        t.Expect(!sent.empty(), "a get asks the replicas", "no node is asked");
+        t.Expect(!sent.empty(), "a get queries the replicas",
+                 "no requests were sent");
         versions.operation = sent[0].second.operation;
-        ExpectAskedEveryRetry(t, setup, &node, replicas, MESSAGE_ASK_VERSIONS,
-                              "a get that no replica answers");
+        ExpectRetries(t, setup, &node, replicas, MESSAGE_ASK_VERSIONS,
+                      "during a get with no replies");
         (void)node.Tell(replicas[0] + 1, versions);
-        ExpectAskedEveryRetry(t, setup, &node, {replicas[1], replicas[2]},
-                              MESSAGE_ASK_VERSIONS,
-                              "a get that one replica has answered");
+        ExpectRetries(t, setup, &node, {replicas[1], replicas[2]},
+                      MESSAGE_ASK_VERSIONS, "during a get with one reply");
         node.Close();
     }
     {
         LoneNode node(t, NodeOf(setup, replicas[0] + 1));
 
         (void)node.Put("x", "a");
-        ExpectAskedEveryRetry(t, setup, &node, {replicas[1], replicas[2]},
-                              MESSAGE_MERGE,
-                              "a put that no other replica has confirmed");
+        ExpectRetries(t, setup, &node, {replicas[1], replicas[2]},
+                      MESSAGE_MERGE,
+                      "during a put that no other replica has "
+                      "acknowledged");
         node.Close();
     }
     LoneNode node(t, NodeOf(setup, other + 1));
     const auto sent = node.Put("x", "a");
-    t.Expect(!sent.empty(), "a put asks the replicas which of them is up",
-             "no node is asked");
+    t.Expect(!sent.empty(),
+             "a node that is not a replica queries the replicas before it "
+             "forwards a put",
+             "no requests were sent");
     versions.operation = sent[0].second.operation;
-    ExpectAskedEveryRetry(t, setup, &node, replicas, MESSAGE_ASK_VERSIONS,
-                          "a put for which no replica is up");
+    ExpectRetries(t, setup, &node, replicas, MESSAGE_ASK_VERSIONS,
+                  "during a put that is waiting for a live replica");
     (void)node.Tell(replicas[1] + 1, versions);
-    ExpectAskedEveryRetry(t, setup, &node, {replicas[1]}, MESSAGE_FORWARD,
-                          "a put that was handed to a replica");
+    ExpectRetries(t, setup, &node, {replicas[1]}, MESSAGE_FORWARD,
+                  "after a put has been forwarded");
     node.Close();
 }
 
 GRADED_WORLD(
     Store, AsksAgain, 3, 0,
-    "Replicas that have not answered are asked again every retry_ms, once "
-    "each. A put that was forwarded to a replica is repeated only to that one.")
+    "Every retry_ms, the coordinator sends one retry to each replica that "
+    "has not replied. A forwarded put is retransmitted only to the replica "
+    "that it was first forwarded to.")
 {
-    ExpectAskedInTime(t);
+    ExpectRetryIntervals(t);
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
     World world(t, setup);
-    const std::string rule =
-        "a question that is lost is sent again after retry_ms at the latest";
+    const std::string rule = "a lost request is retransmitted within retry_ms";
     const uint32_t node = static_cast<uint32_t>(t.Choose(3));
 
     CutFromAll(&world, node);
@@ -311,31 +318,31 @@ GRADED_WORLD(
     const Setup wide = StoreOf("vclock", 4, 3, 2, 2);
     const uint32_t other = OthersThan(wide, ReplicasOf(wide, "x"))[0];
     for (const bool answered : {false, true}) {
-        World beside(t, wide);
+        World second_world(t, wide);
 
         if (!answered)
-            CutFromAll(&beside, other);
-        const int handed = beside.Invoke(other, true, "x", "b");
-        beside.Quiet(1); // the replicas' replies are now in flight
-        CutFromAll(&beside, other);
-        beside.Quiet(20);
-        ExpectPending(&beside, handed, rule);
-        JoinAll(&beside);
-        beside.Quiet(wide.retry_ms + 20);
-        ExpectAnswer(&beside, handed, DYN_OK, rule);
-        beside.Close();
+            CutFromAll(&second_world, other);
+        const int forwarded = second_world.Invoke(other, true, "x", "b");
+        second_world.Quiet(1); // the replicas' replies are now in flight
+        CutFromAll(&second_world, other);
+        second_world.Quiet(20);
+        ExpectPending(&second_world, forwarded, rule);
+        JoinAll(&second_world);
+        second_world.Quiet(wide.retry_ms + 20);
+        ExpectAnswer(&second_world, forwarded, DYN_OK, rule);
+        second_world.Close();
     }
 }
 
 GRADED_WORLD(
     Store, GivesUp, 3, 0,
-    "A request is answered DYN_EUNAVAILABLE when give_up_ms have passed "
-    "and too few replicas have answered.")
+    "A request fails with DYN_EUNAVAILABLE if too few replicas have replied "
+    "after give_up_ms.")
 {
     Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     World world(t, setup);
-    const std::string rule = "a request that cannot be served is answered "
-                             "DYN_EUNAVAILABLE after give_up_ms";
+    const std::string rule = "a request that cannot reach a quorum fails with "
+                             "DYN_EUNAVAILABLE after give_up_ms, and no sooner";
 
     for (uint32_t node = 0; node < 4; node++)
         CutFromAll(&world, node);
@@ -352,10 +359,12 @@ GRADED_WORLD(
 }
 
 GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
-             "A get is answered when R replicas have answered, and a put when "
-             "W hold it, for any R and W, even if every message arrives twice.")
+             "For any R and W, a get completes once R replicas have replied, "
+             "and a put once W replicas have stored it, even if every "
+             "message is duplicated.")
 {
-    const std::string rule = "R answers for a get, W for a put, itself counted";
+    const std::string rule = "a get waits for R replicas and a put waits for "
+                             "W, including the coordinator";
 
     for (uint32_t size = 1; size <= 3; size++)
         for (const bool is_put : {true, false}) {
@@ -388,7 +397,8 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
     // A put must reach all N replicas, even though the coordinator waits for
     // only W.
     for (uint32_t w = 1; w <= 2; w++) {
-        const std::string all = "all N replicas are sent a put, whatever W is";
+        const std::string all =
+            "a put is sent to all N replicas, regardless of W";
         World world(t, StoreOf("vclock", 3, 3, 1, w));
 
         PutValue(&world, 0, "x", "a", -1, 40, all);
@@ -402,7 +412,7 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
 
 // Checks that a coordinator eventually frees the state of a completed get.
 // Otherwise, its memory would grow for as long as a replica is down.
-void ExpectGetsForgotten(Trial &t)
+void ExpectGetStateFreed(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -417,8 +427,8 @@ void ExpectGetsForgotten(Trial &t)
         versions.kind = MESSAGE_VERSIONS;
         versions.key = "x";
         versions.versions = siblings.Bytes();
-        for (const auto &[to, asked] : node.Get("x")) {
-            versions.operation = asked.operation;
+        for (const auto &[to, query] : node.Get("x")) {
+            versions.operation = query.operation;
             if (to != late)
                 (void)node.Tell(to, versions);
         }
@@ -429,28 +439,29 @@ void ExpectGetsForgotten(Trial &t)
         t.Expect(
             sent == (forgotten ? 0 : 1),
             forgotten
-                ? "a get that was answered long ago is forgotten, "
-                  "though a replica has not answered it: when that "
-                  "does, it is sent nothing"
-                : "a replica that answers late, within retry_ms after the "
-                  "client got its answer, is sent the versions that it lacks",
-            std::to_string(sent) + " messages are sent");
+                ? "a late reply to a get that completed long ago triggers no "
+                  "messages, because the coordinator has discarded the get's "
+                  "state"
+                : "a replica that replies late, but within retry_ms of the "
+                  "reply to the client, is sent the versions that it lacks",
+            std::to_string(sent) + " messages were sent");
         node.Close();
     }
 }
 
 // Read repair delivers the puts that a replica missed while it was unreachable.
 GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 3, 0,
-             "After a get, every replica that lacks a version is sent it, even "
-             "if it answers late or coordinates the get itself. Soon after its "
-             "answer the coordinator forgets the get.")
+             "After a get, every replica that lacks a version is sent that "
+             "version, even if it replies late or is itself the coordinator. "
+             "The coordinator discards the get's state soon after it replies "
+             "to the client.")
 {
-    ExpectGetsForgotten(t);
+    ExpectGetStateFreed(t);
     const Setup setup = StoreOf("vclock", 4, 3, 1, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t away = replicas[t.Choose(3)],
                    writer = away == replicas[0] ? replicas[1] : replicas[0];
-    const std::string rule = "a get repairs the replicas that it finds stale";
+    const std::string rule = "a get repairs every stale replica that replies";
 
     for (uint32_t reader = 0; reader < 4; reader++) {
         World world(t, setup);
@@ -476,12 +487,13 @@ GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 3, 0,
 }
 
 GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
-             "Every node answers a put with DYN_ECORRUPT if its context was "
-             "changed, truncated or made for another key, and puts nothing.")
+             "Every node rejects a put with DYN_ECORRUPT, and stores "
+             "nothing, if the context has been modified or truncated or "
+             "belongs to another key.")
 {
     Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     World world(t, setup);
-    const std::string rule = "a put with a damaged context is refused";
+    const std::string rule = "a put with a corrupt context is rejected";
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
 
@@ -492,23 +504,24 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
     const std::string of_y =
         world.ContextOf(GetValues(&world, 0, "y", {"b"}, 20, rule));
     std::vector<std::pair<std::string, std::string>> bad = {
-        {of_y, "is that of key \"y\""},
-        {good + "x", "has a byte too many"},
-        {good + good, "is there twice"},
-        {"x", "is the byte \"x\""},
+        {of_y, "belongs to key \"y\""},
+        {good + "x", "has a trailing byte"},
+        {good + good, "is a valid context repeated twice"},
+        {"x", "is the single byte \"x\""},
         {std::string(20, '\0'), "is 20 zero bytes"}};
     if (good.size() > 1000)
-        world.Break("the context of one version is short",
-                    "it has " + std::to_string(good.size()) + " bytes");
+        world.Break(
+            "the context of a single version is at most 1000 bytes long",
+            "the context has " + std::to_string(good.size()) + " bytes");
     for (size_t i = 0; i < good.size(); i++) {
         std::string changed = good;
 
         changed[i] = static_cast<char>(changed[i] ^ 1);
         bad.emplace_back(changed,
-                         "has another byte number " + std::to_string(i));
+                         "has a flipped bit in byte " + std::to_string(i));
         if (i > 0)
             bad.emplace_back(good.substr(0, i),
-                             "is cut to " + std::to_string(i) + " bytes");
+                             "is truncated to " + std::to_string(i) + " bytes");
     }
     for (const uint32_t node : {replicas[0], other})
         for (const auto &[context, damage] : bad) {
@@ -516,8 +529,9 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
 
             world.Quiet(20);
             ExpectAnswer(&world, op, DYN_ECORRUPT, rule,
-                         "Its context " + damage + ": " + ShowBytes(context) +
-                             "; the right one is " + ShowBytes(good));
+                         "The put's context " + damage + ": " +
+                             ShowBytes(context) + "; the valid context is " +
+                             ShowBytes(good));
         }
     GetValues(&world, 1, "x", {"a"}, 20, rule);
     world.Close();
@@ -526,12 +540,14 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
 // Different implementations must interoperate in one cluster, so they must
 // agree on the context format.
 GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
-             "A context is the merged clock, as vclock_encode writes it, and "
-             "the MD5 of key and clock.")
+             "A context consists of the merged clock, as encoded by "
+             "vclock_encode, followed by an MD5 checksum of the key and the "
+             "clock.")
 {
     Setup setup = StoreOf("vclock", 3, 3, 3, 3);
     World world(t, setup);
-    const std::string rule = "contexts have the form of the contract";
+    const std::string rule =
+        "contexts have the format specified in coordinator.h";
     Clock clock;
 
     for (uint32_t i = 0; i < 3; i++) {
@@ -541,7 +557,7 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
 
         world.Quiet(40);
         ExpectAnswer(&world, op, DYN_OK, rule,
-                     "Its context, which the test made, is " +
+                     "The test built the put's context, which is " +
                          ShowBytes(context));
         clock[node + 1].counter++;
         const int get = GetValues(&world, 0, "x", {ValueName(i)}, 20, rule);
@@ -557,8 +573,7 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
             }
         if (seen != ContextBytes("x", clock))
             world.Break(rule,
-                        "the context is " + ShowBytes(seen) +
-                            "; expected was " +
+                        "the context is " + ShowBytes(seen) + "; expected " +
                             ShowBytes(ContextBytes("x", clock)),
                         {get});
     }
@@ -566,16 +581,16 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
 }
 
 GRADED_WORLD(Forward, HandsPutsToAReplica, 4, 0,
-             "A node that is no replica of a key forwards a put to any replica "
-             "that is up, which coordinates it.")
+             "A node that is not a replica of the key forwards a put to any "
+             "live replica, which then coordinates the put.")
 {
     Setup setup = StoreOf("vclock", 5, 3, 2, 2);
     World world(t, setup);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[t.Choose(2)],
                    down = replicas[t.Choose(3)];
-    const std::string rule = "puts go through any node while R and W replicas "
-                             "can be reached";
+    const std::string rule = "requests through any node succeed as long as "
+                             "max(R, W) replicas are reachable";
 
     PutValue(&world, other, "x", "a", -1, 60, rule);
     world.Crash(down);

@@ -68,12 +68,12 @@ bool Explore(const Bounds &bounds, bool expected)
     std::printf("%s, %s: ", bounds.program, bounds.fault);
     if (broken.empty())
         std::printf(
-            "nothing is lost in all %llu schedules with at most %zu turns "
-            "(%llu of them broken off where an earlier one had been)",
+            "no put is lost in any of the %llu schedules with at most %zu "
+            "turns (%llu pruned as duplicate states)",
             static_cast<unsigned long long>(schedules), bounds.turns,
             static_cast<unsigned long long>(repeated));
     else
-        std::printf("lost in schedule number %llu (CASE=%llu)",
+        std::printf("a put is lost in schedule %llu (CASE=%llu)",
                     static_cast<unsigned long long>(schedules),
                     static_cast<unsigned long long>(cases.Number()));
     std::printf(", %.2f s\n", SecondsSince(begun));
@@ -125,12 +125,13 @@ int main(int argc, char **argv)
 
     judge::ParseOptions(&argc, argv);
     std::printf(
-        "Two clients get and put, twice, through one of 3 nodes; N=3, R=2, "
-        "W=2. A turn is a choice other than 'the oldest message next'.\n");
-    good = Explore({"vclock", "nothing fails", 0, 0, 3}, true) && good;
-    good = Explore({"dvv", "nothing fails", 0, 0, 2}, false) && good;
+        "Two clients each get and put twice through the same one of 3 nodes; "
+        "N=3, R=2, W=2. A turn is any scheduling choice other than "
+        "delivering the oldest message.\n");
+    good = Explore({"vclock", "no faults", 0, 0, 3}, true) && good;
+    good = Explore({"dvv", "no faults", 0, 0, 2}, false) && good;
     good = Explore({"dvv", "one node crashes", 1, 0, 2}, false) && good;
-    good = Explore({"dvv", "one node is cut off", 0, 1, 2}, false) && good;
+    good = Explore({"dvv", "one node is isolated", 0, 1, 2}, false) && good;
     good = RunSeeds("dvv, " + std::to_string(kNodes) + " nodes, " +
                         std::to_string(kClients) + " clients, " +
                         std::to_string(kClients * kOperations) + " operations",

@@ -39,7 +39,8 @@ std::string Show(const Cart &cart)
     return cart.empty() ? "an empty cart" : text;
 }
 
-StudentCart::StudentCart(Trial &t, const Cart &cart) : StudentCart(t, Unmade{})
+StudentCart::StudentCart(Trial &t, const Cart &cart)
+    : StudentCart(t, Unopened{})
 {
     MustMake("cart_open(" + Name() + ")", "cart_open", json::array({handle_}));
     for (const auto &[item, count] : cart)
@@ -49,20 +50,20 @@ StudentCart::StudentCart(Trial &t, const Cart &cart) : StudentCart(t, Unmade{})
 int StudentCart::Decode(Trial &t, const std::string &bytes,
                         std::optional<StudentCart> *cart)
 {
-    StudentCart made(t, Unmade{});
-    const int code =
-        made.Make("cart_decode(" + made.Name() + ", " + ShowText(bytes) + ")",
-                  "cart_decode", json::array({made.handle_, Binary(bytes)}));
+    StudentCart created(t, Unopened{});
+    const int code = created.Make(
+        "cart_decode(" + created.Name() + ", " + ShowText(bytes) + ")",
+        "cart_decode", json::array({created.handle_, Binary(bytes)}));
 
     if (code == DYN_OK)
-        *cart = made;
+        *cart = created;
     return code;
 }
 
 int StudentCart::Reconcile(Trial &t, const std::vector<std::string> &values,
                            std::optional<StudentCart> *cart)
 {
-    StudentCart made(t, Unmade{});
+    StudentCart created(t, Unopened{});
     std::string text;
     json given = json::array();
 
@@ -71,11 +72,11 @@ int StudentCart::Reconcile(Trial &t, const std::vector<std::string> &values,
         given.push_back(Binary(value));
     }
     const int code =
-        made.Make("cart_reconcile(" + made.Name() + ", {" + text + "})",
-                  "cart_reconcile", json::array({made.handle_, given}));
+        created.Make("cart_reconcile(" + created.Name() + ", {" + text + "})",
+                     "cart_reconcile", json::array({created.handle_, given}));
 
     if (code == DYN_OK)
-        *cart = made;
+        *cart = created;
     return code;
 }
 
@@ -123,10 +124,10 @@ Cart StudentCart::All() const
         uint64_t many;
 
         t_->ExpectCode(DYN_OK, At(i, &item, &many),
-                       "cart_at of an index below cart_count");
+                       "cart_at with an index below cart_count");
         t_->Expect(
             all.empty() || all.rbegin()->first < item,
-            "items in ascending order, each once",
+            "items in ascending order, with no duplicates",
             ShowText(item) +
                 (all.empty() ? "" : " after " + ShowText(all.rbegin()->first)));
         all[item] = many;
@@ -145,10 +146,12 @@ std::string StudentCart::Bytes() const
     const uint64_t length = Encode(0).length;
 
     t_->Expect(length < 1 << 20,
-               "the length of the encoding, also where there is no room for it",
+               "*length is set to the length of the encoding, even if the "
+               "buffer is too small",
                std::to_string(length));
     const Encoded encoded = Encode(length);
-    t_->ExpectCode(DYN_OK, encoded.code, "cart_encode with room");
+    t_->ExpectCode(DYN_OK, encoded.code,
+                   "cart_encode with a large enough buffer");
     return encoded.bytes;
 }
 

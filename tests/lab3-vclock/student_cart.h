@@ -19,9 +19,8 @@ namespace judge
 // The model of a cart maps each item to its count.
 using Cart = std::map<std::string, uint64_t>;
 
-std::string
 // Formats a cart as "2 of 'book', 1 of 'pen'" or as "an empty cart".
-Show(const Cart &cart);
+std::string Show(const Cart &cart);
 
 class StudentCart : public StudentThing
 {
@@ -47,9 +46,9 @@ class StudentCart : public StudentThing
     std::string Bytes() const; // fails the test if encoding fails
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentCart(Trial &t, Unmade) : StudentThing(t, "cart", "cart")
+    StudentCart(Trial &t, Unopened) : StudentThing(t, "cart", "cart")
     {
     }
 };

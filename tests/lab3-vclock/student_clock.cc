@@ -20,8 +20,7 @@ std::vector<vclock_pair> AnswerPairs(Trial &t, const json &answer, size_t index)
     for (size_t i = 0; i < pairs.size(); i++) {
         const uint64_t node = AnswerUint(numbers, 3 * i);
 
-        t.Expect(node <= UINT32_MAX, "the name of a node",
-                 std::to_string(node));
+        t.Expect(node <= UINT32_MAX, "a valid node ID", std::to_string(node));
         pairs[i] = {static_cast<node_id>(node), AnswerUint(numbers, 3 * i + 1),
                     AnswerUint(numbers, 3 * i + 2)};
     }
@@ -35,7 +34,7 @@ std::string ShowPairs(const std::vector<vclock_pair> &pairs)
     for (size_t i = 0; i < pairs.size(); i++) {
         if (i == 12 && pairs.size() > 16)
             return "<" + text + ", ... " + std::to_string(pairs.size()) +
-                   " pairs>";
+                   " entries>";
         text += (i > 0 ? ", " : "") + std::to_string(pairs[i].node) + ":" +
                 std::to_string(pairs[i].counter) + " @" +
                 std::to_string(pairs[i].time_ms);
@@ -49,7 +48,7 @@ Clock ClockOf(Trial &t, const std::vector<vclock_pair> &pairs)
 
     for (size_t i = 0; i < pairs.size(); i++) {
         t.Expect(i == 0 || pairs[i - 1].node < pairs[i].node,
-                 "pairs in ascending order of the node, each node once",
+                 "entries in strictly ascending order of node ID",
                  ShowPairs(pairs));
         clock[pairs[i].node] = {pairs[i].counter, pairs[i].time_ms};
     }
@@ -93,7 +92,7 @@ StudentClock::StudentClock(Trial &t, const Clock &clock)
 
 StudentClock StudentClock::Copy() const
 {
-    StudentClock copy(*t_, Unmade{});
+    StudentClock copy(*t_, Unopened{});
 
     copy.MustMake("vclock_copy(" + copy.Name() + ", " + Name() + ")",
                   "vclock_copy", json::array({copy.handle_, handle_}));
@@ -103,13 +102,13 @@ StudentClock StudentClock::Copy() const
 int StudentClock::Decode(Trial &t, const std::string &bytes,
                          std::optional<StudentClock> *clock)
 {
-    StudentClock made(t, Unmade{});
-    const int code = made.Make(
-        "vclock_decode(" + made.Name() + ", " + ShowBytes(bytes) + ")",
-        "vclock_decode", json::array({made.handle_, Binary(bytes)}));
+    StudentClock created(t, Unopened{});
+    const int code = created.Make(
+        "vclock_decode(" + created.Name() + ", " + ShowBytes(bytes) + ")",
+        "vclock_decode", json::array({created.handle_, Binary(bytes)}));
 
     if (code == DYN_OK)
-        *clock = made;
+        *clock = created;
     return code;
 }
 
@@ -147,8 +146,9 @@ uint64_t StudentClock::Pairs(size_t capacity,
 
     *pairs = AnswerPairs(*t_, answer, 1);
     t_->Host().Answered(std::to_string(count) + ", " + ShowPairs(*pairs));
-    t_->Expect(AnswerBool(answer, 2), "no more pairs are stored than there are",
-               "vclock_pairs has written after them");
+    t_->Expect(AnswerBool(answer, 2),
+               "vclock_pairs leaves the unused elements of pairs[] untouched",
+               "vclock_pairs wrote past the last entry");
     return count;
 }
 
@@ -157,7 +157,8 @@ Clock StudentClock::All() const
     std::vector<vclock_pair> pairs;
     const uint64_t count = Pairs(2000, &pairs);
 
-    t_->Expect(count == pairs.size(), "at most as many pairs as were made",
+    t_->Expect(count == pairs.size(),
+               "vclock_pairs returns no more entries than were added",
                std::to_string(count));
     return ClockOf(*t_, pairs);
 }
@@ -191,7 +192,8 @@ std::string StudentClock::Bytes() const
 {
     const Encoded encoded = Encode({});
 
-    t_->ExpectCode(DYN_OK, encoded.code, "vclock_encode with room");
+    t_->ExpectCode(DYN_OK, encoded.code,
+                   "vclock_encode with a large enough buffer");
     return encoded.bytes;
 }
 
@@ -237,12 +239,12 @@ int StudentHistory(Trial &t, const std::string &function, uint64_t most,
     ExpectUntouched(t, code, AnswerBool(answer, 1), function);
     for (size_t i = 0; i < writes; i++)
         t.Expect(history->writes[i].read >> i == 0,
-                 "write " + std::to_string(i) + " has read earlier writes only",
-                 "a bit of itself or of a later one is set");
+                 "write " + std::to_string(i) + " has read only earlier writes",
+                 "its `read` mask includes the write itself or a later write");
     t.Expect(history->count <= VCLOCK_WRITES_MAX &&
                  history->first < history->count &&
                  history->second < history->count,
-             "at most 32 writes, and `first` and `second` are two of them",
+             "at most 32 writes, with `first` and `second` both below `count`",
              std::to_string(history->count) + " writes, first " +
                  std::to_string(history->first) + ", second " +
                  std::to_string(history->second));

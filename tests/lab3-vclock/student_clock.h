@@ -72,9 +72,9 @@ class StudentClock : public StudentThing
   private:
     friend class StudentSiblings;
     friend class StudentDvv;
-    struct Unmade {
+    struct Unopened {
     };
-    StudentClock(Trial &t, Unmade) : StudentThing(t, "clock", "vclock")
+    StudentClock(Trial &t, Unopened) : StudentThing(t, "clock", "vclock")
     {
     }
 };

@@ -16,7 +16,7 @@ std::string Show(const Dot &dot)
            ")";
 }
 
-StudentDvv::StudentDvv(Trial &t) : StudentDvv(t, Unmade{})
+StudentDvv::StudentDvv(Trial &t) : StudentDvv(t, Unopened{})
 {
     MustMake("dvv_open(" + Name() + ")", "dvv_open", json::array({handle_}));
 }
@@ -24,13 +24,13 @@ StudentDvv::StudentDvv(Trial &t) : StudentDvv(t, Unmade{})
 int StudentDvv::Decode(Trial &t, const std::string &bytes,
                        std::optional<StudentDvv> *set)
 {
-    StudentDvv made(t, Unmade{});
-    const int code =
-        made.Make("dvv_decode(" + made.Name() + ", " + ShowBytes(bytes) + ")",
-                  "dvv_decode", json::array({made.handle_, Binary(bytes)}));
+    StudentDvv created(t, Unopened{});
+    const int code = created.Make(
+        "dvv_decode(" + created.Name() + ", " + ShowBytes(bytes) + ")",
+        "dvv_decode", json::array({created.handle_, Binary(bytes)}));
 
     if (code == DYN_OK)
-        *set = made;
+        *set = created;
     return code;
 }
 
@@ -83,17 +83,17 @@ std::map<Dot, std::string> StudentDvv::All() const
         std::string value;
 
         t_->ExpectCode(DYN_OK, At(i, &dot, &value),
-                       "dvv_at of an index below dvv_count");
+                       "dvv_at with an index below dvv_count");
         t_->Expect(all.emplace(dot, value).second,
-                   "a dot names one version of a set",
-                   "the dot " + judge::Show(dot) + " comes twice");
+                   "every version in a set has a different dot",
+                   "the dot " + judge::Show(dot) + " appears twice");
     }
     return all;
 }
 
 StudentClock StudentDvv::Context() const
 {
-    StudentClock context(*t_, StudentClock::Unmade{});
+    StudentClock context(*t_, StudentClock::Unopened{});
 
     context.MustMake("dvv_context(" + Name() + ", " + context.Name() + ")",
                      "dvv_context", json::array({handle_, context.handle_}));
@@ -104,7 +104,8 @@ std::string StudentDvv::Bytes() const
 {
     const Encoded encoded = Encode({});
 
-    t_->ExpectCode(DYN_OK, encoded.code, "dvv_encode with room");
+    t_->ExpectCode(DYN_OK, encoded.code,
+                   "dvv_encode with a large enough buffer");
     return encoded.bytes;
 }
 

@@ -42,9 +42,9 @@ class StudentDvv : public StudentThing
     std::string Bytes() const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentDvv(Trial &t, Unmade) : StudentThing(t, "dotted set", "dvv")
+    StudentDvv(Trial &t, Unopened) : StudentThing(t, "dotted set", "dvv")
     {
     }
 };

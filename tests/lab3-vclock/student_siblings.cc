@@ -10,7 +10,7 @@ namespace judge
 
 using nlohmann::json;
 
-StudentSiblings::StudentSiblings(Trial &t) : StudentSiblings(t, Unmade{})
+StudentSiblings::StudentSiblings(Trial &t) : StudentSiblings(t, Unopened{})
 {
     MustMake("siblings_open(" + Name() + ")", "siblings_open",
              json::array({handle_}));
@@ -19,13 +19,13 @@ StudentSiblings::StudentSiblings(Trial &t) : StudentSiblings(t, Unmade{})
 int StudentSiblings::Decode(Trial &t, const std::string &bytes,
                             std::optional<StudentSiblings> *set)
 {
-    StudentSiblings made(t, Unmade{});
-    const int code = made.Make(
-        "siblings_decode(" + made.Name() + ", " + ShowBytes(bytes) + ")",
-        "siblings_decode", json::array({made.handle_, Binary(bytes)}));
+    StudentSiblings created(t, Unopened{});
+    const int code = created.Make(
+        "siblings_decode(" + created.Name() + ", " + ShowBytes(bytes) + ")",
+        "siblings_decode", json::array({created.handle_, Binary(bytes)}));
 
     if (code == DYN_OK)
-        *set = made;
+        *set = created;
     return code;
 }
 
@@ -72,13 +72,13 @@ std::vector<ClockedVersion> StudentSiblings::All() const
 
     for (size_t i = 0; i < all.size(); i++)
         t_->ExpectCode(DYN_OK, At(i, &all[i]),
-                       "siblings_at of an index below siblings_count");
+                       "siblings_at with an index below siblings_count");
     return all;
 }
 
 StudentClock StudentSiblings::Context() const
 {
-    StudentClock context(*t_, StudentClock::Unmade{});
+    StudentClock context(*t_, StudentClock::Unopened{});
 
     context.MustMake("siblings_context(" + Name() + ", " + context.Name() + ")",
                      "siblings_context",
@@ -103,7 +103,8 @@ std::string StudentSiblings::Bytes() const
 {
     const Encoded encoded = Encode({});
 
-    t_->ExpectCode(DYN_OK, encoded.code, "siblings_encode with room");
+    t_->ExpectCode(DYN_OK, encoded.code,
+                   "siblings_encode with a large enough buffer");
     return encoded.bytes;
 }
 

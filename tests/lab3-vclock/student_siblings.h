@@ -44,9 +44,9 @@ class StudentSiblings : public StudentThing
     std::string Bytes() const;
 
   private:
-    struct Unmade {
+    struct Unopened {
     };
-    StudentSiblings(Trial &t, Unmade) : StudentThing(t, "set", "siblings")
+    StudentSiblings(Trial &t, Unopened) : StudentThing(t, "set", "siblings")
     {
     }
 };

@@ -114,7 +114,7 @@ std::vector<Clock> ClocksOf(const vclock_history &history, size_t most)
     return clocks;
 }
 
-bool HasSeen(const vclock_history &history, size_t later, size_t earlier)
+bool DescendsFrom(const vclock_history &history, size_t later, size_t earlier)
 {
     uint64_t seen = uint64_t{1} << later; // one bit per write
 
@@ -300,8 +300,8 @@ void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
         const uint64_t counter = seen.Counter(node);
 
         t.Expect(counter == stamp.counter,
-                 what + ": the counter " + std::to_string(stamp.counter) +
-                     " of node " + std::to_string(node),
+                 what + ": counter " + std::to_string(stamp.counter) +
+                     " for node " + std::to_string(node),
                  std::to_string(counter));
     }
 }
@@ -327,8 +327,8 @@ void ExpectVersions(Trial &t, const StudentSiblings &seen,
 
     for (const ClockedVersion &version : seen.All())
         t.Expect(all.emplace(BytesOf(version.clock), version).second,
-                 "every version of a set once",
-                 "the version " + Show(version.clock) + " comes twice");
+                 "each version appears in the set only once",
+                 "the version " + Show(version.clock) + " appears twice");
     const bool equal =
         all.size() == expected.Versions().size() &&
         std::equal(all.begin(), all.end(), expected.Versions().begin(),
@@ -346,7 +346,8 @@ void ExpectVersions(Trial &t, const StudentDvv &seen, const DvvModel &expected,
 
     t.Expect(all == expected.Versions(),
              what + ": " + Show(expected.Versions()), Show(all));
-    ExpectClock(t, seen.Context(), expected.Context(), what + ", its clock");
+    ExpectClock(t, seen.Context(), expected.Context(),
+                what + " (checking the set's clock)");
 }
 
 } // namespace judge

@@ -34,12 +34,13 @@ template <class Thing>
 void ExpectDecoded(Trial &t, int code, const std::optional<Thing> &made,
                    const std::string &bytes)
 {
-    t.ExpectCode(DYN_OK, code, "the decoding of sound bytes");
-    ExpectBytes(t, made->Bytes(), bytes, "the bytes that were decoded");
+    t.ExpectCode(DYN_OK, code, "decoding a valid encoding");
+    ExpectBytes(t, made->Bytes(), bytes,
+                "re-encoding reproduces the decoded input");
 }
 
 // Returns true if write `later` descends from write `earlier`.
-bool HasSeen(const vclock_history &history, size_t later, size_t earlier);
+bool DescendsFrom(const vclock_history &history, size_t later, size_t earlier);
 
 // ---- siblings.h ----
 
