@@ -1,7 +1,7 @@
 #include "check/history.h"
 
 #include "harness/base/contract.h"
-#include "harness/host/crash_diagnosis.h"
+#include "harness/base/printable.h"
 
 #include <algorithm>
 

@@ -2,10 +2,10 @@
 
 #include "harness/base/bytes.h"
 #include "harness/base/contract.h"
+#include "harness/base/lab_file.h"
 #include "harness/host/crash_diagnosis.h"
 #include "harness/host/host_pool.h"
 #include "harness/host/host_reply.h"
-#include "harness/report/verdict_printer.h"
 
 #include <map>
 #include <nlohmann/json.hpp>

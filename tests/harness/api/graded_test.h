@@ -247,10 +247,6 @@ struct TrialInfo {
     bool real = false;
 };
 
-// Runs a graded test (runner.cc) and records its verdict; adds a GoogleTest failure when
-// it fails.
-void RunGraded(const TrialInfo &info, TrialBody body);
-
 // Makes a graded test one of GoogleTest's (gtest_registration.cc), as TEST would. Without TEST,
 // the labs' models and suites compile without GoogleTest's headers, which is quicker.
 bool TellGoogleTest(const TrialInfo &info, TrialBody body, const char *file,

@@ -1,5 +1,7 @@
 #include "harness/base/lab_file.h"
 
+#include "harness/base/options.h"
+
 #include <algorithm>
 #include <cmath>
 #include <stdexcept>
@@ -9,6 +11,8 @@ namespace judge
 {
 namespace
 {
+
+LabFile the_lab;
 
 std::string Text(const toml::table &table, const char *key,
                  const std::string &path)
@@ -104,6 +108,24 @@ LabFile LoadLab(const std::string &path)
                                          " is listed twice; list it once");
         }
     return lab;
+}
+
+void LoadTheLab()
+{
+    the_lab = LoadLab(TheOptions().lab);
+}
+
+const LabFile &TheLab()
+{
+    return the_lab;
+}
+
+const GradedTest &GradedAs(const std::string &test)
+{
+    static const GradedTest none = {"-", "", 0, {SIZE_MAX, 0}};
+    const auto found = the_lab.tests.find(test);
+
+    return found == the_lab.tests.end() ? none : found->second;
 }
 
 } // namespace judge

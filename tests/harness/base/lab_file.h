@@ -2,7 +2,7 @@
 // nowhere else.
 #pragma once
 
-#include "harness/host/host_process.h"
+#include "harness/base/host_limits.h"
 
 #include <map>
 #include <string>
@@ -34,5 +34,13 @@ struct LabFile {
 
 // Throws std::runtime_error with a sentence that names the file and the fix.
 LabFile LoadLab(const std::string &path);
+
+// Loads the file named by --lab as this process's lab. Throws like LoadLab.
+void LoadTheLab();
+const LabFile &TheLab();
+
+// Returns the test's entry in TheLab(). A test that is not listed is worth no
+// points and sorts last.
+const GradedTest &GradedAs(const std::string &test);
 
 } // namespace judge

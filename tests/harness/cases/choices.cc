@@ -1,7 +1,5 @@
 #include "harness/cases/choices.h"
 
-#include "harness/cases/schedule_enumerator.h"
-
 #include <utility>
 
 namespace judge
@@ -16,8 +14,8 @@ Choices::Choices(std::vector<uint64_t> recorded)
 {
 }
 
-Choices::Choices(std::vector<uint64_t> recorded, Odometer *odometer)
-    : source_(Source::List), script_(std::move(recorded)), odometer_(odometer)
+Choices::Choices(std::vector<uint64_t> recorded, TurnObserver *observer)
+    : source_(Source::List), script_(std::move(recorded)), observer_(observer)
 {
 }
 
@@ -56,8 +54,8 @@ uint64_t Choices::Choose(uint64_t bound)
 
 uint64_t Choices::Turn(uint64_t bound, uint64_t state)
 {
-    if (odometer_ != nullptr && taken_.size() >= script_.size())
-        odometer_->AtTurn(taken_.size(), bound, state);
+    if (observer_ != nullptr && taken_.size() >= script_.size())
+        observer_->AtTurn(taken_.size(), bound, state);
     return Choose(bound);
 }
 

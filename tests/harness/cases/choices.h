@@ -15,15 +15,24 @@
 namespace judge
 {
 
-class Odometer;
+// Is notified of each call of Choices::Turn beyond the end of a recorded list.
+class TurnObserver
+{
+  public:
+    // `at` is the index of the choice. May throw to end the run.
+    virtual void AtTurn(size_t at, uint64_t bound, uint64_t state) = 0;
+
+  protected:
+    ~TurnObserver() = default;
+};
 
 class Choices
 {
   public:
     explicit Choices(uint64_t seed);
     explicit Choices(std::vector<uint64_t> recorded);
-    // The same, and tells the odometer of the turns that come after the list.
-    Choices(std::vector<uint64_t> recorded, Odometer *odometer);
+    // `observer` may be null, and must outlive this object.
+    Choices(std::vector<uint64_t> recorded, TurnObserver *observer);
     // As few bytes a choice as its bound needs, the lowest first.
     static Choices OfBytes(const uint8_t *bytes, size_t size);
 
@@ -47,7 +56,7 @@ class Choices
     std::vector<uint8_t> bytes_;
     size_t bytes_read_ = 0;
     std::mt19937_64 random_;
-    Odometer *odometer_ = nullptr;
+    TurnObserver *observer_ = nullptr;
 };
 
 // Mixes numbers into a seed that differs whenever one of them does.

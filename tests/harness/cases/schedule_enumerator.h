@@ -48,7 +48,7 @@ constexpr uint64_t kTurnToMost = 255;
 uint64_t NumberOf(const std::vector<Turned> &turns);
 std::vector<Turned> TurnsOf(uint64_t number); // any number gives some
 
-class Odometer
+class Odometer final : public TurnObserver
 {
   public:
     // All schedules of at most so many turns; kTurnsMost at most.
@@ -66,7 +66,7 @@ class Odometer
     uint64_t Repeated() const;
 
     // Of Choices: the run has come to a turn. Throws DuplicateState.
-    void AtTurn(size_t at, uint64_t bound, uint64_t state);
+    void AtTurn(size_t at, uint64_t bound, uint64_t state) override;
 
   private:
     const size_t turns_most_;

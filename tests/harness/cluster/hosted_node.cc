@@ -1,11 +1,11 @@
 #include "harness/cluster/hosted_node.h"
 
 #include "harness/api/graded_test.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/cluster/node_process.h"
 #include "harness/cluster/process_tree.h"
 #include "harness/host/host_pool.h"
-#include "harness/report/verdict_printer.h"
 #include "harness/world/node_host.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_log.h"
@@ -284,7 +284,7 @@ void RunIfHostedNode(int argc, char **argv)
                            << 20;
     judge_argv.push_back(nullptr);
     ParseOptions(&judge_argc, judge_argv.data());
-    Guard(OpenReport);
+    Guard(LoadTheLab);
     *separator = argv[0];
     _exit(
         node_main(static_cast<int>(end - separator), separator, HostedLookup));

@@ -3,7 +3,7 @@
 // the proxy's thread.
 #pragma once
 
-#include "harness/cluster/proxy.h"
+#include "harness/cluster/proxy_events.h"
 
 #include <deque>
 #include <functional>
@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <uv.h>
+#include <vector>
 
 namespace judge
 {

@@ -1,6 +1,7 @@
 #include "harness/host/crash_diagnosis.h"
 
 #include "harness/base/options.h"
+#include "harness/base/printable.h"
 #include "harness/base/regex.h"
 
 #include <algorithm>
@@ -21,28 +22,6 @@ namespace
 {
 
 bool symbolizing = true;
-
-// The length of the well-formed UTF-8 character at `at`, or 0.
-size_t Utf8Length(const std::string &text, size_t at)
-{
-    const auto byte = [&](size_t i) {
-        return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u;
-    };
-    const auto follows = [&](size_t i) { return (byte(i) & 0xc0) == 0x80; };
-    const unsigned first = byte(at), second = byte(at + 1);
-
-    if (first >= 0xc2 && first <= 0xdf && follows(at + 1))
-        return 2;
-    // C1 controls, overlong forms and surrogates are refused.
-    if (first >= 0xe0 && first <= 0xef && follows(at + 1) && follows(at + 2) &&
-        !(first == 0xe0 && second < 0xa0) && !(first == 0xed && second > 0x9f))
-        return 3;
-    if (first >= 0xf0 && first <= 0xf4 && follows(at + 1) && follows(at + 2) &&
-        follows(at + 3) && !(first == 0xf0 && second < 0x90) &&
-        !(first == 0xf4 && second > 0x8f))
-        return 4;
-    return 0;
-}
 
 // Runs a command and returns what it printed, at most 64 KB, for 10 s at most.
 std::string Output(const std::vector<std::string> &words)
@@ -342,54 +321,6 @@ Violation DiagnoseSignal(int signal, const std::string &out,
 }
 
 } // namespace
-
-std::string Printable(const std::string &text)
-{
-    std::string clean;
-    char hex[8];
-
-    for (size_t i = 0; i < text.size();) {
-        const unsigned char c = static_cast<unsigned char>(text[i]);
-        const size_t length = c < 0x80 ? 1 : Utf8Length(text, i);
-        const bool control = (c < 0x20 && c != '\n' && c != '\t') ||
-                             c == 0x7f ||
-                             (c == 0xc2 && length == 2 &&
-                              static_cast<unsigned char>(text[i + 1]) < 0xa0);
-
-        if (length == 0 || control) {
-            std::snprintf(hex, sizeof hex, "\\x%02x", c);
-            clean += hex;
-            i++;
-        } else {
-            clean.append(text, i, length);
-            i += length;
-        }
-    }
-    return clean;
-}
-
-std::string Tail(const std::string &text, int lines)
-{
-    size_t at = text.size();
-
-    if (at > 0 && text[at - 1] == '\n')
-        at--;
-    for (int i = 0; i < lines && at != std::string::npos; i++)
-        at = at == 0 ? std::string::npos : text.rfind('\n', at - 1);
-    std::string tail = at == std::string::npos
-                           ? text
-                           : "(earlier lines left out)" + text.substr(at);
-    if (tail.size() > 4000) {
-        size_t cut = tail.size() - 4000;
-
-        while ((static_cast<unsigned char>(tail[cut]) & 0xc0) == 0x80)
-            cut++; // not in the middle of a character
-        tail = "(earlier text left out) " + tail.substr(cut);
-    }
-    if (!tail.empty() && tail.back() != '\n')
-        tail += '\n';
-    return tail;
-}
 
 void EnableSymbolizer(bool on)
 {

@@ -9,12 +9,6 @@
 namespace judge
 {
 
-// Control characters and bytes that are not UTF-8 become \xNN; newlines stay.
-std::string Printable(const std::string &text);
-
-// The last `lines` lines, with a mark where some were left out.
-std::string Tail(const std::string &text, int lines);
-
 // What a host's end means. `status` is waitpid's, `out` and `err` are what it
 // printed, of which nothing is believed beyond what it says of itself.
 Violation DiagnoseEnd(int status, const std::string &out,

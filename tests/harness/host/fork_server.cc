@@ -1,6 +1,7 @@
 #include "harness/host/fork_server.h"
 
 #include "harness/base/child_reaper.h"
+#include "harness/base/printable.h"
 #include "harness/base/violation.h"
 #include "harness/host/crash_diagnosis.h"
 

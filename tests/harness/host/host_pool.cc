@@ -1,7 +1,7 @@
 #include "harness/host/host_pool.h"
 
+#include "harness/base/lab_file.h"
 #include "harness/host/fork_server.h"
-#include "harness/report/verdict_printer.h"
 
 #include <utility>
 #include <vector>

@@ -1,6 +1,7 @@
 #include "harness/host/host_process.h"
 
 #include "harness/base/options.h"
+#include "harness/base/printable.h"
 #include "harness/base/violation.h"
 #include "harness/host/crash_diagnosis.h"
 #include "harness/host/timed_read.h"

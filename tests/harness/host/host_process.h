@@ -1,6 +1,7 @@
 // host_process.h: the process that student code lives in, seen from outside.
 #pragma once
 
+#include "harness/base/host_limits.h"
 #include "harness/base/violation.h"
 #include "harness/host/fork_server.h"
 
@@ -11,16 +12,6 @@
 
 namespace judge
 {
-
-struct HostLimits {
-    std::string program;  // empty: that of --host
-    int hang_s = 20;      // wall time without an answer to one frame
-    int heap_mb = 512;    // what the code may hold
-    int output_kb = 64;   // what it may print
-    unsigned fill = 0xa5; // what its fresh memory holds
-    unsigned place =
-        0; // hosts of different places come from different nurseries
-};
 
 // Nothing that comes out of this process is believed: lengths are bounded, time
 // is bounded, and an end of any kind becomes a Violation that says which.

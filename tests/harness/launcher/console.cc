@@ -1,6 +1,6 @@
 #include "harness/launcher/console.h"
 
-#include "harness/host/crash_diagnosis.h"
+#include "harness/base/printable.h"
 #include "harness/report/failure_files.h"
 #include "harness/report/todo_list.h"
 #include "harness/trace/html_page.h"

@@ -1,8 +1,9 @@
 #include "harness/launcher/launch_options.h"
 
 #include "check/history.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
-#include "harness/report/verdict_printer.h"
+#include "harness/script/fault_script.h"
 #include "harness/script/line_parser.h"
 
 #include <algorithm>
@@ -272,7 +273,7 @@ void UseHostOf(const LaunchOptions &options, const std::string &program)
         argv.push_back(word.data());
     argv.push_back(nullptr);
     ParseOptions(&argc, argv.data());
-    OpenReport();
+    LoadTheLab();
 }
 
 } // namespace judge

@@ -6,6 +6,7 @@
 #include "harness/launcher/persistent_stage.h"
 #include "harness/report/failure_files.h"
 #include "harness/scenario/interpreter.h"
+#include "harness/script/fault_script.h"
 #include "harness/script/line_parser.h"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
 // run_scenario.cc: `make scenario`: runs a file in the simulator or on real nodes.
+#include "harness/base/printable.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/scenario/interpreter.h"

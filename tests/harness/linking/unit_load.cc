@@ -2,6 +2,6 @@
 // against real clusters.
 #include "harness/cluster/administrator.cc"
 #include "harness/cluster/load.cc"
-#include "harness/cluster/quiescence.cc"
 #include "harness/cluster/resource_growth.cc"
+#include "harness/scenario/quiescence.cc"
 #include "harness/scenario/random_fault_run.cc"

@@ -3,6 +3,7 @@
 #include "harness/base/columns.cc"
 #include "harness/base/lab_file.cc"
 #include "harness/base/options.cc"
+#include "harness/base/printable.cc"
 #include "harness/base/regex.cc"
 #include "harness/cases/case_sequence.cc"
 #include "harness/cases/choices.cc"

@@ -2,10 +2,10 @@
 
 #include "harness/base/bytes.h"
 #include "harness/base/columns.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
-#include "harness/host/crash_diagnosis.h"
+#include "harness/base/printable.h"
 #include "harness/report/failure_timeline.h"
-#include "harness/report/verdict_printer.h"
 #include "harness/script/fault_script.h"
 
 #include <algorithm>

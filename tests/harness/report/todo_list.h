@@ -3,7 +3,7 @@
 
 #include "harness/base/lab_file.h"
 #include "harness/report/stub_finder.h"
-#include "harness/report/verdict_printer.h"
+#include "harness/report/verdict.h"
 
 #include <map>
 #include <string>
@@ -11,6 +11,9 @@
 
 namespace judge
 {
+
+// Whether the story tells of a function, or a program's open, that is not written yet.
+bool SeesTodo(const std::string &story);
 
 class Unwritten
 {

@@ -1,16 +1,14 @@
 #include "harness/report/verdict_printer.h"
 
-#include "harness/api/graded_test.h"
 #include "harness/base/columns.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
-#include "harness/host/host_pool.h"
 #include "harness/report/todo_list.h"
 
 #include <algorithm>
 #include <cerrno>
 #include <cinttypes>
 #include <cstdio>
-#include <cstdlib>
 #include <cstring>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -22,7 +20,6 @@ namespace judge
 namespace
 {
 
-LabFile lab;
 std::FILE *results = nullptr;
 std::map<std::string, std::pair<double, double>> points; // part: got, of
 int passed = 0, failed = 0, broken = 0, hunts = 0;
@@ -123,7 +120,8 @@ void PrintStory(const Verdict &v)
         PrintInShort(v.message);
 }
 
-void PrintLine(const Verdict &v, const GradedTest &test)
+// Returns false if standard output cannot be written.
+bool PrintLine(const Verdict &v, const GradedTest &test)
 {
     const char *mark = NamesOf(v.status).mark;
     const char *colour = v.Succeeded() ? "\033[32m" : "\033[31m";
@@ -140,15 +138,15 @@ void PrintLine(const Verdict &v, const GradedTest &test)
                     m.unit.c_str());
     PrintStory(v);
     if (std::fflush(stdout) == 0)
-        return;
+        return true;
     if (errno != EPIPE) // else whoever read this has seen enough
         std::fprintf(stderr, "judge: its output cannot be written: %s\n",
                      std::strerror(errno));
-    EndProcesses();
-    std::_Exit(3);
+    return false;
 }
 
-void WriteResult(const Verdict &v)
+// Returns false if the results file cannot be written.
+bool WriteResult(const Verdict &v)
 {
     char seed[24];
 
@@ -175,9 +173,9 @@ void WriteResult(const Verdict &v)
         std::fflush(results) != 0) {
         std::fprintf(stderr, "judge: %s cannot be written; is the disk full?\n",
                      TheOptions().results.c_str());
-        EndProcesses();
-        _exit(3);
+        return false;
     }
+    return true;
 }
 
 void PrintPoints()
@@ -185,7 +183,7 @@ void PrintPoints()
     double hidden = 0;
 
     std::printf("\n");
-    for (const Part &part : lab.parts) {
+    for (const Part &part : TheLab().parts) {
         if (!points.count(part.id))
             continue; // was not asked for
         hidden += part.hidden_points;
@@ -214,7 +212,7 @@ void PrintEnd()
     if (stories > kStories)
         std::printf("\n  Only the first %d failures are printed in full. For "
                     "another: make test-%s T=Suite.Test\n",
-                    kStories, lab.id.c_str());
+                    kStories, TheLab().id.c_str());
     if (hunts == 0)
         PrintPoints();
     PrintCounts();
@@ -225,7 +223,6 @@ void PrintEnd()
 
 void OpenReport()
 {
-    lab = LoadLab(TheOptions().lab);
     if (!TheOptions().results.empty()) {
         results = std::fopen(TheOptions().results.c_str(), "ae");
         if (results == nullptr)
@@ -234,20 +231,7 @@ void OpenReport()
     }
 }
 
-const LabFile &TheLab()
-{
-    return lab;
-}
-
-const GradedTest &GradedAs(const std::string &test)
-{
-    static const GradedTest none = {"-", "", 0, {SIZE_MAX, 0}};
-    const auto found = lab.tests.find(test);
-
-    return found == lab.tests.end() ? none : found->second;
-}
-
-void Record(const Verdict &v, bool shown)
+bool Record(const Verdict &v, bool shown)
 {
     const GradedTest &test = GradedAs(v.test);
 
@@ -263,15 +247,16 @@ void Record(const Verdict &v, bool shown)
     part.second += test.points;
     if (v.status == Status::Passed)
         part.first += test.points;
-    if (results != nullptr)
-        WriteResult(v);
+    if (results != nullptr && !WriteResult(v))
+        return false;
     // Those that wait for a function are listed together at the end.
     if (TheOptions().quiet || !shown)
-        return;
+        return true;
     if (!todo)
-        PrintLine(v, test);
-    else if (!v.remark.empty())
+        return PrintLine(v, test);
+    if (!v.remark.empty())
         std::printf("        %s\n", v.remark.c_str());
+    return true;
 }
 
 int CloseReport()

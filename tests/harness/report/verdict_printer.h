@@ -1,7 +1,6 @@
 // verdict_printer.h: verdicts: on the terminal, and as JSON Lines for the grader.
 #pragma once
 
-#include "harness/base/lab_file.h"
 #include "harness/report/verdict.h"
 
 #include <string>
@@ -9,18 +8,12 @@
 namespace judge
 {
 
-// Whether the story tells of a function, or a program's open, that is not written yet.
-bool SeesTodo(const std::string &story);
-
-// Loads the lab and opens the results. Throws std::runtime_error.
+// Opens the file named by --results, if any. Throws std::runtime_error.
 void OpenReport();
-const LabFile &TheLab();
 
-// What lab.toml says of a test. One that is not in it has no points, and comes last.
-const GradedTest &GradedAs(const std::string &test);
-
-// Counts a verdict, and prints it if it is `shown`.
-void Record(const Verdict &verdict, bool shown = true);
+// Counts a verdict, appends it to the results, and prints it if `shown` is true.
+// Returns false if the output or the results cannot be written.
+[[nodiscard]] bool Record(const Verdict &verdict, bool shown);
 
 // Prints the table of parts and points. Returns the judge's exit status.
 int CloseReport();

@@ -1,5 +1,8 @@
 // gtest_registration.cc: graded tests as GoogleTest knows them.
 #include "harness/api/graded_test.h"
+#include "harness/base/options.h"
+#include "harness/runner/runner.h"
+#include "harness/runner/workers.h"
 
 #include <gtest/gtest.h>
 
@@ -7,6 +10,22 @@ namespace judge
 {
 namespace
 {
+
+void RunGraded(const TrialInfo &info, TrialBody body)
+{
+    if (IsPlanned(info, body))
+        return;
+    if (TheOptions().explore) {
+        RunAsExplorer(info, body);
+        return;
+    }
+    const Verdict verdict = Judged(info, body);
+
+    RecordOrExit(verdict);
+    // The report is already printed, so GoogleTest only needs the outcome.
+    if (!verdict.Succeeded())
+        ADD_FAILURE() << verdict.KindText();
+}
 
 class GoogleTest : public testing::Test
 {

@@ -1,5 +1,6 @@
 // main.cc: the judge's program: GoogleTest with our report in place of its own.
 #include "harness/api/graded_test.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/host/host_pool.h"
 #include "harness/report/verdict_printer.h"
@@ -85,6 +86,7 @@ int main(int argc, char **argv)
                                      "holds the code to be tested?");
         if (!judge::TheOptions().nemesis.empty())
             judge::LoadNemesis(judge::TheOptions().nemesis);
+        judge::LoadTheLab();
         judge::OpenReport();
         if (judge::TheLab().chosen && testing::GTEST_FLAG(filter) == "*")
             LeaveOutWhatIsNotGraded();

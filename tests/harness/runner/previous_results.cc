@@ -1,6 +1,7 @@
 #include "harness/runner/previous_results.h"
 
 #include "harness/base/options.h"
+#include "harness/report/todo_list.h"
 
 #include <fstream>
 #include <iterator>

@@ -2,7 +2,7 @@
 // folder --steps.
 #pragma once
 
-#include "harness/report/verdict_printer.h"
+#include "harness/report/verdict.h"
 
 #include <string>
 

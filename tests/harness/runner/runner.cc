@@ -2,6 +2,7 @@
 #include "harness/runner/runner.h"
 
 #include "harness/base/options.h"
+#include "harness/base/printable.h"
 #include "harness/cases/case_sequence.h"
 #include "harness/cases/shrink.h"
 #include "harness/host/crash_diagnosis.h"
@@ -9,13 +10,13 @@
 #include "harness/report/failure_files.h"
 #include "harness/report/failure_report.h"
 #include "harness/report/outcome.h"
+#include "harness/report/verdict_printer.h"
 #include "harness/runner/explore.h"
-#include "harness/runner/workers.h"
 #include "harness/script/fault_script.h"
-#include "harness/world/trace_log.h"
+#include "harness/trace/format.h"
 
 #include <chrono>
-#include <gtest/gtest.h>
+#include <cstdlib>
 #include <sstream>
 
 namespace judge
@@ -440,30 +441,27 @@ Verdict Judged(const TrialInfo &info, TrialBody body)
     return Runner(info, body).Run();
 }
 
-void RunGraded(const TrialInfo &info, TrialBody body)
+void RunAsExplorer(const TrialInfo &info, TrialBody body)
 {
-    if (IsPlanned(info, body))
-        return;
-    if (TheOptions().explore) {
-        const Runner runner(info, body);
+    const Runner runner(info, body);
 
-        if (!TheOptions().trace.empty()) {
-            const uint64_t i = TheOptions().only_case.value_or(0);
+    if (!TheOptions().trace.empty()) {
+        const uint64_t i = TheOptions().only_case.value_or(0);
 
-            WriteFile(TheOptions().trace,
-                      TraceHere(body, runner.OfCase(i), runner.TraceHead(i)));
-            return;
-        }
-        Cases cases = runner.CasesToExplore();
-        ExploreHere(body, &cases);
+        WriteFile(TheOptions().trace,
+                  TraceHere(body, runner.OfCase(i), runner.TraceHead(i)));
         return;
     }
-    const Verdict verdict = Judged(info, body);
+    Cases cases = runner.CasesToExplore();
+    ExploreHere(body, &cases);
+}
 
-    Record(verdict);
-    // Record has printed the story, so GoogleTest need only know of the failure.
-    if (!verdict.Succeeded())
-        ADD_FAILURE() << verdict.KindText();
+void RecordOrExit(const Verdict &verdict, bool shown)
+{
+    if (Record(verdict, shown))
+        return;
+    EndProcesses();
+    std::_Exit(3);
 }
 
 } // namespace judge

@@ -2,11 +2,18 @@
 #pragma once
 
 #include "harness/api/graded_test.h"
-#include "harness/report/verdict_printer.h"
+#include "harness/report/verdict.h"
 
 namespace judge
 {
 
 Verdict Judged(const TrialInfo &info, TrialBody body);
+
+// Runs the test's cases in this process, which must be an explorer (explore.h).
+void RunAsExplorer(const TrialInfo &info, TrialBody body);
+
+// Records a verdict (verdict_printer.h). If the verdict cannot be written, kills
+// all child processes and exits with status 3.
+void RecordOrExit(const Verdict &verdict, bool shown = true);
 
 } // namespace judge

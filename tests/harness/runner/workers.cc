@@ -1,8 +1,9 @@
 #include "harness/runner/workers.h"
 
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/host/host_pool.h"
-#include "harness/report/verdict_printer.h"
+#include "harness/report/todo_list.h"
 #include "harness/runner/cpu_affinity.h"
 #include "harness/runner/previous_results.h"
 #include "harness/runner/runner.h"
@@ -231,7 +232,7 @@ class Printer
 
         if (std::exchange(printed, true))
             return;
-        Record(verdict, shown);
+        RecordOrExit(verdict, shown);
         left_ += !shown && IsFailure(verdict);
         failure_shown_ |= shown && IsFailure(verdict);
     }

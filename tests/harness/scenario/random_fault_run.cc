@@ -6,8 +6,8 @@
 #include "harness/base/violation.h"
 #include "harness/cluster/administrator.h"
 #include "harness/cluster/load.h"
-#include "harness/cluster/quiescence.h"
 #include "harness/cluster/resource_growth.h"
+#include "harness/scenario/quiescence.h"
 
 extern "C" {
 #include "dynamo/handoff.h"

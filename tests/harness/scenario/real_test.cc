@@ -1,7 +1,7 @@
 #include "harness/scenario/real_test.h"
 
 #include "harness/base/options.h"
-#include "harness/host/crash_diagnosis.h"
+#include "harness/base/printable.h"
 #include "harness/scenario/replicas.h"
 #include "harness/trace/reader.h"
 #include "harness/world/world.h"

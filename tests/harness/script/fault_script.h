@@ -12,21 +12,17 @@
 // scheduled faults (world/world_nemesis.cc), since it has its own clients.
 #pragma once
 
+#include "harness/script/script_types.h"
+
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <vector>
 
 namespace judge
 {
-
-// The file, the line, what is wrong, what would be right: one sentence.
-struct NemesisError : std::runtime_error {
-    using std::runtime_error::runtime_error;
-};
 
 // A fault, or the repair of one. tests/README.md describes how to add a verb.
 struct NemesisVerb {
@@ -47,29 +43,6 @@ struct NemesisNodes {
     // Each: one after the other, in an `every`; Any: drawn.
     enum class Who { Listed, All, Any, Each, Others } who = Who::Listed;
     std::vector<uint32_t> listed; // by number
-};
-
-// A command that is not a fault.
-struct ScenarioStep {
-    enum class Kind {
-        Put,
-        Get,
-        Expect,
-        ShowKey,
-        ShowNode,
-        ShowCluster,
-        Wait,
-        Settle,
-        Load
-    };
-
-    Kind kind = Kind::Get;
-    std::string client, key, value;
-    uint32_t node = 0;    // 0: none is named
-    std::string expected; // of Expect, as ExpectedValues or a keyword
-    uint64_t wait_us = 0; // of Wait
-    std::optional<uint32_t>
-        rate; // of Load, in operations per second; none: only report
 };
 
 // A key or value as a script writes it: in quotes if it is a keyword or has special characters.

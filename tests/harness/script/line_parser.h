@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/base/bytes.h"
-#include "harness/script/fault_script.h"
+#include "harness/script/script_types.h"
 
 #include <algorithm>
 #include <cctype>

@@ -2,6 +2,7 @@
 #include "harness/script/line_parser.h"
 
 #include "harness/base/contract.h"
+#include "harness/script/fault_script.h"
 
 namespace judge
 {

@@ -8,7 +8,8 @@
 
 #include "harness/base/config_values.h"
 #include "harness/base/contract.h"
-#include "harness/host/crash_diagnosis.h"
+#include "harness/base/printable.h"
+#include "harness/base/violation.h"
 
 extern "C" {
 #include "env/effects.h"

@@ -1,5 +1,7 @@
 #include "harness/world/trace_log.h"
 
+#include "harness/trace/format.h"
+
 #include <cstdio>
 #include <sstream>
 

@@ -77,8 +77,7 @@ class TraceLog
 std::string TraceBytes(std::string_view bytes);
 
 // What a node printed in one handler, as the texts of notes: a line each, 20 at most.
-// Each begins with kPrints.
-constexpr char kPrints[] = "prints: ";
+// Each begins with kPrints (trace/format.h).
 std::vector<std::string> PrintedNotes(const std::string &printed);
 
 // A JSON string, quotes included.

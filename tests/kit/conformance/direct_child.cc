@@ -1,8 +1,8 @@
 #include "kit/conformance/direct_child.h"
 
+#include "harness/base/printable.h"
 #include "harness/base/violation.h"
 #include "harness/cluster/await.h"
-#include "harness/host/crash_diagnosis.h"
 
 #include <cerrno>
 #include <csignal>

@@ -5,9 +5,9 @@
 //
 // --node: dynamo-node; --direct: conformance-direct; --host: the lab's host.
 #include "harness/api/graded_test.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/host/host_pool.h"
-#include "harness/report/verdict_printer.h"
 #include "kit/runtime/cluster_options.h"
 
 #include <cinttypes>
@@ -34,7 +34,7 @@ int main(int argc, char **argv)
             return 3;
         }
     try {
-        judge::OpenReport();
+        judge::LoadTheLab();
     } catch (const std::exception &error) {
         std::fprintf(stderr, "judge: %s\n", error.what());
         return 3;

@@ -2,6 +2,7 @@
 // terminal and a JSON file as harmless UTF-8.
 #include "harness/host/crash_diagnosis.h"
 
+#include "harness/base/printable.h"
 #include "harness/cases/choices.h"
 
 #include <csignal>

@@ -4,8 +4,8 @@
 #include "harness/api/stored_hints.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/node_store.h"
-#include "harness/cluster/quiescence.h"
 #include "harness/cluster/resp_client.h"
+#include "harness/scenario/quiescence.h"
 #include "kit/runtime/cluster_options.h"
 
 extern "C" {

@@ -1,4 +1,4 @@
-#include "harness/cluster/quiescence.h"
+#include "harness/scenario/quiescence.h"
 
 #include "harness/api/placement_model.h"
 #include "harness/api/stored_hints.h"

@@ -1,0 +1,18 @@
+// host_limits.h: the resource limits and startup settings of a host process.
+#pragma once
+
+#include <string>
+
+namespace judge
+{
+
+struct HostLimits {
+    std::string program;  // the executable; if empty, the value of --host
+    int hang_s = 20;      // maximum wall time to reply to one frame
+    int heap_mb = 512;    // maximum heap usage of student code
+    int output_kb = 64;   // maximum output of student code
+    unsigned fill = 0xa5; // the byte that newly allocated memory is filled with
+    unsigned place = 0;   // each value gets its own fork server
+};
+
+} // namespace judge
