@@ -15,8 +15,10 @@ void ExpectBucket(Trial &t, uint64_t us)
     const uint64_t right = BucketOf(us), seen = StudentBucket(t, us);
 
     // The function has no error codes, but its stub returns this one.
-    if (seen == static_cast<uint64_t>(DYN_ETODO))
+    if (seen == static_cast<uint64_t>(DYN_ETODO)) {
+        t.SawUnimplemented({"histogram_bucket"});
         t.ExpectCode(DYN_OK, DYN_ETODO, "histogram_bucket");
+    }
     t.Expect(seen == right,
              "bucket " + std::to_string(right) + ", which has the times " +
                  std::to_string(LeastOf(right)) + " .. " +

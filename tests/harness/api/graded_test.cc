@@ -54,8 +54,24 @@ uint64_t Trial::HeldBytes()
     return AnswerUint(session_->Quiet("heap_bytes", json::array()), 0);
 }
 
+Violation Trial::ViolationOf(const std::string &expected,
+                             const std::string &seen) const
+{
+    Violation violation{ViolationKind::Expectation, expected, seen,
+                        unimplemented_};
+
+    if (!unimplemented_ && session_ != nullptr &&
+        session_->EndsWithUnimplemented())
+        violation.unimplemented = Unimplemented{session_->LastUnimplemented()};
+    return violation;
+}
+
 void Trial::ExpectCode(int expected, int seen, const std::string &of)
 {
+    // The test may have made other calls since it received the code.
+    if (seen == DYN_ETODO && expected != DYN_ETODO)
+        SawUnimplemented(
+            {session_ != nullptr ? session_->LastUnimplemented() : ""});
     Expect(seen == expected, of + " gives " + CodeName(expected),
            CodeName(seen));
 }

@@ -68,8 +68,18 @@ class Trial
     // The rule was broken: what was expected, what was seen instead.
     [[noreturn]] void Fail(const std::string &expected, const std::string &seen)
     {
-        broken_ = {ViolationKind::Expectation, expected, seen};
+        broken_ = ViolationOf(expected, seen);
         throw *broken_;
+    }
+    // Builds the violation for a failed expectation. The failure is attributed to a
+    // stub if the last call returned DYN_ETODO, or if SawUnimplemented was called.
+    Violation ViolationOf(const std::string &expected,
+                          const std::string &seen) const;
+    // Records that student code returned DYN_ETODO. Only the first call counts.
+    void SawUnimplemented(const Unimplemented &where = {})
+    {
+        if (!unimplemented_)
+            unimplemented_ = where;
     }
     // What Fail was told. NULL: it was not called.
     const Violation *Broken() const
@@ -215,6 +225,7 @@ class Trial
     Choices choices_;
     int handles_ = 0;
     std::optional<Violation> broken_;
+    std::optional<Unimplemented> unimplemented_;
     bool tracing_ = false, hit_ = false, drew_faults_ = false;
     std::string trace_head_, trace_, faults_, refusal_;
     KnownEnds *ends_ = nullptr;

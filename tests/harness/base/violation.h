@@ -4,6 +4,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <optional>
 #include <stdexcept>
 #include <string>
 
@@ -35,10 +36,19 @@ inline const char *KindName(ViolationKind kind)
     return kNames[static_cast<int>(kind)];
 }
 
+// Describes where student code returned DYN_ETODO. Unknown fields are empty.
+struct Unimplemented {
+    std::string function = {}; // may be a caller of the actual stub
+    std::string file = {};
+    std::string program = {}; // set if this program's open returned the code
+};
+
 struct Violation {
     ViolationKind kind = ViolationKind::Expectation;
     std::string expected; // empty if `seen` is self-explanatory
     std::string seen;
+    // Set if the violation is due to a function that is not implemented yet.
+    std::optional<Unimplemented> unimplemented = {};
 };
 
 // The party responsible for a test that did not pass.

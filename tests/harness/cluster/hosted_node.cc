@@ -7,6 +7,7 @@
 #include "harness/cluster/process_tree.h"
 #include "harness/host/host_pool.h"
 #include "harness/world/node_host.h"
+#include "harness/world/open_failure.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_log.h"
 
@@ -74,9 +75,7 @@ class HostedProgram
             host_->Open(setup_, env_now_ms(env), env_random(env, UINT64_MAX),
                         ReadEntries(env), &effects);
         if (code != DYN_OK)
-            throw Violation{ViolationKind::Expectation, "open gives DYN_OK (0)",
-                            "open gives " + CodeName(code) +
-                                WhyNotOpen(setup_, code, effects)};
+            throw OpenViolation("open gives DYN_OK (0)", setup_, code, effects);
         Replay(effects, env);
     }
 

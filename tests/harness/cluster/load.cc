@@ -123,12 +123,17 @@ void RandomLoad::Read(node_id node, const std::string &key)
         });
         const Operation &result = Operations().back();
         if (result.returned == kNever ||
-            (result.code != DYN_OK && result.code != DYN_EUNAVAILABLE))
-            throw Violation{ViolationKind::Expectation,
-                            get + " to succeed after all faults were healed",
-                            result.returned == kNever
-                                ? "the node closed the connection"
-                                : CodeName(result.code)};
+            (result.code != DYN_OK && result.code != DYN_EUNAVAILABLE)) {
+            Violation violation{
+                ViolationKind::Expectation,
+                get + " to succeed after all faults were healed",
+                result.returned == kNever ? "the node closed the connection"
+                                          : CodeName(result.code)};
+
+            if (result.code == DYN_ETODO)
+                violation.unimplemented.emplace();
+            throw violation;
+        }
         return result.code == DYN_OK;
     });
 }

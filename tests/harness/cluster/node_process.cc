@@ -64,10 +64,13 @@ void NodeFailure::Throw() const
 void ReportFailureAndWait(const NodeFailure &failure)
 {
     const Violation &violation = failure.violation;
+    nlohmann::json report = {violation.kind, violation.expected, violation.seen,
+                             failure.fault, nullptr};
+
+    if (const auto &where = violation.unimplemented)
+        report[4] = {where->function, where->file, where->program};
     const std::string line =
-        nlohmann::json(
-            {violation.kind, violation.expected, violation.seen, failure.fault})
-            .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
+        report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
         "\n";
     char ignored[256];
 
@@ -157,8 +160,11 @@ void NodeProcess::TakeLine(const std::string &line)
     const auto report = nlohmann::json::parse(line, nullptr, false);
     unsigned id, peer, client;
 
-    if (report.is_array() && report.size() == 4) {
+    if (report.is_array() && report.size() == 5) {
         failure_ = {{report[0], report[1], report[2]}, report[3]};
+        if (const nlohmann::json &where = report[4]; !where.is_null())
+            failure_->violation.unimplemented =
+                Unimplemented{where[0], where[1], where[2]};
         return;
     }
     if (std::sscanf(line.c_str(), "node %u peer %u client %u", &id, &peer,

@@ -1,7 +1,9 @@
 #include "harness/host/session.h"
 
+#include "harness/base/contract.h"
 #include "harness/base/violation.h"
 
+#include <algorithm>
 #include <cstring>
 #include <nlohmann/json.hpp>
 
@@ -104,6 +106,15 @@ std::vector<uint8_t> Encode(const json &calls)
     return json::to_msgpack(calls);
 }
 
+// Error codes are the only negative integers at the top level of a reply.
+bool HasTodoCode(const json &reply)
+{
+    return std::any_of(reply.begin(), reply.end(), [](const json &value) {
+        return value.type() == json::value_t::number_integer &&
+               value.get<int64_t>() == DYN_ETODO;
+    });
+}
+
 } // namespace
 
 struct Session::State {
@@ -120,6 +131,8 @@ struct Session::State {
     bool stepwise = false;
 
     size_t last_batch = 0; // calls in the last frame
+    std::string last_unimplemented;
+    bool ends_with_unimplemented = false;
 
     void Exchange(const json &calls, bool record)
     {
@@ -138,6 +151,16 @@ struct Session::State {
         if (process == nullptr)
             process = std::make_unique<HostProcess>(limits);
         answers = Parse(process->Exchange(frame), calls.size());
+    }
+
+    // Sends the calls of the most recent steps, which all have the same function.
+    void ExchangeSteps(const json &calls)
+    {
+        Exchange(calls, true);
+        ends_with_unimplemented =
+            std::any_of(answers.begin(), answers.end(), HasTodoCode);
+        if (ends_with_unimplemented)
+            last_unimplemented = steps.back().function;
     }
 };
 
@@ -163,7 +186,7 @@ const json &Session::Call(const std::string &text, const std::string &function,
 {
     state_->steps.push_back(
         {text, "", first_called.empty() ? function : first_called});
-    state_->Exchange(json::array({MakeCall(function, arguments)}), true);
+    state_->ExchangeSteps(json::array({MakeCall(function, arguments)}));
     return state_->answers[0];
 }
 
@@ -188,7 +211,7 @@ std::vector<json> Session::CallAll(const std::vector<std::string> &texts,
         state_->steps.push_back({texts[i], "", function});
         calls.push_back(MakeCall(function, arguments[i]));
     }
-    state_->Exchange(calls, true);
+    state_->ExchangeSteps(calls);
     return state_->answers.get<std::vector<json>>();
 }
 
@@ -235,6 +258,8 @@ void Session::ForgetSteps()
     state_->steps.clear();
     state_->script.clear();
     state_->script_calls = 0;
+    state_->last_unimplemented.clear();
+    state_->ends_with_unimplemented = false;
     if (state_->process != nullptr)
         state_->process->ForgetPrinted();
 }
@@ -252,6 +277,16 @@ size_t Session::ScriptCalls() const
 bool Session::Started() const
 {
     return state_->process != nullptr;
+}
+
+const std::string &Session::LastUnimplemented() const
+{
+    return state_->last_unimplemented;
+}
+
+bool Session::EndsWithUnimplemented() const
+{
+    return state_->ends_with_unimplemented;
 }
 
 size_t Session::LastBatch() const

@@ -67,6 +67,12 @@ class Session
     // Whether a call was made: the host is started by the first one.
     bool Started() const;
 
+    // Returns the function of the most recent step that returned DYN_ETODO, or
+    // an empty string if no step did.
+    const std::string &LastUnimplemented() const;
+    // Returns true if the most recent call or batch of calls returned DYN_ETODO.
+    bool EndsWithUnimplemented() const;
+
     size_t LastBatch() const; // how many calls the last frame had
 
     std::string Printed() const;

@@ -2,7 +2,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/report/failure_files.h"
-#include "harness/report/todo_list.h"
+#include "harness/report/stub_finder.h"
 #include "harness/trace/html_page.h"
 
 #include <csignal>
@@ -30,9 +30,9 @@ std::string DescribeFailure(const Violation &violation)
 
     if (text.empty() || text.back() != '\n')
         text += "\n";
-    if (text.find("DYN_ETODO") == std::string::npos)
+    if (!violation.unimplemented)
         return text;
-    const Place stub = StubBehindFailure(violation.seen);
+    const Place stub = StubBehind(*violation.unimplemented);
     if (stub.function.empty())
         return text;
     return text + stub.function +

@@ -29,6 +29,14 @@ struct Code {
     std::map<std::string, Place> opens; // of each program, by its name
 };
 
+// Opens a file that build-host.sh wrote to the directory of the host.
+std::ifstream NextToHost(const char *name)
+{
+    const std::string &host = TheOptions().host;
+
+    return std::ifstream(host.substr(0, host.rfind('/') + 1) + name);
+}
+
 // Each name that is followed by "(".
 void AddCalls(const std::string &line, std::vector<std::string> *calls)
 {
@@ -133,16 +141,23 @@ const Function *FindStub(const Place &place, std::set<const Function *> *seen)
     return nullptr;
 }
 
-} // namespace
-
-std::ifstream NextToHost(const char *name)
+// The student's file that defines a function of the contract. The host was linked as
+// `names` says (labs/host/compile/object-rules.awk).
+std::string FileOf(const std::string &function)
 {
-    const std::string &host = TheOptions().host;
+    std::ifstream names = NextToHost("names");
+    const std::string kept = " --keep-global-symbol=" + function + " ";
 
-    return std::ifstream(host.substr(0, host.rfind('/') + 1) + name);
+    for (std::string line; std::getline(names, line);) {
+        const std::string object = line.substr(0, line.find(' '));
+
+        if ((line + " ").find(kept) != std::string::npos)
+            return Match(object, R"(([^/]*)\.o$)").at(1) + ".c";
+    }
+    return "";
 }
 
-Place StubBehind(const Place &function)
+Place FirstStubCalledBy(const Place &function)
 {
     std::set<const Function *> seen;
     const Function *stub = FindStub(function, &seen);
@@ -150,17 +165,19 @@ Place StubBehind(const Place &function)
     return stub != nullptr ? stub->place : function;
 }
 
-Place StubOfProgram(const std::string &name)
-{
-    const auto open = TheCode().opens.find(name);
+} // namespace
 
-    if (open == TheCode().opens.end() || open->second.function.empty())
-        return FirstStub();
-    return StubBehind(open->second);
-}
-
-Place FirstStub()
+Place StubBehind(const Unimplemented &where)
 {
+    if (!where.function.empty())
+        return FirstStubCalledBy({where.function, where.file.empty()
+                                                      ? FileOf(where.function)
+                                                      : where.file});
+    const auto open = TheCode().opens.find(where.program);
+
+    if (!where.program.empty() && open != TheCode().opens.end() &&
+        !open->second.function.empty())
+        return FirstStubCalledBy(open->second);
     for (const Function &function : TheCode().functions)
         if (function.is_stub && !function.place.function.empty())
             return function.place;

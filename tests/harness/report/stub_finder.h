@@ -1,27 +1,24 @@
-// stub_finder.h: the functions in a student's files that are not written yet.
+// stub_finder.h: locates the stubs in a student's source files.
+//
+// The judge only sees that a function of the contract, or a whole node, returned
+// DYN_ETODO. The stub is often a helper further down the call chain. Starter
+// files contain a plain `return DYN_ETODO`, so the sources are scanned for it.
 #pragma once
 
-#include <fstream>
+#include "harness/base/violation.h"
+
 #include <string>
 
 namespace judge
 {
 
-// What build-host.sh has written next to the host.
-std::ifstream NextToHost(const char *name);
-
 struct Place {
-    std::string function, file; // the file is empty if it is not known
+    std::string function, file; // either is empty if unknown
 };
 
-// The function to write so that `function` can work: itself, or the first stub that it
-// calls, directly or through others of the student's functions. `function` if none is found.
-Place StubBehind(const Place &function);
-
-// The function to write so that the program of this name can open.
-Place StubOfProgram(const std::string &name);
-
-// The first stub in the lab's files. Without one, a Place of empty strings.
-Place FirstStub();
+// Returns the function that the student should implement next. This is the first
+// stub reachable from `where`, or else the function that `where` names. If `where`
+// is empty, returns the first stub in the lab's files.
+Place StubBehind(const Unimplemented &where);
 
 } // namespace judge

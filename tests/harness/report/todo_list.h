@@ -2,7 +2,6 @@
 #pragma once
 
 #include "harness/base/lab_file.h"
-#include "harness/report/stub_finder.h"
 #include "harness/report/verdict.h"
 
 #include <map>
@@ -11,9 +10,6 @@
 
 namespace judge
 {
-
-// Whether the story tells of a function, or a program's open, that is not written yet.
-bool SeesTodo(const std::string &story);
 
 class Unwritten
 {
@@ -45,9 +41,5 @@ class Unwritten
     std::string failure_;                       // the first test that failed
     std::pair<size_t, size_t> failure_place_;
 };
-
-// The stub that made a node fail, given the text of the violation. The function's name is empty
-// if there is none.
-Place StubBehindFailure(const std::string &seen);
 
 } // namespace judge

@@ -3,6 +3,7 @@
 
 #include "harness/base/metric.h"
 #include "harness/base/violation.h"
+#include "harness/report/stub_finder.h"
 
 #include <cstdint>
 #include <optional>
@@ -43,6 +44,8 @@ struct Verdict {
     std::optional<ViolationKind> kind; // set for Failed and Found
     Fault fault = Fault::Student;      // meaningless if Succeeded()
     std::string message;               // the full failure report
+    // Set if the test failed because it reached a stub.
+    std::optional<Place> unimplemented;
     uint64_t seed = 0;
     long ms = 0;
     uint64_t events = 0; // simulated events, summed over all runs
@@ -65,6 +68,7 @@ struct Verdict {
     {
         status = Status::InfraError;
         kind.reset();
+        unimplemented.reset();
         fault = cause;
         message = text;
     }

@@ -158,6 +158,9 @@ bool WriteResult(const Verdict &v)
         {"events", v.events}};
     if (!v.Succeeded())
         line["fault"] = FaultName(v.fault);
+    if (v.unimplemented)
+        line["unimplemented"] = {{"function", v.unimplemented->function},
+                                 {"file", v.unimplemented->file}};
     for (const Metric &m : v.measures)
         if (v.status == Status::Passed && m.best != Metric::kNeither)
             line["measures"].push_back(
@@ -239,7 +242,7 @@ bool Record(const Verdict &v, bool shown)
      : v.status == Status::InfraError ? broken
                                       : failed)++;
     hunts += v.hunt;
-    const bool todo = SeesTodo(v.message);
+    const bool todo = v.unimplemented.has_value();
     todos += todo;
     if (!v.Succeeded() && !TheOptions().quiet)
         unwritten.Add(v, test, shown);

@@ -1,7 +1,6 @@
 #include "harness/runner/previous_results.h"
 
 #include "harness/base/options.h"
-#include "harness/report/todo_list.h"
 
 #include <fstream>
 #include <iterator>
@@ -72,7 +71,7 @@ bool LastRun::Note(const Verdict &verdict)
     const Result before = ending.result;
 
     ending.result = verdict.status == Status::Passed ? Result::Passed
-                    : SeesTodo(verdict.message)      ? Result::Todo
+                    : verdict.unimplemented          ? Result::Todo
                                                      : Result::Failed;
     ending.ms = verdict.ms;
     // Whoever cannot write it only waits longer the next time.

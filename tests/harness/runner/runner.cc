@@ -10,6 +10,7 @@
 #include "harness/report/failure_files.h"
 #include "harness/report/failure_report.h"
 #include "harness/report/outcome.h"
+#include "harness/report/stub_finder.h"
 #include "harness/report/verdict_printer.h"
 #include "harness/runner/explore.h"
 #include "harness/script/fault_script.h"
@@ -311,9 +312,9 @@ class Runner
             trial.Finish();
         } catch (const Violation &violation) {
             // The student's bytes may be in it.
-            outcome.violation =
-                Violation{violation.kind, Printable(violation.expected),
-                          Printable(violation.seen)};
+            outcome.violation = violation;
+            outcome.violation->expected = Printable(violation.expected);
+            outcome.violation->seen = Printable(violation.seen);
         }
         outcome.taken = trial.TheChoices().Taken();
         outcome.session = trial.TheSession();
@@ -333,6 +334,14 @@ class Runner
         return outcome;
     }
 
+    static void Classify(const Violation &violation, Verdict *verdict)
+    {
+        verdict->kind = violation.kind;
+        verdict->unimplemented.reset();
+        if (violation.unimplemented)
+            verdict->unimplemented = StubBehind(*violation.unimplemented);
+    }
+
     // Makes the failure small, sure and readable.
     void Explain(uint64_t number, Outcome first, Verdict *verdict)
     {
@@ -340,7 +349,7 @@ class Runner
         int simplified = simplified_;
 
         // Until there is a better text.
-        verdict->kind = kind;
+        Classify(*first.violation, verdict);
         verdict->message = FailureReport::Brief(*first.violation);
         Outcome shown = std::move(first);
 
@@ -359,7 +368,7 @@ class Runner
             if (again.violation && again.violation->kind == kind)
                 shown = std::move(again);
         }
-        verdict->kind = shown.violation->kind;
+        Classify(*shown.violation, verdict);
         verdict->message = report_.Text(number, simplified, shown);
         if (shown.hit && verdict->kind == ViolationKind::Expectation)
             verdict->status = Status::Found;

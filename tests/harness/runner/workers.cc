@@ -3,7 +3,6 @@
 #include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/host/host_pool.h"
-#include "harness/report/todo_list.h"
 #include "harness/runner/cpu_affinity.h"
 #include "harness/runner/previous_results.h"
 #include "harness/runner/runner.h"
@@ -73,6 +72,8 @@ std::string Packed(size_t at, const Verdict &v)
 
     if (v.kind)
         fields["kind"] = *v.kind;
+    if (v.unimplemented)
+        fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
     for (const Metric &m : v.measures)
         fields["measures"].push_back({m.name, m.unit, m.value, m.best});
     return nlohmann::json::array({at, fields})
@@ -95,6 +96,8 @@ Verdict Unpacked(const nlohmann::json &fields)
     v.hunt = fields.at("hunt");
     if (fields.contains("kind"))
         v.kind = fields.at("kind").get<ViolationKind>();
+    if (fields.contains("stub"))
+        v.unimplemented = Place{fields["stub"][0], fields["stub"][1]};
     for (const auto &m : fields.value("measures", nlohmann::json::array()))
         v.measures.push_back({m[0], m[1], m[2], m[3]});
     return v;
@@ -208,7 +211,7 @@ class Printer
   private:
     static bool IsFailure(const Verdict &verdict)
     {
-        return verdict.status != Status::Passed && !SeesTodo(verdict.message);
+        return verdict.status != Status::Passed && !verdict.unimplemented;
     }
 
     void PrintOthers()

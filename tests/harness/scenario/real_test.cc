@@ -118,9 +118,11 @@ Operation RealTest::Await(int op)
         Advance(kTickMs);
     }
     const Operation operation = Operations()[size_t(op)];
-    if (operation.code == DYN_ETODO)
+    if (operation.code == DYN_ETODO) {
+        t_.SawUnimplemented();
         Break("every handler is written",
               Told(operation) + " is answered DYN_ETODO", {op});
+    }
     return operation;
 }
 
@@ -248,7 +250,7 @@ void RealTest::Break(const std::string &rule, const std::string &text,
     if (missing)
         event["missing"] = *missing;
     Cluster().TraceEvent(event.dump());
-    throw Violation{ViolationKind::Expectation, rule, text};
+    throw t_.ViolationOf(rule, text);
 }
 
 void RealTest::OnFailure(node_id node, const NodeFailure &failure)

@@ -3,6 +3,7 @@
 #include "check/history.h"
 #include "harness/base/violation.h"
 #include "harness/trace/event_text.h"
+#include "harness/world/open_failure.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_message.h"
 
@@ -63,9 +64,11 @@ void LoneNode::Open()
     host_ = MakeNode();
     const int code = host_->Open(setup_, now_ms_, 1, stored_, &effects);
     Log("open", setup_.self).Signed("code", code);
+    if (code == DYN_ETODO)
+        t_.SawUnimplemented(UnimplementedInOpen(setup_, effects));
     if (code != DYN_OK)
-        t_.Fail("open gives DYN_OK (0)", "open gives " + CodeName(code) +
-                                             WhyNotOpen(setup_, code, effects));
+        t_.Fail("open gives DYN_OK (0)",
+                DescribeOpenFailure(setup_, code, effects));
     Keep(effects);
 }
 
@@ -169,6 +172,8 @@ SentMessages LoneNode::KeepOne(const Effects &effects)
 
             if (reply_decode(&reply, values, effect.bytes) == DYN_OK)
                 replied_ = reply.code;
+            if (replied_ == DYN_ETODO)
+                t_.SawUnimplemented();
         } else if (effect.kind == EFFECT_NOTE) {
             Log("note", self).Whole("text", TraceBytes(View(effect.bytes)));
         } else if (effect.kind == EFFECT_SEND) {
@@ -176,8 +181,11 @@ SentMessages LoneNode::KeepOne(const Effects &effects)
             if (effect.to == self)
                 own_.emplace_back(View(effect.bytes));
             arrivals.emplace_back(effect.to, messages_);
-            if (message_decode(&message, effect.bytes) == DYN_OK)
-                sent.emplace_back(effect.to, Owned(message));
+            if (message_decode(&message, effect.bytes) != DYN_OK)
+                continue;
+            sent.emplace_back(effect.to, Owned(message));
+            if (message.code == DYN_ETODO)
+                t_.SawUnimplemented();
         }
     }
     if (count < effects.count && trace_.On())
@@ -342,10 +350,8 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
 
     if (const int code = host->Open(setup, 1000, 1, stored, &effects);
         code != DYN_OK)
-        throw Violation{ViolationKind::Expectation,
-                        "a node opens again with what it has stored",
-                        "open gives " + CodeName(code) +
-                            WhyNotOpen(setup, code, effects)};
+        throw OpenViolation("a node opens again with what it has stored", setup,
+                            code, effects);
     for (const std::string &key : keys) {
         OwnedMessage ask;
         int decoded = DYN_OK;
@@ -387,9 +393,7 @@ int CodeOfOpen(const NodeSetup &setup, const Entries &stored)
     const int code = host->Open(setup, 1000, 1, stored, &effects);
 
     if (code == DYN_ETODO)
-        throw Violation{ViolationKind::Expectation, "open is written",
-                        "open gives " + CodeName(code) +
-                            WhyNotOpen(setup, code, effects)};
+        throw OpenViolation("open is written", setup, code, effects);
     if (code == DYN_OK)
         host->Close();
     return code;

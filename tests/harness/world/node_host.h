@@ -8,7 +8,6 @@
 
 #include "harness/base/config_values.h"
 #include "harness/base/contract.h"
-#include "harness/base/printable.h"
 #include "harness/base/violation.h"
 
 extern "C" {
@@ -98,27 +97,6 @@ inline size_t WeightOf(const Effects &effects)
     for (size_t i = 0; i < effects.count; i++)
         weight += kEach + effects.list[i].key.size + effects.list[i].bytes.size;
     return weight;
-}
-
-// What a node has noted last, for the end of a sentence.
-inline std::string LastNote(const Effects &effects)
-{
-    for (size_t i = effects.count; i-- > 0;)
-        if (effects.list[i].kind == EFFECT_NOTE)
-            return ", and notes: " +
-                   Printable(std::string(View(effects.list[i].bytes)));
-    return "";
-}
-
-// After "open gives ...": what the program noted, or which program has no open yet.
-inline std::string WhyNotOpen(const NodeSetup &setup, int code,
-                              const Effects &effects)
-{
-    const std::string note = LastNote(effects);
-
-    return note.empty() && code == DYN_ETODO
-               ? ": the program \"" + setup.program + "\" does not open"
-               : note;
 }
 
 inline void NodeHost::Messages(uint64_t now_ms, node_id from,

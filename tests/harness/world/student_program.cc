@@ -2,6 +2,7 @@
 
 #include "harness/api/contract_checks.h"
 #include "harness/host/host_reply.h"
+#include "harness/world/open_failure.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/requests.h"
 
@@ -19,6 +20,22 @@ namespace judge
 using nlohmann::json;
 
 static constexpr uint64_t kNowMs = 1000;
+
+static Unimplemented
+UnimplementedInEncodedOpen(const NodeSetup &setup,
+                           const std::vector<uint8_t> &bytes)
+{
+    effect_list effects = {};
+    size_t count = 0;
+
+    if (effects_decode({bytes.data(), bytes.size()}, &effects, &count) !=
+        DYN_OK)
+        count = 0;
+    const Unimplemented where =
+        UnimplementedInOpen(setup, {effects.list, count});
+    effect_list_free(&effects);
+    return where;
+}
 
 StudentProgram::StudentProgram(Trial &t, const NodeSetup &setup)
     : t_(t), setup_(setup)
@@ -52,6 +69,9 @@ int StudentProgram::Open()
     t_.Host().Answered(CodeText(code));
     if (code == DYN_OK)
         Take(AnswerBytes(answer, 3), &nobody, &nothing);
+    if (code == DYN_ETODO)
+        t_.SawUnimplemented(
+            UnimplementedInEncodedOpen(setup_, AnswerBytes(answer, 3)));
     return code;
 }
 
@@ -89,6 +109,8 @@ void StudentProgram::Take(const std::vector<uint8_t> &bytes, Served *served,
             served->replied = reply.code;
     }
     effect_list_free(&effects);
+    if (served->replied == DYN_ETODO)
+        t_.SawUnimplemented();
 }
 
 void StudentProgram::Handle(const std::string &text,

@@ -263,7 +263,7 @@ void World::Expect(const Finding &finding)
         }
         state_->Mark(finding.rule, text, finding.operations, {},
                      finding.missing);
-        throw Violation{ViolationKind::Expectation, finding.rule, text};
+        throw state_->t.ViolationOf(finding.rule, text);
     }
 }
 

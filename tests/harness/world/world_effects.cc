@@ -180,6 +180,8 @@ void World::State::Reply(uint64_t request, slice bytes)
     if (request == command && !said &&
         reply_decode(&reply, values.data(), bytes) == DYN_OK) {
         said = reply.code;
+        if (reply.code == DYN_ETODO)
+            t.SawUnimplemented();
         Log("note", current)
             .Whole("text", "answers " + std::string(CodeName(reply.code)));
     }
@@ -194,6 +196,8 @@ void World::State::Reply(uint64_t request, slice bytes)
     std::string list;
     Operation &operation = history[op];
     operation.code = reply.code;
+    if (reply.code == DYN_ETODO)
+        t.SawUnimplemented();
     operation.returned = trace.Next() + 1; // the event "return"
     seen += MixSeed(names[op], 0);
     answered += names[op];

@@ -1,4 +1,5 @@
 // world_nodes.cc: how nodes begin, and how they die.
+#include "harness/world/open_failure.h"
 #include "harness/world/world_state.h"
 
 #include <algorithm>
@@ -53,9 +54,11 @@ void World::State::Start(uint32_t node)
     events++;
     if (code != DYN_OK) {
         LogPrinted(node);
-        Fail("open gives DYN_OK (0)", "open of node " + std::to_string(it.id) +
-                                          " gives " + CodeName(code) +
-                                          WhyNotOpen(opened, code, effects));
+        if (code == DYN_ETODO)
+            t.SawUnimplemented(UnimplementedInOpen(opened, effects));
+        Fail("open gives DYN_OK (0)",
+             DescribeOpenFailure(opened, code, effects,
+                                 "open of node " + std::to_string(it.id)));
     }
     Apply(node, effects);
 }
@@ -64,7 +67,7 @@ void World::State::Fail(const std::string &expected, const std::string &seen,
                         const std::vector<int> &ops)
 {
     Mark(expected, seen, ops, {});
-    throw Violation{ViolationKind::Expectation, expected, seen};
+    throw t.ViolationOf(expected, seen);
 }
 
 void World::State::Mark(const std::string &rule, const std::string &text,

@@ -216,6 +216,15 @@ def test_functions_that_are_not_written_are_listed_once(
     assert sum(todos(run).values()) == len(waiting)
     assert f", {len(waiting)} not written yet\n" in run.stdout
     assert all(r["verdict"] == "failed" for r in waiting)
+    assert waiting == [r for r in run.results if "unimplemented" in r]
+
+
+def test_a_result_names_the_unimplemented_function(
+    starter: Path, results: Path
+) -> None:
+    (result,) = bad_ring.judge(starter, JOIN, results=results).results
+    assert result["unimplemented"] == {"function": "ring_join", "file": "ring.c"}
+    assert result["fault"] == "student"
 
 
 def test_the_next_function_is_the_first_in_the_order_of_work(

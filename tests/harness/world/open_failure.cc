@@ -1,0 +1,59 @@
+#include "harness/world/open_failure.h"
+
+#include "harness/api/graded_test.h"
+#include "harness/base/printable.h"
+#include "harness/base/regex.h"
+
+#include <optional>
+
+namespace judge
+{
+
+static std::optional<std::string> LastNote(const Effects &effects)
+{
+    for (size_t i = effects.count; i-- > 0;)
+        if (effects.list[i].kind == EFFECT_NOTE)
+            return Printable(std::string(View(effects.list[i].bytes)));
+    return std::nullopt;
+}
+
+std::string DescribeOpenFailure(const NodeSetup &setup, int code,
+                                const Effects &effects,
+                                const std::string &subject)
+{
+    const std::string text = subject + " gives " + CodeName(code);
+
+    if (const auto note = LastNote(effects))
+        return text + ", and notes: " + *note;
+    if (code == DYN_ETODO)
+        return text + ": the program \"" + setup.program + "\" does not open";
+    return text;
+}
+
+// Provided C code names the function that returned an error in a note of the
+// form "FUNCTION fails" or "FUNCTION of FILE.c fails". Students already have
+// that code, so the format is part of the released interface. It is written by
+// dynamo/coordinator.h and the provided nodes of labs 1 and 4, and parsed only here.
+Unimplemented UnimplementedInOpen(const NodeSetup &setup,
+                                  const Effects &effects)
+{
+    const auto match =
+        Match(LastNote(effects).value_or(""), R"((\w+)( of (\w+\.c))? fails$)");
+
+    if (match.empty())
+        return {"", "", setup.program};
+    return {match[1], match[3], setup.program};
+}
+
+Violation OpenViolation(const std::string &expected, const NodeSetup &setup,
+                        int code, const Effects &effects)
+{
+    Violation violation{ViolationKind::Expectation, expected,
+                        DescribeOpenFailure(setup, code, effects)};
+
+    if (code == DYN_ETODO)
+        violation.unimplemented = UnimplementedInOpen(setup, effects);
+    return violation;
+}
+
+} // namespace judge
