@@ -3,6 +3,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "heap.h"
 
+#include "markers.h"
+
 #include <errno.h>
 #include <sanitizer/asan_interface.h>
 #include <stdio.h>
@@ -98,11 +100,11 @@ UNWATCHED static void refuse(size_t size, uint64_t site)
     if (heap.refused.size != 0)
         return;
     heap.refused = (struct heap_block){NULL, size > 0 ? size : 1, site};
-    fprintf(
-        stderr,
-        "host: malloc gave NULL: %zu bytes were asked for, and the code holds "
-        "%zu MB already\n",
-        size, heap.held >> 20);
+    fprintf(stderr,
+            HOST_MARKER_NO_MEMORY
+            ": %zu bytes were asked for, and the code holds "
+            "%zu MB already\n",
+            size, heap.held >> 20);
 }
 
 /* Whether one more block of this size may be had. */

@@ -6,6 +6,8 @@
 #define _GNU_SOURCE
 #include "lockdown.h"
 
+#include "markers.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/filter.h>
@@ -61,7 +63,7 @@ static struct {
  * are safe in a signal handler. */
 static void on_forbidden(int signal, siginfo_t *info, void *context)
 {
-    char line[64] = "host: forbidden system call ";
+    char line[64] = HOST_MARKER_FORBIDDEN;
     size_t length = strlen(line);
     char digits[16];
     int count = 0;

@@ -44,9 +44,10 @@ Finding StaleOrLost(const std::string &rule, const KeyHistory &key,
 }
 
 // Why what `get` returned cannot follow what `before` did; empty if that is not
-// known. `first` is the first get that returned what `get` did.
+// known. `first` is the first get that returned what `get` did. Sets *cites_first if the explanation refers to `first`.
 std::string WhyOlder(const KeyHistory &key, const Operation &get,
-                     const Operation &before, const Operation &first)
+                     const Operation &before, const Operation &first,
+                     bool *cites_first)
 {
     const Puts old = key.Sources(get), recent = key.Sources(before);
 
@@ -63,7 +64,8 @@ std::string WhyOlder(const KeyHistory &key, const Operation &get,
                " was acknowledged at " + At(old.back()->returned) +
                ", before " + Name(*recent.front()) + " was asked for at " +
                At(recent.front()->invoked);
-    if (old.size() == 1 && Precedes(first, before))
+    *cites_first = old.size() == 1 && Precedes(first, before);
+    if (*cites_first)
         return Name(first) + " had returned " + Outcome(get) + " at " +
                At(first.returned) + " already, before " + Numbered(before) +
                " was asked for at " + At(before.invoked) + ", and " +
@@ -87,7 +89,9 @@ std::optional<Finding> NewThenOld(const std::string &rule,
         const Operation &before = **at;
         if (!Precedes(before, get))
             continue;
-        const std::string why = WhyOlder(key, get, before, *first);
+        bool cites_first = false;
+        const std::string why =
+            WhyOlder(key, get, before, *first, &cites_first);
         if (why.empty())
             continue;
         Finding finding = {Finding::Verdict::Broken,
@@ -104,7 +108,7 @@ std::optional<Finding> NewThenOld(const std::string &rule,
             finding.operations.push_back(source->id);
         for (const Operation *source : key.Sources(before))
             finding.operations.push_back(source->id);
-        if (why.find(Name(*first) + " had") != std::string::npos)
+        if (cites_first)
             finding.operations.push_back(first->id);
         return finding;
     }

@@ -2,6 +2,7 @@
 
 #include "harness/base/contract.h"
 #include "harness/base/printable.h"
+#include "harness/trace/format.h"
 
 #include <algorithm>
 
@@ -52,12 +53,12 @@ std::string Quoted(const std::string &bytes)
 
 std::string At(uint64_t event)
 {
-    return "#" + std::to_string(event);
+    return kEventPrefix + std::to_string(event);
 }
 
 std::string Numbered(const Operation &operation)
 {
-    return "op " + std::to_string(operation.id);
+    return kOperationPrefix + std::to_string(operation.id);
 }
 
 std::string Name(const Operation &operation)

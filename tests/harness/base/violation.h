@@ -49,6 +49,8 @@ struct Violation {
     std::string seen;
     // Set if the violation is due to a function that is not implemented yet.
     std::optional<Unimplemented> unimplemented = {};
+    // The location of a sanitizer error, such as "take at coordinator.c:737".
+    std::string site = {};
 };
 
 // The party responsible for a test that did not pass.

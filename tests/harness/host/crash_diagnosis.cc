@@ -3,6 +3,7 @@
 #include "harness/base/options.h"
 #include "harness/base/printable.h"
 #include "harness/base/regex.h"
+#include "host/markers.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -92,20 +93,38 @@ std::vector<std::string> FrameOffsets(const std::vector<std::string> &lines,
     return offsets;
 }
 
-// The frames that are the student's: our own files are of no help to them.
-std::string Frames(const std::vector<std::string> &lines, size_t from,
-                   const char *first)
+// Returns the frames of a stack that are in student code, innermost first.
+std::vector<std::string> StudentFrames(const std::vector<std::string> &lines,
+                                       size_t from)
+{
+    std::vector<std::string> frames = Symbolize(FrameOffsets(lines, from));
+
+    frames.erase(std::remove(frames.begin(), frames.end(), ""), frames.end());
+    return frames;
+}
+
+// Formats one frame per line. `first` introduces the innermost frame.
+std::string FormatFrames(const std::vector<std::string> &frames,
+                         const char *first)
 {
     std::string text;
-    const char *word = first;
 
-    for (const std::string &place : Symbolize(FrameOffsets(lines, from))) {
-        if (place.empty())
-            continue;
-        text += std::string("  ") + word + " " + place + "\n";
-        word = "called from";
-    }
+    for (const std::string &frame : frames)
+        text += std::string("  ") + (text.empty() ? first : "called from") +
+                " " + frame + "\n";
     return text;
+}
+
+// Appends the stack of the error to violation->seen, and sets violation->site.
+void AddErrorStack(const std::vector<std::string> &lines, size_t from,
+                   Violation *violation)
+{
+    const std::vector<std::string> frames = StudentFrames(lines, from);
+
+    violation->seen += FormatFrames(frames, "in");
+    // An inline function in a header does not identify the bug.
+    if (!frames.empty() && frames[0].find(".c:") != std::string::npos)
+        violation->site = frames[0];
 }
 
 std::vector<std::string> Lines(const std::string &text)
@@ -120,7 +139,8 @@ std::vector<std::string> Lines(const std::string &text)
 }
 
 const struct {
-    const char *name, *meaning;
+    const char *name;
+    const char *meaning; // null if the process ran out of memory
 } kSanitizerWords[] = {
     {"heap-buffer-overflow", "memory before or after a malloc'ed block"},
     {"stack-buffer-overflow", "memory before or after a local array"},
@@ -140,26 +160,27 @@ const struct {
     {"FPE", "division by zero"},
     {"memcpy-param-overlap", "memcpy between ranges that overlap"},
     {"negative-size-param", "a negative size"},
-    {"out of memory", "more memory was asked for than there is"},
-    {"failed to allocate", "more memory was asked for than there is"},
+    {"out of memory", nullptr},
+    {"failed to allocate", nullptr},
 };
 
 // A report of the address sanitizer, told in a few lines.
 Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
 {
-    std::string seen;
-    ViolationKind kind = ViolationKind::Sanitizer;
+    Violation violation{ViolationKind::Sanitizer, "", ""};
+    std::string &seen = violation.seen;
     const std::string &headline = lines[at];
     // Each kind of stack once: a forged report may hold hundreds.
     bool framed = false, freed = false, allocated = false, located = false;
 
     for (const auto &word : kSanitizerWords)
         if (headline.find(word.name) != std::string::npos) {
-            seen = std::string("the code touched what it must not (") +
-                   word.name + "): " + word.meaning + "\n";
-            if (std::strstr(word.meaning, "more memory") != nullptr) {
-                kind = ViolationKind::Memory;
+            if (word.meaning == nullptr) {
+                violation.kind = ViolationKind::Memory;
                 seen = "the code ran out of memory\n";
+            } else {
+                seen = std::string("the code touched what it must not (") +
+                       word.name + "): " + word.meaning + "\n";
             }
             break;
         }
@@ -171,7 +192,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
         if (!framed && (line.rfind("READ of size", 0) == 0 ||
                         line.rfind("WRITE of size", 0) == 0)) {
             seen += "  " + Printable(line.substr(0, line.find(" at "))) + "\n";
-            seen += Frames(lines, i + 1, "in");
+            AddErrorStack(lines, i + 1, &violation);
             framed = true;
         } else if (!located && line.find(" is located ") != std::string::npos) {
             located = true;
@@ -181,7 +202,8 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
         } else if (!freed &&
                    line.find("freed by thread") != std::string::npos) {
             freed = true;
-            const std::string frames = Frames(lines, i + 1, "freed in");
+            const std::string frames =
+                FormatFrames(StudentFrames(lines, i + 1), "freed in");
             seen += !frames.empty()
                         ? frames
                         : "  freed by the caller: arguments are valid only "
@@ -189,13 +211,13 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
         } else if (!allocated &&
                    line.find("allocated by thread") != std::string::npos) {
             allocated = true;
-            seen += Frames(lines, i + 1, "allocated in");
+            seen += FormatFrames(StudentFrames(lines, i + 1), "allocated in");
         } else if (!framed && line.find("    #0 ") != std::string::npos) {
-            seen += Frames(lines, i, "in");
+            AddErrorStack(lines, i, &violation);
             framed = true;
         }
     }
-    return {kind, "", seen};
+    return violation;
 }
 
 Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
@@ -207,13 +229,14 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
 
     if (slash != std::string::npos)
         text = text.substr(slash + 1);
-    std::string seen = "undefined behaviour: " + Printable(text) + "\n";
+    Violation violation{ViolationKind::Sanitizer, "",
+                        "undefined behaviour: " + Printable(text) + "\n"};
     for (size_t i = at + 1; i < lines.size(); i++)
         if (lines[i].find("#0 ") != std::string::npos) {
-            seen += Frames(lines, i, "in");
+            AddErrorStack(lines, i, &violation);
             break;
         }
-    return {ViolationKind::Sanitizer, "", seen};
+    return violation;
 }
 
 const char *SyscallHint(int number)
@@ -251,7 +274,7 @@ const char *SyscallHint(int number)
     }
 }
 
-const char kForbidden[] = "host: forbidden system call ";
+const char kForbidden[] = HOST_MARKER_FORBIDDEN;
 
 std::string WhatWasPrinted(const std::string &out, const std::string &err)
 {
@@ -302,7 +325,7 @@ Violation DiagnoseSignal(int signal, const std::string &out,
     if (signal == SIGABRT)
         return DiagnoseAbort(out, err);
     // The sandbox's own words for its limits.
-    if (err.find("confine: stopped at more than ") != std::string::npos)
+    if (err.find(kSandboxMemoryLimit) != std::string::npos)
         return {ViolationKind::Memory, "",
                 "the process held too much memory and was stopped. Does a loop "
                 "that allocates not end, or recursion that keeps arrays?\n"};
@@ -385,17 +408,17 @@ bool NeverStarted(int status, const std::string &err)
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
 
     // A program that is there and cannot be run was linked that way.
-    if (err.find("confine: cannot run ") != std::string::npos)
+    if (err.find(kSandboxCannotRun) != std::string::npos)
         return false;
     return (code >= 125 && code <= 127) || err.rfind("bwrap: ", 0) == 0 ||
-           err.rfind("confine: ", 0) == 0;
+           err.rfind(kSandboxPrefix, 0) == 0;
 }
 
 Violation DiagnoseEnd(int status, const std::string &out,
                       const std::string &err)
 {
     const std::vector<std::string> lines = Lines(err);
-    const std::string starved = "host: malloc gave NULL";
+    const std::string starved = HOST_MARKER_NO_MEMORY;
 
     for (size_t i = 0; i < lines.size(); i++) {
         const bool address =
@@ -409,7 +432,8 @@ Violation DiagnoseEnd(int status, const std::string &out,
         for (const std::string &line : lines)
             if (line.rfind(starved, 0) == 0)
                 violation.seen +=
-                    "before that, " + Printable(line.substr(6, 200)) + "\n";
+                    "before that, " +
+                    Printable(line.substr(sizeof HOST_MARKER - 1, 200)) + "\n";
         violation.seen += WhatWasPrinted(out, "");
         return violation;
     }

@@ -9,6 +9,13 @@
 namespace judge
 {
 
+// Prefixes of the lines that the sandbox (grader/sandbox/confine) writes to
+// standard error, which is its only channel to the judge.
+constexpr char kSandboxPrefix[] = "confine: ";
+constexpr char kSandboxCannotRun[] = "confine: cannot run ";
+constexpr char kSandboxLimit[] = "confine: stopped ";
+constexpr char kSandboxMemoryLimit[] = "confine: stopped at more than ";
+
 // What a host's end means. `status` is waitpid's, `out` and `err` are what it
 // printed, of which nothing is believed beyond what it says of itself.
 Violation DiagnoseEnd(int status, const std::string &out,

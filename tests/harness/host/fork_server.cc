@@ -398,12 +398,12 @@ void Nursery::Died(const std::string &printed, std::string complained)
     if (!begun_ && NeverStarted(status_, complained))
         throw InfraError("the host could not be started: " +
                          Tail(Printable(complained), 5));
-    if (!killed_ && complained.find("confine: stopped ") == std::string::npos &&
+    if (!killed_ && complained.find(kSandboxLimit) == std::string::npos &&
         !SentFromOutside(status_).empty())
         EndedFromOutside(SentFromOutside(status_));
     // None of the student's functions was called yet.
     if (forked_.empty() &&
-        (complained.find("confine: cannot run ") != std::string::npos ||
+        (complained.find(kSandboxCannotRun) != std::string::npos ||
          complained.find("ERROR: AddressSanitizer failed to ") !=
              std::string::npos))
         EndedFromOutside("it did not begin (" + Tail(Printable(complained), 2) +

@@ -20,6 +20,8 @@ namespace judge
 namespace
 {
 
+constexpr size_t kSummaryIndent = 6;
+
 // The rule that was broken when it is not the one that the test is about.
 std::string GeneralRule(ViolationKind kind)
 {
@@ -128,13 +130,13 @@ std::string Source()
     return source.empty() || source == "starter" ? "" : " SRC=" + source;
 }
 
-std::string Shifted(const std::string &lines)
+std::string Shifted(const std::string &lines, size_t columns = 4)
 {
     std::string text, line;
     std::istringstream in(lines);
 
     while (std::getline(in, line))
-        text += (line.empty() ? "" : "    ") + line + "\n";
+        text += std::string(line.empty() ? 0 : columns, ' ') + line + "\n";
     return text;
 }
 
@@ -188,28 +190,32 @@ FailureReport::FailureReport(const TrialInfo &info, uint64_t seed)
 {
 }
 
-std::string FailureReport::Text(uint64_t number, int simplified,
+FailureText FailureReport::Text(uint64_t number, int simplified,
                                 const Outcome &outcome) const
 {
     return outcome.trace.empty() ? TextOfCalls(number, simplified, outcome)
                                  : TextOfRun(number, simplified, outcome);
 }
 
-std::string FailureReport::Brief(const Violation &violation)
+FailureText FailureReport::Brief(const Violation &violation)
 {
-    return "  Seen      " + Indented(violation.seen);
+    const std::string seen = "  Seen      " + Indented(violation.seen);
+
+    return {seen, Shifted(seen, kSummaryIndent)};
 }
 
-std::string FailureReport::NothingFound(uint64_t runs) const
+FailureText FailureReport::NothingFound(uint64_t runs) const
 {
-    return Paragraph("  Rule      ", info_.rule) + "            (" +
-           HandoutPage() + "#" + Anchor() + ")\n" +
-           InSentences("  Seen      ",
-                       "none of the " + std::to_string(runs) +
-                           " runs broke it. Another SEED makes others. The "
-                           "handout says whether a right program can break "
-                           "it") +
-           "  Again     " + Command("test", 0) + "\n";
+    const std::string seen = InSentences(
+        "  Seen      ", "none of the " + std::to_string(runs) +
+                            " runs broke it. Another SEED makes others. The "
+                            "handout says whether a right program can break "
+                            "it");
+
+    return {Paragraph("  Rule      ", info_.rule) + "            (" +
+                HandoutPage() + "#" + Anchor() + ")\n" + seen + "  Again     " +
+                Command("test", 0) + "\n",
+            Shifted(seen, kSummaryIndent)};
 }
 
 std::string FailureReport::TraceHead(uint64_t number) const
@@ -226,7 +232,7 @@ std::string FailureReport::TraceHead(uint64_t number) const
     return "," + text.substr(1, text.size() - 2);
 }
 
-std::string FailureReport::TextOfCalls(uint64_t number, int simplified,
+FailureText FailureReport::TextOfCalls(uint64_t number, int simplified,
                                        const Outcome &outcome) const
 {
     const Violation &violation = *outcome.violation;
@@ -236,16 +242,19 @@ std::string FailureReport::TextOfCalls(uint64_t number, int simplified,
 
     if (!steps.empty())
         text += "  Steps\n" + StepsInWords(steps);
+    std::string finding;
     if (!violation.expected.empty())
-        text += "  Expected  " + Indented(violation.expected);
-    text += "  Seen      " + Indented(violation.seen) + Printed(outcome);
+        finding += "  Expected  " + Indented(violation.expected);
+    finding += "  Seen      " + Indented(violation.seen);
+    text += finding + Printed(outcome);
     if (simplified > 0)
-        text += Found(number, simplified) + "; these steps are what is left.\n";
-    return text + Commands(number, outcome);
+        text += "  Found     " + Found(number, simplified) +
+                "; these steps are what is left.\n";
+    return {text + Commands(number, outcome), Shifted(finding, kSummaryIndent)};
 }
 
 // First what is wrong, then how it came to that.
-std::string FailureReport::TextOfRun(uint64_t number, int simplified,
+FailureText FailureReport::TextOfRun(uint64_t number, int simplified,
                                      const Outcome &outcome) const
 {
     // Nothing that happened explains a leak, so a few lines will do.
@@ -257,25 +266,31 @@ std::string FailureReport::TextOfRun(uint64_t number, int simplified,
         kColumns - 4);
     std::string text =
         Paragraph("  Rule      ", Rule(violation)) + Place(violation);
+    std::string finding;
 
     if (story.broken_rule && !SaysTheSame(info_.rule, violation.expected))
-        text += Paragraph("  Broken    ", violation.expected);
+        finding += Paragraph("  Broken    ", violation.expected);
     else if (!story.broken_rule && !violation.expected.empty())
-        text += Paragraph("  Expected  ", violation.expected);
+        finding += Paragraph("  Expected  ", violation.expected);
     // Messages that are not the judge's own have a layout of their own.
-    text += violation.kind == ViolationKind::Expectation
-                ? InSentences("  Seen      ", violation.seen)
-                : "  Seen      " + Indented(violation.seen);
-    text += Printed(outcome);
+    finding += violation.kind == ViolationKind::Expectation
+                   ? InSentences("  Seen      ", violation.seen)
+                   : "  Seen      " + Indented(violation.seen);
+    text += finding + Printed(outcome);
     if (!story.operations.empty())
         text += "\n" + Shifted(story.operations) + "\n";
     text += "  What happened\n" + Shifted(story.run) +
             Paragraph("    ", story.left_out);
     if (simplified > 0)
-        text += Paragraph("  Found     ", Found(number, simplified).substr(12) +
-                                              ". " + story.length);
-    return text + Faults(number, simplified, outcome) +
-           Commands(number, outcome) + files_.SaveTrace(outcome.trace);
+        text += Paragraph("  Found     ",
+                          Found(number, simplified) + ". " + story.length);
+    text += Faults(number, simplified, outcome) + Commands(number, outcome);
+    const std::string picture = files_.SaveTrace(outcome.trace);
+    std::string summary = Shifted(finding, kSummaryIndent);
+    if (!story.missed_quorum.empty())
+        summary += Paragraph(std::string(kSummaryIndent + 12, ' '),
+                             story.missed_quorum);
+    return {text + picture, summary + Shifted(picture, kSummaryIndent)};
 }
 
 std::string FailureReport::Rule(const Violation &violation) const
@@ -309,11 +324,10 @@ std::string FailureReport::Anchor() const
 
 std::string FailureReport::Found(uint64_t number, int simplified) const
 {
-    return (DrawnInScript(name_) != nullptr ? "  Found     by the script"
-            : info_.turns > 0
-                ? "  Found     by trying possible orders of events, the "
-                  "simplest first"
-                : "  Found     in random case " + std::to_string(number)) +
+    return (DrawnInScript(name_) != nullptr ? "by the script"
+            : info_.turns > 0 ? "by trying possible orders of events, the "
+                                "simplest first"
+                              : "in random case " + std::to_string(number)) +
            std::string(", then made simpler ") + std::to_string(simplified) +
            (simplified == 1 ? " time" : " times");
 }

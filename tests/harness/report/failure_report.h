@@ -12,6 +12,12 @@
 namespace judge
 {
 
+struct FailureText {
+    std::string full;
+    std::string
+        summary; // only the expected and actual behaviour, and the trace's URL
+};
+
 class FailureReport
 {
   public:
@@ -19,20 +25,20 @@ class FailureReport
 
     // The whole text of a case that failed. Saves its files, too. `simplified`: how
     // many times the case was made simpler.
-    std::string Text(uint64_t number, int simplified,
+    FailureText Text(uint64_t number, int simplified,
                      const Outcome &outcome) const;
     // Only what was seen, where there may be no time for more.
-    static std::string Brief(const Violation &violation);
+    static FailureText Brief(const Violation &violation);
     // The text of a hunt that has found nothing in so many runs.
-    std::string NothingFound(uint64_t runs) const;
+    FailureText NothingFound(uint64_t runs) const;
 
     // How a trace of this test begins.
     std::string TraceHead(uint64_t number) const;
 
   private:
-    std::string TextOfCalls(uint64_t number, int simplified,
+    FailureText TextOfCalls(uint64_t number, int simplified,
                             const Outcome &outcome) const;
-    std::string TextOfRun(uint64_t number, int simplified,
+    FailureText TextOfRun(uint64_t number, int simplified,
                           const Outcome &outcome) const;
     // The rule that was broken, and where the handout has it.
     std::string Rule(const Violation &violation) const;

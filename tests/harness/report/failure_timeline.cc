@@ -3,6 +3,7 @@
 #include "harness/base/columns.h"
 #include "harness/report/timeline_lines.h"
 #include "harness/trace/event_text.h"
+#include "harness/trace/format.h"
 #include "harness/trace/replica_replies.h"
 
 #include <algorithm>
@@ -30,7 +31,10 @@ class Teller
 
             ops_.insert(event.ops.begin(), event.ops.end());
             if (!event.ops.empty())
-                named_.merge(NumbersAfter(*event.text, "op "));
+                for (const uint64_t op :
+                     ReferencesIn(*event.text, kOperationPrefix))
+                    if (named_.insert(op).second)
+                        named_in_order_.push_back(op);
             if (event.missing)
                 missing_.insert(*event.missing);
         }
@@ -48,6 +52,7 @@ class Teller
         story.run = TellRun();
         story.left_out = LeftOut();
         story.length = Length();
+        story.missed_quorum = MissedQuorum();
         for (const size_t index : links_.violations)
             story.broken_rule |= trace_.events[index].rule == PlainText(rule);
         return story;
@@ -135,25 +140,47 @@ class Teller
         return {lines.begin(), lines.end()};
     }
 
-    // How many had said what when it was answered, and whether that was enough.
+    // Describes how many replicas had replied, and how many were required.
+    static std::string ReplyCount(const ReplicaAnswers &it)
+    {
+        const size_t nodes = it.from.size() - it.late;
+        std::string line = it.wanted > nodes && nodes > 0 ? "only " : "";
+
+        line += it.unasked ? "no node was asked to store it"
+                           : (nodes == 0 ? "no node" : Counted(nodes, "node")) +
+                                 " had said \"" + it.label + "\"";
+        return it.wanted > 0 ? line + ", " + WantedWords(it) : line;
+    }
+
     std::vector<std::string> AnswerLines(const OperationLink &operation) const
     {
         std::vector<std::string> lines;
 
         for (const ReplicaAnswers &it :
-             ReplicaAnswersTo(trace_, links_, operation)) {
-            const size_t nodes = it.from.size() - it.late;
-            std::string line = it.wanted > nodes && nodes > 0 ? "only " : "";
-
-            line += it.unasked
-                        ? "no node was asked to store it"
-                        : (nodes == 0 ? "no node" : Counted(nodes, "node")) +
-                              " had said \"" + it.label + "\"";
-            if (it.wanted > 0)
-                line += ", " + WantedWords(it);
-            lines.push_back(line + WhoAnswered(it));
-        }
+             ReplicaAnswersTo(trace_, links_, operation))
+            lines.push_back(ReplyCount(it) + WhoAnswered(it));
         return lines;
+    }
+
+    // Prefers the operations that the violation's text mentions first.
+    std::string MissedQuorum() const
+    {
+        std::vector<uint64_t> ops = named_in_order_;
+
+        for (const uint64_t op : InOrder())
+            ops.push_back(op);
+        for (const uint64_t op : ops) {
+            const auto found = links_.operations.find(op);
+
+            if (found == links_.operations.end())
+                continue;
+            for (const ReplicaAnswers &it :
+                 ReplicaAnswersTo(trace_, links_, found->second))
+                if (it.from.size() - it.late < std::max<uint64_t>(it.wanted, 1))
+                    return "When op " + std::to_string(op) + " was answered, " +
+                           ReplyCount(it);
+        }
+        return "";
     }
 
     std::string TellRun()
@@ -286,7 +313,8 @@ class Teller
     size_t most_;
     const size_t columns_;
     std::set<uint64_t> ops_, missing_;
-    std::set<uint64_t> named_;       // operations by what was seen
+    std::set<uint64_t> named_; // operations by what was seen
+    std::vector<uint64_t> named_in_order_;
     size_t told_handler_ = kNoEvent; // whose effects may follow indented
     uint64_t told_us_ = 0;
 };

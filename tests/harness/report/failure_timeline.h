@@ -20,6 +20,9 @@ struct RunStory {
     std::string left_out;
     // "330 events are left, of which ...".
     std::string length;
+    // A sentence about the first operation that was answered before enough replicas
+    // had replied. Empty if there is none.
+    std::string missed_quorum;
     // Whether the violation's rule is `rule`.
     bool broken_rule = false;
 };

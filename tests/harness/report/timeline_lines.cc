@@ -2,6 +2,7 @@
 
 #include "harness/base/columns.h"
 #include "harness/trace/event_text.h"
+#include "harness/trace/format.h"
 #include "harness/trace/suspect_events.h"
 
 #include <algorithm>
@@ -130,7 +131,9 @@ class Run
             named_.insert(receipt);
 
         for (const size_t index : links_.violations)
-            numbers.merge(NumbersAfter(*trace_.events[index].text, "#"));
+            for (const uint64_t number :
+                 ReferencesIn(*trace_.events[index].text, kEventPrefix))
+                numbers.insert(number);
         for (size_t i = 0; i < trace_.events.size(); i++)
             if (Is(trace_.events[i], {"put", "delete"}) &&
                 numbers.count(trace_.events[i].number) > 0) {
@@ -162,7 +165,9 @@ class Run
 
     bool Lost(size_t send) const
     {
-        return LossOf(send).find("[lost") != std::string::npos;
+        const size_t end = links_.messages.at(*trace_.events[send].m).end;
+
+        return end != kNoEvent && trace_.events[end].kind == "lose";
     }
 
     RunLine Plain(size_t index) const
@@ -451,8 +456,7 @@ class Run
 
         if (!ops_.empty())
             return;
-        line.what = line.what.substr(line.what.find("rings"));
-        line.what = "a timer " + line.what;
+        line.what = "a timer " + FiringWords(trace_.events[index]);
         AddOnce(std::move(line));
     }
 
@@ -564,20 +568,20 @@ std::set<size_t> ChooseLines(const std::vector<RunLine> &lines,
     return chosen;
 }
 
-std::set<uint64_t> NumbersAfter(const std::string &text,
-                                const std::string &mark)
+std::vector<uint64_t> ReferencesIn(const std::string &text,
+                                   const std::string &prefix)
 {
-    std::set<uint64_t> numbers;
+    std::vector<uint64_t> numbers;
 
-    for (size_t at = text.find(mark); at != std::string::npos;
-         at = text.find(mark, at + 1)) {
-        const size_t begin = at + mark.size();
+    for (size_t at = text.find(prefix); at != std::string::npos;
+         at = text.find(prefix, at + 1)) {
+        const size_t begin = at + prefix.size();
         const size_t digits =
             std::min(text.find_first_not_of("0123456789", begin), text.size()) -
             begin;
 
         if (digits > 0 && digits < 19)
-            numbers.insert(std::stoull(text.substr(begin, digits)));
+            numbers.push_back(std::stoull(text.substr(begin, digits)));
     }
     return numbers;
 }

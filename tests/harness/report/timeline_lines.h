@@ -40,8 +40,8 @@ std::set<size_t> ChooseLines(const std::vector<RunLine> &lines,
                              const std::set<uint64_t> &ops,
                              const std::set<uint64_t> &missing, size_t most);
 
-// The numbers that a text names after `mark`: 178 of "at #178".
-std::set<uint64_t> NumbersAfter(const std::string &text,
-                                const std::string &mark);
+// Returns the numbers that follow `prefix` (trace/format.h) in `text`, in order.
+std::vector<uint64_t> ReferencesIn(const std::string &text,
+                                   const std::string &prefix);
 
 } // namespace judge

@@ -44,6 +44,8 @@ struct Verdict {
     std::optional<ViolationKind> kind; // set for Failed and Found
     Fault fault = Fault::Student;      // meaningless if Succeeded()
     std::string message;               // the full failure report
+    std::string summary; // printed instead of `message` after several failures
+    std::string site;    // see Violation::site
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
     uint64_t seed = 0;
@@ -71,6 +73,8 @@ struct Verdict {
         unimplemented.reset();
         fault = cause;
         message = text;
+        summary.clear();
+        site.clear();
     }
 };
 

@@ -1,17 +1,14 @@
 #include "harness/report/verdict_printer.h"
 
-#include "harness/base/columns.h"
 #include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/report/todo_list.h"
 
-#include <algorithm>
 #include <cerrno>
 #include <cinttypes>
 #include <cstdio>
 #include <cstring>
 #include <nlohmann/json.hpp>
-#include <sstream>
 #include <stdexcept>
 #include <unistd.h>
 
@@ -37,78 +34,10 @@ bool Colour()
     return terminal;
 }
 
-// The first operation of the story that was answered before enough nodes had, and what they
-// lacked; nothing if there is none.
-std::string AnsweredTooEarly(const std::string &story)
-{
-    const size_t seen = story.find("\n  Seen");
-    std::istringstream in(story);
-    std::string operation, told;
-    size_t first = story.size();
-
-    for (std::string line; std::getline(in, line);) {
-        const std::string words =
-            line.substr(std::min(line.size(), line.find_first_not_of(' ')));
-
-        if (line.rfind("    op ", 0) == 0)
-            operation = words.substr(0, words.find("  "));
-        if (operation.empty() ||
-            (words.rfind("only ", 0) != 0 && words.rfind("no node", 0) != 0 &&
-             words.rfind("nobody", 0) != 0))
-            continue;
-        const size_t named = story.find(operation + " ", seen);
-        if (named < first) {
-            first = named;
-            told = "When " + operation + " was answered, " +
-                   words.substr(0, words.find_first_of(":;"));
-        }
-    }
-    return told;
-}
-
-// Of a story: what was due, what was seen, and where the picture is.
-void PrintInShort(const std::string &story)
-{
-    const std::string early = AnsweredTooEarly(story);
-    std::istringstream in(story);
-    bool telling = false;
-
-    for (std::string line; std::getline(in, line);) {
-        const bool goes_on = line.rfind("            ", 0) == 0;
-        const bool pictured = line.rfind("  Picture", 0) == 0;
-
-        if (!goes_on)
-            telling = pictured || line.rfind("  Expected", 0) == 0 ||
-                      line.rfind("  Broken", 0) == 0 ||
-                      line.rfind("  Seen", 0) == 0;
-        if (pictured && !early.empty())
-            std::fputs(Paragraph(std::string(18, ' '), early).c_str(), stdout);
-        if (telling)
-            std::printf("      %s\n", line.c_str());
-    }
-}
-
-// Where the code touched what it must not: "take at coordinator.c:737". Else nothing.
-std::string MemoryErrorOf(const std::string &story)
-{
-    std::istringstream in(story);
-
-    for (std::string line; std::getline(in, line);) {
-        std::istringstream words(line);
-        std::string first, function, at, place, more;
-
-        if (words >> first >> function >> at >> place && !(words >> more) &&
-            first == "in" && at == "at" &&
-            place.find(".c:") != std::string::npos)
-            return function + " at " + place;
-    }
-    return "";
-}
-
 // Only the first few failures are printed; one command shows each of the others.
 void PrintStory(const Verdict &v)
 {
-    const std::string place = MemoryErrorOf(v.message);
+    const std::string &place = v.site;
 
     // It can fail every test, and is told once.
     if (!place.empty() && !memory_errors.emplace(place, v.test).second)
@@ -117,7 +46,7 @@ void PrintStory(const Verdict &v)
     else if (!v.message.empty() && stories++ < kStories)
         std::printf("\n%s\n", v.message.c_str());
     else
-        PrintInShort(v.message);
+        std::fputs(v.summary.c_str(), stdout);
 }
 
 // Returns false if standard output cannot be written.

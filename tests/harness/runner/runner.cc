@@ -167,7 +167,7 @@ class Runner
         verdict->hunt = true;
         if (verdict->status == Status::Passed) {
             verdict->status = Status::NotFound;
-            verdict->message = report_.NothingFound(Runs());
+            SetText(report_.NothingFound(Runs()), verdict);
         }
     }
 
@@ -265,7 +265,7 @@ class Runner
                 "an order or a hash made of addresses.\n"};
         verdict->status = Status::Failed;
         verdict->kind = ViolationKind::Nondeterminism;
-        verdict->message = report_.Text(i, 0, second);
+        SetText(report_.Text(i, 0, second), verdict);
     }
 
     // Has an explorer run many cases. True: one of them failed, and failed again here.
@@ -334,9 +334,16 @@ class Runner
         return outcome;
     }
 
+    static void SetText(const FailureText &text, Verdict *verdict)
+    {
+        verdict->message = text.full;
+        verdict->summary = text.summary;
+    }
+
     static void Classify(const Violation &violation, Verdict *verdict)
     {
         verdict->kind = violation.kind;
+        verdict->site = violation.site;
         verdict->unimplemented.reset();
         if (violation.unimplemented)
             verdict->unimplemented = StubBehind(*violation.unimplemented);
@@ -350,7 +357,7 @@ class Runner
 
         // Until there is a better text.
         Classify(*first.violation, verdict);
-        verdict->message = FailureReport::Brief(*first.violation);
+        SetText(FailureReport::Brief(*first.violation), verdict);
         Outcome shown = std::move(first);
 
         trace_head_ = report_.TraceHead(number);
@@ -369,7 +376,7 @@ class Runner
                 shown = std::move(again);
         }
         Classify(*shown.violation, verdict);
-        verdict->message = report_.Text(number, simplified, shown);
+        SetText(report_.Text(number, simplified, shown), verdict);
         if (shown.hit && verdict->kind == ViolationKind::Expectation)
             verdict->status = Status::Found;
     }

@@ -66,9 +66,10 @@ std::vector<Planned> plan;
 std::string Packed(size_t at, const Verdict &v)
 {
     nlohmann::json fields = {
-        {"test", v.test},       {"status", v.status}, {"fault", v.fault},
-        {"message", v.message}, {"seed", v.seed},     {"ms", v.ms},
-        {"events", v.events},   {"remark", v.remark}, {"hunt", v.hunt}};
+        {"test", v.test},       {"status", v.status},   {"fault", v.fault},
+        {"message", v.message}, {"summary", v.summary}, {"site", v.site},
+        {"seed", v.seed},       {"ms", v.ms},           {"events", v.events},
+        {"remark", v.remark},   {"hunt", v.hunt}};
 
     if (v.kind)
         fields["kind"] = *v.kind;
@@ -89,6 +90,8 @@ Verdict Unpacked(const nlohmann::json &fields)
     v.status = fields.at("status");
     v.fault = fields.at("fault");
     v.message = fields.at("message");
+    v.summary = fields.at("summary");
+    v.site = fields.at("site");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");

@@ -2,6 +2,7 @@
 
 #include "dynamo/timers.h"
 #include "harness/base/contract.h"
+#include "harness/trace/format.h"
 #include "harness/trace/replica_replies.h"
 
 #include <algorithm>
@@ -256,7 +257,8 @@ struct EventTeller {
     std::string FailWords() const
     {
         for (const auto &[name, value] : event.others)
-            if (name == "what" && value.find("full") != std::string::npos)
+            if (name == "what" &&
+                value.find(kFailedByFullDisk) != std::string::npos)
                 return "cannot put: its disk is full, and it ends";
         return "cannot sync: its disk fails, and it ends";
     }
@@ -297,7 +299,7 @@ struct EventTeller {
                    std::to_string(*event.after_ms) + " ms from now (" +
                    TimerDetail(event) + ")";
         if (kind == "fire")
-            return TimerWords(event) + " rings (" + TimerDetail(event) + ")";
+            return TimerWords(event) + " " + FiringWords(event);
         if (kind == "cancel")
             return "cancels " + TimerWords(event);
         if (kind == "put")
@@ -409,6 +411,11 @@ struct EventTeller {
 };
 
 } // namespace
+
+std::string FiringWords(const TraceEvent &fire)
+{
+    return "rings (" + TimerDetail(fire) + ")";
+}
 
 std::string PlaceWords(const std::string &key)
 {

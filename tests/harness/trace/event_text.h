@@ -21,6 +21,9 @@ Words WordsOf(const Trace &trace, const TraceLinks &links, size_t index);
 std::string MessageWords(const Trace &trace, const TraceLinks &links,
                          size_t index);
 
+// Describes a "fire" event without naming its timer.
+std::string FiringWords(const TraceEvent &fire);
+
 // A place in a node's own store, as its key stands in the trace: "the hint for n5 of x".
 std::string PlaceWords(const std::string &key);
 

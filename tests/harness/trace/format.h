@@ -7,4 +7,13 @@ namespace judge
 // The prefix of a note that contains a line printed by student code.
 constexpr char kPrints[] = "prints: ";
 
+// The text of a violation refers to operations as "op 3" and to events as "#178".
+// The timeline of a failure report shows everything that is referenced this way.
+constexpr char kOperationPrefix[] = "op ";
+constexpr char kEventPrefix[] = "#";
+
+// The values of "what" in a "fail" event.
+constexpr char kFailedByFullDisk[] = "full";
+constexpr char kFailedBySync[] = "sync";
+
 } // namespace judge

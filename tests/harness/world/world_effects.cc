@@ -1,4 +1,5 @@
 // world_effects.cc: does what a handler recorded. The network does the rest for messages.
+#include "harness/trace/format.h"
 #include "harness/world/trace_message.h"
 #include "harness/world/world_state.h"
 
@@ -68,7 +69,7 @@ void World::State::Apply(uint32_t node, const Effects &effects)
                                    return e.kind == EFFECT_PUT ||
                                           e.kind == EFFECT_DELETE;
                                })) {
-        EndBy(node, "full");
+        EndBy(node, kFailedByFullDisk);
         return;
     }
     if (std::exchange(it.done_in, things) != things)
@@ -78,7 +79,7 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     current = node;
     if (effects_apply(effects.list, count, &it.unsynced, &actions, this) !=
         DYN_OK) {
-        EndBy(node, "sync");
+        EndBy(node, kFailedBySync);
         return;
     }
     it.done += count;

@@ -1,0 +1,11 @@
+/* markers.h: prefixes of the lines that a host writes to standard error when it
+ * may not live to send a reply. The judge matches them to diagnose a crash. */
+#ifndef HOST_MARKERS_H
+#define HOST_MARKERS_H
+
+#define HOST_MARKER "host: "
+/* Followed by the number of the system call. */
+#define HOST_MARKER_FORBIDDEN HOST_MARKER "forbidden system call "
+#define HOST_MARKER_NO_MEMORY HOST_MARKER "malloc gave NULL"
+
+#endif
