@@ -17,12 +17,12 @@ unsigned fill_of_hosts = 0xa5;
 
 } // namespace
 
-std::shared_ptr<Session> TakeHost(bool fresh)
+std::shared_ptr<Session> TakeHost(HostChoice choice)
 {
     std::shared_ptr<Session> host = std::move(idle);
 
     idle.reset();
-    if (fresh || host == nullptr)
+    if (choice == HostChoice::Fresh || host == nullptr)
         host = std::make_shared<Session>(TheLab().limits);
     host->ForgetSteps();
     return host;

@@ -13,8 +13,12 @@
 namespace judge
 {
 
-// The idle host, or a new one if there is none or `fresh` is asked for.
-std::shared_ptr<Session> TakeHost(bool fresh);
+enum class HostChoice {
+    Reuse, // the idle host if there is one, otherwise a new host
+    Fresh, // always a new host
+};
+
+std::shared_ptr<Session> TakeHost(HostChoice choice);
 void KeepHost(const std::shared_ptr<Session> &host);
 
 // A second host, whose fresh memory holds `fill`, while the first is in use.

@@ -173,7 +173,7 @@ class Runner
 
     void RunCase(uint64_t number, Choices choices, Verdict *verdict)
     {
-        Outcome outcome = Attempt(std::move(choices), false);
+        Outcome outcome = Attempt(std::move(choices), HostChoice::Reuse);
 
         if (!TheOptions().trace.empty())
             WriteFile(TheOptions().trace, outcome.trace);
@@ -235,10 +235,10 @@ class Runner
 
         trace_head_ = report_.TraceHead(i);
         tracing_ = true;
-        const Outcome first = Attempt(OfCase(i), false);
+        const Outcome first = Attempt(OfCase(i), HostChoice::Reuse);
         EndHosts();
         FillHostsWith(fill ^ 0xff);
-        Outcome second = Attempt(OfCase(i), false);
+        Outcome second = Attempt(OfCase(i), HostChoice::Reuse);
         EndHosts();
         FillHostsWith(fill);
         tracing_ = !TheOptions().trace.empty();
@@ -282,7 +282,7 @@ class Runner
         Outcome outcome =
             Attempt(found->choices.empty() ? OfCase(found->number)
                                            : Choices(found->choices),
-                    false);
+                    HostChoice::Reuse);
         if (!outcome.violation)
             return false;
         verdict->status = Status::Failed;
@@ -294,9 +294,9 @@ class Runner
 
     // Runs the body once: in the host that the last run left in good order, or
     // in a fresh one.
-    Outcome Attempt(Choices choices, bool fresh)
+    Outcome Attempt(Choices choices, HostChoice host_choice)
     {
-        const std::shared_ptr<Session> host = TakeHost(fresh);
+        const std::shared_ptr<Session> host = TakeHost(host_choice);
         Outcome outcome;
 
         host->Stepwise(stepwise_);
@@ -370,7 +370,7 @@ class Runner
             shown.session->Steps().back().answer.empty() &&
             shown.session->LastBatch() > 1) {
             stepwise_ = true;
-            Outcome again = Attempt(Choices(shown.taken), true);
+            Outcome again = Attempt(Choices(shown.taken), HostChoice::Fresh);
             stepwise_ = false;
             if (again.violation && again.violation->kind == kind)
                 shown = std::move(again);
@@ -391,10 +391,10 @@ class Runner
             shrinks ? Simplest(failure, simplified) : failure.taken;
 
         tracing_ = true;
-        Outcome again = Attempt(Choices(choices), true);
+        Outcome again = Attempt(Choices(choices), HostChoice::Fresh);
         if (!again.violation && shrinks) {
             *simplified = 0;
-            again = Attempt(OfCase(number), true);
+            again = Attempt(OfCase(number), HostChoice::Fresh);
         }
         if (again.violation)
             return again;
@@ -428,7 +428,8 @@ class Runner
                    [&](std::vector<uint64_t> &candidate) {
                        if (Clock::now() - began > patience)
                            return false;
-                       Outcome outcome = Attempt(Choices(candidate), false);
+                       Outcome outcome =
+                           Attempt(Choices(candidate), HostChoice::Reuse);
 
                        candidate = outcome.taken;
                        return outcome.violation &&
