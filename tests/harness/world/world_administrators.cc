@@ -2,6 +2,8 @@
 #include "harness/world/requests.h"
 #include "harness/world/world_state.h"
 
+#include <cassert>
+
 namespace judge
 {
 
@@ -46,6 +48,7 @@ void World::State::SayNextCommand(size_t number)
     const std::optional<int> code = Say(it.node, it.who, it.weight);
 
     if (code && (it.once || IsSettled(*code))) {
+        assert(unfinished > 0);
         unfinished--;
         return;
     }

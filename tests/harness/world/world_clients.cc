@@ -2,6 +2,8 @@
 #include "harness/world/requests.h"
 #include "harness/world/world_state.h"
 
+#include <cassert>
+
 namespace judge
 {
 
@@ -9,6 +11,7 @@ void World::State::Finished(int op)
 {
     const int client = history[op].client;
 
+    assert(unfinished > 0);
     unfinished--;
     if (client < 0 || static_cast<size_t>(client) >= clients.size())
         return;
@@ -36,6 +39,7 @@ void World::State::Abandon(int op)
 {
     Operation &operation = history[op];
 
+    assert(operation.returned == kNever);
     Log("abandon").Number("op", op).Signed("client", operation.client);
     seen += MixSeed(names[op], 1);
     Finished(op);
@@ -44,6 +48,8 @@ void World::State::Abandon(int op)
 void World::State::Next(int client)
 {
     ClientState &it = clients[client];
+
+    assert(!it.operations.empty());
     ClientOperation next = it.operations.front();
 
     if (next.only_read && it.read.count(next.key) == 0) {
@@ -100,6 +106,7 @@ int World::State::Ask(int client, uint32_t node, bool is_put,
     contexts.emplace_back();
     names.push_back(client < 0 ? MixSeed(0, op)
                                : MixSeed(client + 1, clients[client].asked++));
+    assert(contexts.size() == history.size() && names.size() == history.size());
     seen += MixSeed(names[op], answered);
     asked.kind = is_put ? REQUEST_PUT : REQUEST_GET;
     asked.key = Slice(key);
@@ -118,6 +125,7 @@ int World::State::Ask(int client, uint32_t node, bool is_put,
             line.Number("context_of", *carried.get);
     }
     const std::string bytes = RequestBytes(asked);
+    assert(it.requests.count(request) == 0 && request != command);
     it.requests.emplace(request, op);
     if (it.paused) {
         // It waits until the node continues, as messages do.
@@ -135,6 +143,7 @@ void World::State::Hand(uint32_t node, uint64_t request, int op,
     Node &it = nodes[node];
     Effects effects;
 
+    assert(it.requests.count(request) == 1 && it.requests.at(request) == op);
     Log("request", node).Number("op", op).Number("request", request);
     const int client = history[op].client;
     Happened(node, What::Next, names[op],

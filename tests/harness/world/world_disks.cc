@@ -4,6 +4,7 @@
 #include "check/causal.h"
 
 #include <algorithm>
+#include <cassert>
 #include <set>
 
 namespace judge
@@ -54,6 +55,7 @@ void World::State::SetFull(uint32_t node, bool full)
 
 void World::State::EndBy(uint32_t node, const char *failure)
 {
+    assert(nodes[node].full || nodes[node].sync_fails);
     nodes[node].sync_fails = false;
     Log("fail", node).Whole("what", failure);
     Die(node, 0);

@@ -4,6 +4,7 @@
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace judge
@@ -61,6 +62,7 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     size_t count = effects.count;
     bool dies = false;
 
+    assert(it.host != nullptr && it.lie == Lie::None);
     LogPrinted(node);
     Weigh(WeightOf(effects));
     // A put was refused, so none of the handler's effects is done (env.h).
@@ -76,6 +78,7 @@ void World::State::Apply(uint32_t node, const Effects &effects)
         it.done = 0;
     if (it.crash_armed && !calm)
         dies = CrashArmed(node, effects.count, &count);
+    assert(count <= effects.count);
     current = node;
     if (effects_apply(effects.list, count, &it.unsynced, &actions, this) !=
         DYN_OK) {
@@ -196,6 +199,9 @@ void World::State::Reply(uint64_t request, slice bytes)
                  " sent a reply that cannot be read");
     std::string list;
     Operation &operation = history[op];
+    assert(operation.node == it.id);
+    assert(operation.returned == kNever); // an operation completes at most once
+    assert(operation.invoked_us <= now);
     operation.code = reply.code;
     if (reply.code == DYN_ETODO)
         t.SawUnimplemented();

@@ -2,12 +2,14 @@
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace judge
 {
 
 void World::State::Handle(const Event &event)
 {
+    assert(event.node < nodes.size());
     switch (event.what) {
     case What::Deliver:
         Deliver(event);
@@ -46,6 +48,7 @@ void World::State::Fire(const Event &event)
     Node &it = nodes[event.node];
     const auto found = it.timers.find(event.id);
 
+    assert(event.life <= it.life);
     if (it.host == nullptr || it.life != event.life || found == it.timers.end())
         return;
     if (it.paused) {
@@ -70,6 +73,8 @@ void World::State::Fire(const Event &event)
 
 bool World::State::Step(uint64_t until)
 {
+    assert(now >= moment); // simulated time never goes backwards
+    assert(setup.order == Order::Chosen || ready.empty());
     if (events > setup.events_most)
         Fail("a few operations end after a few thousand events",
              "after " + std::to_string(setup.events_most) +
@@ -122,6 +127,8 @@ void World::State::StepChosen()
                              (may_cut ? nodes.size() : 0);
     uint64_t pick = calm ? t.Choose(options) : t.Turn(options, StateNow());
 
+    assert(count > 0 && pick < options);
+    assert(losses <= setup.losses_most && crashes <= setup.crashes_most);
     shown = Shown() + 1;
     if (pick < count) {
         const auto chosen = ready.begin() + static_cast<std::ptrdiff_t>(pick);
@@ -140,6 +147,7 @@ void World::State::StepChosen()
     if (may_lose && pick < count) {
         const Event event = ready[pick];
 
+        assert(event.what != What::Deliver || in_flight.count(event.id) == 1);
         if (event.what == What::Deliver &&
             in_flight[event.id].from != in_flight[event.id].to) {
             losses++;
@@ -159,6 +167,7 @@ void World::State::StepChosen()
         return;
     }
     pick -= may_crash ? nodes.size() : 0;
+    assert(may_cut && pick < nodes.size());
     cut_offs++;
     CutOff(static_cast<uint32_t>(pick), now + 20 * kMs);
 }
@@ -177,6 +186,8 @@ void World::State::MakeReady(const Event &event)
                                                 std::pair(b.depth, NameOf(b));
                                      });
 
+    assert(setup.order == Order::Chosen);
+    assert(event.what == What::Deliver || event.what == What::Next);
     ready.insert(at, event);
 }
 

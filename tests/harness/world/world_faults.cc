@@ -2,6 +2,7 @@
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace judge
 {
@@ -140,6 +141,7 @@ void World::State::CutOff(uint32_t node, uint64_t until)
 
 void World::State::MendCut(uint64_t number)
 {
+    assert(number < cuts.size());
     for (const auto &[from, to] : cuts[number].links)
         SetCut(from, to, false);
 }
@@ -191,6 +193,7 @@ void World::State::ResumeNow(uint32_t node)
             const auto request = it.requests.find(event.id);
             const auto bytes = waiting_requests.find(event.id);
 
+            assert(bytes != waiting_requests.end());
             if (request != it.requests.end() && it.host != nullptr)
                 Hand(node, event.id, request->second, bytes->second);
             waiting_requests.erase(event.id);

@@ -2,6 +2,7 @@
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 #include <cstring>
 
 namespace judge
@@ -15,6 +16,7 @@ void World::State::Deceive(uint32_t node, const InFlight &sent)
     version version = {0, 0};
     std::string value;
 
+    assert(it.lie != Lie::None && it.host == nullptr);
     events++;
     Log("recv", node)
         .Number("from", nodes[sent.from].id)

@@ -2,6 +2,7 @@
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 #include <stdexcept>
 #include <utility>
 
@@ -378,6 +379,7 @@ void World::State::EndLater(const ScheduledFault &fault)
 
 bool World::State::Struck(uint64_t until)
 {
+    assert(next_fault <= schedule.size());
     if (next_fault == schedule.size())
         return false;
     const ScheduledFault &next = schedule[next_fault];

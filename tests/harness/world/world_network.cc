@@ -4,6 +4,7 @@
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace judge
@@ -113,6 +114,8 @@ void World::State::PutInFlight(uint32_t from, uint32_t to,
                                std::string_view bytes, uint64_t number,
                                uint64_t arrives, uint32_t life)
 {
+    assert(from < nodes.size() && to < nodes.size());
+    assert(number < next_message && in_flight.count(number) == 0);
     in_flight.emplace(number, InFlight{from, to, std::string(bytes), number,
                                        life, NameOf(from, nodes[from].sent++)});
     if (setup.order == Order::Chosen)
@@ -130,6 +133,8 @@ void World::State::Deliver(const Event &event)
     if (found == in_flight.end())
         return;
     const InFlight &sent = found->second;
+    assert(sent.number == event.id && sent.to == event.node);
+    assert(sent.life <= nodes[sent.from].life);
     if (it.lie != Lie::None) {
         const InFlight taken = std::move(found->second);
 

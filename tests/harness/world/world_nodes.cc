@@ -3,6 +3,7 @@
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace judge
 {
@@ -36,6 +37,7 @@ void World::State::Start(uint32_t node)
     Effects effects;
     int code = DYN_OK;
 
+    assert(it.host == nullptr);
     it.life++;
     Happened(node, What::Restart, it.life, 0);
     it.timers.clear();
@@ -93,6 +95,8 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
     Node &it = nodes[node];
     size_t lost = 0;
 
+    assert(it.host != nullptr);
+    assert(unsynced_kept <= it.undo.size());
     while (it.undo.size() > unsynced_kept) {
         const Undo &last = it.undo.back();
 

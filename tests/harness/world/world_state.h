@@ -1,5 +1,8 @@
 // world_state.h: the inside of a world. Only for the world_*.cc beside it, each of which
 // holds a part: nodes, effects, network, clients, events, faults, liars, phases.
+//
+// Assertions in these files check only the simulator's own bookkeeping. Anything
+// that student code or a script can cause is reported with Fail or an exception.
 #pragma once
 
 #include "harness/base/violation.h"
