@@ -1,12 +1,13 @@
 #include "harness/cluster/hosted_node.h"
 
 #include "harness/api/graded_test.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/cluster/node_process.h"
 #include "harness/cluster/process_tree.h"
 #include "harness/host/host_pool.h"
-#include "harness/report/verdict_printer.h"
 #include "harness/world/node_host.h"
+#include "harness/world/open_failure.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_log.h"
 
@@ -74,9 +75,7 @@ class HostedProgram
             host_->Open(setup_, env_now_ms(env), env_random(env, UINT64_MAX),
                         ReadEntries(env), &effects);
         if (code != DYN_OK)
-            throw Violation{ViolationKind::Expectation, "open gives DYN_OK (0)",
-                            "open gives " + CodeName(code) +
-                                WhyNotOpen(setup_, code, effects)};
+            throw OpenViolation("open gives DYN_OK (0)", setup_, code, effects);
         Replay(effects, env);
     }
 
@@ -284,7 +283,7 @@ void RunIfHostedNode(int argc, char **argv)
                            << 20;
     judge_argv.push_back(nullptr);
     ParseOptions(&judge_argc, judge_argv.data());
-    Guard(OpenReport);
+    Guard(LoadTheLab);
     *separator = argv[0];
     _exit(
         node_main(static_cast<int>(end - separator), separator, HostedLookup));

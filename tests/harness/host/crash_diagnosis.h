@@ -9,11 +9,12 @@
 namespace judge
 {
 
-// Control characters and bytes that are not UTF-8 become \xNN; newlines stay.
-std::string Printable(const std::string &text);
-
-// The last `lines` lines, with a mark where some were left out.
-std::string Tail(const std::string &text, int lines);
+// Prefixes of the lines that the sandbox (grader/sandbox/confine) writes to
+// standard error, which is its only channel to the judge.
+constexpr char kSandboxPrefix[] = "confine: ";
+constexpr char kSandboxCannotRun[] = "confine: cannot run ";
+constexpr char kSandboxLimit[] = "confine: stopped ";
+constexpr char kSandboxMemoryLimit[] = "confine: stopped at more than ";
 
 // What a host's end means. `status` is waitpid's, `out` and `err` are what it
 // printed, of which nothing is believed beyond what it says of itself.

@@ -1,19 +1,14 @@
 #include "harness/report/verdict_printer.h"
 
-#include "harness/api/graded_test.h"
-#include "harness/base/columns.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
-#include "harness/host/host_pool.h"
 #include "harness/report/todo_list.h"
 
-#include <algorithm>
 #include <cerrno>
 #include <cinttypes>
 #include <cstdio>
-#include <cstdlib>
 #include <cstring>
 #include <nlohmann/json.hpp>
-#include <sstream>
 #include <stdexcept>
 #include <unistd.h>
 
@@ -22,7 +17,6 @@ namespace judge
 namespace
 {
 
-LabFile lab;
 std::FILE *results = nullptr;
 std::map<std::string, std::pair<double, double>> points; // part: got, of
 int passed = 0, failed = 0, broken = 0, hunts = 0;
@@ -40,78 +34,10 @@ bool Colour()
     return terminal;
 }
 
-// The first operation of the story that was answered before enough nodes had, and what they
-// lacked; nothing if there is none.
-std::string AnsweredTooEarly(const std::string &story)
-{
-    const size_t seen = story.find("\n  Seen");
-    std::istringstream in(story);
-    std::string operation, told;
-    size_t first = story.size();
-
-    for (std::string line; std::getline(in, line);) {
-        const std::string words =
-            line.substr(std::min(line.size(), line.find_first_not_of(' ')));
-
-        if (line.rfind("    op ", 0) == 0)
-            operation = words.substr(0, words.find("  "));
-        if (operation.empty() ||
-            (words.rfind("only ", 0) != 0 && words.rfind("no node", 0) != 0 &&
-             words.rfind("nobody", 0) != 0))
-            continue;
-        const size_t named = story.find(operation + " ", seen);
-        if (named < first) {
-            first = named;
-            told = "When " + operation + " was answered, " +
-                   words.substr(0, words.find_first_of(":;"));
-        }
-    }
-    return told;
-}
-
-// Of a story: what was due, what was seen, and where the picture is.
-void PrintInShort(const std::string &story)
-{
-    const std::string early = AnsweredTooEarly(story);
-    std::istringstream in(story);
-    bool telling = false;
-
-    for (std::string line; std::getline(in, line);) {
-        const bool goes_on = line.rfind("            ", 0) == 0;
-        const bool pictured = line.rfind("  Picture", 0) == 0;
-
-        if (!goes_on)
-            telling = pictured || line.rfind("  Expected", 0) == 0 ||
-                      line.rfind("  Broken", 0) == 0 ||
-                      line.rfind("  Seen", 0) == 0;
-        if (pictured && !early.empty())
-            std::fputs(Paragraph(std::string(18, ' '), early).c_str(), stdout);
-        if (telling)
-            std::printf("      %s\n", line.c_str());
-    }
-}
-
-// Where the code touched what it must not: "take at coordinator.c:737". Else nothing.
-std::string MemoryErrorOf(const std::string &story)
-{
-    std::istringstream in(story);
-
-    for (std::string line; std::getline(in, line);) {
-        std::istringstream words(line);
-        std::string first, function, at, place, more;
-
-        if (words >> first >> function >> at >> place && !(words >> more) &&
-            first == "in" && at == "at" &&
-            place.find(".c:") != std::string::npos)
-            return function + " at " + place;
-    }
-    return "";
-}
-
 // Only the first few failures are printed; one command shows each of the others.
 void PrintStory(const Verdict &v)
 {
-    const std::string place = MemoryErrorOf(v.message);
+    const std::string &place = v.site;
 
     // It can fail every test, and is told once.
     if (!place.empty() && !memory_errors.emplace(place, v.test).second)
@@ -120,10 +46,11 @@ void PrintStory(const Verdict &v)
     else if (!v.message.empty() && stories++ < kStories)
         std::printf("\n%s\n", v.message.c_str());
     else
-        PrintInShort(v.message);
+        std::fputs(v.summary.c_str(), stdout);
 }
 
-void PrintLine(const Verdict &v, const GradedTest &test)
+// Returns false if standard output cannot be written.
+bool PrintLine(const Verdict &v, const GradedTest &test)
 {
     const char *mark = NamesOf(v.status).mark;
     const char *colour = v.Succeeded() ? "\033[32m" : "\033[31m";
@@ -140,15 +67,15 @@ void PrintLine(const Verdict &v, const GradedTest &test)
                     m.unit.c_str());
     PrintStory(v);
     if (std::fflush(stdout) == 0)
-        return;
+        return true;
     if (errno != EPIPE) // else whoever read this has seen enough
         std::fprintf(stderr, "judge: its output cannot be written: %s\n",
                      std::strerror(errno));
-    EndProcesses();
-    std::_Exit(3);
+    return false;
 }
 
-void WriteResult(const Verdict &v)
+// Returns false if the results file cannot be written.
+bool WriteResult(const Verdict &v)
 {
     char seed[24];
 
@@ -160,6 +87,9 @@ void WriteResult(const Verdict &v)
         {"events", v.events}};
     if (!v.Succeeded())
         line["fault"] = FaultName(v.fault);
+    if (v.unimplemented)
+        line["unimplemented"] = {{"function", v.unimplemented->function},
+                                 {"file", v.unimplemented->file}};
     for (const Metric &m : v.measures)
         if (v.status == Status::Passed && m.best != Metric::kNeither)
             line["measures"].push_back(
@@ -175,9 +105,9 @@ void WriteResult(const Verdict &v)
         std::fflush(results) != 0) {
         std::fprintf(stderr, "judge: %s cannot be written; is the disk full?\n",
                      TheOptions().results.c_str());
-        EndProcesses();
-        _exit(3);
+        return false;
     }
+    return true;
 }
 
 void PrintPoints()
@@ -185,7 +115,7 @@ void PrintPoints()
     double hidden = 0;
 
     std::printf("\n");
-    for (const Part &part : lab.parts) {
+    for (const Part &part : TheLab().parts) {
         if (!points.count(part.id))
             continue; // was not asked for
         hidden += part.hidden_points;
@@ -214,7 +144,7 @@ void PrintEnd()
     if (stories > kStories)
         std::printf("\n  Only the first %d failures are printed in full. For "
                     "another: make test-%s T=Suite.Test\n",
-                    kStories, lab.id.c_str());
+                    kStories, TheLab().id.c_str());
     if (hunts == 0)
         PrintPoints();
     PrintCounts();
@@ -225,7 +155,6 @@ void PrintEnd()
 
 void OpenReport()
 {
-    lab = LoadLab(TheOptions().lab);
     if (!TheOptions().results.empty()) {
         results = std::fopen(TheOptions().results.c_str(), "ae");
         if (results == nullptr)
@@ -234,20 +163,7 @@ void OpenReport()
     }
 }
 
-const LabFile &TheLab()
-{
-    return lab;
-}
-
-const GradedTest &GradedAs(const std::string &test)
-{
-    static const GradedTest none = {"-", "", 0, {SIZE_MAX, 0}};
-    const auto found = lab.tests.find(test);
-
-    return found == lab.tests.end() ? none : found->second;
-}
-
-void Record(const Verdict &v, bool shown)
+bool Record(const Verdict &v, bool shown)
 {
     const GradedTest &test = GradedAs(v.test);
 
@@ -255,7 +171,7 @@ void Record(const Verdict &v, bool shown)
      : v.status == Status::InfraError ? broken
                                       : failed)++;
     hunts += v.hunt;
-    const bool todo = SeesTodo(v.message);
+    const bool todo = v.unimplemented.has_value();
     todos += todo;
     if (!v.Succeeded() && !TheOptions().quiet)
         unwritten.Add(v, test, shown);
@@ -263,15 +179,16 @@ void Record(const Verdict &v, bool shown)
     part.second += test.points;
     if (v.status == Status::Passed)
         part.first += test.points;
-    if (results != nullptr)
-        WriteResult(v);
+    if (results != nullptr && !WriteResult(v))
+        return false;
     // Those that wait for a function are listed together at the end.
     if (TheOptions().quiet || !shown)
-        return;
+        return true;
     if (!todo)
-        PrintLine(v, test);
-    else if (!v.remark.empty())
+        return PrintLine(v, test);
+    if (!v.remark.empty())
         std::printf("        %s\n", v.remark.c_str());
+    return true;
 }
 
 int CloseReport()

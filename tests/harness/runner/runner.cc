@@ -2,6 +2,7 @@
 #include "harness/runner/runner.h"
 
 #include "harness/base/options.h"
+#include "harness/base/printable.h"
 #include "harness/cases/case_sequence.h"
 #include "harness/cases/shrink.h"
 #include "harness/host/crash_diagnosis.h"
@@ -9,13 +10,14 @@
 #include "harness/report/failure_files.h"
 #include "harness/report/failure_report.h"
 #include "harness/report/outcome.h"
+#include "harness/report/stub_finder.h"
+#include "harness/report/verdict_printer.h"
 #include "harness/runner/explore.h"
-#include "harness/runner/workers.h"
 #include "harness/script/fault_script.h"
-#include "harness/world/trace_log.h"
+#include "harness/trace/format.h"
 
 #include <chrono>
-#include <gtest/gtest.h>
+#include <cstdlib>
 #include <sstream>
 
 namespace judge
@@ -165,13 +167,13 @@ class Runner
         verdict->hunt = true;
         if (verdict->status == Status::Passed) {
             verdict->status = Status::NotFound;
-            verdict->message = report_.NothingFound(Runs());
+            SetText(report_.NothingFound(Runs()), verdict);
         }
     }
 
     void RunCase(uint64_t number, Choices choices, Verdict *verdict)
     {
-        Outcome outcome = Attempt(std::move(choices), false);
+        Outcome outcome = Attempt(std::move(choices), HostChoice::Reuse);
 
         if (!TheOptions().trace.empty())
             WriteFile(TheOptions().trace, outcome.trace);
@@ -233,10 +235,10 @@ class Runner
 
         trace_head_ = report_.TraceHead(i);
         tracing_ = true;
-        const Outcome first = Attempt(OfCase(i), false);
+        const Outcome first = Attempt(OfCase(i), HostChoice::Reuse);
         EndHosts();
         FillHostsWith(fill ^ 0xff);
-        Outcome second = Attempt(OfCase(i), false);
+        Outcome second = Attempt(OfCase(i), HostChoice::Reuse);
         EndHosts();
         FillHostsWith(fill);
         tracing_ = !TheOptions().trace.empty();
@@ -263,7 +265,7 @@ class Runner
                 "an order or a hash made of addresses.\n"};
         verdict->status = Status::Failed;
         verdict->kind = ViolationKind::Nondeterminism;
-        verdict->message = report_.Text(i, 0, second);
+        SetText(report_.Text(i, 0, second), verdict);
     }
 
     // Has an explorer run many cases. True: one of them failed, and failed again here.
@@ -280,7 +282,7 @@ class Runner
         Outcome outcome =
             Attempt(found->choices.empty() ? OfCase(found->number)
                                            : Choices(found->choices),
-                    false);
+                    HostChoice::Reuse);
         if (!outcome.violation)
             return false;
         verdict->status = Status::Failed;
@@ -292,9 +294,9 @@ class Runner
 
     // Runs the body once: in the host that the last run left in good order, or
     // in a fresh one.
-    Outcome Attempt(Choices choices, bool fresh)
+    Outcome Attempt(Choices choices, HostChoice host_choice)
     {
-        const std::shared_ptr<Session> host = TakeHost(fresh);
+        const std::shared_ptr<Session> host = TakeHost(host_choice);
         Outcome outcome;
 
         host->Stepwise(stepwise_);
@@ -310,9 +312,9 @@ class Runner
             trial.Finish();
         } catch (const Violation &violation) {
             // The student's bytes may be in it.
-            outcome.violation =
-                Violation{violation.kind, Printable(violation.expected),
-                          Printable(violation.seen)};
+            outcome.violation = violation;
+            outcome.violation->expected = Printable(violation.expected);
+            outcome.violation->seen = Printable(violation.seen);
         }
         outcome.taken = trial.TheChoices().Taken();
         outcome.session = trial.TheSession();
@@ -332,6 +334,21 @@ class Runner
         return outcome;
     }
 
+    static void SetText(const FailureText &text, Verdict *verdict)
+    {
+        verdict->message = text.full;
+        verdict->summary = text.summary;
+    }
+
+    static void Classify(const Violation &violation, Verdict *verdict)
+    {
+        verdict->kind = violation.kind;
+        verdict->site = violation.site;
+        verdict->unimplemented.reset();
+        if (violation.unimplemented)
+            verdict->unimplemented = StubBehind(*violation.unimplemented);
+    }
+
     // Makes the failure small, sure and readable.
     void Explain(uint64_t number, Outcome first, Verdict *verdict)
     {
@@ -339,8 +356,8 @@ class Runner
         int simplified = simplified_;
 
         // Until there is a better text.
-        verdict->kind = kind;
-        verdict->message = FailureReport::Brief(*first.violation);
+        Classify(*first.violation, verdict);
+        SetText(FailureReport::Brief(*first.violation), verdict);
         Outcome shown = std::move(first);
 
         trace_head_ = report_.TraceHead(number);
@@ -353,13 +370,13 @@ class Runner
             shown.session->Steps().back().answer.empty() &&
             shown.session->LastBatch() > 1) {
             stepwise_ = true;
-            Outcome again = Attempt(Choices(shown.taken), true);
+            Outcome again = Attempt(Choices(shown.taken), HostChoice::Fresh);
             stepwise_ = false;
             if (again.violation && again.violation->kind == kind)
                 shown = std::move(again);
         }
-        verdict->kind = shown.violation->kind;
-        verdict->message = report_.Text(number, simplified, shown);
+        Classify(*shown.violation, verdict);
+        SetText(report_.Text(number, simplified, shown), verdict);
         if (shown.hit && verdict->kind == ViolationKind::Expectation)
             verdict->status = Status::Found;
     }
@@ -374,10 +391,10 @@ class Runner
             shrinks ? Simplest(failure, simplified) : failure.taken;
 
         tracing_ = true;
-        Outcome again = Attempt(Choices(choices), true);
+        Outcome again = Attempt(Choices(choices), HostChoice::Fresh);
         if (!again.violation && shrinks) {
             *simplified = 0;
-            again = Attempt(OfCase(number), true);
+            again = Attempt(OfCase(number), HostChoice::Fresh);
         }
         if (again.violation)
             return again;
@@ -411,7 +428,8 @@ class Runner
                    [&](std::vector<uint64_t> &candidate) {
                        if (Clock::now() - began > patience)
                            return false;
-                       Outcome outcome = Attempt(Choices(candidate), false);
+                       Outcome outcome =
+                           Attempt(Choices(candidate), HostChoice::Reuse);
 
                        candidate = outcome.taken;
                        return outcome.violation &&
@@ -440,30 +458,27 @@ Verdict Judged(const TrialInfo &info, TrialBody body)
     return Runner(info, body).Run();
 }
 
-void RunGraded(const TrialInfo &info, TrialBody body)
+void RunAsExplorer(const TrialInfo &info, TrialBody body)
 {
-    if (IsPlanned(info, body))
-        return;
-    if (TheOptions().explore) {
-        const Runner runner(info, body);
+    const Runner runner(info, body);
 
-        if (!TheOptions().trace.empty()) {
-            const uint64_t i = TheOptions().only_case.value_or(0);
+    if (!TheOptions().trace.empty()) {
+        const uint64_t i = TheOptions().only_case.value_or(0);
 
-            WriteFile(TheOptions().trace,
-                      TraceHere(body, runner.OfCase(i), runner.TraceHead(i)));
-            return;
-        }
-        Cases cases = runner.CasesToExplore();
-        ExploreHere(body, &cases);
+        WriteFile(TheOptions().trace,
+                  TraceHere(body, runner.OfCase(i), runner.TraceHead(i)));
         return;
     }
-    const Verdict verdict = Judged(info, body);
+    Cases cases = runner.CasesToExplore();
+    ExploreHere(body, &cases);
+}
 
-    Record(verdict);
-    // Record has printed the story, so GoogleTest need only know of the failure.
-    if (!verdict.Succeeded())
-        ADD_FAILURE() << verdict.KindText();
+void RecordOrExit(const Verdict &verdict, bool shown)
+{
+    if (Record(verdict, shown))
+        return;
+    EndProcesses();
+    std::_Exit(3);
 }
 
 } // namespace judge

@@ -1,8 +1,8 @@
 #include "harness/runner/workers.h"
 
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/host/host_pool.h"
-#include "harness/report/verdict_printer.h"
 #include "harness/runner/cpu_affinity.h"
 #include "harness/runner/previous_results.h"
 #include "harness/runner/runner.h"
@@ -66,12 +66,15 @@ std::vector<Planned> plan;
 std::string Packed(size_t at, const Verdict &v)
 {
     nlohmann::json fields = {
-        {"test", v.test},       {"status", v.status}, {"fault", v.fault},
-        {"message", v.message}, {"seed", v.seed},     {"ms", v.ms},
-        {"events", v.events},   {"remark", v.remark}, {"hunt", v.hunt}};
+        {"test", v.test},       {"status", v.status},   {"fault", v.fault},
+        {"message", v.message}, {"summary", v.summary}, {"site", v.site},
+        {"seed", v.seed},       {"ms", v.ms},           {"events", v.events},
+        {"remark", v.remark},   {"hunt", v.hunt}};
 
     if (v.kind)
         fields["kind"] = *v.kind;
+    if (v.unimplemented)
+        fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
     for (const Metric &m : v.measures)
         fields["measures"].push_back({m.name, m.unit, m.value, m.best});
     return nlohmann::json::array({at, fields})
@@ -87,6 +90,8 @@ Verdict Unpacked(const nlohmann::json &fields)
     v.status = fields.at("status");
     v.fault = fields.at("fault");
     v.message = fields.at("message");
+    v.summary = fields.at("summary");
+    v.site = fields.at("site");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");
@@ -94,6 +99,8 @@ Verdict Unpacked(const nlohmann::json &fields)
     v.hunt = fields.at("hunt");
     if (fields.contains("kind"))
         v.kind = fields.at("kind").get<ViolationKind>();
+    if (fields.contains("stub"))
+        v.unimplemented = Place{fields["stub"][0], fields["stub"][1]};
     for (const auto &m : fields.value("measures", nlohmann::json::array()))
         v.measures.push_back({m[0], m[1], m[2], m[3]});
     return v;
@@ -207,7 +214,7 @@ class Printer
   private:
     static bool IsFailure(const Verdict &verdict)
     {
-        return verdict.status != Status::Passed && !SeesTodo(verdict.message);
+        return verdict.status != Status::Passed && !verdict.unimplemented;
     }
 
     void PrintOthers()
@@ -231,7 +238,7 @@ class Printer
 
         if (std::exchange(printed, true))
             return;
-        Record(verdict, shown);
+        RecordOrExit(verdict, shown);
         left_ += !shown && IsFailure(verdict);
         failure_shown_ |= shown && IsFailure(verdict);
     }

@@ -1,8 +1,10 @@
 // world_effects.cc: does what a handler recorded. The network does the rest for messages.
+#include "harness/trace/format.h"
 #include "harness/world/trace_message.h"
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace judge
@@ -60,6 +62,7 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     size_t count = effects.count;
     bool dies = false;
 
+    assert(it.host != nullptr && it.lie == Lie::None);
     LogPrinted(node);
     Weigh(WeightOf(effects));
     // A put was refused, so none of the handler's effects is done (env.h).
@@ -68,17 +71,18 @@ void World::State::Apply(uint32_t node, const Effects &effects)
                                    return e.kind == EFFECT_PUT ||
                                           e.kind == EFFECT_DELETE;
                                })) {
-        EndBy(node, "full");
+        EndBy(node, kFailedByFullDisk);
         return;
     }
     if (std::exchange(it.done_in, things) != things)
         it.done = 0;
     if (it.crash_armed && !calm)
         dies = CrashArmed(node, effects.count, &count);
+    assert(count <= effects.count);
     current = node;
     if (effects_apply(effects.list, count, &it.unsynced, &actions, this) !=
         DYN_OK) {
-        EndBy(node, "sync");
+        EndBy(node, kFailedBySync);
         return;
     }
     it.done += count;
@@ -180,6 +184,8 @@ void World::State::Reply(uint64_t request, slice bytes)
     if (request == command && !said &&
         reply_decode(&reply, values.data(), bytes) == DYN_OK) {
         said = reply.code;
+        if (reply.code == DYN_ETODO)
+            t.SawUnimplemented();
         Log("note", current)
             .Whole("text", "answers " + std::string(CodeName(reply.code)));
     }
@@ -193,7 +199,12 @@ void World::State::Reply(uint64_t request, slice bytes)
                  " sent a reply that cannot be read");
     std::string list;
     Operation &operation = history[op];
+    assert(operation.node == it.id);
+    assert(operation.returned == kNever); // an operation completes at most once
+    assert(operation.invoked_us <= now);
     operation.code = reply.code;
+    if (reply.code == DYN_ETODO)
+        t.SawUnimplemented();
     operation.returned = trace.Next() + 1; // the event "return"
     seen += MixSeed(names[op], 0);
     answered += names[op];

@@ -1,7 +1,9 @@
 // world_nodes.cc: how nodes begin, and how they die.
+#include "harness/world/open_failure.h"
 #include "harness/world/world_state.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace judge
 {
@@ -35,6 +37,7 @@ void World::State::Start(uint32_t node)
     Effects effects;
     int code = DYN_OK;
 
+    assert(it.host == nullptr);
     it.life++;
     Happened(node, What::Restart, it.life, 0);
     it.timers.clear();
@@ -53,9 +56,11 @@ void World::State::Start(uint32_t node)
     events++;
     if (code != DYN_OK) {
         LogPrinted(node);
-        Fail("open gives DYN_OK (0)", "open of node " + std::to_string(it.id) +
-                                          " gives " + CodeName(code) +
-                                          WhyNotOpen(opened, code, effects));
+        if (code == DYN_ETODO)
+            t.SawUnimplemented(UnimplementedInOpen(opened, effects));
+        Fail("open gives DYN_OK (0)",
+             DescribeOpenFailure(opened, code, effects,
+                                 "open of node " + std::to_string(it.id)));
     }
     Apply(node, effects);
 }
@@ -64,7 +69,7 @@ void World::State::Fail(const std::string &expected, const std::string &seen,
                         const std::vector<int> &ops)
 {
     Mark(expected, seen, ops, {});
-    throw Violation{ViolationKind::Expectation, expected, seen};
+    throw t.ViolationOf(expected, seen);
 }
 
 void World::State::Mark(const std::string &rule, const std::string &text,
@@ -90,6 +95,8 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
     Node &it = nodes[node];
     size_t lost = 0;
 
+    assert(it.host != nullptr);
+    assert(unsynced_kept <= it.undo.size());
     while (it.undo.size() > unsynced_kept) {
         const Undo &last = it.undo.back();
 
