@@ -1,15 +1,16 @@
 #!/usr/bin/python3
-"""Builds what students are handed.
+"""Builds the handouts and student packages.
 
-    build.py html|pdf|all --lab lab1 --out build/handouts
-    build.py tarball --lab lab1,lab2 --out build/handout --compiled x86_64=build
+  build.py html|pdf|all --lab lab1 --out build/handouts
+  build.py tarball --lab lab1,lab2 --out build/handout --compiled x86_64=build
 
-The first makes lab1.html, one file with everything in it, lab1.pdf from that, and
-guide.html, the guide to all labs. The second makes also dynamo-lab1.tar.gz, the package
-that a student unpacks (package.py says what goes in), and the same of lab 2. A package
-has a guide of its own, with only its lab's commands. Each --compiled names an
-architecture and the folder in which `make handout` built its binaries. On failure, it
-prints an error and exits with status 1.
+`html` writes a self-contained lab1.html, and guide.html, the guide for all labs. `pdf`
+and `all` also convert the handout to lab1.pdf. `tarball` also writes each lab's student
+package, such as dynamo-lab1.tar.gz; tools/package.py defines its contents. Each package
+has its own guide, which lists only that lab's commands. Each --compiled option names an
+architecture and the directory in which `make handout` built its binaries.
+
+On failure, the script prints an error and exits with status 1.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # run by its path
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
 
 from handouts.tools import directives, package
 from handouts.tools.directives import (
@@ -42,7 +43,8 @@ from labs.course.syllabus import parse as parse_syllabus
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
 GUIDE = "guide.html"
-# The path of a drawing, in Markdown's ![text](path) or in HTML's <img src="path">.
+# Matches the path of an SVG image in Markdown's ![text](path) or HTML's <img
+# src="path">.
 DRAWING = re.compile(r'(?:(?<=\]\()|(?<=\bsrc="))[\w./-]+\.svg(?=[)" ])')
 
 
@@ -56,8 +58,9 @@ def tool(name: str, debian_package: str) -> str:
 
 
 def run(argv: list[str], stdin: str | None = None) -> None:
-    """Runs a tool in silence; what it says is shown when it fails."""
-    # WeasyPrint orders sets by hash and stamps fonts with the time.
+    """Runs a tool, and shows its error output only if it fails."""
+    # Make the output reproducible: WeasyPrint iterates over sets in hash order, and
+    # writes timestamps into fonts.
     steady = os.environ | {
         "PYTHONHASHSEED": "0",
         "SOURCE_DATE_EPOCH": str(package.MTIME),
@@ -71,7 +74,7 @@ def run(argv: list[str], stdin: str | None = None) -> None:
 
 
 def build_html(lab: Lab, out: Path) -> Path:
-    """The handout's page and, next to it, the guide's, which it links to."""
+    """Builds the handout and the guide that it links to. Returns the handout's path."""
     guide = build_common_guide(lab, out)
     page = to_html(expand(lab), out / f"{lab.id}.html", lab)
     check_links(lab, page, guide)
@@ -83,7 +86,8 @@ def build_common_guide(lab: Lab, out: Path) -> Path:
 
 
 def package_guide(lab: Lab, page: Path) -> bytes:
-    """The guide in the lab's package. `page` is the handout, which links to it."""
+    """Returns the HTML guide for the lab's package, after checking the links to it from
+    the handout `page`."""
     with tempfile.TemporaryDirectory() as folder:
         guide = to_html(expand_guide(lab), Path(folder, GUIDE), lab)
         check_links(lab, page, guide)
@@ -91,7 +95,8 @@ def package_guide(lab: Lab, page: Path) -> bytes:
 
 
 def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
-    """Conditions in pictures are evaluated for `lab`."""
+    """Converts Markdown to an HTML page. Conditions in SVG images are evaluated for
+    `lab`."""
     pandoc = tool("pandoc", "pandoc")
     page.parent.mkdir(parents=True, exist_ok=True)
     run(
@@ -118,9 +123,11 @@ def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
 
 
 def data_url(drawing: str, lab: Lab | None) -> str:
-    """The drawing as an address, so that it stays an <img>. Debian 13's pandoc turns
-    an SVG file into an <svg> element, which has no text alternative, and no light
-    background on a dark page."""
+    """Returns an SVG file as a data URL, so that pandoc keeps it in an <img> element.
+
+    Debian 13's pandoc would otherwise inline the file as an <svg> element, which has no
+    alt text and gets no light background in dark mode.
+    """
     try:
         content = (HANDOUTS / drawing).read_bytes()
     except OSError as error:
@@ -136,8 +143,8 @@ def data_url(drawing: str, lab: Lab | None) -> str:
 
 
 def check_links(lab: Lab, page: Path, guide: Path) -> None:
-    """Every link within the two pages, or from the handout to the guide, and every
-    anchor of lab.toml leads somewhere."""
+    """Fails if a link within either page, a link from the handout to the guide, or an
+    anchor in lab.toml has no target."""
     handout, common = (path.read_text(encoding="utf-8") for path in (page, guide))
     parts = {part.anchor for part in lab.parts}
     missing = {
@@ -155,7 +162,7 @@ def anchors(text: str) -> set[str]:
 
 
 def linked(text: str, page: str) -> set[str]:
-    """The anchors in links to a page."""
+    """Returns the anchors of all links from `text` to `page`."""
     return set(re.findall(rf'href="{re.escape(page)}#([^"]+)"', text))
 
 
@@ -163,7 +170,8 @@ def build_pdf(lab: Lab, out: Path) -> Path:
     weasyprint = tool("weasyprint", "weasyprint")
     page = build_html(lab, out)
     pdf = page.with_suffix(".pdf")
-    # On paper nothing is folded, and a link to another file would name this machine's.
+    # Expand all collapsed sections for print. Also remove the links to the guide, which
+    # would become absolute paths on this machine.
     text = page.read_text(encoding="utf-8").replace("<details", "<details open")
     link = rf'<a\s+href="{GUIDE}[^"]*"[^>]*>(.*?)</a>'
     text = re.sub(link, r"<em>\1</em>", text, flags=re.DOTALL)

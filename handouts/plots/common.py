@@ -1,4 +1,5 @@
-"""What the labs' figures share: how they look, are saved, and get their numbers."""
+"""Code shared by the labs' plotting scripts: the plot style, running the measurement
+program, writing the page, and the command line."""
 
 from __future__ import annotations
 
@@ -21,11 +22,12 @@ Numbers = TypeVar("Numbers")
 
 
 class FiguresError(Exception):
-    """One sentence for whoever ran us."""
+    """An error whose message is shown to the user."""
 
 
 class Unfinished(SystemExit):
-    """The program has said in one sentence what is not written yet."""
+    """The measurement program exited with status 1 and has already reported why, for
+    example that a function is not implemented."""
 
 
 def set_up_matplotlib() -> None:
@@ -54,29 +56,33 @@ def set_up_matplotlib() -> None:
 
 
 def save(figure: Any, stem: Path) -> None:
-    """As stem.png and stem.svg, the same bytes each time."""
+    """Saves the figure as stem.png and stem.svg. The output is reproducible."""
     figure.savefig(stem.with_suffix(".png"), dpi=150)
     figure.savefig(stem.with_suffix(".svg"), metadata={"Date": None})
 
 
 def percent(share: float, _: object) -> str:
-    """A tick of a logarithmic scale: 0.1 %, where a formatter would round to 0."""
+    """Formats a tick label. Unlike PercentFormatter, it does not round 0.1 % to 0."""
     return f"{100 * share:g} %"
 
 
 def inline_svg(path: Path, title: str) -> str:
-    """A saved picture as a part of a page."""
+    """Returns an SVG file as markup that can be embedded in an HTML page."""
     text = path.read_text(encoding="utf-8")
     svg = text[text.index("<svg") :]
-    # Every file names its clip paths for itself; in one page they would clash.
+    # IDs are unique only within one file, so prefix them to avoid collisions in the
+    # page.
     for mark in ('id="', "url(#", 'href="#'):
         svg = svg.replace(mark, mark + path.stem + "-")
     return svg.replace("<svg", f'<svg role="img" aria-label="{html.escape(title)}"', 1)
 
 
 def output_of(program: Path, arguments: list[str], test: str) -> str:
-    """What a program prints that runs student code. Its progress and its
-    complaints go to our stderr. `test`: the make target that shows what is wrong."""
+    """Runs a program that is linked with student code, and returns its stdout.
+
+    The program inherits our stderr for progress and error messages. `test` is the make
+    target to suggest if the program crashes.
+    """
     argv = [str(program.resolve()), *arguments]
     try:
         done = subprocess.run(argv, stdout=subprocess.PIPE, check=False)
@@ -98,7 +104,7 @@ def output_of(program: Path, arguments: list[str], test: str) -> str:
 
 
 def without(text: str, figures: Collection[str]) -> str:
-    """A page's text; the sections of these figures say that they are missing."""
+    """Replaces each section that contains one of `figures` with a placeholder."""
     head, *sections = text.split("<h2>")
     for number, section in enumerate(sections):
         if any(f"<figure>\n${figure}\n" in section for figure in figures):
@@ -111,9 +117,10 @@ def without(text: str, figures: Collection[str]) -> str:
 
 
 def template_of(lab: str) -> str:
-    """The lab's page template. A package has it with its directives replaced already
-    (handouts/tools/directives.py). In the project, they are replaced here for the whole
-    lab.
+    """Returns the lab's page template.
+
+    In a student package, the directives are already expanded. In the repository, they
+    are expanded here, as for a course that includes every part.
     """
     path = HERE / f"{lab}-page.html"
     if not (HERE.parent / "tools").exists():
@@ -125,8 +132,8 @@ def template_of(lab: str) -> str:
 
 
 def command_for(lab: str, tests: str) -> str:
-    """HTML for the command that runs the tests matching a pattern. If the course has no
-    such test, the command runs all tests."""
+    """Returns HTML for the command that runs the tests matching the pattern `tests`, or
+    all tests if the course has none that match."""
     (description,) = ROOT.glob(f"labs/{lab}-*/lab.toml")
     names = re.findall(r'(?m)^name = "(.*)"', description.read_text(encoding="utf-8"))
     matching = any(fnmatchcase(name, tests) for name in names)
@@ -137,8 +144,10 @@ def command_for(lab: str, tests: str) -> str:
 def write_page(
     lab: str, out: Path, missing: Collection[str] = (), **values: object
 ) -> Path:
-    """out/index.html: the lab's page with the values in their places. `missing`:
-    figures that could not be drawn."""
+    """Fills in the lab's template, writes it to out/index.html and returns that path.
+
+    `missing` names the figures that could not be drawn.
+    """
     template = Template(without(template_of(lab), missing))
     style = (HERE / "page.css").read_text(encoding="utf-8")
     page = out / "index.html"
@@ -147,9 +156,12 @@ def write_page(
 
 
 def trace_tool(program: Path) -> Path:
-    """Finds the tool in the build folder of `program`, which is in BUILD/hosts/SRC/.
-    Make copies a package's compiled tool to judge-compiled/, and otherwise builds it
-    in judge/."""
+    """Finds trace-tool in the build directory of `program`, which is in
+    BUILD/hosts/SRC/.
+
+    Make copies a package's prebuilt tool to judge-compiled/, and otherwise builds it in
+    judge/.
+    """
     for build in (*list(program.absolute().parents)[2:3], ROOT / "build"):
         for folder in ("judge", "judge-compiled"):
             if (build / folder / "trace-tool").exists():
@@ -158,7 +170,7 @@ def trace_tool(program: Path) -> Path:
 
 
 def page_of_run(lab: str, program: Path, run: str, out: Path) -> Path:
-    """Has the program play a run, and makes a page of its trace."""
+    """Records a trace of the named run, and converts it to an HTML page."""
     trace, page = out / f"{run}.jsonl", out / f"{run}.html"
     events = output_of(program, [f"--run={run}"], f"test-{lab}")
     trace.write_text(events, encoding="utf-8")
@@ -169,27 +181,29 @@ def page_of_run(lab: str, program: Path, run: str, out: Path) -> Path:
     return page
 
 
-# ---- The command line ----
+# ---- Command line ----
 
 
 @dataclass(frozen=True)
 class Figures(Generic[Numbers]):
-    """What one lab draws, and how."""
+    """The description of one lab's plotting script."""
 
     lab: str
-    about: str  # a sentence
-    program: str  # what it is that --program names
-    count: str  # an option's name: what is measured more often for better curves
+    about: str  # for --help
+    program: str
+    count: str  # the name of the option that sets the sample size
     count_help: str
     count_of_check: int
     measure: Callable[[Path, int | None], Numbers]
-    complaints: Callable[[Numbers], list[str]]  # where it is not what it must be
-    praise: str  # said when there are none
-    draw: Callable[[Numbers, Path], Path]  # into a folder; gives the page
-    runs: tuple[tuple[str, str], ...] = ()  # to show: --run=NAME, and its title
+    # returns the problems that --check reports
+    complaints: Callable[[Numbers], list[str]]
+    praise: str  # printed if --check finds no problems
+    draw: Callable[[Numbers, Path], Path]  # writes to a directory; returns the page
+    runs: tuple[tuple[str, str], ...] = ()  # NAME for --run=NAME, and a title
 
     def main(self, argv: list[str] | None = None) -> int:
-        """Draws, or checks; the exit status."""
+        """Draws the figures, or checks the results with --check. Returns the exit
+        status."""
         options = self._parse(argv)
         count = options.count or (self.count_of_check if options.check else None)
         try:

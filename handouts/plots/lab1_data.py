@@ -1,5 +1,5 @@
-"""The curves of Figures 6 and 8: a student's, from figures.c, and the paper's. And what
-the loss of a data centre costs."""
+"""Parses and checks the output of lab1-figures: the data for Figures 6 and 8 of the
+Dynamo paper, and the effect of losing a data centre."""
 
 from __future__ import annotations
 
@@ -13,25 +13,28 @@ from pathlib import Path
 from handouts.plots.common import output_of
 
 STRATEGIES = (1, 2, 3)
-# Figure 8, read off the paper's drawing: efficiency by size of the metadata.
+# Load-balancing efficiency by metadata size, read from the paper's Figure 8.
 SIZES = [30 * 2**k for k in range(1, 11)]
 PAPER = {
     1: [0.521, 0.609, 0.690, 0.759, 0.821, 0.869, 0.909, 0.931, 0.950, 0.960],
     2: [0.532, 0.610, 0.701, 0.760, 0.822, 0.851, 0.881, 0.870, 0.851, 0.841],
     3: [0.861, 0.869, 0.901, 0.920, 0.941, 0.960, 0.971, 0.981, 0.981, 0.990],
 }
-TOLERANCE = 0.02  # of an efficiency; the drawing itself is read to about 0.005
-TRIALS_MIN = 3  # fewer say nothing: a slow ring has only one of the largest
-CHECK_TRIALS = 12  # about 5 s with the reference; the same seeds every time
-# Figure 6: fractions out of balance that section 6.2 states.
+# Absolute tolerance for an efficiency. The values above are accurate to about 0.005.
+TOLERANCE = 0.02
+# Points with fewer trials are not compared. A slow ring may complete only one trial at
+# the largest size.
+TRIALS_MIN = 3
+CHECK_TRIALS = 12  # about 5 s with the reference solution; the seeds are fixed
+# Figure 6: the fractions of out-of-balance nodes that section 6.2 reports.
 PAPER_LOW, PAPER_HIGH = 0.20, 0.10
-# How the program begins where the voluntary function is wrong, or is not there.
+# Output prefixes for an incorrect and a missing ring_list_across_places.
 WRONG, UNWRITTEN = "wrong: ", "unwritten"
 
 
 @dataclass(frozen=True)
 class Point:
-    """One row of Figure 8's table."""
+    """One data point of Figure 8."""
 
     strategy: int
     metadata: int
@@ -49,7 +52,7 @@ class Point:
 
 @dataclass(frozen=True)
 class Window:
-    """One row of Figure 6's table."""
+    """One 30-minute window of Figure 6."""
 
     strategy: int
     hour: float
@@ -60,22 +63,26 @@ class Window:
 
 @dataclass(frozen=True)
 class Left:
-    """Of how many keys so many replicas are left when a data centre is lost."""
+    """The fraction of keys with a given number of replicas left after a data centre is
+    lost."""
 
     replicas: int
-    plain: float  # by ring_preference_list
-    across: float  # by ring_list_across_places
+    plain: float  # with ring_preference_list
+    across: float  # with ring_list_across_places
 
 
 def run(program: Path, figure: int, trials: int | None) -> str:
-    """The program's CSV."""
+    """Runs the experiment for one figure, and returns its results as CSV."""
     arguments = [str(figure)] + ([] if trials is None else [f"--trials={trials}"])
     return output_of(program, arguments, "test-lab1")
 
 
 def run_places(program: Path) -> str:
-    """What the program says of the voluntary function. Whatever is wrong with it, the
-    other figures are drawn."""
+    """Tests the optional function ring_list_across_places, and returns the output.
+
+    A crash is reported in the returned string, so that the other figures can still be
+    drawn.
+    """
     command = [program.resolve(), "places"]
     done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
     if done.returncode != 0:
@@ -123,7 +130,8 @@ def paper_value(point: Point) -> float:
 
 
 def far_from_paper(points: list[Point]) -> list[Point]:
-    """The points that are off by more than chance and reading explain."""
+    """Returns the points that differ from the paper's by more than the tolerance plus
+    two standard errors."""
     return [
         p
         for p in points
@@ -133,17 +141,17 @@ def far_from_paper(points: list[Point]) -> list[Point]:
 
 
 def low_and_high(windows: list[Window], strategy: int) -> tuple[float, float]:
-    """Mean out-of-balance fraction at the lowest and the highest loads."""
+    """Returns the mean out-of-balance fraction at the lowest and at the highest loads."""
     mine = sorted((w for w in windows if w.strategy == strategy), key=lambda w: w.load)
     low, high = mine[:8], mine[-8:]
     return sum(w.mean for w in low) / len(low), sum(w.mean for w in high) / len(high)
 
 
-# ---- Checking ----
+# ---- Checks ----
 
 
 def complaints_of_places(table: str) -> list[str]:
-    """Where the reference's lists across places are wrong; empty when they are not."""
+    """Returns the problems in the results for ring_list_across_places."""
     if table.startswith((WRONG, UNWRITTEN)):
         return [f"ring_list_across_places: {table.strip()}"]
     plain = {row.replicas: row.plain for row in left_of(table)}
@@ -154,7 +162,7 @@ def complaints_of_places(table: str) -> list[str]:
 
 
 def complaints(points: list[Point], windows: list[Window]) -> list[str]:
-    """Where the ring's curves are not the paper's; empty when they are."""
+    """Returns the differences between the measured curves and the paper's."""
     found = [
         f"Figure 8, strategy {p.strategy}, metadata {p.metadata}: efficiency "
         f"{p.mean:.3f}, the paper has {paper_value(p):.3f}"

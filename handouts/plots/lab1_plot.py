@@ -1,12 +1,10 @@
-"""Draws Figures 6 and 8 of the Dynamo paper from a student's own ring.
+"""Reproduces Figures 6 and 8 of the Dynamo paper with a student's ring.
 
-    lab1_plot.py --program build/hosts/starter/lab1-figures --out build/figures/lab1
-    lab1_plot.py --program ... --check
+  python3 -m handouts.plots.lab1_plot --program build/hosts/starter/lab1-figures
 
-The program is labs/lab1-ring/figures.c linked with a ring.c. The first form
-writes figure6 and figure8 as .csv, .png and .svg, and index.html with all of
-it inside. The second draws nothing: it fails unless the ring's curves are the
-paper's (for the tests of the reference solution).
+The program is labs/lab1-ring/figures.c linked with a ring.c. This script writes figure6
+and figure8 as CSV, PNG and SVG, and an index.html that embeds them. With --check, it
+only verifies that the curves match the paper's.
 """
 
 from __future__ import annotations
@@ -46,11 +44,11 @@ NAMES = {
     2: "Strategy 2: random tokens, equal partitions",
     3: "Strategy 3: Q/S tokens a node, equal partitions",
 }
-COLOURS = {1: "#0072b2", 2: "#d55e00", 3: "#009e73"}  # safe for colour-blind eyes
+COLOURS = {1: "#0072b2", 2: "#d55e00", 3: "#009e73"}  # colour-blind safe
 MARKERS = {1: "o", 2: "s", 3: "^"}
 
 
-# ---- Drawing ----
+# ---- Plots ----
 
 
 def draw_figure8(points: list[Point], stem: Path) -> None:
@@ -180,11 +178,12 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
     pyplot.close(figure)
 
 
-# ---- The page ----
+# ---- HTML page ----
 
 
 def table_of(points: list[Point]) -> str:
-    """Own value beside the paper's, a row for each size."""
+    """Returns one table row per metadata size, with the measured values next to the
+    paper's."""
     by = {(p.strategy, p.metadata): p for p in points}
     far = set(far_from_paper(points))
     rows = []
@@ -224,7 +223,7 @@ def verdict_of(points: list[Point]) -> str:
 
 
 def places_of(table: str) -> str:
-    """What the page says of the voluntary function."""
+    """Returns the HTML for the results of ring_list_across_places."""
     if table.startswith(UNWRITTEN):
         return (
             "<p class=note>Voluntary, and not written yet: "
@@ -271,11 +270,11 @@ def page_of(points: list[Point], windows: list[Window], places: str, out: Path) 
 
 @dataclass(frozen=True)
 class Tables:
-    """The program's tables, as CSV."""
+    """The output of the measurement program, as CSV."""
 
     figure8: str
     figure6: str
-    places: str  # or a word on why there is none
+    places: str  # or a message that starts with WRONG or NOT_IMPLEMENTED
 
 
 def measure(program: Path, trials: int | None) -> Tables:

@@ -1,4 +1,5 @@
-"""What R and W cost and buy: a student's numbers, from lab2-figures, and PBS's."""
+"""Parses and checks the output of lab2-figures: the freshness, latency and availability
+of each quorum configuration."""
 
 from __future__ import annotations
 
@@ -10,21 +11,22 @@ from typing import Any
 
 from handouts.plots.common import output_of
 
-# PBS (Bailis and others, 2012): N = 3, R = W = 1, LinkedIn's disks.
-PAPER_AT_ONCE = 0.44  # fresh at t = 0
-PAPER_999_MS = 45.5  # 99.9 % fresh after
-SHOWN = [(1, 1), (1, 2), (2, 1), (2, 2)]  # whose freshness is measured
-CHECK_TRIALS = 400  # the same seeds every time
+# Results from Probabilistically Bounded Staleness (PBS; Bailis et al., 2012) for N = 3
+# and R = W = 1, with LinkedIn's disk latencies.
+PAPER_AT_ONCE = 0.44  # fraction of fresh gets at t = 0
+PAPER_999_MS = 45.5  # time until 99.9 % of gets are fresh
+SHOWN = [(1, 1), (1, 2), (2, 1), (2, 2)]  # the (R, W) whose freshness is measured
+CHECK_TRIALS = 400  # the seeds are fixed
 
 
 @dataclass(frozen=True)
 class Fresh:
-    """The gets that began so long after their put was answered."""
+    """The results of the gets that started `t_ms` after their put was acknowledged."""
 
     t_ms: float
     trials: int
     fresh: int
-    back: int  # first fresh, then stale
+    back: int  # trials in which a fresh get was followed by a stale one
     predicted: float
 
     @property
@@ -33,19 +35,20 @@ class Fresh:
 
     @property
     def error(self) -> float:
-        """Two standard errors; where all are alike, three in so many."""
+        """Two standard errors, or 3 / trials (the rule of three) if all trials agree."""
         spread = 2 * math.sqrt(self.share * (1 - self.share) / self.trials)
         return max(spread, 3 / self.trials if self.share in (0, 1) else 0)
 
     @property
     def sigma(self) -> float:
-        """What chance alone moves the share by, if the prediction is right."""
+        """The standard error of the fresh fraction, assuming that the prediction is
+        correct."""
         return math.sqrt(self.predicted * (1 - self.predicted) / self.trials)
 
 
 @dataclass(frozen=True)
 class Sizes:
-    """All that is known of one R and W."""
+    """The measurements and predictions for one choice of R and W."""
 
     n: int
     r: int
@@ -73,12 +76,13 @@ class Sizes:
         return float(self.raw["predicted"]["wait_999_ms"])
 
     def times(self, what: str, measured: bool) -> list[float]:
-        """Milliseconds for each of Data.parts; what: put or get."""
+        """Returns the latency of "put" or "get" in ms, for each of Data.quantiles."""
         source = self.raw["latency" if measured else "predicted"]
         return [float(ms) for ms in source[what + "_ms"]]
 
     def succeeded(self, what: str, down: int) -> float:
-        """The share of the sets of so many nodes down in which it succeeds."""
+        """Returns the fraction of the sets of `down` failed nodes with which the
+        operation succeeds."""
         codes = [
             bool(row[what])
             for row in self.raw["availability"]
@@ -87,7 +91,7 @@ class Sizes:
         return sum(codes) / len(codes)
 
     def available(self, what: str, up: float) -> float:
-        """How often it succeeds when each node is up with that chance."""
+        """Returns the probability of success if each node is up with probability `up`."""
         total = 0.0
         for row in self.raw["availability"]:
             down = row["down"].bit_count()
@@ -96,14 +100,15 @@ class Sizes:
 
     @property
     def predicted_availability(self) -> list[tuple[float, float, float, float]]:
-        """Chance of a node to be up; of r, of w, of both to be."""
+        """Rows of four probabilities: that a given node is up, that at least R nodes
+        are up, that at least W are, and that both quorums are available."""
         rows = self.raw["predicted_availability"]
         return [(up, r_up, w_up, both_up) for up, r_up, w_up, both_up in rows]
 
 
 @dataclass(frozen=True)
 class Data:
-    """What lab2-figures printed."""
+    """The JSON output of lab2-figures."""
 
     raw: dict[str, Any]
 
@@ -121,16 +126,13 @@ class Data:
 
 
 def measure(program: Path, trials: int | None) -> Data:
-    """What the program prints, a JSON."""
     arguments = [] if trials is None else [f"--trials={trials}"]
     return Data(json.loads(output_of(program, arguments, "test-lab2")))
 
 
-# ---- Where measurement and prediction part ----
-
-
 def apart(data: Data) -> list[tuple[Sizes, Fresh]]:
-    """The points further from the prediction than chance explains."""
+    """Returns the points that differ from the prediction by more than sampling error
+    can explain."""
     return [
         (sizes, point)
         for sizes in data.sizes
@@ -139,7 +141,7 @@ def apart(data: Data) -> list[tuple[Sizes, Fresh]]:
     ]
 
 
-# ---- Checking ----
+# ---- Checks ----
 
 
 def freshness_complaints(data: Data) -> list[str]:
@@ -210,5 +212,5 @@ def cost_complaints(data: Data) -> list[str]:
 
 
 def complaints(data: Data) -> list[str]:
-    """Where the reference's figures are not what they must be."""
+    """Returns the differences between the results and the expected values."""
     return freshness_complaints(data) + cost_complaints(data)

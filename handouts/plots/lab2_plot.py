@@ -1,13 +1,11 @@
-"""Draws what R and W cost and buy, from a student's own register and prediction.
+"""Plots the freshness, latency and availability of a student's register against the
+student's predictions.
 
-    lab2_plot.py --program build/hosts/starter/lab2-figures --out build/figures/lab2
-    lab2_plot.py --program ... --check
+  python3 -m handouts.plots.lab2_plot --program build/hosts/starter/lab2-figures
 
-The program is tests/lab2-quorum/figures_main.cc linked with the lab's files. The
-first form writes freshness, latency and availability as .png and .svg, the
-numbers as figures.json, and index.html with all of it inside. The second draws
-nothing: it fails unless the curves are what they must be (for the tests of the
-reference solution).
+The program is tests/lab2-quorum/figures_main.cc linked with the lab's files. This
+script writes each plot as PNG and SVG, the data as figures.json, and an index.html that
+embeds the plots. With --check, it only verifies the results.
 """
 
 from __future__ import annotations
@@ -36,7 +34,7 @@ from handouts.plots.lab2_data import (
     measure,
 )
 
-COLOURS = {  # safe for colour-blind eyes
+COLOURS = {  # colour-blind safe
     (1, 1): "#d55e00",
     (1, 2): "#0072b2",
     (2, 1): "#009e73",
@@ -46,7 +44,7 @@ MARKERS = {(1, 1): "o", (1, 2): "s", (2, 1): "^", (2, 2): "D"}
 NEEDED = {1: "#009e73", 2: "#0072b2", 3: "#d55e00"}
 
 
-# ---- Drawing ----
+# ---- Plots ----
 
 
 def draw_freshness(data: Data, stem: Path) -> None:
@@ -238,11 +236,11 @@ def draw_availability(data: Data, stem: Path) -> None:
     pyplot.close(figure)
 
 
-# ---- The page ----
+# ---- HTML page ----
 
 
 def freshness_table(data: Data) -> str:
-    """Measured and predicted, a row for each time."""
+    """Returns one table row per delay, with the measured and predicted freshness."""
     columns = [data.of(*key) for key in SHOWN]
     far = {(sizes.name, point.t_ms) for sizes, point in apart(data)}
     rows = []

@@ -1,4 +1,4 @@
-"""What clocks lose and what gets find: a student's numbers, from lab3-figures."""
+"""Parses and checks the output of lab3-figures: lost writes and sibling counts."""
 
 from __future__ import annotations
 
@@ -9,36 +9,38 @@ from typing import Any
 
 from handouts.plots.common import output_of
 
-# Dynamo's shopping cart over 24 hours (DeCandia and others, 2007, section 6.3).
+# The fraction of requests to Amazon's shopping cart that saw exactly one version during
+# 24 hours (DeCandia et al., 2007, section 6.3).
 PAPER_ONE_VERSION = 0.9994
-CHECK_ROUNDS = 400  # the same seeds every time
+CHECK_ROUNDS = 400  # the seeds are fixed
 
 
 @dataclass(frozen=True)
 class Crowd:
-    """Clients that get and put one key, again and again."""
+    """The results of a run in which clients repeatedly get and put the same key."""
 
-    program: str  # vclock, dvv
+    program: str  # "vclock" or "dvv"
     clients: int
-    one: bool  # all put through one coordinator
-    pause_ms: float  # between the rounds of a client, in the mean
+    one: bool  # whether all puts use the same coordinator
+    pause_ms: float  # mean think time between a client's rounds
     puts: int
     lost: int
     gets: int
-    versions: list[int]  # gets that found so many
+    versions: list[int]  # versions[n] is the number of gets that returned n versions
 
     @property
     def lost_share(self) -> float:
         return self.lost / self.puts
 
     def found(self, least: int, most: int | None = None) -> float:
-        """The share of gets that found so many versions."""
+        """Returns the fraction of gets that returned between `low` and `high` versions,
+        inclusive."""
         end = None if most is None else most + 1
         return sum(self.versions[least:end]) / self.gets
 
     @property
     def mean(self) -> float:
-        """Versions of a get, in the mean."""
+        """The mean number of versions per get."""
         return sum(n * gets for n, gets in enumerate(self.versions)) / self.gets
 
     @property
@@ -48,7 +50,7 @@ class Crowd:
 
 @dataclass(frozen=True)
 class Data:
-    """What lab3-figures printed."""
+    """The JSON output of lab3-figures."""
 
     raw: dict[str, Any]
 
@@ -58,7 +60,7 @@ class Data:
 
     @property
     def pauses(self) -> list[Crowd]:
-        """Two clients, further and further apart."""
+        """The runs with two clients and increasing think times."""
         return [Crowd(**row) for row in self.raw["pauses"]]
 
     def of(self, program: str, one: bool) -> list[Crowd]:
@@ -66,16 +68,15 @@ class Data:
 
 
 def measure(program: Path, rounds: int | None) -> Data:
-    """What the program prints, a JSON."""
     arguments = [] if rounds is None else [f"--rounds={rounds}"]
     return Data(json.loads(output_of(program, arguments, "test-lab3")))
 
 
-# ---- Checking ----
+# ---- Checks ----
 
 
 def complaints(data: Data) -> list[str]:
-    """Where the reference's figures are not what they must be."""
+    """Returns the differences between the results and the expected values."""
     found = []
     for crowd in [*data.crowds, *data.pauses]:
         name = f"{crowd.program}, {crowd.clients} clients, {crowd.pause_ms} ms"

@@ -1,13 +1,10 @@
-"""Draws what clocks lose and what gets find, from a student's own store.
+"""Plots the lost writes and siblings in a student's store.
 
-    lab3_plot.py --program build/hosts/starter/lab3-figures --out build/figures/lab3
-    lab3_plot.py --program ... --check
+  python3 -m handouts.plots.lab3_plot --program build/hosts/starter/lab3-figures
 
-The program is tests/lab3-vclock/figures_main.cc linked with the lab's files. The
-first form writes lost, siblings and pauses as .png and .svg, the numbers as
-figures.json, and index.html with all of it inside. The second draws nothing: it
-fails unless the curves are what they must be (for the tests of the reference
-solution).
+The program is tests/lab3-vclock/figures_main.cc linked with the lab's files. This
+script writes each plot as PNG and SVG, the data as figures.json, and an index.html that
+embeds the plots. With --check, it only verifies the results.
 """
 
 from __future__ import annotations
@@ -33,7 +30,8 @@ from handouts.plots.lab3_data import (
     measure,
 )
 
-# Safe for colour-blind eyes; of (program, one coordinator).
+# Keyed by (program, whether there is one coordinator). The colours are colour-blind
+# safe.
 COLOURS = {
     ("vclock", True): "#d55e00",
     ("vclock", False): "#0072b2",
@@ -55,7 +53,7 @@ NAMES = {
 SHADES = ["#e8e8e8", "#bfd9ea", "#7fb3d5", "#3f8dc0", "#0072b2", "#00416a"]
 
 
-# ---- Drawing ----
+# ---- Plots ----
 
 
 def draw_lost(data: Data, stem: Path) -> None:
@@ -83,7 +81,8 @@ def draw_lost(data: Data, stem: Path) -> None:
 
 
 def shares_of(crowd: Crowd) -> list[float]:
-    """Of gets that found none or one, two, ... and the last and all above."""
+    """Returns the fractions of gets with at most 1 version, 2 versions, and so on. The
+    last entry includes all higher counts."""
     last = len(SHADES)
     return [crowd.found(0, 1)] + [
         crowd.found(n, n if n < last else None) for n in range(2, last + 1)
@@ -149,7 +148,7 @@ def draw_pauses(data: Data, stem: Path) -> None:
     pyplot.close(figure)
 
 
-# ---- The page ----
+# ---- HTML page ----
 
 
 def verdict_of(data: Data) -> str:

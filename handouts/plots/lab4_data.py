@@ -1,5 +1,5 @@
-"""What outages do to clients, what repair costs and how fast gossip is: a student's
-numbers, from lab4-figures."""
+"""Parses and checks the output of lab4-figures: availability during outages, the cost
+of repair, and the speed of gossip."""
 
 from __future__ import annotations
 
@@ -11,29 +11,29 @@ from typing import Any
 
 from handouts.plots.common import output_of
 
-CHECK_RUNS = 1  # the same seeds every time
-CHECK_NODES = 100  # a thousand take most of a minute
+CHECK_RUNS = 1  # the seeds are fixed
+CHECK_NODES = 100  # 1,000 nodes would take almost a minute
 
 
 @dataclass(frozen=True)
 class Repair:
-    """Two replicas that compare a range, and then hold the same."""
+    """The cost of synchronizing one key range between two replicas."""
 
     keys: int
     differ: int
-    bytes: int  # of all that they say, as encoded
-    trees: int  # of these: questions about subtrees, and answers
-    naive: int  # if one told all keys and hashes instead
-    whole: bool  # whole nodes; else the functions of merkle.h alone
+    bytes: int  # total size of the encoded messages
+    trees: int  # the portion spent on subtree requests and replies
+    naive: int  # the total if one replica sent every key and hash instead
+    whole: bool  # whether full nodes ran, rather than only the functions of merkle.h
 
 
 @dataclass(frozen=True)
 class Second:
-    """Operations that began in one second of an outage."""
+    """Counts of the operations that started during one second of the outage run."""
 
     asked: int
     in_time: int
-    gets: int  # that were answered
+    gets: int  # gets that succeeded
     stale: int
 
     @property
@@ -47,11 +47,11 @@ class Second:
 
 @dataclass(frozen=True)
 class Trouble:
-    """What goes wrong for a while."""
+    """A period during which nodes are down or the network is partitioned."""
 
     from_ms: int
     until_ms: int
-    down: int  # nodes; 0: the cluster is halved
+    down: int  # the number of nodes down, or 0 for a partition
 
     @property
     def name(self) -> str:
@@ -60,26 +60,26 @@ class Trouble:
 
 @dataclass(frozen=True)
 class Homecoming:
-    """A node that comes back, until it holds what it has missed."""
+    """The cost for a restarted node to catch up."""
 
-    missed: int  # keys
+    missed: int  # number of keys
     ms: int
-    bytes: int  # that all nodes have said meanwhile
-    own_bytes: int  # of these, to it and by it
+    bytes: int  # sent by all nodes during the recovery
+    own_bytes: int  # the portion sent or received by the recovering node
 
 
 @dataclass(frozen=True)
 class Rumour:
-    """A change that one node is told of, until all know it."""
+    """The spread of one membership change from a single node to all nodes."""
 
     nodes: int
-    looks: int  # in a round
-    bytes: int  # of all gossip meanwhile
-    knowing: list[int]  # how many know, at first and after each look
+    looks: int  # samples per gossip round
+    bytes: int  # total gossip traffic
+    knowing: list[int]  # the number of informed nodes, initially and at each sample
 
     @property
     def rounds(self) -> float:
-        """Until all know."""
+        """The number of rounds until every node is informed."""
         return (len(self.knowing) - 1) / self.looks
 
     @property
@@ -89,7 +89,7 @@ class Rumour:
 
 @dataclass(frozen=True)
 class Data:
-    """What lab4-figures printed."""
+    """The JSON output of lab4-figures."""
 
     raw: dict[str, Any]
 
@@ -98,7 +98,7 @@ class Data:
         return [Repair(**row) for row in self.raw["repairs"]]
 
     def drawn(self) -> dict[int, list[Repair]]:
-        """By keys of the range. Whole nodes where there are any."""
+        """Groups the repairs by range size, preferring the runs with full nodes."""
         whole = {r.keys for r in self.repairs if r.whole}
         lines: dict[int, list[Repair]] = {}
         for repair in self.repairs:
@@ -118,8 +118,10 @@ class Data:
         return [Second(**row) for row in self.raw["outages"]["modes"][mode]]
 
     def during(self, mode: str, down: int | None) -> Second:
-        """The sum of all whole seconds of such a trouble; None: of those before
-        the first."""
+        """Sums the whole seconds of all faults with the given `down` value.
+
+        If `down` is None, sums the seconds before the first fault.
+        """
         spans = [
             (t.from_ms // 1000, t.until_ms // 1000)
             for t in self.troubles
@@ -134,16 +136,16 @@ class Data:
         )
 
     def homecomings(self, kind: str) -> dict[int, Homecoming]:
-        """Of 'hints' or 'trees', by nodes of the cluster."""
+        """Returns the recoveries by cluster size. `kind` is "hints" or "trees"."""
         return {row["nodes"]: Homecoming(**row[kind]) for row in self.raw["scales"]}
 
     @property
     def lacks_gossip(self) -> str:
-        """Why there are no rumours, or nothing."""
+        """The reason why the gossip experiment failed, or an empty string."""
         return str(self.raw["rumours"]["lacks"])
 
     def rumours(self) -> dict[int, list[Rumour]]:
-        """By nodes of the store."""
+        """Returns the gossip runs by cluster size."""
         looks = self.raw["rumours"]["looks"]
         found: dict[int, list[Rumour]] = {}
         for row in self.raw["rumours"]["runs"]:
@@ -152,20 +154,21 @@ class Data:
 
 
 def measure(program: Path, runs: int | None) -> Data:
-    """What the program prints, a JSON."""
     arguments = [] if runs is None else [f"--runs={runs}"]
     if runs == CHECK_RUNS:
         arguments.append(f"--nodes={CHECK_NODES}")
     return Data(json.loads(output_of(program, arguments, "test-lab4")))
 
 
-# ---- Checking ----
+# ---- Checks ----
 
 
 def most_bytes(keys: int, differ: int) -> int:
-    """Of the questions and answers about subtrees: each of the keys that differ has
-    its way down, 16 hashes a level, and a leaf of 16 keys of up to 10 bytes. A message
-    has up to 64 bytes of other things in it."""
+    """Returns an upper bound on the bytes of subtree requests and replies.
+
+    Each differing key needs one path from the root, with 16 hashes per level, and one
+    leaf with 16 keys of up to 10 bytes. A message has up to 64 bytes of overhead.
+    """
     subtrees, total = 1, 0
     while True:
         total += min(subtrees, differ) * (2 * 64 + 16 + 1 + 16 * 16)
@@ -238,15 +241,15 @@ def rumour_complaints(data: Data) -> list[str]:
     found = [f"gossip: {data.lacks_gossip}"] if data.lacks_gossip else []
     for nodes, runs in data.rumours().items():
         slowest = max(run.rounds for run in runs)
-        # Asking both ways each round doubles those who know, and then squares the
-        # share of those who do not.
+        # With push-pull gossip, each round first doubles the number of informed nodes,
+        # and later squares the fraction of uninformed nodes.
         if not 1 <= slowest <= 2 * math.log2(nodes) + 4:
             found.append(f"{nodes} nodes: {slowest} rounds until all know")
     return found
 
 
 def complaints(data: Data) -> list[str]:
-    """Where the reference's figures are not what they must be."""
+    """Returns the differences between the results and the expected values."""
     return (
         repair_complaints(data)
         + outage_complaints(data)

@@ -1,13 +1,10 @@
-"""Draws what outages do to clients and what repair costs, from a student's own store.
+"""Plots the availability, repair cost and gossip speed of a student's store.
 
-    lab4_plot.py --program build/hosts/starter/lab4-figures --out build/figures/lab4
-    lab4_plot.py --program ... --check
+  python3 -m handouts.plots.lab4_plot --program build/hosts/starter/lab4-figures
 
-The program is tests/lab4-failure/figures_main.cc linked with the lab's files. The
-first form writes repair, outage, scale and gossip as .png and .svg, the numbers as
-figures.json, and index.html with all of it inside. The second draws nothing: it
-fails unless the curves are what they must be (for the tests of the reference
-solution).
+The program is tests/lab4-failure/figures_main.cc linked with the lab's files. This
+script writes each plot as PNG and SVG, the data as figures.json, and an index.html that
+embeds the plots. With --check, it only verifies the results.
 """
 
 from __future__ import annotations
@@ -21,7 +18,7 @@ from pathlib import Path
 from handouts.plots.common import Figures, command_for, inline_svg, save, write_page
 from handouts.plots.lab4_data import CHECK_RUNS, Data, complaints, measure
 
-# Safe for colour-blind eyes.
+# The colours are colour-blind safe.
 RANGES = ["#56b4e9", "#0072b2", "#d55e00", "#444444"]
 MARKERS = ["o", "s", "^", "D"]
 MODES = {"strict": "#d55e00", "sloppy": "#0072b2"}
@@ -39,7 +36,7 @@ def bytes_text(number: float, _: object = None) -> str:
     return f"{number:.3g} B"
 
 
-# ---- Drawing ----
+# ---- Plots ----
 
 
 def draw_repair(data: Data, stem: Path) -> None:
@@ -224,7 +221,7 @@ def draw_gossip(data: Data, stem: Path) -> None:
     pyplot.close(figure)
 
 
-# ---- The page ----
+# ---- HTML page ----
 
 
 def verdict_of(data: Data) -> str:

@@ -1,4 +1,7 @@
-"""What becomes of tails: a student's numbers, from labs/lab5-tail/figures.c."""
+"""Parses and checks the output of lab5-figures (labs/lab5-tail/figures.c).
+
+Percentiles are given in parts per million, and latencies in microseconds.
+"""
 
 from __future__ import annotations
 
@@ -12,30 +15,30 @@ from typing import Any
 from handouts.plots.common import FiguresError, Unfinished, output_of
 
 FIGURES = ("stall", "stores", "ways", "hedges", "writes", "repair", "pages")
-CHECK_PAGES = 20000  # the same seed every time
-TOLERANCE = 0.01  # what histogram.h and fanout.h allow
-NAMED = [500000, 900000, 990000, 999000, 999900]  # percentiles that tables have
-CHANCE = 4.0  # deviations by which a share of pages may be off
+CHECK_PAGES = 20000  # the seed is fixed
+TOLERANCE = 0.01  # the relative error that histogram.h and fanout.h allow
+NAMED = [500000, 900000, 990000, 999000, 999900]  # the percentiles shown in tables
+CHANCE = 4.0  # allowed deviation of the fraction of slow pages, in standard errors
 
 
 def off(seen: float, right: float) -> float:
-    """How far, as a share of what is right."""
+    """Returns the error of `measured` as a fraction of `exact`."""
     return abs(seen - right) / right
 
 
 @dataclass(frozen=True)
 class Percentile:
-    """One percentile under the stalls, in microseconds."""
+    """One latency percentile from the coordinated omission experiment."""
 
     per_million: int
-    met: int  # by clients, counted from all times
-    latency: int  # what the student's load says
+    met: int  # the exact client latency, computed from all samples
+    latency: int  # as reported by load_latency
     service: int
-    closed: int  # what the closed loop says
+    closed: int  # as reported by a closed-loop generator
 
     @property
     def rest(self) -> float:
-        """The share of requests beyond it."""
+        """The fraction of requests above this percentile."""
         return 1 - self.per_million / 1e6
 
 
@@ -47,9 +50,10 @@ class Node:
 
 @dataclass(frozen=True)
 class Store:
-    """Ten nodes' percentiles, and those of the whole."""
+    """The 99.9th percentiles of ten nodes, and of the store as a whole."""
 
-    name: str  # 'asked' or 'avoided': what becomes of the slow node, the last one
+    # "asked" if the slow node gets its full share of requests, else "avoided"
+    name: str
     nodes: list[Node]
     average: float
     merged: int
@@ -57,23 +61,24 @@ class Store:
 
     @property
     def factor(self) -> float:
-        """By which the average is wrong, up or down."""
+        """The factor by which the average is too high or too low."""
         return max(self.average / self.exact, self.exact / self.average)
 
 
 @dataclass(frozen=True)
 class Predicted:
-    """What fanout.h says of pages of so many calls."""
+    """The predictions of fanout.c for pages that make `calls` calls."""
 
     calls: int
-    over: float  # share of pages that exceed the limit
+    over: float  # fraction of pages that exceed the latency limit
     us: list[int]  # percentiles
-    budget: int  # of a million calls
+    budget: int  # the result of fanout_budget, per million calls
 
 
 @dataclass(frozen=True)
 class Drawn:
-    """What pages met that were drawn; each percentile with the bounds of chance."""
+    """The results for simulated pages. Each percentile is (lower bound, value, upper
+    bound), where the bounds are its confidence interval."""
 
     calls: int
     over: float
@@ -83,7 +88,7 @@ class Drawn:
 @dataclass(frozen=True)
 class Pages:
     limit_us: int
-    drawn: int  # for each number of calls
+    drawn: int  # pages simulated for each number of calls
     per_million: list[int]
     curve: list[Predicted]
     points: list[tuple[Predicted, Drawn]]
@@ -91,9 +96,9 @@ class Pages:
 
 @dataclass(frozen=True)
 class Compared:
-    """What requests took with the student's code, and without."""
+    """Latency percentiles with and without the technique under test."""
 
-    percentiles: list[tuple[int, int, int]]  # millionths, microseconds of both
+    percentiles: list[tuple[int, int, int]]  # percentile, latency with, latency without
 
     def at(self, per_million: int) -> tuple[int, int]:
         return next((a, b) for share, a, b in self.percentiles if share == per_million)
@@ -101,28 +106,28 @@ class Compared:
 
 @dataclass(frozen=True)
 class Way(Compared):
-    """Gets or puts: by the student's client, and through a load balancer."""
+    """The latency of gets or puts, client-driven and through a load balancer."""
 
     means: tuple[float, float]
 
 
 @dataclass(frozen=True)
 class Writes(Compared):
-    """Puts whose replicas have a buffer, and puts that wait for disks."""
+    """The latency of puts with and without write buffering."""
 
     puts: int
-    objects: int  # for which a buffer has room
-    every_us: int  # from one of at_risk to the next
-    at_risk: list[int]  # objects that a crash of one replica would take
+    objects: int  # the capacity of a buffer
+    every_us: int  # the interval between samples of at_risk
+    at_risk: list[int]  # objects that one replica would lose in a crash
 
 
 @dataclass(frozen=True)
 class Tail:
-    """What reads took with second requests for some of them."""
+    """The read latency for one hedging budget."""
 
-    budget: int  # in thousandths of the reads
-    seconds: int  # second requests
-    percentiles: list[tuple[int, int]]  # millionths, microseconds
+    budget: int  # hedged requests allowed per thousand reads
+    seconds: int  # the number of hedged ("second") requests
+    percentiles: list[tuple[int, int]]  # percentile, latency
 
     def at(self, per_million: int) -> int:
         return dict(self.percentiles)[per_million]
@@ -130,7 +135,7 @@ class Tail:
 
 @dataclass(frozen=True)
 class Storm:
-    """What half of the reads took, second by second."""
+    """The median read latency in each second of the overload experiment."""
 
     budget: int
     seconds: int
@@ -142,7 +147,7 @@ class Hedges:
     reads: int
     tails: list[Tail]
     storm_reads: int
-    from_s: int  # while all replicas have more to do than they can
+    from_s: int  # the period during which all replicas are overloaded
     to_s: int
     storms: list[Storm]
 
@@ -154,17 +159,17 @@ class Hedges:
 
     @property
     def gain(self) -> float:
-        """By which the 99.9th percentile is shorter with the budget of 5 %."""
+        """The factor by which a 5 % budget reduces the 99.9th percentile."""
         return self.tail(0).at(999000) / self.tail(50).at(999000)
 
 
 @dataclass(frozen=True)
 class Repaired:
-    """A disk that clients and repair share, period by period."""
+    """Per-period results for a disk that is shared by clients and repair work."""
 
-    begun: list[int]  # slices of repair, up to the period's end
-    us: list[int]  # 99 % of the requests that came in it
-    done_us: int  # when all slices were done; 0: never
+    begun: list[int]  # cumulative number of repair slices started
+    us: list[int]  # 99th percentile of the requests that arrived in the period
+    done_us: int  # when the last slice finished, or 0 if the repair did not finish
 
 
 @dataclass(frozen=True)
@@ -172,12 +177,13 @@ class Repair:
     slices: int
     period_us: int
     promise_us: int
-    from_us: int  # when there is something to repair
-    all: Repaired  # whatever wants to begin does
-    admitted: Repaired  # as the student's admission allows
+    from_us: int  # when the repair starts
+    all: Repaired  # without admission control
+    admitted: Repaired  # with admission control
 
     def kept(self, run: Repaired) -> float:
-        """The share of periods of the repair in which the promise was kept, nearly."""
+        """Returns the fraction of periods during the repair in which the 99th
+        percentile was at most 1.5 times the SLA."""
         first = self.from_us // self.period_us
         end = run.done_us // self.period_us + 1 if run.done_us else len(run.us)
         during = run.us[first:end]
@@ -186,13 +192,13 @@ class Repair:
 
 @dataclass(frozen=True)
 class Data:
-    """What the program printed."""
+    """The combined JSON output of the experiments."""
 
     raw: dict[str, Any]
 
     @property
     def missing(self) -> list[str]:
-        """Figures whose code is not finished."""
+        """The names of the experiments that failed to run."""
         return [figure for figure in FIGURES if figure not in self.raw]
 
     @property
@@ -225,7 +231,7 @@ class Data:
 
     @property
     def ways(self) -> dict[str, Way]:
-        """'gets' and 'puts'."""
+        """The results for "gets" and "puts"."""
         return {name: Way(**self.raw["ways"][name]) for name in ("gets", "puts")}
 
     @property
@@ -253,18 +259,18 @@ class Data:
 
     @property
     def error(self) -> float:
-        """The largest of a histogram's percentile, as a share of the exact one."""
+        """The largest relative error of any histogram percentile."""
         return float(self.raw["error"]["most"])
 
     @property
     def compared(self) -> int:
-        """How many percentiles it is the largest of."""
+        """The number of histogram percentiles that were checked."""
         return int(self.raw["error"]["compared"])
 
 
 def measure(program: Path, pages: int | None) -> Data:
-    """What the program prints, a JSON for each figure. Who has written only a part of
-    the lab gets the figures of that."""
+    """Runs each experiment in its own process and merges the results, so that an
+    unfinished part of the lab does not affect the other figures."""
     arguments = [] if pages is None else [f"--pages={pages}"]
     raw: dict[str, Any] = {}
     errors = []
@@ -287,7 +293,7 @@ def measure(program: Path, pages: int | None) -> Data:
     return Data(raw)
 
 
-# ---- What is not right ----
+# ---- Checks of the lab's code ----
 
 
 def share_text(per_million: int) -> str:
@@ -299,7 +305,7 @@ def ms_text(us: float) -> str:
 
 
 def load_complaints(data: Data) -> list[str]:
-    """Where the load does not say what clients met."""
+    """Checks that the load generator reports the latency that clients experienced."""
     found = []
     left, meant = data.stall["left"], data.stall["requests"]
     if left != meant:
@@ -332,7 +338,7 @@ def store_complaints(data: Data) -> list[str]:
 
 
 def hedge_complaints(data: Data) -> list[str]:
-    """Where second requests cost more than they may, or help less than they can."""
+    """Checks that hedging stays within its budget and shortens the tail."""
     hedges = data.hedges
     found = [
         f"{run.seconds:,} second requests for {reads:,} reads are more than the budget "
@@ -353,7 +359,7 @@ def hedge_complaints(data: Data) -> list[str]:
 
 
 def way_complaints(data: Data) -> list[str]:
-    """Where a client that knows the way gains less than it can."""
+    """Checks that client-driven coordination at least halves the 99.9th percentile."""
     found = []
     for name, way in data.ways.items():
         client, server = way.at(999000)
@@ -366,7 +372,7 @@ def way_complaints(data: Data) -> list[str]:
 
 
 def write_complaints(data: Data) -> list[str]:
-    """Where the buffer does not keep the disk's stalls from clients."""
+    """Checks that the buffer hides disk stalls from clients."""
     found = []
     buffered, waiting = data.writes.at(999000)
     if buffered * 5 > waiting:
@@ -380,7 +386,7 @@ def write_complaints(data: Data) -> list[str]:
 
 
 def repair_complaints(data: Data) -> list[str]:
-    """Where admission does not end the repair, or clients pay for it."""
+    """Checks that the repair finishes without hurting client latency."""
     repair = data.repair
     if repair.admitted.done_us == 0:
         return [
@@ -397,7 +403,7 @@ def repair_complaints(data: Data) -> list[str]:
 
 
 def page_complaints(data: Data) -> list[str]:
-    """Where pages meet something else than was predicted, beyond chance."""
+    """Checks the predictions against the simulated pages, allowing for sampling error."""
     found = []
     pages = data.pages
     for predicted, drawn in pages.points:
@@ -421,11 +427,11 @@ def page_complaints(data: Data) -> list[str]:
     return found
 
 
-# ---- What the experiments must show ----
+# ---- Checks of the experiments ----
 
 
 def lesson_complaints(data: Data) -> list[str]:
-    """Where the picture would not show what it is there to show."""
+    """Checks that each experiment clearly shows the effect that it is meant to teach."""
     found = []
     p = data.percentile(999000)
     if p.closed * 10 > p.met:
@@ -473,7 +479,7 @@ def lesson_complaints(data: Data) -> list[str]:
 
 
 def complaints(data: Data) -> list[str]:
-    """Where the reference's figures are not what they must be."""
+    """Returns the differences between the results and the expected values."""
     if data.missing:
         return [f"not drawn: {', '.join(data.missing)}"]
     return (

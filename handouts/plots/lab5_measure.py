@@ -1,7 +1,7 @@
-"""make measure-lab5: runs lab 5's files against a real cluster, and draws the results.
+"""Implements `make measure-lab5`, which benchmarks lab 5's code on a real cluster.
 
-    lab5_measure.py --program build/hosts/starter/lab5-measure --out build/measure/lab5
-        --store SENTENCE -- LAUNCHER OPTION...
+  python3 -m handouts.plots.lab5_measure --program PROGRAM --out DIRECTORY
+      --store DESCRIPTION -- LAUNCHER OPTION...
 
 The program (labs/lab5-tail/measure) generates the load. This script starts the cluster,
 pauses its nodes while the program runs, and writes index.html and measurements.json.
@@ -27,9 +27,9 @@ from handouts.plots.lab5_measure_cluster import NODES, Cluster, ramdisk, running
 from handouts.plots.lab5_measure_page import draw
 
 RATE_MIN, RATE_MAX = 100, 1000  # requests per second
-UTILIZATION = 0.3  # of the rate that one client reaches without waiting
-OVERTIME_S = 20  # after which an experiment counts as hung
-STORE_FAILED = 3  # the program's exit status (measure.h)
+UTILIZATION = 0.3  # target load, as a fraction of one closed-loop client's throughput
+OVERTIME_S = 20  # an experiment that overruns by this much is treated as hung
+STORE_FAILED = 3  # exit status of the program when the store fails; see measure.h
 Result = dict[str, Any]
 
 
@@ -37,14 +37,14 @@ Result = dict[str, Any]
 class Experiment:
     name: str
     title: str
-    share: float  # of the total time
-    connections: int  # to each node
+    share: float  # fraction of the total running time
+    connections: int  # per node
     pause_s: float
-    period_s: float | None = None  # None: one pause, of the first node
-    lag_ms: int = 0  # of the last node's links to the others
+    period_s: float | None = None  # None means a single pause of the first node
+    lag_ms: int = 0  # delay on the links between the last node and the others
 
     def pauses(self, seconds: float) -> Iterator[tuple[float, int]]:
-        """The start of each pause, and the node."""
+        """Returns the start time and the node of each pause."""
         if self.period_s is None:
             return iter([(0.4 * seconds, 0)])
         starts = itertools.count(min(self.period_s, seconds) / 2, self.period_s)
@@ -61,11 +61,12 @@ EXPERIMENTS = [
 
 
 class Failed(Exception):
-    """The lab's code prevents an experiment. The message is one sentence."""
+    """An experiment cannot run because of a problem in the lab's code."""
 
 
 class Run:
-    """One process of the program. Without ports, it only checks for stubs."""
+    """A running instance of the measurement program. If it is given no ports, it only
+    checks for unimplemented functions."""
 
     def __init__(self, program: Path, *arguments: object) -> None:
         self.command = [str(program.resolve()), *map(str, arguments)]
@@ -85,7 +86,8 @@ class Run:
         self.errors.close()
 
     def runs_until(self, seconds: float) -> bool:
-        """Waits until it has run for this long. Returns False if it exits first."""
+        """Waits until `seconds` after the start. Returns False if the process exits
+        first."""
         try:
             self.process.wait(max(0, self.began + seconds - time.monotonic()))
         except subprocess.TimeoutExpired:
@@ -126,7 +128,7 @@ def perform(
     experiment: Experiment, program: Path, cluster: Cluster, rate: int, seconds: float
 ) -> Result:
     if experiment.lag_ms:
-        rate = max(rate // 2, RATE_MIN)  # the proxy needs processor time too
+        rate = max(rate // 2, RATE_MIN)  # leave CPU time for the proxy
     options = [f"--rate={rate}", f"--ms={round(1000 * seconds)}"]
     options += [f"--connections={experiment.connections}"]
     pauses = []
@@ -143,7 +145,7 @@ def perform(
             if not runs_until(start_s):
                 break
             with cluster.paused(node):
-                began = time.monotonic()  # the same clock as the program's
+                began = time.monotonic()  # the program uses the same clock
                 time.sleep(experiment.pause_s)
                 pauses.append((round(1e6 * began), round(1e6 * time.monotonic())))
         runs_until(seconds)
@@ -152,7 +154,7 @@ def perform(
 
 
 def find_stubs(program: Path) -> dict[str, str]:
-    """The experiments that cannot run, each with the reason."""
+    """Returns the experiments that cannot run, mapped to the reason."""
     skipped = {}
     for experiment in EXPERIMENTS:
         try:
@@ -164,7 +166,7 @@ def find_stubs(program: Path) -> dict[str, str]:
 
 
 def choose_rate(options: argparse.Namespace, cluster: Cluster) -> int:
-    """Derives a request rate from the time that a few hundred requests take."""
+    """Derives the request rate from a calibration run of a few hundred requests."""
     with Run(options.program, "fill", *cluster.ports) as run:
         result = run.result(OVERTIME_S)
     capacity = 1e6 * result["sent"] / result["us"]
@@ -172,7 +174,7 @@ def choose_rate(options: argparse.Namespace, cluster: Cluster) -> int:
 
 
 def measure(options: argparse.Namespace, skipped: dict[str, str]) -> Result:
-    """Runs each experiment on a new cluster. Those that fail are added to `skipped`."""
+    """Runs each experiment on a fresh cluster, and adds any that fail to `skipped`."""
     results: Result = {"store": options.store, "ramdisk": ramdisk()}
     for experiment in EXPERIMENTS:
         name, seconds = experiment.name, max(1, experiment.share * options.seconds)
@@ -222,7 +224,8 @@ def measure_and_draw(options: argparse.Namespace) -> None:
 
 
 def interrupt(*_: object) -> None:
-    """Unwinds the stack once. Further signals must not interrupt the cleanup."""
+    """Raises KeyboardInterrupt, and ignores further signals so that they cannot
+    interrupt the cleanup."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.SIG_IGN)
     raise KeyboardInterrupt

@@ -29,7 +29,8 @@ class Cluster:
 
     @contextmanager
     def paused(self, node: int) -> Iterator[None]:
-        """Stops a node, numbered from 0, for the duration of the block."""
+        """Suspends a node for the duration of the `with` block. Nodes are numbered from
+        0."""
         try:
             os.kill(self.pids[node], signal.SIGSTOP)
             yield
@@ -40,20 +41,21 @@ class Cluster:
                 os.kill(self.pids[node], signal.SIGCONT)
 
     def messages(self) -> str:
-        """The launcher's output after its banner, such as the report of a crash."""
+        """Returns the launcher's output after its banner, such as a crash report."""
         return self.log.read_bytes()[self.banner_size :].decode(errors="replace")
 
 
 def ramdisk() -> str | None:
-    """The folder for the stores, or None for the default temporary folder. On a disk
-    that all nodes share, fsync would dominate every result."""
+    """Returns the directory for the nodes' data, or None for the default temporary
+    directory. A RAM disk is preferred because fsync on a shared disk would dominate
+    every result."""
     if "TMPDIR" in os.environ or not os.access("/dev/shm", os.W_OK | os.X_OK):
         return None
     return "/dev/shm"
 
 
 def free_ports() -> int:
-    """The first of NODES consecutive free ports, below the kernel's ephemeral range."""
+    """Returns the first of NODES consecutive free ports below the ephemeral range."""
     reason = None
     for first in random.sample(range(20000, 32000), 20):
         try:
@@ -79,7 +81,7 @@ def await_output(launcher: subprocess.Popen[bytes], log: Path, text: str) -> Non
 
 
 def pid_of(port: int) -> int:
-    """Asks the node for its process ID."""
+    """Returns the process ID of the node on `port`, using the INFO command."""
     with suppress(OSError), socket.create_connection(
         ("127.0.0.1", port), START_TIMEOUT_S
     ) as connection, connection.makefile("rb") as lines:
@@ -101,10 +103,12 @@ def stop(launcher: subprocess.Popen[bytes]) -> None:
 
 @contextmanager
 def running(command: list[str], lag_ms: int = 0) -> Iterator[Cluster]:
-    """A cluster with N=3 and R=W=2. Its processes and files end with the block.
+    """Runs a cluster with N=3 and R=W=2. Its processes and files are removed when the
+    `with` block exits.
 
-    `lag_ms` delays the messages between the last node and the others. That needs the
-    launcher's proxy and prompt, which it only starts on a terminal."""
+    `lag_ms` delays the messages between the last node and the others. This requires the
+    launcher's proxy and prompt, which it starts only when stdin is a terminal.
+    """
     with ExitStack() as stack:
         folder = stack.enter_context(
             tempfile.TemporaryDirectory(prefix="dynamo-measure.", dir=ramdisk())

@@ -77,7 +77,8 @@ def latency_axis(axes: Any) -> None:
 
 
 def plot_percentiles(axes: Any, curves: Sequence[tuple[str, Result, str, str]]) -> None:
-    """Each curve is a label, a histogram, a colour and a line style."""
+    """Plots latency by percentile. Each curve is (label, histogram, colour, line
+    style)."""
     for label, histogram, colour, style in curves:
         points = [point for point in histogram["percentiles"] if point[0] < MAXIMUM]
         nines = [-math.log10(1 - share / MAXIMUM) for share, _ in points]
@@ -100,13 +101,13 @@ def embed(figure: Any, stem: Path, title: str) -> str:
 
 
 def pause_ms(result: Result) -> str:
-    """The mean length of the pauses, as measured."""
+    """Returns the measured mean length of the pauses."""
     lengths = [(end - start) / 1000 for start, end in result["pauses"]]
     return f"{statistics.mean(lengths or [0]):.0f}"
 
 
 def overload_warning(result: Result, histogram: Result) -> str:
-    """Warns if the tail is far longer than the injected pauses can explain."""
+    """Returns a warning if the tail is far longer than the injected pauses can explain."""
     tail = ms(histogram, "99th percentile")
     if tail <= 3 * int(pause_ms(result)):
         return ""
@@ -155,7 +156,8 @@ def omission(results: Result, out: Path) -> dict[str, str]:
         points = [((at - zero) / 1e6, us / 1000) for at, us in result["samples"]]
         near = [point for point in points if -0.4 < point[0] < 1.2] or points
         left.plot(*zip(*near), marker, color=colour, label=label, markersize=4)
-    slowest = max(points, key=lambda point: float(point[1]))  # of the closed loop
+    # `points` still holds the closed loop
+    slowest = max(points, key=lambda point: float(point[1]))
     left.plot(*slowest, "x", color=GREEN, markersize=11, markeredgewidth=2.5)
     left.axvspan(0, int(pause_ms(opened)) / 1000, color="#eeeeee", zorder=0)
     left.set_xlabel("start of the request (seconds after SIGSTOP)")
@@ -259,7 +261,7 @@ SECTIONS = {
 
 
 def draw(results: Result, out: Path) -> Path:
-    """Writes the pictures and index.html into `out`, and returns the page."""
+    """Writes the plots and index.html to `out`, and returns the path of the page."""
     values: dict[str, Any] = {"rate": results["rate"], "cores": os.cpu_count()}
     values["store"] = html.escape(results["store"])
     values["storage"] = "in memory" if results["ramdisk"] else "in a temporary folder"
@@ -269,7 +271,7 @@ def draw(results: Result, out: Path) -> Path:
             values |= section(results, out)
         else:
             missing.append(name)
-            for suffix in (".svg", ".png"):  # of an earlier run
+            for suffix in (".svg", ".png"):  # remove the plots of an earlier run
                 (out / name).with_suffix(suffix).unlink(missing_ok=True)
     reasons = dict.fromkeys(results["skipped"].values())
     values["skipped"] = "".join(verdict(html.escape(text), False) for text in reasons)

@@ -1,13 +1,11 @@
-"""Draws what becomes of tails, from a student's own code.
+"""Plots the tail latency experiments that run on a student's code.
 
-    lab5_plot.py --program build/hosts/starter/lab5-figures --out build/figures/lab5
-    lab5_plot.py --program ... --check
+  python3 -m handouts.plots.lab5_plot --program build/hosts/starter/lab5-figures
 
-The program is labs/lab5-tail/figures.c linked with the lab's files. The first form
-writes stall, stores, ways, hedges, writes, repair and pages as .png and .svg, the
-numbers as figures.json, and index.html with all of it inside. The second draws
-nothing: it fails unless what the code says is what was counted, and the curves show
-what they are to show (for the tests of the reference solution).
+The program is labs/lab5-tail/figures.c linked with the lab's files. This script writes
+each plot as PNG and SVG, the data as figures.json, and an index.html that embeds the
+plots. With --check, it only verifies that the code's results match the exact values and
+that each experiment shows its intended effect.
 """
 
 from __future__ import annotations
@@ -49,7 +47,7 @@ from handouts.plots.lab5_data import (
     write_complaints,
 )
 
-# Safe for colour-blind eyes.
+# The colours are colour-blind safe.
 MET, LATENCY, SERVICE, CLOSED = "#bbbbbb", "#0072b2", "#d55e00", "#009e73"
 PAGE_COLOURS = ["#009e73", "#0072b2", "#d55e00"]
 PAGE_MARKERS = ["o", "s", "^"]
@@ -69,11 +67,11 @@ def ms_tick(ms: float, _: object = None) -> str:
     return f"{ms:g}"
 
 
-# ---- Drawing ----
+# ---- Plots ----
 
 
 def set_up_percentiles(axes: Any) -> None:
-    """Percentiles to the right, the rest on a logarithmic scale; times upwards."""
+    """Sets up log-log axes with the percentile on x and the latency on y."""
     axes.set_xscale("log")
     axes.set_xlim(0.5, 1e-4)
     ticks = [0.5, 0.1, 0.01, 0.001, 0.0001]
@@ -121,7 +119,7 @@ def draw_stall(data: Data, stem: Path) -> None:
 
 
 def draw_dots(data: Data, axes: Any) -> None:
-    """Single requests around the first stall."""
+    """Plots the individual requests around the first stall."""
     stall = data.stall
     axes.axvspan(0, stall["stall_ms"], color="#eeeeee", linewidth=0)
     axes.text(
@@ -238,7 +236,7 @@ def draw_hedges(data: Data, stem: Path) -> None:
 def draw_two(
     axes: Any, percentiles: list[tuple[int, int, int]], names: tuple[str, str]
 ) -> None:
-    """Percentiles of the better and of the worse way, in blue and grey."""
+    """Plots the percentiles with a technique in blue, and without it in grey."""
     for place, name, style in (
         (2, names[1], HEDGE_STYLES[0]),
         (1, names[0], {"color": LATENCY, "lw": 1.8}),
@@ -385,7 +383,7 @@ def draw_pages(data: Data, stem: Path) -> None:
     pyplot.close(figure)
 
 
-# ---- The page ----
+# ---- HTML page ----
 
 
 def verdict(found: list[str], praise: str, test: str) -> str:
@@ -446,7 +444,8 @@ def page_table(data: Data) -> str:
 
 
 def way_table(data: Data) -> str:
-    """Ours beside Table 2 of the paper: server-driven, then client-driven."""
+    """Returns table rows with the measured latencies next to Table 2 of the paper. In
+    each pair, the server-driven value comes first."""
     paper = {"gets": ((68.9, 30.4), (3.9, 1.55)), "puts": ((68.5, 30.4), (4.02, 1.9))}
     rows = []
     for name, way in data.ways.items():
@@ -464,7 +463,7 @@ def way_table(data: Data) -> str:
     return "\n".join(rows)
 
 
-# ---- What the page says beside each figure ----
+# ---- Template values for each section ----
 
 
 def stall_values(data: Data) -> dict[str, object]:
@@ -579,7 +578,7 @@ def page_values(data: Data) -> dict[str, object]:
 
 @dataclass(frozen=True)
 class Section:
-    """Of the page: a figure and what is said beside it."""
+    """A section of the page: its figure, and the template values for its text."""
 
     figure: str
     title: str

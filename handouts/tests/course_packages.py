@@ -27,7 +27,8 @@ HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 
 
 def recommended() -> dict[str, Lab]:
-    """Each distinct lab of the recommended courses, by a name like lab3-core-ABCD."""
+    """Returns each distinct lab of the recommended courses, keyed by a name like
+    lab3-core-ABCD."""
     text = (ROOT / "grader/courses.md").read_text("utf-8")
     found = {}
     for arguments in re.findall(r"^make handout\b(.*)$", text, re.MULTILINE):
@@ -60,7 +61,7 @@ class Package:
 
     @cached_property
     def searches(self) -> dict[str, str]:
-        """The tests of `make search-LAB`, each with the handout anchor it links to."""
+        """Maps each test of `make search-LAB` to the handout anchor that it links to."""
         return {
             f"{suite}.{name}": anchor
             for suite, name, anchor in HUNT.findall(self.test_sources)
@@ -75,14 +76,14 @@ class Package:
         return (self.home / name).read_text("utf-8")
 
     def install_solution(self) -> None:
-        """Replaces the starter files by the reference solution."""
+        """Replaces the starter files with the reference solution."""
         (self.home / "starter").mkdir(exist_ok=True)
         for name in self.lab.files:
             (self.home / "starter" / name).write_text(solution(name), "utf-8")
 
 
 def solution(name: str) -> str:
-    """A file of the reference solution, laid out like its starter file."""
+    """Returns a file of the reference solution, laid out like its starter file."""
     folder = ROOT / "solution"
     return starter.starter(starter.pieces(folder / name), lambda _: False, folder)
 

@@ -1,4 +1,4 @@
-"""Reads everything in a package that is addressed to students, in one format."""
+"""Parses all student-facing text in a package into a common format."""
 
 from __future__ import annotations
 
@@ -21,11 +21,12 @@ class Document:
     name: str  # its path in the package, or the command that prints it
     paragraphs: list[str] = field(default_factory=list)  # all text, without markup
     code: list[str] = field(default_factory=list)  # inline code
-    lines: list[str] = field(default_factory=list)  # of code blocks
-    shell: list[str] = field(default_factory=list)  # of blocks of shell commands
+    lines: list[str] = field(default_factory=list)  # lines of all code blocks
+    shell: list[str] = field(default_factory=list)  # lines of shell code blocks
     links: list[str] = field(default_factory=list)
     anchors: set[str] = field(default_factory=set)
-    to_write: list[str] = field(default_factory=list)  # code in columns named "write"
+    # code in table columns headed "write"
+    to_write: list[str] = field(default_factory=list)
 
 
 def one_line(text: str) -> str:
@@ -38,8 +39,8 @@ class PageReader(HTMLParser):
     def __init__(self, document: Document) -> None:
         super().__init__()
         self.document = document
-        self.text = ""  # of the current paragraph
-        self.code_start = 0  # where the current inline code or table cell begins
+        self.text = ""  # the current paragraph so far
+        self.code_start = 0  # offsets in self.text
         self.cell_start = 0
         self.block: str | None = None  # the class of the current <pre>
         self.hidden = False
@@ -75,7 +76,7 @@ class PageReader(HTMLParser):
         if tag == "code" and self.block is None:
             code = one_line(self.text[self.code_start :])
             self.document.code.append(code)
-            # The phrase "nothing more: `f` is given" lists provided functions.
+            # A cell that starts with "nothing" lists provided functions.
             given = self.text[self.cell_start :].startswith("nothing")
             if self.column == self.write_column and not given:
                 self.document.to_write.append(code)
@@ -88,7 +89,8 @@ class PageReader(HTMLParser):
             if "sh" in (self.block or "").split():
                 self.document.shell += self.text.splitlines()
             self.block = None
-            self.text = re.sub(r"(?m)^ */?\*+/?", "", self.text)  # C comment margins
+            # strip C comment markers
+            self.text = re.sub(r"(?m)^ */?\*+/?", "", self.text)
         if tag in BLOCKS:
             self.end_paragraph()
 
@@ -120,7 +122,8 @@ def from_html(name: str, text: str) -> Document:
 
 
 def from_markdown(name: str, text: str) -> Document:
-    """Uses regular expressions, since starting pandoc for each file is too slow."""
+    """Parses Markdown with regular expressions, because running pandoc for each file is
+    too slow."""
     document = Document(name)
     fence = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
     for language, block in fence.findall(text):
@@ -140,7 +143,7 @@ def from_markdown(name: str, text: str) -> Document:
 
 
 def from_script(name: str, text: str) -> Document:
-    """The strings with which a drawing script labels its plots and fills its page."""
+    """Extracts the strings that a plotting script uses for labels and page text."""
     nodes = list(ast.walk(ast.parse(text)))
     docstrings = {id(node.value) for node in nodes if isinstance(node, ast.Expr)}
     strings = [

@@ -1,5 +1,5 @@
-"""Finds the parts, tests, files, functions and links that a document mentions and its
-package lacks. Each check yields one message for each problem.
+"""Finds references to parts, tests, files, functions and links that a package does not
+contain. Each check yields one message per problem.
 
 A sentence that names another lab ("Lab 2's register.c is not linked") may mention that
 lab's parts and files.
@@ -31,7 +31,8 @@ FOLDER = re.compile(r"(?:\.?[\w-]+/)+[\w-]*")
 PLACEHOLDER = re.compile(r"[A-Z]{3,}|^Suite\.|^\.\.\.$|^file$|^folder$")
 SUITES = {test.name.partition(".")[0] for lab in all_labs() for test in lab.tests}
 SYSTEM_HEADERS = ["/usr/include", *glob("/usr/lib/gcc/*/*/include")]
-# Nouns that stand for a file in phrases like "your dots". A file's stem always does.
+# Nouns that refer to a file in phrases like "your dots", in addition to the file's
+# stem.
 NOUNS = {
     "dvv.c": "dots|dotted version vectors",
     "staleness.c": "prediction",
@@ -42,7 +43,7 @@ NOUNS = {
 
 
 def sentences(package: Package, document: Document) -> Iterator[str]:
-    """The sentences that are not about another lab."""
+    """Yields the sentences that do not mention another lab."""
     for paragraph in document.paragraphs:
         for sentence in re.split(r"(?<=[.?!])\s+(?=[A-Z(])", paragraph):
             labs = {f"lab{n}" for n in re.findall(r"\b[Ll]ab (\d)", sentence)}
@@ -78,16 +79,18 @@ def file_exists(package: Package, name: str) -> bool:
     scripts = (path for path in package.files if path.endswith(".py"))
     return (
         any(fnmatchcase(f"/{path}", f"*/{name}") for path in package.files)
-        or f"{stem}.c" in lab.files  # or a file that students may split from it
-        or name.removeprefix("starter/") in lab.needs  # compiled
-        or name.startswith("build/")  # checked after the command that creates it
-        or any(f'"{name}"' in package.read(path) for path in scripts)  # their output
+        or f"{stem}.c" in lab.files  # also matches files split from it
+        or name.removeprefix("starter/") in lab.needs  # shipped in compiled form
+        # checked after running the command that creates it
+        or name.startswith("build/")
+        # written by a script
+        or any(f'"{name}"' in package.read(path) for path in scripts)
         or any(Path(folder, name).is_file() for folder in SYSTEM_HEADERS)
     )
 
 
 def saved_scenarios(document: Document) -> set[str]:
-    """The files that the document's sessions create with `save`."""
+    """Returns the files that the document's sessions create with `save`."""
     names = re.findall(r"(?m)^> save (\S+)$", "\n".join(document.lines))
     return {name.removesuffix(".scenario") + ".scenario" for name in names}
 
@@ -106,7 +109,8 @@ def files(package: Package, document: Document) -> Iterator[str]:
 
 
 def programs(package: Package, document: Document) -> Iterator[str]:
-    """The kit's own programs and archives, and the programs in shell blocks."""
+    """Checks the names of the kit's programs and archives, and the programs that shell
+    blocks run."""
     known = {f"dynamo-{package.lab.id}"}
     known |= set(re.findall(r"\bdynamo-\w+", package.read("Makefile")))
     for name in re.findall(r"\bdynamo-\w+", "\n".join(document.paragraphs)):
@@ -136,7 +140,8 @@ def definitions(text: str) -> dict[str, str]:
 
 @cache
 def provided_functions(package: Package) -> frozenset[str]:
-    """The functions that students get complete, in a starter file or compiled."""
+    """Returns the functions that are provided to students, either in a starter file or
+    in compiled form."""
     lab = package.lab
     provided = {name for file in lab.given for name in definitions(solution(file))}
     unwritten = set()
@@ -158,7 +163,7 @@ def functions(package: Package, document: Document) -> Iterator[str]:
 
 
 def ownership(package: Package, document: Document) -> Iterator[str]:
-    """Provided code must not be called the student's."""
+    """Checks that provided code is not described as the student's."""
     nouns = [name for name in provided_functions(package) if "_" in name]
     for file in package.lab.given:
         nouns += [rf"{file.removesuffix('.c')}s?(?:\.c)?", NOUNS.get(file, file)]

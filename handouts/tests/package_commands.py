@@ -1,12 +1,12 @@
 """Extracts the make commands from a package's documents, and runs them.
 
-Only `adapted` knows any targets. A new command is covered if it follows two rules:
+A new command needs no special handling here if it follows two rules:
 
-- If it runs until it is interrupted, it prints a line with "Ctrl+C" once it is ready.
-  It is interrupted at that point, and must then exit.
-- If it needs an argument, its line in `make help` names it, such as SCENARIO=file. The
-  placeholder is replaced by a value that a document gives the same variable, or else
-  by a file of the package whose path contains the variable's name.
+- If it runs until it is interrupted, it must print a line containing "Ctrl+C" once it
+  is ready. The test then interrupts it, and expects it to exit.
+- If it needs an argument, its line in `make help` must name it, as in SCENARIO=file.
+  The placeholder is replaced with a value that some document assigns to the same
+  variable, or else with a file in the package whose path contains the variable's name.
 """
 
 from __future__ import annotations
@@ -26,11 +26,12 @@ from handouts.tests.documents import Document
 from handouts.tests.mentions import PLACEHOLDER, saved_scenarios
 from handouts.tests.sessions import free_ports
 
-Command = tuple[str, ...]  # the arguments of make
+Command = tuple[str, ...]  # the arguments to make
 
 ARGUMENT = r"""(?:'[A-Z]+=[^']*'|[A-Z]+=(?:'[^']*'|"[^"]*"|[^\s),;]+))"""
 COMMAND = rf"make ([a-z][\w-]*(?: {ARGUMENT})*)"
-# In a code block, a command starts a line or a column, and only another column follows.
+# In a code block, a command must start a line or a column, and must be followed by the
+# end of the line, another column or a comment.
 IN_BLOCK = re.compile(rf"(?:^ *|\$ |  |\(){COMMAND}(?= *$|  | #|\))")
 READY = re.compile(r"Ctrl[+-]C")
 CRASH = re.compile(r"Traceback \(most recent|No rule to make target|: not found")
@@ -50,7 +51,7 @@ def mentioned(document: Document) -> Iterator[Command]:
 
 
 def test_for(package: Package, target: str) -> str:
-    """A test that the target accepts in place of Suite.Test."""
+    """Returns a test name that the target accepts in place of Suite.Test."""
     clusters = re.findall(r"(?m)^GRADED_WORLD\((\w+), (\w+),", package.test_sources)
     names = {".".join(words) for words in clusters}
     candidates = {
@@ -61,8 +62,9 @@ def test_for(package: Package, target: str) -> str:
 
 
 def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
-    """Each distinct command, ready to run, with a document that mentions it. Those that
-    replay a saved session are omitted, because sessions.py runs them."""
+    """Maps each distinct command, with its placeholders filled in, to a document that
+    mentions it. Commands that replay a saved session are omitted, because sessions.py
+    runs them."""
     found = {
         command: document.name
         for document in documents
@@ -81,7 +83,7 @@ def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
         for line in document.lines
         if document.name == "make help" and line.startswith("make ")
     }
-    # Without a placeholder, the line only lists options, which need not fit this lab.
+    # A line without a placeholder only lists options, which may not apply to this lab.
     usage = {
         target: words
         for target, words in usage.items()
@@ -106,13 +108,13 @@ def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
 
 
 def needs_a_failure(command: Command) -> bool:
-    """Whether it reads a file that only a failed test writes."""
+    """Returns whether the command reads a file that only a failed test writes."""
     return any("=build/" in word and not word.startswith("DATA=") for word in command)
 
 
 def adapted(command: Command, scratch: str) -> Command:
-    """Gives a cluster free ports and an empty folder, and keeps break-nodes short.
-    Of two assignments to a variable, make uses the last."""
+    """Gives a cluster free ports and an empty data directory, and shortens break-nodes.
+    The appended assignments override any earlier ones."""
     if command[0] == "cluster":
         return (*command, f"PORT={free_ports(10)}", f"DATA={scratch}")
     if command[0] == "break-nodes":

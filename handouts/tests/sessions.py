@@ -37,8 +37,8 @@ from pathlib import Path
 START = "$ make cluster"
 PROMPT = "> "
 DEFAULTS = {"NODES": "5", "PORT": "7001", "DATA": "build/cluster"}
-PORTS = range(17000, 17900)  # below the ephemeral ports, which the nodes' links use
-TIMEOUT_S = 300  # for one command; the first one includes the build
+PORTS = range(17000, 17900)  # below the ephemeral range, which links between nodes use
+TIMEOUT_S = 300  # per command; the first command includes the build
 
 
 class SessionError(Exception):
@@ -49,7 +49,7 @@ class SessionError(Exception):
 class Session:
     options: dict[str, str]  # the variables on make's command line
     banner: str
-    steps: list[tuple[str, str]]  # each command with its output
+    steps: list[tuple[str, str]]  # each command and its expected output
 
 
 def parse(block: str) -> Session:
@@ -61,7 +61,7 @@ def parse(block: str) -> Session:
 
 
 def sessions_of(page: Path) -> list[Session]:
-    """The sessions in a Markdown file, or in the HTML of a handout."""
+    """Returns the sessions in a Markdown file or an HTML handout."""
     text = page.read_text("utf-8")
     if page.suffix == ".html":
         found = re.findall(r'(?s)<pre class="text"><code>(.*?)</code>', text)
@@ -125,7 +125,7 @@ class Terminal:
             if not select.select([self.master], [], [], remaining)[0]:
                 raise SessionError(f"no prompt after {TIMEOUT_S} s; output: {data!r}")
             chunk = b""
-            with suppress(OSError):  # EIO once the terminal has no more users
+            with suppress(OSError):  # EIO once the other end is closed
                 chunk = os.read(self.master, 65536)
             if not chunk:
                 break
@@ -153,7 +153,8 @@ class Terminal:
 
 @contextmanager
 def removing_saved_scenarios(folder: Path) -> Iterator[None]:
-    """`save` refuses to overwrite a file, so a second replay would fail otherwise."""
+    """Deletes scenarios that are saved within the `with` block. `save` does not
+    overwrite files, so a second replay would otherwise fail."""
     before = set(folder.glob("*.scenario"))
     try:
         yield
@@ -211,7 +212,7 @@ def replay(session: Session, folder: Path, data: str) -> None:
 
 
 def replay_page(page: Path, folder: Path) -> int:
-    """Replays a page's sessions with the Makefile in `folder`. Returns their number."""
+    """Replays a page's sessions with the Makefile in `folder`, and returns their count."""
     sessions = sessions_of(page)
     for number, session in enumerate(sessions, 1):
         with tempfile.TemporaryDirectory() as data, removing_saved_scenarios(folder):

@@ -1,4 +1,4 @@
-"""Instructors have questions for exams, each with an answer. Students do not."""
+"""Checks that the instructors' exam questions and answers stay out of the handouts."""
 
 import re
 

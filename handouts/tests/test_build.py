@@ -1,4 +1,4 @@
-"""The handout says what its sources say, and the package gives nothing away."""
+"""Tests directive expansion and the package's leak checks on a minimal repository."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ MARKDOWN = """# Part A (<!-- points: A --> points) {#part-a}
 
 @pytest.fixture
 def lab(tmp_path: Path) -> Lab:
-    """A small repository in which all that is to be handed out exists."""
+    """Creates a minimal repository that contains every file that a package requires."""
     texts = {
         "labs/lab1-ring/lab.toml": LAB_TOML,
         "labs/include/dynamo/ring.h": HEADER,
@@ -213,7 +213,8 @@ def test_of_hidden_tests_only_their_points_are_handed_out(
 
 
 def test_the_judge_finds_the_keys_that_it_needs(lab: Lab) -> None:
-    """It refuses a lab.toml without them, also where they say nothing."""
+    """The judge rejects a lab.toml without these keys, so they must be written even if
+    they are empty."""
     bare = replace(lab, handout="", parts=(replace(lab.parts[0], anchor=""),))
     data = tomllib.loads(package.public_lab_toml(bare).decode())
     assert (data["handout"], data["part"][0]["anchor"]) == ("", "")

@@ -1,4 +1,5 @@
-"""Packages with compiled judges: nobody needs a C++ compiler until they are changed."""
+"""Checks that packages with prebuilt judges need no C++ compiler unless the student
+modifies the tests."""
 
 from __future__ import annotations
 
@@ -25,7 +26,7 @@ CALLED = "A C++ compiler was called"
 def unpacked(
     lab_id: str, folder: Path, machine: str = MACHINE, track: str = "full"
 ) -> Path:
-    """A student's package with the reference's files, unpacked."""
+    """Builds and unpacks a package, and installs the reference solution in it."""
     lab = chosen(lab_of(lab_id), parse(track, None))
     made = package.compiled(lab, ROOT / "build", machine)
     with tarfile.open(package.write(lab, made, folder)) as tar:
@@ -35,7 +36,7 @@ def unpacked(
     for name in lab.files:
         for path in (ROOT / "solution").glob(f"{name.removesuffix('.c')}[._]*"):
             shutil.copy(path, home / "starter")
-    # As on a machine without a C++ compiler.
+    # Simulate a machine without a C++ compiler.
     (folder / "bin").mkdir()
     for tool in ("g++", "c++"):
         (folder / "bin" / tool).write_text(f"#!/bin/sh\necho '{CALLED}'\nexit 1\n")
@@ -44,7 +45,8 @@ def unpacked(
 
 
 def with_common_objects(home: Path) -> Path:
-    """Lab 1's test compiles the files that all packages share. The others copy them."""
+    """Copies in the objects that all packages share, to save build time. Only the test
+    for lab 1 compiles them from scratch."""
     assert make(home, "help")[0] == 0  # the first make in a package empties build/
     of_labs = shutil.ignore_patterns("lab*")
     shutil.copytree(ROOT / "build/kit/obj", home / "build/kit/obj", ignore=of_labs)
@@ -69,7 +71,7 @@ def test_a_student_needs_no_cpp_compiler(tmp_path: Path) -> None:
     assert (status, CALLED in said) == (0, False), said
     assert f"{len(lab_of('lab1').of('public'))} passed, 0 failed" in said
 
-    # Who changes a test gets what was changed.
+    # Modifying a test must trigger a rebuild of the judge.
     model = next((home / "tests/lab1-ring").glob("*_model.h"))
     model.write_text(model.read_text() + "// mine\n")
     status, said = make(home, "test")
@@ -79,7 +81,7 @@ def test_a_student_needs_no_cpp_compiler(tmp_path: Path) -> None:
 
 
 def test_the_core_course_has_a_package(tmp_path: Path) -> None:
-    """Its starter passes nothing, and the reference's files pass all."""
+    """The reference solution passes every test, and the starter code passes none."""
     lab = chosen(lab_of("lab3"), parse("core", None))
     objects = [f"build/reference/{Path(name).stem}.o" for name in lab.needs]
     subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
@@ -127,7 +129,7 @@ def test_other_systems_are_told_of_the_container(tmp_path: Path) -> None:
 
 
 def test_who_has_no_cross_compiler_is_told(tmp_path: Path) -> None:
-    """Without root and sudo, nothing can be installed."""
+    """Without root or sudo, the script cannot install the compiler."""
     tools = {"dpkg-query": "exit 1", "id": "echo 1000", "sudo": "exit 1"}
     for tool, text in tools.items():
         (tmp_path / tool).write_text(f"#!/bin/sh\n{text}\n")

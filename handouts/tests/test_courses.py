@@ -1,4 +1,4 @@
-"""Handouts and packages of courses that have some of a lab."""
+"""Tests the handouts and packages of courses that use only part of a lab."""
 
 from __future__ import annotations
 
@@ -24,7 +24,8 @@ CHOICES = {
 
 @pytest.mark.parametrize("name", CHOICES)
 def test_nothing_leaks(name: str) -> None:
-    """What the course leaves out must not get out; what it provides may."""
+    """The package may contain code that the course provides, but no other solution
+    code."""
     lab = CHOICES[name]
     content = {path: package.read(lab, path) for path in package.selected(lab)}
     package.check_nothing_leaks(lab, content | package.starters(lab))
@@ -32,7 +33,7 @@ def test_nothing_leaks(name: str) -> None:
 
 @pytest.fixture(scope="module")
 def page_of(tmp_path_factory):
-    """Converts each text once, as courses have the same guide."""
+    """Caches the HTML conversions, because several courses share the same guide."""
     return cache(
         lambda text: build.to_html(text, tmp_path_factory.mktemp("page") / "page.html")
     )

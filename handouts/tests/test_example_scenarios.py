@@ -1,4 +1,5 @@
-"""The scenarios in tests/scenarios behave as their comments and the handouts say."""
+"""Checks that the scenarios in tests/scenarios behave as their comments and the
+handouts describe."""
 
 from __future__ import annotations
 
@@ -57,7 +58,8 @@ def test_the_handout_mentions_the_scenario(name: str) -> None:
 def test_only_plain_clocks_lose_the_write(
     program: str, values: str, tmp_path: Path
 ) -> None:
-    """The scenario cannot expect the loss, since a correct solution may avoid it."""
+    """The scenario file cannot assert that the write is lost, because a correct
+    solution may avoid the loss."""
     status, output = run("lab3-lost-write", tmp_path, f"--program={program}")
     assert status == 0
     assert output.endswith(f"\n{values}\n\nNo expectation failed.\n")

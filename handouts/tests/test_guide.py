@@ -1,4 +1,5 @@
-"""The guide is next to each handout, and is right about commands and messages."""
+"""Checks that every package includes the guide, and that the commands and messages in
+the guide are accurate."""
 
 from __future__ import annotations
 
@@ -22,7 +23,7 @@ each_lab = pytest.mark.parametrize("lab", LABS, ids=[lab.id for lab in LABS])
 
 
 def write_page(argv: list[str], stdin: str | None = None) -> None:
-    """In pandoc's place: the links and anchors of a text, and in WeasyPrint's."""
+    """Stubs out pandoc and WeasyPrint. Only links and anchors are converted to HTML."""
     made = [word.removeprefix("--output=") for word in argv if "--output=" in word]
     text = re.sub(r"\[[^][]+\]\(([^)\s]+)\)", r'<a href="\1">x</a>', stdin or "")
     text = ANCHOR.sub(r'<p id="\1">', text)
@@ -59,13 +60,14 @@ def test_a_link_to_no_section_of_the_guide_stops_the_build(tmp_path: Path) -> No
 
 
 def targets(lab: Lab) -> set[str]:
-    """The commands of a lab's package, as `make help` lists them."""
+    """Returns the make targets of a lab's package."""
     listed = re.findall(r"^ +make (\S+)", directives.commands(lab, ""), re.MULTILINE)
     return {*listed, "test", "help", "deps", "clean"}
 
 
 def named(text: str) -> set[str]:
-    """The commands in a text: as code in a sentence, in a block or in a list."""
+    """Returns the make targets that `text` mentions in inline code, shell blocks or
+    command lists."""
     text = re.sub(r"^ *```c\n.*?```", "", text, flags=re.MULTILINE | re.DOTALL)
     blocks = re.findall(r"^ *```sh\n(.*?)```", text, re.MULTILINE | re.DOTALL)
     lines = re.findall(r"^ *(make .*)", "\n".join(blocks), re.MULTILINE)
@@ -100,14 +102,15 @@ def test_the_index_has_all_functions_and_error_codes() -> None:
 
 
 def table(anchor: str) -> list[str]:
-    """The first column of the first table of a section."""
+    """Returns the first column of the first table in a section of the guide."""
     section = GUIDE.partition(f"{{#{anchor}}}")[2]
     rows = re.findall(r"^\| (.*?) \|", section[: section.index("\n\n", 400)], re.M)
     return rows[1:]
 
 
 def said_by_the_judge() -> str:
-    """All texts in the programs that test, as they are printed."""
+    """Returns the judge's source code with adjacent string literals joined, so that
+    messages can be searched for."""
     files = [*ROOT.glob("tests/harness/**/*.cc"), *ROOT.glob("tests/check/*.cc")]
     files += ROOT.glob("labs/host/compile/*.awk")
     code = "\n".join(path.read_text(encoding="utf-8") for path in files)
@@ -132,7 +135,7 @@ def test_functions_that_are_allowed_are() -> None:
 
 @each_lab
 def test_anchors_that_programs_name_exist(lab: Lab) -> None:
-    """Failures and pages of runs link to the handout."""
+    """Failure reports and trace pages link to sections of the handout."""
     there = set(ANCHOR.findall(directives.text_of(lab).read_text(encoding="utf-8")))
     tests = "".join(path.read_text() for path in ROOT.glob(f"tests/{lab.slug}/*.cc"))
     named = set(re.findall(rf"{lab.id}\.html#([\w-]+)", tests))

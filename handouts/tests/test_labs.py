@@ -1,4 +1,4 @@
-"""Each lab's handout and package, from the project's own files."""
+"""Tests each lab's real handout and package."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def lab(request: pytest.FixtureRequest) -> Lab:
 
 @pytest.fixture(scope="module")
 def tarball(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The package, with Markdown in place of the HTML, and without the PDF."""
+    """Builds the package with Markdown in place of HTML, and without the PDF."""
     pages = {
         f"handouts/{lab.id}.html": directives.expand(lab).encode(),
         "handouts/guide.html": directives.expand_guide(lab).encode(),
@@ -41,7 +41,7 @@ def tarball(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def packed(lab: Lab, tarball: Path) -> dict[str, bytes]:
-    """The package's files, by path."""
+    """Returns the package's files by path."""
     found = {}
     with tarfile.open(tarball) as tar:
         for entry in tar:
@@ -71,7 +71,7 @@ def test_the_package_is_of_one_lab(lab: Lab, packed: dict[str, bytes]) -> None:
     def under(folder: str) -> set[str]:
         return {Path(name).name for name in packed if name.startswith(folder + "/")}
 
-    assert not under("starter")  # it is the student's: see test_unpacked.py
+    assert not under("starter")  # created on the first make; see test_unpacked.py
     assert under("labs/starter") == {Path(n).stem for n in lab.files}
     assert under("labs/reference") == {Path(n).stem + ".o" for n in lab.needs}
     others = {lab_of(other).slug for other in LABS} - {lab.slug}
@@ -143,7 +143,7 @@ def test_help_lists_what_the_readme_names(
 
 
 def test_who_has_a_part_gets_its_figure(tmp_path: Path) -> None:
-    """Of lab 5; the others are missing, and their sections say so."""
+    """If only one of lab 5's experiments works, the other sections show a placeholder."""
     program = tmp_path / "figures"
     real = ROOT / "build/hosts/solution/lab5-figures"
     program.write_text(

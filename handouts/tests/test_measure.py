@@ -1,4 +1,4 @@
-"""`make measure-lab5`, and the store that lab 5's package borrows from lab 3."""
+"""Tests `make measure-lab5`, and the store that lab 5's package borrows from lab 3."""
 
 from __future__ import annotations
 
@@ -60,7 +60,8 @@ def make(package, *words):
 
 
 def process_states(package):
-    """The state letters of the live processes that run in the package's folder."""
+    """Returns the state letters of the processes whose working directory is the
+    package."""
     states = []
     for process in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
@@ -118,7 +119,7 @@ def test_unfinished_files_are_reported(package):
     assert status == 0 and "skipped: hedge_begin is not written yet." in output, output
     page = package.read("build/measure/lab5/index.html")
     assert page.count("<svg") == 2 and "hedge_begin is not written yet." in page
-    assert "of an independent record" not in page  # load.c has bugs
+    assert "of an independent record" not in page  # the starter load.c is buggy
 
 
 @thorough

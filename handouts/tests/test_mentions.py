@@ -1,8 +1,9 @@
-"""The packages of the recommended courses contain everything that they mention.
+"""Checks that the packages of the recommended courses contain everything that they
+mention.
 
 `make test` checks all documents, passes every command to `make -n`, and runs a few
-commands. It replays the sessions at the prompt in one course of each lab. THOROUGH=1
-runs every distinct command, and replays the sessions of every course.
+commands. It replays the prompt sessions in one course per lab. With THOROUGH=1, it runs
+every distinct command and replays the sessions of every course.
 """
 
 from __future__ import annotations
@@ -25,7 +26,8 @@ from handouts.tests.package_commands import Command
 from handouts.tools.directives import expand
 
 COURSES = recommended()
-# Figures and traces use the compiled tools, and watch runs until it is interrupted.
+# These commands cover the prebuilt tools (figures and traces) and a command that runs
+# until it is interrupted (watch).
 QUICK_COURSE = "lab2-core-AB"
 QUICK_COMMANDS = [
     ("watch-lab2", "PART=A"),
@@ -84,7 +86,7 @@ def test_make_accepts_every_command(package: Package) -> None:
 
 
 def prepare(package: Package) -> None:
-    """Installs the solution, and reuses the project's objects of the host."""
+    """Installs the solution, and copies in the host's object files to save build time."""
     package.install_solution()
     objects = ROOT / "build/kit/obj"
     others = [path.name for path in objects.glob("lab*")]
@@ -110,7 +112,7 @@ def check_figures(package: Package) -> set[str]:
 
 
 def fewer_trials(package: Package) -> str:
-    """An argument for make that makes lab 2's figures take seconds."""
+    """Returns a make argument that cuts the time for lab 2's figures to a few seconds."""
     python = package.home.parent / "python"
     python.write_text('#!/bin/sh\nexec /usr/bin/python3 "$@" --trials=10\n')
     python.chmod(0o755)
@@ -121,8 +123,8 @@ already_run: set[tuple[str, Command]] = set()
 
 
 def test_commands_run(package: Package) -> None:
-    """A command that several courses share runs in the first one, which is the one
-    that depends most on provided code."""
+    """A command that several courses share runs only in the first of them, which relies
+    the most on provided code."""
     lab = package.lab
     if THOROUGH:
         commands = [
@@ -163,7 +165,7 @@ def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
 
 
 def test_editors_get_the_flags_of_the_build(package: Package) -> None:
-    """clangd reads compile_flags.txt, which has one compiler argument on each line."""
+    """clangd reads compile_flags.txt, which has one compiler argument per line."""
     flags = package.read("compile_flags.txt").splitlines()
     build_flags = re.findall(
         r"-(?:std|D)\S+", package.read("labs/host/compile/build-host.sh")

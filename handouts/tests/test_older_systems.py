@@ -1,9 +1,9 @@
-"""A package made here links on Debian 11, the oldest system that students may have.
+"""Checks that packages built on this machine link on Debian 11, the oldest supported
+system.
 
-Judges are static programs, but explorers are linked on a student's machine. Their
-objects may use only what its libraries have. tests/harness/linking/debian11_shims.cc
-adds
-the rest.
+The judges are statically linked, but the explorers are linked on the student's machine.
+Their objects may use only symbols that Debian 11's libraries export, or that
+tests/harness/linking/debian11_shims.cc defines.
 """
 
 from __future__ import annotations
@@ -25,7 +25,8 @@ def output(*words: str | Path) -> str:
 
 
 def too_new() -> set[str]:
-    """The symbols of this machine's libraries that have no version of Debian 11."""
+    """Returns the symbols in this machine's libraries that exist only in versions newer
+    than Debian 11's."""
     old, new = set(), set()
     for library in LIBRARIES:
         path = output("g++", f"-print-file-name={library}").strip()

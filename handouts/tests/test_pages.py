@@ -1,6 +1,7 @@
-"""Every page that the kit makes can be read on a phone and at night.
+"""Checks that every generated page is readable on a phone and in dark mode.
 
-A browser opens each at three widths, light and dark, and looks.js measures it.
+A browser opens each page at three widths, in light and dark mode, and runs the checks
+in page_checks.js.
 """
 
 from __future__ import annotations
@@ -39,13 +40,13 @@ pytestmark = pytest.mark.xdist_group("browser")
 
 @pytest.fixture(scope="module")
 def browser() -> Iterator[webdriver.Chrome]:
-    """One for all pages, without a window."""
+    """Starts one headless browser for all tests."""
     with headless_chromium() as chrome:
         yield chrome
 
 
 def wrong_with(browser: webdriver.Chrome, page: Path) -> list[str]:
-    """What is wrong with a page's looks, a line each."""
+    """Returns one line for each layout or contrast problem in the page."""
     browser.get(page.as_uri())
     found = []
     for mode in ("light", "dark"):
@@ -55,7 +56,7 @@ def wrong_with(browser: webdriver.Chrome, page: Path) -> list[str]:
             size = {"width": width, "height": 900}
             size |= {"deviceScaleFactor": 1, "mobile": False}
             browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
-            # Colours do not depend on the width.
+            # Contrast does not depend on the width, so check it only once.
             said = browser.execute_script(LOOKS, width == WIDTHS[-1])
             found += [f"{width} px, {mode}: {line}" for line in said]
     return found
@@ -116,7 +117,7 @@ def test_guide(browser: webdriver.Chrome, tmp_path: Path) -> None:
 
 
 def sample_values(page: str) -> dict[str, str]:
-    """Something to see for each blank of a page of figures."""
+    """Returns a sample value for each placeholder in a figure page's template."""
     values = dict.fromkeys(Template(page).get_identifiers(), "12.5")
     for name in re.findall(r"<figure>\n\$(\w+)", page):
         values[name] = "<svg width='900' height='300'><text y='20'>keys</text></svg>"
@@ -146,8 +147,8 @@ def test_run(browser: webdriver.Chrome, tmp_path: Path) -> None:
 
 
 def grader_pages() -> dict[str, str]:
-    """The overview, a student's report and the leaderboard, with all that they can
-    show."""
+    """Renders the grader's overview, student reports and leaderboard, with data that
+    exercises all of their elements."""
     lab = LABS[-1]
     message = (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text(encoding="utf-8")
     failed = graded(lab, {test.name: message for test in lab.tests[::3]}, kind="hang")

@@ -1,4 +1,5 @@
-"""Lab 1's voluntary function: `make figures-lab1` checks it, and does without it."""
+"""Checks that `make figures-lab1` tests the optional ring_list_across_places, and also
+works without it."""
 
 from __future__ import annotations
 
@@ -14,7 +15,8 @@ from labs.course.merged_source import whole
 ROOT = Path(__file__).resolve().parents[2]
 NAME = "ring_list_across_places"
 
-# A student's mistake, as an edit of the reference, and what is said of it.
+# Each mistake is an edit to the reference solution (old text, new text), followed by
+# the expected diagnostic.
 MISTAKES = {
     "takes the last of several places": (
         "if (there < fewest)",
@@ -43,7 +45,8 @@ MISTAKES = {
 
 
 def figures_of(ring: str, folder: Path) -> Path:
-    """The program that `make figures-lab1` runs, with this text as ring.c."""
+    """Builds the program behind `make figures-lab1`, with `ring` as the source of
+    ring.c."""
     (folder / "ring.c").write_text(ring)
     program = folder / "figures"
     sources = [*ROOT.glob("labs/lab1-ring/figures*.c"), *ROOT.glob("labs/base/*.c")]
@@ -77,7 +80,7 @@ def test_a_mistake_is_told(mistake: str, tmp_path: Path) -> None:
 
 
 def test_a_ring_may_lack_it(tmp_path: Path) -> None:
-    """One of a student who began before it was there, or has left it as it was."""
+    """The function may be absent, as in older starter files, or may still be a stub."""
     without = whole("ring.c").replace(f"int {NAME}(", "int ring_of_my_own(")
     starter = (ROOT / "starter/ring.c").read_text()
     for ring in (without, starter):

@@ -1,5 +1,5 @@
-"""The prompt of `make cluster`, through a pseudo-terminal: line editing, broken student
-code, and the ways in which a session ends."""
+"""Tests the `make cluster` prompt through a pseudo-terminal: line editing, broken
+student code, and cleanup at the end of a session."""
 
 import json
 import os
@@ -29,7 +29,8 @@ USE_AFTER_FREE = """    if (key.size == 4) {
 
 
 def sources(name, lab, changed):
-    """A folder for SRC with the reference's files of a lab, some of them replaced."""
+    """Creates a directory for SRC that contains the lab's reference solution, with the
+    files in `changed` replaced."""
     folder = ROOT / "build/prompt-tests" / name
     folder.mkdir(parents=True, exist_ok=True)
     for file in with_split(SOLUTION, lab_of(lab).files):
@@ -160,12 +161,13 @@ def test_a_coordinator_of_lab_3_is_named_in_lab_4(tmp_path):
 
 @pytest.mark.parametrize("ending", ["Ctrl-C", "Ctrl-D", "make", "launcher"])
 def test_nothing_is_left_behind(tmp_path, ending):
-    """One node is paused. "make" and "launcher" name a process that gets SIGKILL."""
+    """Ends a session while one node is paused. For "make" and "launcher", that process
+    is killed with SIGKILL."""
     source = sources(f"ending-{ending}", "lab1", {})
     with cluster(tmp_path, f"SRC={source}") as (terminal, _):
         terminal.enter("pause 2")
         sockets = sockets_of(tmp_path / "tmp")
-        assert len(sockets) == 9  # two for each node, and one in the proxy
+        assert len(sockets) == 9  # two per node, plus one in the proxy
         if ending == "make":
             terminal.process.kill()
         elif ending == "launcher":

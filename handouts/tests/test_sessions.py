@@ -1,6 +1,7 @@
-"""The README's session at the prompt, and the replay itself.
+"""Replays the prompt session in the README, and tests the replay code.
 
-test_mentions.py replays the handouts' sessions, since it has the unpacked packages.
+The handouts' sessions are replayed by test_mentions.py, which has the unpacked
+packages.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Packages that are unpacked, also over an older one with a student's work in it."""
+"""Tests unpacking a package, including over an older one that contains student work."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def test_a_newer_package_keeps_work_and_builds_anew(
     packed: Path, tmp_path: Path
 ) -> None:
     home = unpack(packed, tmp_path)
-    (home / "labs/packed").unlink()  # as packages of before that list
+    (home / "labs/packed").unlink()  # older packages have no manifest
     gone = ("labs/host/gone.c", "labs/lab1-ring/gone.c", "tests/harness/gone.cc")
     kept = ("starter/ring.c", "starter/ring_walk.c", "tests/nemesis/my own.nemesis")
     grade, product = home / "build/grades/mine", home / "build/kit/stamp"
@@ -63,7 +63,7 @@ def test_a_newer_package_keeps_work_and_builds_anew(
     built = make(home, "-n", "kit")
     assert "labs/host/main.c" in built and "gone.c" not in built
 
-    # The same package once more has nothing to build again.
+    # Unpacking the same package again must not force a rebuild.
     product.parent.mkdir(exist_ok=True)
     product.touch()
     make(unpack(packed, tmp_path), "help")

@@ -1,13 +1,16 @@
 #!/bin/sh
-# cross-compiler.sh: gets what compiles judges for another kind of machine.
+# cross-compiler.sh: sets up a toolchain that builds the judges for another
+# architecture.
 #
-#     sh handouts/tools/cross-compiler.sh aarch64|x86_64 FOLDER
+#   sh handouts/tools/cross-compiler.sh aarch64|x86_64 FOLDER
 #
-# FOLDER/bin has the tools under their plain names: with it first in PATH, the Makefile
-# builds for that machine. FOLDER/root has that machine's libraries. They are unpacked and
-# not installed, and apt keeps its lists of them in FOLDER too, so that this machine's own
-# packages stay as they are. FOLDER/tools is there if all went well; without it the exit
-# status is 1, after a sentence.
+# FOLDER/bin gets wrappers named gcc, g++ and objcopy, so the Makefile cross-compiles
+# when that directory is first in PATH. FOLDER/root gets the target's libraries. They
+# are unpacked rather than installed, and apt keeps its state in FOLDER, so the host's
+# own libraries are not affected.
+#
+# On success, the script creates FOLDER/tools. On failure, it prints an error and exits
+# with status 1.
 set -eu
 machine=$1 folder=$2
 case $machine in
@@ -37,7 +40,7 @@ apt() {
         -o Dir::State="$folder/apt" -o Dir::State::status="$folder/apt/status" -o Dir::Cache="$folder/apt" "$@"
 }
 log=$folder/apt/log
-# A source without packages for that machine is no harm.
+# Ignore errors from package sources that do not support the target architecture.
 apt update >"$log" 2>&1 || true
 (cd "$folder/apt/archives" && apt download libgtest-dev libgmock-dev libssl-dev libmsgpuck-dev \
     libuv1-dev liblmdb-dev libhiredis-dev libedit-dev libncurses-dev libbsd-dev libmd-dev) >>"$log" 2>&1 || {

@@ -1,56 +1,56 @@
-"""A handout's Markdown, with the directives filled in.
+"""Expands the directives and conditions in a handout's Markdown.
 
-A directive is an HTML comment. What it stands for has one source elsewhere:
+A directive is an HTML comment that is replaced by text generated from another source:
 
-    <!-- contract: ring.h# -->             the header up to its first section, folded
-    <!-- contract: ring.h#Placement -->    one section of it: a table of its functions,
-                                           and its text, folded
-    <!-- contract: err.h -->               a whole header, in the same way
-    <!-- points -->                        the table of parts and points
-    <!-- points: A -->                     the points of part A
-    <!-- tests: A -->                      part A's tests
-    <!-- hours: A -->                      the hours that part A takes, by its lines
-    <!-- hours -->                         the hours that the lab takes
-    <!-- lines: A -->                      the lines that the reference has of part A
-    <!-- reference-size -->                a sentence on the size of the reference
-    <!-- failure-example -->               examples/LAB-failure.txt
-    <!-- failure-example: lab2 -->         that of another lab
-    <!-- story-example: lab2 -->           only the "What happened" block of that file
-    <!-- allowed-functions -->             where the list is of what students may call
-    <!-- index -->                         the functions of all headers, and error codes
-    <!-- files -->                         a sentence on the files to hand in
-    <!-- needs -->                         where a file of an earlier lab comes from
-    <!-- lab -->                           its id; and its name in words:
-    <!-- name -->
-    <!-- own-files -->                     the names of the files to hand in
-    <!-- commands -->                      make's targets for the lab
-    <!-- first-part -->                    the letter of the course's first part
-    <!-- first-test -->                    the name of its first public test
-    <!-- first-pass -->                    the judge's line when that test passes
-    <!-- first-file -->                    its first file to hand in, without the .c
-    <!-- whose: hedge.c -->                "your", or "the provided"
+    <!-- contract: ring.h# -->           the header up to its first section, collapsed
+    <!-- contract: ring.h#Placement -->  one section: a table of its functions, followed
+                                         by its collapsed text
+    <!-- contract: err.h -->             the same for a whole header
+    <!-- points -->                      the table of parts and points
+    <!-- points: A -->                   the points for part A
+    <!-- tests: A -->                    the table of part A's tests
+    <!-- hours: A -->                    the estimated hours for part A
+    <!-- hours -->                       the estimated hours for the lab
+    <!-- lines: A -->                    the size of part A in the reference solution
+    <!-- reference-size -->              a sentence with the size of the whole solution
+    <!-- failure-example -->             the contents of examples/LAB-failure.txt
+    <!-- failure-example: lab2 -->       the same for another lab
+    <!-- story-example: lab2 -->         only the timeline from that file
+    <!-- allowed-functions -->           a link to the list of allowed library functions
+    <!-- index -->                       the error codes and functions of all headers
+    <!-- files -->                       a sentence that lists the files to submit
+    <!-- needs -->                       a paragraph on the files from earlier labs
+    <!-- lab -->                         the lab's ID
+    <!-- name -->                        the lab's number and title
+    <!-- own-files -->                   the names of the files to submit
+    <!-- commands -->                    the lab's make targets
+    <!-- first-part -->                  the letter of the course's first part
+    <!-- first-test -->                  the name of the first public test
+    <!-- first-pass -->                  the judge's output when that test passes
+    <!-- first-file -->                  the first file to submit, without the .c
+    <!-- whose: hedge.c -->              "your" or "the provided"
 
-A course may have only some parts of a lab, or its core (labs/course/syllabus.py).
-Sections of
-other parts, whose headings have their anchors, are left out, and links to them become
-text. Any other text that depends on the course is conditional:
+A course may use only some parts of a lab, or its core track (see
+labs/course/syllabus.py). The section of an omitted part is found by its anchor and
+removed, and links to it become plain text. Any other text that depends on the course
+needs a condition:
 
     <!-- if: D -->...<!-- end -->
     <!-- if: core and not E -->...<!-- else -->...<!-- end -->
 
-Conditions can be nested. They combine these names with `not`, `and` and `or`, in
-decreasing order of precedence:
+Conditions can be nested. They combine the following names with `not`, `and` and `or`,
+in decreasing order of precedence:
 
-    A, B, ...      the course has this part
-    core, full     the course's track
-    provided       the student's files contain provided code: on the core track, or
-                   because they are shared with a part that the course omits
-    lab1, ...      the package is of this lab
+    A, B, ...      the course includes this part
+    core, full     the course is on this track
+    provided       the student's files contain provided code, either on the core track
+                   or because they are shared with a part that the course omits
+    lab1, ...      the package is for this lab
     nodes          the lab runs on simulated clusters
     common         the text is the guide that all labs share, outside any package
 
 The guide (guide.md), a package's README (student-README.md), its other Markdown files
-and its figure page are processed in the same way. SVG pictures may have conditions. A
+and its figure page are processed in the same way. SVG images may contain conditions. A
 handout links to a section of the guide as [the guide](guide.html#reading-a-failure).
 """
 
@@ -75,11 +75,11 @@ SECTION = re.compile(r"^/\* ---- (.*?)(?: \([^)]*\))? ----", re.MULTILINE)
 
 
 class HandoutError(UserError):
-    """One sentence for whoever builds a handout, without its full stop."""
+    """An error in building a handout. The message has no trailing full stop."""
 
 
 def text_of(lab: Lab) -> Path:
-    """The handout's source."""
+    """Returns the path of the handout's Markdown source."""
     return lab.root / lab.handout
 
 
@@ -91,11 +91,12 @@ def fenced(text: str, language: str = "") -> str:
     return f"```{language}\n{text.strip()}\n```"
 
 
-# ---- The directives ----
+# ---- Directives ----
 
 
 def header_sections(text: str) -> dict[str, str]:
-    """The pieces of a header: '' is what stands before the first section."""
+    """Splits a header into sections by title. The text before the first section has the
+    empty title."""
     marks = list(SECTION.finditer(text))
     pieces = {"": text[: marks[0].start()] if marks else text}
     for mark, following in zip(marks, [*marks[1:], None]):
@@ -114,15 +115,14 @@ CODE = re.compile(
     r"`[^`]+`|(?:(?<!\S)\*)?\b(?:[a-zA-Z]\w*_\w+(?:\[[^]]*\]|\(\))?|[a-z]\w*\[[^]]*\])"
     r"|(?<!\S)\*[a-z]\w*"
 )
-LONG = 90  # characters of a line in a table
+LONG = 90  # longer summaries are cut to their first clause
 
 
 def functions(text: str) -> dict[str, str]:
-    """The functions that a piece of a header declares, each with the first sentence of
-    its comment."""
+    """Maps each function declared in `text` to the first sentence of its comment."""
     found = {}
     said = ""
-    end = 0  # of what has been read
+    end = 0  # the end of the previous declaration
     for match in FUNCTION.finditer(COMMENT.sub(blank, text)):
         between = text[end : match.start()]
         comments = list(COMMENT.finditer(between))
@@ -140,9 +140,10 @@ def blank(match: re.Match[str]) -> str:
 
 
 def first_sentence(comment: str) -> str:
-    """Its clause up to a colon or semicolon where the whole is long."""
+    """Returns a comment's first sentence. A long sentence is cut at a colon or
+    semicolon."""
     text = re.sub(r"^/\* ----.*$|^ ?/?\*+/? ?|\*/$", "", comment, flags=re.MULTILINE)
-    text = re.split(r"\n {4}", text)[0]  # what follows is a table
+    text = re.split(r"\n {4}", text)[0]  # drop an indented table
     found = SENTENCE.match(" ".join(text.split()))
     said = found[0] if found else ""
     clause = re.match(r".{35,}?(?=[:;] )", said)
@@ -152,7 +153,8 @@ def first_sentence(comment: str) -> str:
 
 
 def in_table(text: str) -> str:
-    """Plain text as Markdown: names of C as code, and no character with a meaning."""
+    """Converts plain text to Markdown: formats C identifiers as code, and escapes
+    special characters."""
     pieces = []
     end = 0
     for match in CODE.finditer(text):
@@ -166,7 +168,7 @@ def escaped(text: str) -> str:
 
 
 def folded(title: str, text: str) -> str:
-    """The text of a header behind a line that opens it."""
+    """Wraps header text in a collapsed <details> element."""
     shown = fenced(re.sub(r"\n#endif\s*\Z", "\n", text), "c")
     summary = f"<summary>The contract: {html.escape(title)}</summary>"
     return f'<details class="contract">{summary}\n\n{shown}\n\n</details>'
@@ -190,7 +192,8 @@ def contract(lab: Lab, argument: str) -> str:
 
 
 def function_table(text: str) -> list[str]:
-    """Functions that share a comment share a row."""
+    """Returns the lines of a table of functions. Functions with the same comment share
+    a row."""
     rows = [
         f"| {', '.join(f'`{name}`' for name, _ in group)} | {in_table(said)} |"
         for said, group in groupby(functions(text).items(), lambda item: item[1])
@@ -226,7 +229,7 @@ def points(lab: Lab, part: str) -> str:
 
 
 def has_gaps(lab: Lab) -> bool:
-    """Whether the course omits a part that comes before one of its own."""
+    """Returns whether the course omits a part that precedes an included part."""
     every = load_lab(lab.origin).parts if lab.origin else lab.parts
     return any(own.id != part.id for own, part in zip(lab.parts, every))
 
@@ -266,12 +269,13 @@ def failure_example(lab: Lab, of: str) -> str:
         print(f"handouts: warning: there is no {path}", file=sys.stderr)
         return ""
     example = path.read_text(encoding="utf-8")
-    # Any number of backquotes may be in it, so the fence is longer.
+    # Use a long fence, because the example may contain backticks.
     return f"``````text\n{example.strip()}\n``````"
 
 
 def story_example(lab: Lab, of: str) -> str:
-    """Omits the test's name and the commands, which other labs' packages lack."""
+    """Returns only the timeline of the example. The rest of the report names a test and
+    commands that other labs' packages do not have."""
     story = re.search(r"(?m)^  What happened\n(?:   .*\n)+", failure_example(lab, of))
     return f"``````text\n{story[0]}``````" if story else ""
 
@@ -284,7 +288,7 @@ ERROR = re.compile(r"X\((DYN_E\w+), *(-\d+), *\"(.*?)\"\)")
 
 
 def index(lab: Lab, _: str) -> str:
-    """The functions and error codes of all labs, each with the header that has it."""
+    """Returns a table of all error codes, and a table of every header's functions."""
     headers = lab.root / "labs/include/dynamo"
     rows = ["| header | about | functions |", "|:---|:------|:--------------|"]
     codes = ["| error code | | in words |", "|:---|--:|:-----------|"]
@@ -301,7 +305,7 @@ def index(lab: Lab, _: str) -> str:
 
 
 def listed(names: Iterable[str]) -> str:
-    """`a.c`, `b.c` and `c.c`"""
+    """Formats names as "`a.c`, `b.c` and `c.c`"."""
     quoted = [f"`{name}`" for name in names]
     return " and ".join(filter(None, [", ".join(quoted[:-1]), quoted[-1]]))
 
@@ -375,7 +379,7 @@ def whose(lab: Lab, name: str) -> str:
 
 
 def commands(lab: Lab, _: str) -> str:
-    """The targets of the lab and of its store, as `make help` describes them."""
+    """Lists the make targets for the lab and its store, with their `make help` text."""
     lists = {
         "labs": True,
         "nodes": lab.has_nodes,
@@ -392,7 +396,7 @@ def commands(lab: Lab, _: str) -> str:
     ).stdout
     targets = rf"\S+-{lab.id}|cluster|scenario|break-nodes"
     unwrapped = re.sub(r"\n {20,}", " ", told)
-    # The lists of options are left to `make help`.
+    # Omit each target's list of options.
     rows = re.findall(rf"(?m)^  make ({targets}) +(.*?)(?:: [A-Z]+=.*)?$", unwrapped)
     return "\n".join(f"    make {target:<30} {text}" for target, text in rows)
 
@@ -423,7 +427,7 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
 
 
 def quoted_sections(markdown: str) -> dict[str, list[str]]:
-    """The sections of headers that a text quotes, by header."""
+    """Returns the titles of the sections that `markdown` quotes, by header."""
     found: dict[str, list[str]] = {}
     for name, argument in DIRECTIVE.findall(markdown):
         header, hash_sign, section = argument.partition("#")
@@ -433,8 +437,11 @@ def quoted_sections(markdown: str) -> dict[str, list[str]]:
 
 
 def check_contract_is_whole(lab: Lab, markdown: str, guide: str) -> None:
-    """A header that is quoted by sections is quoted whole: each section once, in the
-    handout or in the guide. A handout may also quote what is in the guide."""
+    """Fails unless a header that is quoted by section is quoted completely.
+
+    Each section must appear exactly once in the handout, or else in the guide. It may
+    appear in both.
+    """
     common = quoted_sections(guide)
     for header, sections in quoted_sections(markdown).items():
         path = lab.root / "labs/include/dynamo" / header
@@ -447,10 +454,10 @@ def check_contract_is_whole(lab: Lab, markdown: str, guide: str) -> None:
                 )
 
 
-# ---- Text that depends on the course ----
+# ---- Conditions ----
 
-# These match innermost conditions only. Marks on lines of their own are removed with
-# their line ends, so that they can stand between the rows of a table.
+# These patterns match only the innermost conditions. A marker on a line of its own is
+# removed together with its newline, so markers can be placed between table rows.
 BODY = r"((?:(?!<!-- (?:if:|else |end )).)*)"
 BLOCK = re.compile(
     rf"^<!-- if: ([\w ]+) -->\n{BODY}(?:^<!-- else -->\n{BODY})?^<!-- end -->\n",
@@ -465,7 +472,7 @@ PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL 
 
 
 def true_names(lab: Lab) -> set[str]:
-    """The names in conditions that are true for a course."""
+    """Returns the condition names that are true for a course."""
     names = {part.id for part in lab.parts} | {lab.track, lab.id}
     if lab.has_nodes:
         names.add("nodes")
@@ -481,7 +488,8 @@ def holds(condition: str, names: set[str]) -> bool:
             raise HandoutError(f"unknown name {name!r} in <!-- if: {condition} -->")
         return (name in names) == (name == term)
 
-    # Lists, not generators: a misspelled name is reported for every course.
+    # Use lists rather than generators to avoid short-circuiting, so that a misspelled
+    # name is reported for every course.
     return any(
         [
             all([term_holds(term) for term in alternative.split(" and ")])
@@ -491,7 +499,7 @@ def holds(condition: str, names: set[str]) -> bool:
 
 
 def select(text: str, names: set[str]) -> str:
-    """Replaces each conditional by the branch that applies."""
+    """Replaces each conditional with the branch that applies."""
 
     def branch(match: re.Match[str]) -> str:
         groups = match.groups("")
@@ -505,7 +513,8 @@ def select(text: str, names: set[str]) -> str:
 
 
 def of_course(lab: Lab, markdown: str) -> str:
-    """What this course has of a text."""
+    """Evaluates the conditions, and removes the sections of the parts that the course
+    omits."""
     text = select(markdown, true_names(lab))
     if lab.origin is None:
         return text
@@ -538,17 +547,17 @@ def replace_directives(lab: Lab, path: Path, text: str) -> str:
 
 
 def fill(lab: Lab, path: Path) -> str:
-    """A handout, the guide or the README, with every directive replaced."""
+    """Expands a handout, the guide or the README for the lab's course."""
     return replace_directives(lab, path, of_course(lab, read(path)))
 
 
 def fill_file(lab: Lab, path: Path) -> str:
-    """The same for a file that has no sections for parts, such as a figure page."""
+    """Like fill(), for a file without per-part sections, such as a figure page."""
     return replace_directives(lab, path, select(read(path), true_names(lab)))
 
 
 def expand(lab: Lab) -> str:
-    """The handout's Markdown."""
+    """Returns the handout's expanded Markdown."""
     markdown = fill(lab, text_of(lab))
     if lab.origin is None:
         texts = (
@@ -559,13 +568,14 @@ def expand(lab: Lab) -> str:
 
 
 def expand_guide(lab: Lab) -> str:
-    """The Markdown of the guide in this lab's package."""
+    """Returns the expanded Markdown of the guide in this lab's package."""
     return fill(lab, guide_of(lab))
 
 
 def expand_common_guide(root: Path) -> str:
-    """The Markdown of the guide that the handouts of all labs share when they are
-    published in one folder. Its commands say labN, and its examples are of lab 1."""
+    """Returns the Markdown of the guide that all handouts share when they are published
+    in one directory. Its commands use labN as a placeholder, and its examples come from
+    lab 1."""
     labs = all_labs(root)
     names = {"common", "nodes", "full", *ascii_uppercase, *(lab.id for lab in labs)}
     path = guide_of(labs[0])
@@ -574,6 +584,6 @@ def expand_common_guide(root: Path) -> str:
 
 
 def readme(lab: Lab) -> str:
-    """The README of the lab's package."""
+    """Returns the README of the lab's package."""
     text = fill(lab, lab.root / "handouts/student-README.md")
     return re.sub(r"\n{3,}", "\n\n", text)

@@ -1,8 +1,8 @@
-"""The package that a student unpacks: dynamo-LAB.tar.gz.
+"""Builds a lab's student package, dynamo-LAB.tar.gz.
 
-What goes in is the list below and nothing else. A file in one of the covered
-folders that is on neither list stops the build, so that nobody hands out, or
-forgets, a file by adding it.
+Only files that match HANDED_OUT are copied. The build fails if a file in one of the
+COVERED directories matches neither HANDED_OUT nor WITHHELD, so a new file is never
+published or omitted by accident.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ from labs.course import prebuilt_judges as compiled_judges
 from labs.course.lab import JUDGED, Lab, load_lab
 from labs.course.syllabus import starter_of, toml_table
 
-# Patterns of paths from the repository's root; {slug} and {lab} are the lab's,
-# {file} is each of its source files, and {folder} each folder of the harness.
-# A * does not cross a folder.
+# Glob patterns, relative to the repository root. {slug} and {lab} are replaced by the
+# lab's slug and ID, {file} by each of its source files, and {folder} by each
+# subdirectory of the harness. A * does not match a slash.
 HANDED_OUT = [
     "Makefile",
     "LICENSE",
@@ -71,10 +71,11 @@ HANDED_OUT = [
     "handouts/plots/page.css",
     "handouts/plots/{lab}[_-]*",
 ]
-# Not copied but made: README.md, labs/{slug}/lab.toml, handouts/{lab}.html, .pdf and
-# guide.html, what compiled() adds, and labs/packed, the list of what is in the package.
+# The following files are generated rather than copied: README.md, compile_flags.txt,
+# labs/{slug}/lab.toml, the handout and the guide, the binaries from compiled(), and the
+# manifest labs/packed.
 
-# In the covered folders, and kept back, or made in another way.
+# Files in the COVERED directories that are not copied.
 KEPT = [
     "labs/project.mk",
     "labs/README.md",
@@ -97,9 +98,8 @@ COVERED = [
     "tests/{slug}",
 ]
 
-# For clangd and editors based on it: the language flags of
-# labs/host/compile/build-host.sh, and
-# the include path, relative to this file.
+# For editors that use clangd: the language flags from labs/host/compile/build-host.sh,
+# and the include path relative to the package root.
 COMPILE_FLAGS = """\
 -std=c11
 -fsigned-char
@@ -110,7 +110,7 @@ COMPILE_FLAGS = """\
 -Ilabs/include
 """
 
-MTIME = 1767225600  # 2026-01-01, for every entry: the same input, the same bytes
+MTIME = 1767225600  # 2026-01-01; a fixed timestamp makes the archive reproducible
 
 
 def patterns(lab: Lab, templates: list[str]) -> list[str]:
@@ -130,12 +130,13 @@ def matches(path: str, pattern: str) -> bool:
 
 
 def is_litter(name: str) -> bool:
-    """What editors and interpreters leave lying about."""
+    """Returns whether `name` is a backup or cache file."""
     return name == "__pycache__" or name.endswith(("~", ".pyc", ".swp", ".orig"))
 
 
 def selected(lab: Lab) -> list[str]:
-    """The files to copy, sorted. Fails on a file that is on neither list."""
+    """Returns the paths of the files to copy, in a fixed order. Fails if a file in a
+    covered directory is on neither list."""
     wanted = patterns(lab, HANDED_OUT)
     kept = patterns(lab, KEPT)
     folders = {str(Path(pattern).parent) for pattern in wanted}
@@ -162,16 +163,17 @@ def selected(lab: Lab) -> list[str]:
     return found
 
 
-# ---- lab.toml without what is hidden ----
+# ---- The public lab.toml ----
 
 
 def public_lab_toml(lab: Lab) -> bytes:
-    """The lab's data; of the hidden tests only their points, a number a part."""
+    """Returns a lab.toml in which the hidden tests are replaced by their total points
+    per part."""
     names = ("id", "slug", "title", "handout", "files", "needs")
     top = {name: getattr(lab, name) for name in names}
     if lab.origin is not None:
         top["track"] = lab.track
-    if lab.store_lab is not None:  # the package lacks that lab's lab.toml
+    if lab.store_lab is not None:  # that lab's lab.toml is not in the package
         top |= {"store": lab.store, "store_files": lab.store_lab.sources}
     lines = ["# This lab's parts, tests and points.", "", *toml_table(top)]
     limits = {name: getattr(lab.limits, name) for name in JUDGED}
@@ -192,26 +194,27 @@ def public_lab_toml(lab: Lab) -> bytes:
     return ("\n".join(lines) + "\n").encode()
 
 
-# ---- What must not get out ----
+# ---- Leak checks ----
 
 
 ELF = b"\x7fELF"
 COMPILED = (f"{compiled_judges.FOLDER}/", "labs/reference/")
-DISTINCTIVE = 40  # a line of the solution so long is nobody else's
+DISTINCTIVE = 40  # shorter lines could match the solution by coincidence
 
 
 def one_spaced(text: str) -> str:
     return " ".join(text.split())
 
 
-@cache  # each package asks for the same files
+@cache  # every package checks the same files
 def distinctive_lines(text: str) -> tuple[str, ...]:
     lines = map(one_spaced, text.splitlines())
     return tuple(line for line in lines if len(line) >= DISTINCTIVE)
 
 
 def solution_lines(lab: Lab) -> dict[str, str]:
-    """What only the solutions of all labs say: line, and the file it is in."""
+    """Maps each distinctive line of any lab's solution to the name of its file. Lines
+    that also occur in starter code are excluded."""
 
     def lines(folder: str) -> dict[str, str]:
         return {
@@ -230,14 +233,16 @@ def solution_lines(lab: Lab) -> dict[str, str]:
 
 
 def starters(lab: Lab) -> dict[str, bytes]:
-    """What students are given, by path, where a course has starters of its own."""
+    """Returns the course's customized starter files by path, or an empty dictionary if
+    the course uses the default files."""
     if lab.origin is None:
         return {}
     return {f"starter/{name}": starter_of(lab, name).encode() for name in lab.files}
 
 
 def inner_word(line: str) -> str:
-    """The longest word of a line that has spaces around it, if there is one."""
+    """Returns the longest word of a line other than the first and last, or an empty
+    string."""
     return max(line.split(" ")[1:-1], key=len, default="")
 
 
@@ -250,7 +255,7 @@ def check_no_solution_line(lab: Lab, content: dict[str, bytes]) -> None:
         if name.endswith(".html"):
             text = html.unescape(re.sub(r"<[^>]*>", "", text))
         text = one_spaced(text)
-        words = {"", *text.split(" ")}  # few lines have all of theirs here
+        words = {"", *text.split(" ")}  # a cheap filter before the substring search
         for line, word, source in lines:
             if word in words and line in text:
                 raise HandoutError(
@@ -260,8 +265,8 @@ def check_no_solution_line(lab: Lab, content: dict[str, bytes]) -> None:
 
 
 def check_compiled(name: str, data: bytes, root: Path) -> None:
-    """What is compiled has no debug information and no path of this machine; a file of
-    the reference names nothing of its source either."""
+    """Fails if a binary contains debug information or local paths, or if a reference
+    object contains the name of a source file."""
     told = [b".debug_", b"solution/", b"hidden_test", str(root).encode()]
     if name.startswith("labs/reference/"):
         told += [b".c\0", b"solution"]
@@ -273,7 +278,7 @@ def check_compiled(name: str, data: bytes, root: Path) -> None:
 
 
 def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
-    whole = load_lab(lab.origin) if lab.origin else lab  # also what is left out
+    whole = load_lab(lab.origin) if lab.origin else lab  # includes omitted parts
     public = {name for test in whole.of("public") for name in test.name.split(".")}
     secrets: dict[bytes, str] = {}
     for test in whole.of("hidden"):
@@ -310,8 +315,8 @@ def read(lab: Lab, name: str) -> bytes:
 
 
 def compiled(lab: Lab, build: Path, machine: str) -> dict[str, bytes]:
-    """The compiled files for one architecture (`uname -m`), by path: the judges, and
-    the reference's objects for earlier labs' files and for a borrowed store."""
+    """Returns the binaries for one architecture (`uname -m`) by path: the judges, and
+    the reference objects for earlier labs' files and for a borrowed store."""
     names = compiled_judges.judges(lab, ["public"]) + compiled_judges.tools(lab)
     objects = reference_objects(lab, build / "reference", machine)
     store = borrowed_store(lab, build / "reference", machine)
@@ -319,8 +324,8 @@ def compiled(lab: Lab, build: Path, machine: str) -> dict[str, bytes]:
 
 
 def borrowed_store(lab: Lab, reference: Path, machine: str) -> dict[str, bytes]:
-    """The files for building the host of another lab's store: that lab's provided
-    sources, and the reference's objects in place of the files that students write."""
+    """Returns the files needed to build another lab's store: that lab's provided
+    sources, and reference objects in place of the files that students write."""
     store = lab.store_lab
     if store is None:
         return {}
@@ -348,24 +353,26 @@ def objects_of(
 
 
 def packed_name(name: str) -> str:
-    """Where the package has a file. Unfinished work survives a newer package: make
-    copies to starter/ what is not there (labs/scripts/after-unpack.sh). Without the .c
-    nobody takes
-    the copy for work that was handed in."""
+    """Returns a file's path inside the package.
+
+    Starter files are stored under labs/, so that unpacking a newer package never
+    overwrites a student's work. labs/scripts/after-unpack.sh copies the missing ones to
+    starter/. They have no .c suffix, so they cannot be mistaken for submitted files.
+    """
     if name.startswith("starter/"):
         return f"labs/{name.removesuffix('.c')}"
     return name
 
 
 def listing(content: dict[str, bytes]) -> bytes:
-    """The names of all files, and one sum that tells this package from others."""
+    """Returns the manifest: every path, followed by a checksum of the whole package."""
     sums = "".join(f"{n} {sha256(d).hexdigest()}\n" for n, d in sorted(content.items()))
     return "\n".join([*sorted(content), sha256(sums.encode()).hexdigest(), ""]).encode()
 
 
 def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
-    """Writes the package of a lab. `made`, by path: the handout's pages, and what is
-    compiled."""
+    """Writes a lab's package and returns its path. `generated` holds the handout pages
+    and the binaries, by path."""
     content = {name: read(lab, name) for name in selected(lab)}
     executable = {n for n in content if os.access(lab.root / n, os.X_OK)}
     for name in content:
@@ -393,7 +400,8 @@ def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
     out.mkdir(parents=True, exist_ok=True)
     path = out / f"dynamo-{lab.id}.tar.gz"
     part = path.with_suffix(".part")
-    # gzip's own level: Python's takes twice as long, and saves less than 1 %.
+    # Level 6 is gzip's default. Python's default of 9 takes twice as long and saves
+    # less than 1 %.
     part.write_bytes(gzip.compress(packed.getvalue(), compresslevel=6, mtime=0))
     part.replace(path)
     return path
