@@ -45,7 +45,7 @@ ROOT = HANDOUTS.parent
 GUIDE = "guide.html"
 # Matches the path of an SVG image in Markdown's ![text](path) or HTML's <img
 # src="path">.
-DRAWING = re.compile(r'(?:(?<=\]\()|(?<=\bsrc="))[\w./-]+\.svg(?=[)" ])')
+SVG_PATH = re.compile(r'(?:(?<=\]\()|(?<=\bsrc="))[\w./-]+\.svg(?=[)" ])')
 
 
 def tool(name: str, debian_package: str) -> str:
@@ -61,16 +61,16 @@ def run(argv: list[str], stdin: str | None = None) -> None:
     """Runs a tool, and shows its error output only if it fails."""
     # Make the output reproducible: WeasyPrint iterates over sets in hash order, and
     # writes timestamps into fonts.
-    steady = os.environ | {
+    environment = os.environ | {
         "PYTHONHASHSEED": "0",
         "SOURCE_DATE_EPOCH": str(package.MTIME),
         "LC_ALL": "C.UTF-8",
     }
-    done = subprocess.run(
-        argv, input=stdin, text=True, capture_output=True, check=False, env=steady
+    result = subprocess.run(
+        argv, input=stdin, text=True, capture_output=True, check=False, env=environment
     )
-    if done.returncode != 0:
-        raise HandoutError(f"{argv[0]} failed:\n{done.stderr.strip()}")
+    if result.returncode != 0:
+        raise HandoutError(f"{argv[0]} failed:\n{result.stderr.strip()}")
 
 
 def build_html(lab: Lab, out: Path) -> Path:
@@ -117,23 +117,23 @@ def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
             f"--resource-path={HANDOUTS}",
             f"--output={page}",
         ],
-        stdin=DRAWING.sub(lambda path: data_url(path[0], lab), markdown),
+        stdin=SVG_PATH.sub(lambda path: data_url(path[0], lab), markdown),
     )
     return page
 
 
-def data_url(drawing: str, lab: Lab | None) -> str:
+def data_url(image: str, lab: Lab | None) -> str:
     """Returns an SVG file as a data URL, so that pandoc keeps it in an <img> element.
 
     Debian 13's pandoc would otherwise inline the file as an <svg> element, which has no
     alt text and gets no light background in dark mode.
     """
     try:
-        content = (HANDOUTS / drawing).read_bytes()
+        content = (HANDOUTS / image).read_bytes()
     except OSError as error:
         raise HandoutError(
-            f"cannot read the picture handouts/{drawing} ({error.strerror}): add it, "
-            "or correct its name in the text"
+            f"cannot read the image handouts/{image} ({error.strerror}): add the "
+            "file, or correct its name in the text"
         ) from None
     if lab is not None:
         content = directives.select(
@@ -180,27 +180,32 @@ def build_pdf(lab: Lab, out: Path) -> Path:
 
 
 def parse(argv: list[str] | None) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description="Build what students are handed.")
+    parser = argparse.ArgumentParser(
+        description="Build the handouts and student packages."
+    )
     parser.add_argument("what", choices=["html", "pdf", "all", "tarball"])
     parser.add_argument(
-        "--lab", default="lab1", help="the labs' ids, with commas (default: lab1)"
+        "--lab", default="lab1", help="comma-separated lab IDs (default: lab1)"
     )
     parser.add_argument("--track", help="core or full (default: full)")
-    parser.add_argument("--parts", help="such as A,B (default: all)")
+    parser.add_argument(
+        "--parts", help="comma-separated parts, such as A,B (default: all)"
+    )
     parser.add_argument(
         "--reference",
         type=Path,
         default=ROOT / "build/reference",
-        help="where `make reference` puts its objects (default: build/reference)",
+        help="output directory of `make reference` (default: build/reference)",
     )
     parser.add_argument(
         "--compiled",
         action="append",
         default=[],
         metavar="MACHINE=FOLDER",
-        help="judges and the reference's objects for a kind of machine (uname -m)",
+        help="build directory with the judges and reference objects for an "
+        "architecture, as named by uname -m",
     )
-    parser.add_argument("--out", type=Path, required=True, help="where to")
+    parser.add_argument("--out", type=Path, required=True, help="output directory")
     return parser.parse_args(argv)
 
 
@@ -212,13 +217,13 @@ def build(lab: Lab, options: argparse.Namespace) -> None:
     page = pdf.with_suffix(".html")
     print(page, pdf, sep="\n")
     if options.what == "tarball":
-        made = {f"handouts/{path.name}": path.read_bytes() for path in (page, pdf)}
-        made[f"handouts/{GUIDE}"] = package_guide(lab, page)
-        made |= package.reference_objects(lab, options.reference)
+        generated = {f"handouts/{path.name}": path.read_bytes() for path in (page, pdf)}
+        generated[f"handouts/{GUIDE}"] = package_guide(lab, page)
+        generated |= package.reference_objects(lab, options.reference)
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")
-            made |= package.compiled(lab, Path(folder), machine)
-        print(package.write(lab, made, options.out))
+            generated |= package.compiled(lab, Path(folder), machine)
+        print(package.write(lab, generated, options.out))
 
 
 def main(argv: list[str] | None = None) -> int:

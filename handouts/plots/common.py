@@ -25,7 +25,7 @@ class FiguresError(Exception):
     """An error whose message is shown to the user."""
 
 
-class Unfinished(SystemExit):
+class ReportedFailure(SystemExit):
     """The measurement program exited with status 1 and has already reported why, for
     example that a function is not implemented."""
 
@@ -35,8 +35,8 @@ def set_up_matplotlib() -> None:
         import matplotlib
     except ImportError as error:
         raise FiguresError(
-            "matplotlib is missing: install the package python3-matplotlib and "
-            "use /usr/bin/python3"
+            "matplotlib is missing: install the package python3-matplotlib and use "
+            "/usr/bin/python3"
         ) from error
     matplotlib.use("Agg")
     matplotlib.rcParams.update(
@@ -77,7 +77,7 @@ def inline_svg(path: Path, title: str) -> str:
     return svg.replace("<svg", f'<svg role="img" aria-label="{html.escape(title)}"', 1)
 
 
-def output_of(program: Path, arguments: list[str], test: str) -> str:
+def run_program(program: Path, arguments: list[str], test: str) -> str:
     """Runs a program that is linked with student code, and returns its stdout.
 
     The program inherits our stderr for progress and error messages. `test` is the make
@@ -85,33 +85,34 @@ def output_of(program: Path, arguments: list[str], test: str) -> str:
     """
     argv = [str(program.resolve()), *arguments]
     try:
-        done = subprocess.run(argv, stdout=subprocess.PIPE, check=False)
+        result = subprocess.run(argv, stdout=subprocess.PIPE, check=False)
     except OSError as error:
         raise FiguresError(f"cannot run {program}: {error.strerror}") from error
-    if done.returncode == 1:
-        raise Unfinished(1)
-    if done.returncode < 0:
+    if result.returncode == 1:
+        raise ReportedFailure(1)
+    if result.returncode < 0:
         raise FiguresError(
-            f"your code died of signal {-done.returncode} while it was measured; "
-            f"make {test} will show where"
+            f"your code was killed by signal {-result.returncode} during the "
+            f"measurement; run make {test} to find the cause"
         )
-    if done.returncode != 0:
+    if result.returncode != 0:
         raise FiguresError(
-            f"{program} ended with status {done.returncode}, perhaps in your code; "
-            f"make {test} will show where"
+            f"{program} exited with status {result.returncode}, possibly because of "
+            f"your code; run make {test} to find the cause"
         )
-    return done.stdout.decode("utf-8", "replace")
+    return result.stdout.decode("utf-8", "replace")
 
 
-def without(text: str, figures: Collection[str]) -> str:
+def skip_sections(text: str, figures: Collection[str]) -> str:
     """Replaces each section that contains one of `figures` with a placeholder."""
     head, *sections = text.split("<h2>")
     for number, section in enumerate(sections):
         if any(f"<figure>\n${figure}\n" in section for figure in figures):
             title = section.partition("</h2>")[0]
             sections[number] = (
-                f"{title}</h2>\n<p class='verdict off'>Not yet: your code for this is "
-                "not finished. The terminal says where.</p>\n\n"
+                f"{title}</h2>\n<p class='verdict off'>Skipped: the code for this "
+                "experiment does not work yet. See the terminal output for "
+                "details.</p>\n\n"
             )
     return "<h2>".join([head, *sections])
 
@@ -148,7 +149,7 @@ def write_page(
 
     `missing` names the figures that could not be drawn.
     """
-    template = Template(without(template_of(lab), missing))
+    template = Template(skip_sections(template_of(lab), missing))
     style = (HERE / "page.css").read_text(encoding="utf-8")
     page = out / "index.html"
     page.write_text(template.substitute(values, style=style), encoding="utf-8")
@@ -166,18 +167,20 @@ def trace_tool(program: Path) -> Path:
         for folder in ("judge", "judge-compiled"):
             if (build / folder / "trace-tool").exists():
                 return build / folder / "trace-tool"
-    raise FiguresError("trace-tool is not built: draw the figures with make")
+    raise FiguresError(
+        "trace-tool is not built: run this script through make figures-LAB"
+    )
 
 
-def page_of_run(lab: str, program: Path, run: str, out: Path) -> Path:
+def write_trace_page(lab: str, program: Path, run: str, out: Path) -> Path:
     """Records a trace of the named run, and converts it to an HTML page."""
     trace, page = out / f"{run}.jsonl", out / f"{run}.html"
-    events = output_of(program, [f"--run={run}"], f"test-{lab}")
+    events = run_program(program, [f"--run={run}"], f"test-{lab}")
     trace.write_text(events, encoding="utf-8")
     root = os.path.relpath(ROOT, out) + "/"
     command = [trace_tool(program), "page", f"--root={root}", trace, page]
     if subprocess.run(command, check=False).returncode != 0:
-        raise ValueError(f"{trace} is no trace")
+        raise ValueError(f"{trace} is not a valid trace")
     return page
 
 
@@ -189,30 +192,30 @@ class Figures(Generic[Numbers]):
     """The description of one lab's plotting script."""
 
     lab: str
-    about: str  # for --help
-    program: str
-    count: str  # the name of the option that sets the sample size
+    description: str  # for --help
+    program_help: str
+    count_option: str  # the name of the option that sets the sample size
     count_help: str
-    count_of_check: int
+    check_count: int
     measure: Callable[[Path, int | None], Numbers]
     # returns the problems that --check reports
-    complaints: Callable[[Numbers], list[str]]
-    praise: str  # printed if --check finds no problems
+    check: Callable[[Numbers], list[str]]
+    success_message: str  # printed if --check finds no problems
     draw: Callable[[Numbers, Path], Path]  # writes to a directory; returns the page
-    runs: tuple[tuple[str, str], ...] = ()  # NAME for --run=NAME, and a title
+    traces: tuple[tuple[str, str], ...] = ()  # NAME for --run=NAME, and a title
 
     def main(self, argv: list[str] | None = None) -> int:
         """Draws the figures, or checks the results with --check. Returns the exit
         status."""
         options = self._parse(argv)
-        count = options.count or (self.count_of_check if options.check else None)
+        count = options.count or (self.check_count if options.check else None)
         try:
             if not options.check:
                 set_up_matplotlib()
                 options.out.mkdir(parents=True, exist_ok=True)
-                for run, what in self.runs:
-                    page = page_of_run(self.lab, options.program, run, options.out)
-                    print(f"{what}: {page}")
+                for run, title in self.traces:
+                    page = write_trace_page(self.lab, options.program, run, options.out)
+                    print(f"{title}: {page}")
             numbers = self.measure(options.program, count)
             if options.check:
                 return self._check(numbers)
@@ -222,8 +225,8 @@ class Figures(Generic[Numbers]):
             return 1
         except (ValueError, KeyError):
             print(
-                "figures: the numbers cannot be read. Does your code print? Take its "
-                "printf out first.",
+                "figures: cannot parse the measurements. If your code prints to "
+                "stdout, remove those printf calls.",
                 file=sys.stderr,
             )
             return 1
@@ -232,28 +235,30 @@ class Figures(Generic[Numbers]):
         return 0
 
     def _check(self, numbers: Numbers) -> int:
-        found = self.complaints(numbers)
+        found = self.check(numbers)
         for line in found:
             print(line, file=sys.stderr)
         if not found:
-            print(self.praise)
+            print(self.success_message)
         return 1 if found else 0
 
     def _parse(self, argv: list[str] | None) -> argparse.Namespace:
-        parser = argparse.ArgumentParser(description=self.about)
-        parser.add_argument("--program", type=Path, required=True, help=self.program)
+        parser = argparse.ArgumentParser(description=self.description)
+        parser.add_argument(
+            "--program", type=Path, required=True, help=self.program_help
+        )
         parser.add_argument(
             "--out",
             type=Path,
             default=Path(f"build/figures/{self.lab}"),
-            help="folder for the pictures and index.html",
+            help="output directory for the plots and index.html",
         )
         parser.add_argument(
-            f"--{self.count}", dest="count", type=int, help=self.count_help
+            f"--{self.count_option}", dest="count", type=int, help=self.count_help
         )
         parser.add_argument(
             "--check",
             action="store_true",
-            help="draw nothing; fail unless the curves are what they must be",
+            help="check the results against the expected values instead of drawing",
         )
         return parser.parse_args(argv)

@@ -10,7 +10,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from handouts.plots.common import output_of
+from handouts.plots.common import run_program
 
 STRATEGIES = (1, 2, 3)
 # Load-balancing efficiency by metadata size, read from the paper's Figure 8.
@@ -29,7 +29,7 @@ CHECK_TRIALS = 12  # about 5 s with the reference solution; the seeds are fixed
 # Figure 6: the fractions of out-of-balance nodes that section 6.2 reports.
 PAPER_LOW, PAPER_HIGH = 0.20, 0.10
 # Output prefixes for an incorrect and a missing ring_list_across_places.
-WRONG, UNWRITTEN = "wrong: ", "unwritten"
+WRONG, NOT_IMPLEMENTED = "wrong: ", "unwritten"
 
 
 @dataclass(frozen=True)
@@ -62,7 +62,7 @@ class Window:
 
 
 @dataclass(frozen=True)
-class Left:
+class Survivors:
     """The fraction of keys with a given number of replicas left after a data centre is
     lost."""
 
@@ -74,7 +74,7 @@ class Left:
 def run(program: Path, figure: int, trials: int | None) -> str:
     """Runs the experiment for one figure, and returns its results as CSV."""
     arguments = [str(figure)] + ([] if trials is None else [f"--trials={trials}"])
-    return output_of(program, arguments, "test-lab1")
+    return run_program(program, arguments, "test-lab1")
 
 
 def run_places(program: Path) -> str:
@@ -84,20 +84,22 @@ def run_places(program: Path) -> str:
     drawn.
     """
     command = [program.resolve(), "places"]
-    done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
-    if done.returncode != 0:
-        return f"{WRONG}Your code died while it was checked (status {done.returncode})."
-    return done.stdout.decode("utf-8", "replace")
+    result = subprocess.run(command, stdout=subprocess.PIPE, check=False)
+    if result.returncode != 0:
+        return (
+            f"{WRONG}Your code crashed during the check (status {result.returncode})."
+        )
+    return result.stdout.decode("utf-8", "replace")
 
 
-def left_of(table: str) -> list[Left]:
+def parse_survivors(table: str) -> list[Survivors]:
     return [
-        Left(int(row["left"]), float(row["plain"]), float(row["across"]))
+        Survivors(int(row["left"]), float(row["plain"]), float(row["across"]))
         for row in csv.DictReader(io.StringIO(table))
     ]
 
 
-def points_of(table: str) -> list[Point]:
+def parse_points(table: str) -> list[Point]:
     return [
         Point(
             strategy=int(row["strategy"]),
@@ -112,7 +114,7 @@ def points_of(table: str) -> list[Point]:
     ]
 
 
-def windows_of(table: str) -> list[Window]:
+def parse_windows(table: str) -> list[Window]:
     return [
         Window(
             strategy=int(row["strategy"]),
@@ -129,7 +131,7 @@ def paper_value(point: Point) -> float:
     return PAPER[point.strategy][SIZES.index(point.metadata)]
 
 
-def far_from_paper(points: list[Point]) -> list[Point]:
+def outliers(points: list[Point]) -> list[Point]:
     """Returns the points that differ from the paper's by more than the tolerance plus
     two standard errors."""
     return [
@@ -141,47 +143,53 @@ def far_from_paper(points: list[Point]) -> list[Point]:
 
 
 def low_and_high(windows: list[Window], strategy: int) -> tuple[float, float]:
-    """Returns the mean out-of-balance fraction at the lowest and at the highest loads."""
-    mine = sorted((w for w in windows if w.strategy == strategy), key=lambda w: w.load)
-    low, high = mine[:8], mine[-8:]
+    """Returns the mean out-of-balance fraction at the lowest and highest loads."""
+    series = sorted(
+        (w for w in windows if w.strategy == strategy), key=lambda w: w.load
+    )
+    low, high = series[:8], series[-8:]
     return sum(w.mean for w in low) / len(low), sum(w.mean for w in high) / len(high)
 
 
 # ---- Checks ----
 
 
-def complaints_of_places(table: str) -> list[str]:
+def check_places(table: str) -> list[str]:
     """Returns the problems in the results for ring_list_across_places."""
-    if table.startswith((WRONG, UNWRITTEN)):
+    if table.startswith((WRONG, NOT_IMPLEMENTED)):
         return [f"ring_list_across_places: {table.strip()}"]
-    plain = {row.replicas: row.plain for row in left_of(table)}
-    across = {row.replicas: row.across for row in left_of(table)}
+    plain = {row.replicas: row.plain for row in parse_survivors(table)}
+    across = {row.replicas: row.across for row in parse_survivors(table)}
     if plain[0] > 0 and across == {0: 0, 1: 0, 2: 1, 3: 0}:
         return []
-    return [f"the loss of one of three data centres leaves other replicas:\n{table}"]
+    return [
+        f"unexpected replica counts after losing one of three data centres:\n{table}"
+    ]
 
 
-def complaints(points: list[Point], windows: list[Window]) -> list[str]:
+def check(points: list[Point], windows: list[Window]) -> list[str]:
     """Returns the differences between the measured curves and the paper's."""
-    found = [
-        f"Figure 8, strategy {p.strategy}, metadata {p.metadata}: efficiency "
-        f"{p.mean:.3f}, the paper has {paper_value(p):.3f}"
-        for p in far_from_paper(points)
+    problems = [
+        f"Figure 8, strategy {p.strategy}, metadata size {p.metadata}: efficiency is "
+        f"{p.mean:.3f}, but the paper reports {paper_value(p):.3f}"
+        for p in outliers(points)
     ]
     if len(points) != len(STRATEGIES) * len(SIZES):
-        found.append(f"Figure 8 has {len(points)} points instead of 30")
-        return found
+        problems.append(f"Figure 8 has {len(points)} points instead of 30")
+        return problems
     value = {(p.strategy, p.metadata): p.mean for p in points}
     for size in SIZES:
         if value[3, size] <= max(value[1, size], value[2, size]):
-            found.append(f"Figure 8: strategy 3 is not the best at metadata {size}")
-    if value[2, SIZES[-1]] > max(value[2, size] for size in SIZES) - 0.02:
-        found.append("Figure 8: strategy 2 has no hump")
-    low, high = low_and_high(windows, 1)
-    for name, seen, paper in (("low", low, PAPER_LOW), ("high", high, PAPER_HIGH)):
-        if abs(seen - paper) > 0.05:
-            found.append(
-                f"Figure 6, {name} load: {seen:.0%} of the nodes are out of "
-                f"balance, the paper has about {paper:.0%}"
+            problems.append(
+                f"Figure 8: strategy 3 is not the best at metadata size {size}"
             )
-    return found
+    if value[2, SIZES[-1]] > max(value[2, size] for size in SIZES) - 0.02:
+        problems.append("Figure 8: strategy 2 does not decline after its peak")
+    low, high = low_and_high(windows, 1)
+    for name, measured, paper in (("low", low, PAPER_LOW), ("high", high, PAPER_HIGH)):
+        if abs(measured - paper) > 0.05:
+            problems.append(
+                f"Figure 6, {name} load: {measured:.0%} of the nodes are out of "
+                f"balance, but the paper reports about {paper:.0%}"
+            )
+    return problems

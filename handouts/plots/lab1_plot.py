@@ -23,26 +23,26 @@ from handouts.plots.lab1_data import (
     SIZES,
     STRATEGIES,
     TOLERANCE,
-    UNWRITTEN,
+    NOT_IMPLEMENTED,
     WRONG,
     Point,
     Window,
-    complaints,
-    complaints_of_places,
-    far_from_paper,
-    left_of,
+    check,
+    check_places,
+    outliers,
+    parse_survivors,
     low_and_high,
     paper_value,
-    points_of,
+    parse_points,
     run,
     run_places,
-    windows_of,
+    parse_windows,
 )
 
 NAMES = {
     1: "Strategy 1: random tokens",
     2: "Strategy 2: random tokens, equal partitions",
-    3: "Strategy 3: Q/S tokens a node, equal partitions",
+    3: "Strategy 3: Q/S tokens per node, equal partitions",
 }
 COLOURS = {1: "#0072b2", 2: "#d55e00", 3: "#009e73"}  # colour-blind safe
 MARKERS = {1: "o", 2: "s", 3: "^"}
@@ -58,7 +58,7 @@ def draw_figure8(points: list[Point], stem: Path) -> None:
 
     figure, axes = pyplot.subplots(figsize=(8.4, 4.8), layout="constrained")
     for strategy in STRATEGIES:
-        mine = [p for p in points if p.strategy == strategy]
+        series = [p for p in points if p.strategy == strategy]
         axes.plot(
             SIZES,
             PAPER[strategy],
@@ -71,9 +71,9 @@ def draw_figure8(points: list[Point], stem: Path) -> None:
             alpha=0.75,
         )
         axes.errorbar(
-            [p.metadata for p in mine],
-            [p.mean for p in mine],
-            yerr=[2 * p.error for p in mine],
+            [p.metadata for p in series],
+            [p.mean for p in series],
+            yerr=[2 * p.error for p in series],
             color=COLOURS[strategy],
             marker=MARKERS[strategy],
             markersize=4.5,
@@ -86,12 +86,12 @@ def draw_figure8(points: list[Point], stem: Path) -> None:
     axes.minorticks_off()
     axes.set_ylim(0.45, 1.0)
     axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
-    axes.set_xlabel("size of the membership metadata (entries that every node keeps)")
-    axes.set_ylabel("mean load / load of the hottest node")
+    axes.set_xlabel("membership metadata per node (entries)")
+    axes.set_ylabel("efficiency (mean load / maximum load)")
     handles, labels = axes.get_legend_handles_labels()
     for text, style in (
-        ("your ring (mean, ± 2 standard errors)", "-"),
-        ("the paper", "--"),
+        ("your ring (mean ± 2 standard errors)", "-"),
+        ("Dynamo paper", "--"),
     ):
         handles.append(
             Line2D(
@@ -114,7 +114,7 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
     from matplotlib import pyplot
     from matplotlib.ticker import MultipleLocator, PercentFormatter
 
-    figure, (day, against) = pyplot.subplots(
+    figure, (day, by_load) = pyplot.subplots(
         1,
         2,
         figsize=(10, 4.4),
@@ -127,32 +127,32 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
     edges = [w.hour for w in one] + [24.0]
     load_axes.stairs([w.load for w in one], edges, fill=True, color="#e4e4e4")
     load_axes.set_ylim(0, 1.02)
-    load_axes.set_ylabel("load, as a part of the peak (grey)")
+    load_axes.set_ylabel("load relative to peak (grey)")
     load_axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
     load_axes.grid(False)
     load_axes.spines["right"].set_visible(True)
     day.set_zorder(load_axes.get_zorder() + 1)
     day.patch.set_visible(False)
     for strategy in (1, 3):
-        mine = [w for w in windows if w.strategy == strategy]
+        series = [w for w in windows if w.strategy == strategy]
         day.stairs(
-            [w.mean for w in mine],
+            [w.mean for w in series],
             edges,
             baseline=None,
             color=COLOURS[strategy],
             linewidth=1.8,
             label=f"strategy {strategy}",
         )
-        against.plot(
-            [w.load for w in mine],
-            [w.mean for w in mine],
+        by_load.plot(
+            [w.load for w in series],
+            [w.mean for w in series],
             linestyle="none",
             color=COLOURS[strategy],
             marker=MARKERS[strategy],
             markersize=4.5,
             label=f"your ring, strategy {strategy}",
         )
-    against.plot(
+    by_load.plot(
         [0.125, 1.0],
         [PAPER_LOW, PAPER_HIGH],
         linestyle="none",
@@ -160,19 +160,19 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
         markersize=14,
         color="#222222",
         markerfacecolor="none",
-        label="the paper's two numbers",
+        label="Dynamo paper",
     )
     day.set_xlim(0, 24)
     day.set_xticks(range(0, 25, 4))
-    day.set_xlabel("hour of the day (windows of 30 minutes)")
-    day.set_ylabel("nodes at least 15 % off the mean load")
+    day.set_xlabel("hour of the day (30-minute windows)")
+    day.set_ylabel("nodes at least 15 % from the mean load")
     day.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
     day.yaxis.set_major_locator(MultipleLocator(0.05))
     day.set_ylim(0, None)
-    against.set_xlim(0, 1.05)
-    against.xaxis.set_major_formatter(PercentFormatter(1, decimals=0))
-    against.set_xlabel("load, as a part of the peak")
-    against.legend(loc="upper right", fontsize=9)
+    by_load.set_xlim(0, 1.05)
+    by_load.xaxis.set_major_formatter(PercentFormatter(1, decimals=0))
+    by_load.set_xlabel("load relative to peak")
+    by_load.legend(loc="upper right", fontsize=9)
     day.legend(loc="upper right", fontsize=9)
     save(figure, stem)
     pyplot.close(figure)
@@ -181,11 +181,11 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
 # ---- HTML page ----
 
 
-def table_of(points: list[Point]) -> str:
+def efficiency_table(points: list[Point]) -> str:
     """Returns one table row per metadata size, with the measured values next to the
     paper's."""
     by = {(p.strategy, p.metadata): p for p in points}
-    far = set(far_from_paper(points))
+    far = set(outliers(points))
     rows = []
     for size in SIZES:
         cells = [f"<th scope=row>{size:,}</th>"]
@@ -204,41 +204,42 @@ def table_of(points: list[Point]) -> str:
     return "\n".join(rows)
 
 
-def verdict_of(points: list[Point]) -> str:
-    far = far_from_paper(points)
+def verdict(points: list[Point]) -> str:
+    far = outliers(points)
     if not far:
         return (
-            "<p class=verdict>All 30 points of your ring lie where the paper's do "
-            f"(within {TOLERANCE} and the noise of the trials).</p>"
+            f"<p class=verdict>All 30 points match the paper's to within {TOLERANCE} "
+            "plus the sampling error.</p>"
         )
     worst = max(far, key=lambda p: abs(p.mean - paper_value(p)))
     strategies = " and ".join(str(s) for s in sorted({p.strategy for p in far}))
     return (
-        f"<p class='verdict off'>{len(far)} of the 30 points are not where the "
-        f"paper's are (strategy {strategies}; marked in the table). The farthest: "
-        f"strategy {worst.strategy} at {worst.metadata:,} entries, {worst.mean:.3f} "
-        f"instead of {paper_value(worst):.3f}. <code>make test-lab1</code> may know "
-        "why.</p>"
+        f"<p class='verdict off'>{len(far)} of the 30 points differ from the paper's "
+        f"(strategy {strategies}; highlighted in the table). The largest difference "
+        f"is for strategy {worst.strategy} at {worst.metadata:,} entries: "
+        f"{worst.mean:.3f} instead of {paper_value(worst):.3f}. Run <code>make "
+        "test-lab1</code> to look for the cause.</p>"
     )
 
 
-def places_of(table: str) -> str:
+def places_html(table: str) -> str:
     """Returns the HTML for the results of ring_list_across_places."""
-    if table.startswith(UNWRITTEN):
+    if table.startswith(NOT_IMPLEMENTED):
         return (
-            "<p class=note>Voluntary, and not written yet: "
-            "<code>ring_list_across_places</code> in <code>ring.c</code>.</p>"
+            "<p class=note>The optional function "
+            "<code>ring_list_across_places</code> in <code>ring.c</code> is not "
+            "implemented yet.</p>"
         )
     if table.startswith(WRONG):
-        said = html.escape(table.removeprefix(WRONG).strip())
+        reason = html.escape(table.removeprefix(WRONG).strip())
         return (
-            "<p class='verdict off'><code>ring_list_across_places</code> is not right "
-            f"yet. {said}</p>"
+            "<p class='verdict off'><code>ring_list_across_places</code> is "
+            f"incorrect. {reason}</p>"
         )
     rows = "\n".join(
         f"<tr><th scope=row>{row.replicas}</th><td>{row.plain:.1%}</td>"
         f"<td>{row.across:.1%}</td></tr>"
-        for row in left_of(table)
+        for row in parse_survivors(table)
     )
     return (
         "<table>\n<thead><tr><th>replicas left</th><th>ring_preference_list</th>"
@@ -247,7 +248,9 @@ def places_of(table: str) -> str:
     )
 
 
-def page_of(points: list[Point], windows: list[Window], places: str, out: Path) -> Path:
+def write_index(
+    points: list[Point], windows: list[Window], places: str, out: Path
+) -> Path:
     low1, high1 = low_and_high(windows, 1)
     low3, high3 = low_and_high(windows, 3)
     return write_page(
@@ -255,9 +258,9 @@ def page_of(points: list[Point], windows: list[Window], places: str, out: Path) 
         out,
         figure6=inline_svg(out / "figure6.svg", "Figure 6 from your ring"),
         figure8=inline_svg(out / "figure8.svg", "Figure 8 from your ring"),
-        verdict=verdict_of(points),
-        table=table_of(points),
-        places=places_of(places),
+        verdict=verdict(points),
+        table=efficiency_table(points),
+        places=places_html(places),
         trials_low=min(p.trials for p in points),
         trials_high=max(p.trials for p in points),
         days=min(w.trials for w in windows),
@@ -283,27 +286,27 @@ def measure(program: Path, trials: int | None) -> Tables:
 
 
 def draw(tables: Tables, out: Path) -> Path:
-    points, windows = points_of(tables.figure8), windows_of(tables.figure6)
+    points, windows = parse_points(tables.figure8), parse_windows(tables.figure6)
     (out / "figure8.csv").write_text(tables.figure8, encoding="utf-8")
     (out / "figure6.csv").write_text(tables.figure6, encoding="utf-8")
     draw_figure8(points, out / "figure8")
     draw_figure6(windows, out / "figure6")
-    return page_of(points, windows, tables.places, out)
+    return write_index(points, windows, tables.places, out)
 
 
 FIGURES = Figures(
     lab="lab1",
-    about="Draw Figures 6 and 8 of the Dynamo paper from your own ring.",
-    program="figures.c linked with a ring.c",
-    count="trials",
-    count_help="trials for each point (default: as many as fit in about 20 seconds)",
-    count_of_check=CHECK_TRIALS,
+    description="Reproduce Figures 6 and 8 of the Dynamo paper with your ring.",
+    program_help="path to lab1-figures",
+    count_option="trials",
+    count_help="trials per point (default: as many as fit in about 20 seconds)",
+    check_count=CHECK_TRIALS,
     measure=measure,
-    complaints=lambda t: (
-        complaints(points_of(t.figure8), windows_of(t.figure6))
-        + complaints_of_places(t.places)
+    check=lambda t: (
+        check(parse_points(t.figure8), parse_windows(t.figure6))
+        + check_places(t.places)
     ),
-    praise="Figures 6 and 8: the ring's curves are the paper's.",
+    success_message="Lab 1: the curves match Figures 6 and 8 of the paper.",
     draw=draw,
 )
 

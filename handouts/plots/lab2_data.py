@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import output_of
+from handouts.plots.common import run_program
 
 # Results from Probabilistically Bounded Staleness (PBS; Bailis et al., 2012) for N = 3
 # and R = W = 1, with LinkedIn's disk latencies.
@@ -20,7 +20,7 @@ CHECK_TRIALS = 400  # the seeds are fixed
 
 
 @dataclass(frozen=True)
-class Fresh:
+class Freshness:
     """The results of the gets that started `t_ms` after their put was acknowledged."""
 
     t_ms: float
@@ -35,7 +35,7 @@ class Fresh:
 
     @property
     def error(self) -> float:
-        """Two standard errors, or 3 / trials (the rule of three) if all trials agree."""
+        """Two standard errors, or the rule of three if all trials agree."""
         spread = 2 * math.sqrt(self.share * (1 - self.share) / self.trials)
         return max(spread, 3 / self.trials if self.share in (0, 1) else 0)
 
@@ -47,7 +47,7 @@ class Fresh:
 
 
 @dataclass(frozen=True)
-class Sizes:
+class Quorums:
     """The measurements and predictions for one choice of R and W."""
 
     n: int
@@ -60,10 +60,10 @@ class Sizes:
         return f"R={self.r}, W={self.w}"
 
     @property
-    def fresh(self) -> list[Fresh]:
+    def fresh(self) -> list[Freshness]:
         predicted = self.raw["predicted"]["at_waits"]
         return [
-            Fresh(row["t_ms"], row["trials"], row["fresh"], row["back"], expected)
+            Freshness(row["t_ms"], row["trials"], row["fresh"], row["back"], expected)
             for row, expected in zip(self.raw.get("freshness", []), predicted)
         ]
 
@@ -75,27 +75,27 @@ class Sizes:
     def wait_999_ms(self) -> float:
         return float(self.raw["predicted"]["wait_999_ms"])
 
-    def times(self, what: str, measured: bool) -> list[float]:
+    def times(self, operation: str, measured: bool) -> list[float]:
         """Returns the latency of "put" or "get" in ms, for each of Data.quantiles."""
         source = self.raw["latency" if measured else "predicted"]
-        return [float(ms) for ms in source[what + "_ms"]]
+        return [float(ms) for ms in source[operation + "_ms"]]
 
-    def succeeded(self, what: str, down: int) -> float:
+    def succeeded(self, operation: str, down: int) -> float:
         """Returns the fraction of the sets of `down` failed nodes with which the
         operation succeeds."""
         codes = [
-            bool(row[what])
+            bool(row[operation])
             for row in self.raw["availability"]
             if row["down"].bit_count() == down
         ]
         return sum(codes) / len(codes)
 
-    def available(self, what: str, up: float) -> float:
-        """Returns the probability of success if each node is up with probability `up`."""
+    def available(self, operation: str, up: float) -> float:
+        """Returns the success rate if each node is up with probability `up`."""
         total = 0.0
         for row in self.raw["availability"]:
             down = row["down"].bit_count()
-            total += float(row[what] * up ** (self.n - down) * (1 - up) ** down)
+            total += float(row[operation] * up ** (self.n - down) * (1 - up) ** down)
         return total
 
     @property
@@ -113,24 +113,24 @@ class Data:
     raw: dict[str, Any]
 
     @property
-    def sizes(self) -> list[Sizes]:
+    def sizes(self) -> list[Quorums]:
         n = self.raw["n"]
-        return [Sizes(n, row["r"], row["w"], row) for row in self.raw["sizes"]]
+        return [Quorums(n, row["r"], row["w"], row) for row in self.raw["sizes"]]
 
-    def of(self, r: int, w: int) -> Sizes:
+    def of(self, r: int, w: int) -> Quorums:
         return next(s for s in self.sizes if (s.r, s.w) == (r, w))
 
     @property
-    def parts(self) -> list[float]:
-        return [float(part) for part in self.raw["parts"]]
+    def quantiles(self) -> list[float]:
+        return [float(quantile) for quantile in self.raw["parts"]]
 
 
 def measure(program: Path, trials: int | None) -> Data:
     arguments = [] if trials is None else [f"--trials={trials}"]
-    return Data(json.loads(output_of(program, arguments, "test-lab2")))
+    return Data(json.loads(run_program(program, arguments, "test-lab2")))
 
 
-def apart(data: Data) -> list[tuple[Sizes, Fresh]]:
+def outliers(data: Data) -> list[tuple[Quorums, Freshness]]:
     """Returns the points that differ from the prediction by more than sampling error
     can explain."""
     return [
@@ -144,73 +144,88 @@ def apart(data: Data) -> list[tuple[Sizes, Fresh]]:
 # ---- Checks ----
 
 
-def freshness_complaints(data: Data) -> list[str]:
-    found = [
-        f"{sizes.name}, t = {point.t_ms} ms: {point.share:.3f} of "
-        f"{point.trials} gets were fresh, the prediction is {point.predicted:.3f}"
-        for sizes, point in apart(data)
+def check_freshness(data: Data) -> list[str]:
+    problems = [
+        f"{sizes.name}, t = {point.t_ms} ms: {point.share:.3f} of {point.trials} "
+        f"gets were fresh, but the prediction is {point.predicted:.3f}"
+        for sizes, point in outliers(data)
     ]
     once = data.of(1, 1)
     if abs(once.curve[0][1] - PAPER_AT_ONCE) > 0.01:
-        found.append(
-            f"R=1, W=1: {once.curve[0][1]:.3f} are fresh at once, PBS has "
-            f"{PAPER_AT_ONCE}"
+        problems.append(
+            f"R=1, W=1: the fresh fraction at t = 0 is {once.curve[0][1]:.3f}, but "
+            f"PBS reports {PAPER_AT_ONCE}"
         )
     if not 0.8 < once.wait_999_ms / PAPER_999_MS < 1.3:
-        found.append(
-            f"R=1, W=1: 99.9 % are fresh after {once.wait_999_ms:.1f} ms, PBS has "
-            f"{PAPER_999_MS} ms"
+        problems.append(
+            f"R=1, W=1: 99.9 % of gets are fresh after {once.wait_999_ms:.1f} ms, "
+            f"but PBS reports {PAPER_999_MS} ms"
         )
     for r, w in SHOWN:
         sizes = data.of(r, w)
         shares = [share for _, share in sizes.curve]
         if len(sizes.fresh) < 5:
-            found.append(f"{sizes.name}: fewer than 5 points were measured")
+            problems.append(f"{sizes.name}: fewer than 5 points were measured")
         if shares != sorted(shares):
-            found.append(f"{sizes.name}: waiting longer makes gets less fresh")
+            problems.append(
+                f"{sizes.name}: the predicted freshness decreases over time"
+            )
         if r + w > data.raw["n"]:
             if min(shares) < 1 or any(p.fresh < p.trials for p in sizes.fresh):
-                found.append(f"{sizes.name}: quorums meet, yet gets are stale")
+                problems.append(f"{sizes.name}: some gets are stale although R + W > N")
         elif shares[0] > 0.9 or sizes.fresh[0].share > 0.9:
-            found.append(f"{sizes.name}: no gets are stale, though they may be")
+            problems.append(f"{sizes.name}: too few gets are stale for R + W <= N")
     if not 0.05 < once.fresh[0].back / once.fresh[0].trials < 0.4:
-        found.append("R=1, W=1: second gets do not fall behind first ones")
+        problems.append(
+            "R=1, W=1: the rate of non-monotonic reads is not between 5 % and 40 %"
+        )
     if any(p.back for p in data.of(2, 2).fresh):
-        found.append("R=2, W=2: a second get was staler than the first")
-    return found
+        problems.append("R=2, W=2: a fresh get was followed by a stale one")
+    return problems
 
 
-def cost_complaints(data: Data) -> list[str]:
-    found = []
-    median = data.parts.index(0.5)
+def check_costs(data: Data) -> list[str]:
+    problems = []
+    median = data.quantiles.index(0.5)
     for sizes in data.sizes:
-        for what in ("put", "get"):
-            seen = sizes.times(what, measured=True)[median]
-            due = sizes.times(what, measured=False)[median]
-            writes_back = what == "get" and (sizes.r, sizes.w) in ((1, 2), (1, 3))
-            if writes_back and seen < 2 * due:
-                found.append(f"{sizes.name}: gets write back at no cost")
-            if not writes_back and abs(seen - due) > 0.15 * due:
-                found.append(
-                    f"{sizes.name}: half of the {what}s take {seen:.2f} ms or "
-                    f"less, the prediction is {due:.2f} ms"
+        for operation in ("put", "get"):
+            measured_ms = sizes.times(operation, measured=True)[median]
+            predicted_ms = sizes.times(operation, measured=False)[median]
+            writes_back = operation == "get" and (sizes.r, sizes.w) in ((1, 2), (1, 3))
+            if writes_back and measured_ms < 2 * predicted_ms:
+                problems.append(
+                    f"{sizes.name}: gets are too fast to include a write-back"
+                )
+            if (
+                not writes_back
+                and abs(measured_ms - predicted_ms) > 0.15 * predicted_ms
+            ):
+                problems.append(
+                    f"{sizes.name}: the median {operation} latency is "
+                    f"{measured_ms:.2f} ms, but the prediction is {predicted_ms:.2f} ms"
                 )
         for up, r_up, _, both_up in sizes.predicted_availability:
             if abs(sizes.available("put", up) - both_up) > 1e-9:
-                found.append(f"{sizes.name}, up {up}: puts succeed not as predicted")
+                problems.append(
+                    f"{sizes.name}, uptime {up}: put availability differs from the "
+                    "prediction"
+                )
                 break
             if not both_up - 1e-9 <= sizes.available("get", up) <= r_up + 1e-9:
-                found.append(f"{sizes.name}, up {up}: gets succeed not as predicted")
+                problems.append(
+                    f"{sizes.name}, uptime {up}: get availability differs from the "
+                    "prediction"
+                )
                 break
     for w in (1, 2):
         if (
             data.of(1, w).times("put", True)[median]
             >= data.of(1, w + 1).times("put", True)[median]
         ):
-            found.append(f"puts with W = {w + 1} are no slower than with W = {w}")
-    return found
+            problems.append(f"puts with W = {w + 1} are no slower than with W = {w}")
+    return problems
 
 
-def complaints(data: Data) -> list[str]:
+def check(data: Data) -> list[str]:
     """Returns the differences between the results and the expected values."""
-    return freshness_complaints(data) + cost_complaints(data)
+    return check_freshness(data) + check_costs(data)

@@ -29,8 +29,8 @@ from handouts.plots.lab2_data import (
     PAPER_AT_ONCE,
     SHOWN,
     Data,
-    apart,
-    complaints,
+    outliers,
+    check,
     measure,
 )
 
@@ -41,7 +41,7 @@ COLOURS = {  # colour-blind safe
     (2, 2): "#444444",
 }
 MARKERS = {(1, 1): "o", (1, 2): "s", (2, 1): "^", (2, 2): "D"}
-NEEDED = {1: "#009e73", 2: "#0072b2", 3: "#d55e00"}
+QUORUM_COLOURS = {1: "#009e73", 2: "#0072b2", 3: "#d55e00"}
 
 
 # ---- Plots ----
@@ -95,21 +95,21 @@ def draw_freshness(data: Data, stem: Path) -> None:
     stale.plot([0, PAPER_999_MS], [1 - PAPER_AT_ONCE, 0.001], zorder=5, **star)
     fresh.set_ylim(0.35, 1.03)
     fresh.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
-    fresh.set_ylabel("gets that see the put")
+    fresh.set_ylabel("fresh gets")
     stale.set_yscale("log")
     stale.set_ylim(4e-4, 1)
     stale.yaxis.set_major_formatter(percent)
-    stale.set_ylabel("gets that miss it (logarithmic)")
+    stale.set_ylabel("stale gets (log scale)")
     for axes in (fresh, stale):
         axes.set_xlim(-1.5, 61)
-        axes.set_xlabel("the get begins so long after the put was answered (ms)")
+        axes.set_xlabel("time from the put's acknowledgement to the get (ms)")
     handles, labels = fresh.get_legend_handles_labels()
     handles += [
         Line2D([], [], color="#777777", linewidth=1.6),
         Line2D([], [], color="#777777", marker="o", markersize=5, linestyle="none"),
         Line2D([], [], **star),
     ]
-    labels += ["line: prediction", "mark: measurement", "PBS, R=1, W=1"]
+    labels += ["line: prediction", "marker: measurement", "Bailis et al., R=1, W=1"]
     fresh.legend(handles, labels, loc="lower right", fontsize=9)
     save(figure, stem)
     pyplot.close(figure)
@@ -128,13 +128,20 @@ def draw_latency(data: Data, stem: Path) -> None:
         "put": sorted(data.sizes, key=lambda s: (s.w, s.r)),
         "get": sorted(data.sizes, key=lambda s: (s.r, s.w)),
     }
-    for axes, (what, order) in zip(both, orders.items()):
-        for part, colour, marker in shown:
-            index = data.parts.index(part)
-            seen = [s.times(what, measured=True)[index] for s in order]
-            due = [s.times(what, measured=False)[index] for s in order]
-            axes.vlines(range(9), seen, due, color=colour, alpha=0.5, linewidth=1)
-            for values, filled in ((due, False), (seen, True)):
+    for axes, (operation, order) in zip(both, orders.items()):
+        for quantile, colour, marker in shown:
+            index = data.quantiles.index(quantile)
+            measured_ms = [s.times(operation, measured=True)[index] for s in order]
+            predicted_ms = [s.times(operation, measured=False)[index] for s in order]
+            axes.vlines(
+                range(9),
+                measured_ms,
+                predicted_ms,
+                color=colour,
+                alpha=0.5,
+                linewidth=1,
+            )
+            for values, filled in ((predicted_ms, False), (measured_ms, True)):
                 axes.plot(
                     range(9),
                     values,
@@ -149,15 +156,15 @@ def draw_latency(data: Data, stem: Path) -> None:
         axes.set_xticks(range(9), [f"{s.r}, {s.w}" for s in order])
         axes.set_xlim(-0.5, 8.5)
         axes.set_xlabel("R, W")
-        axes.set_title(f"a {what}", fontsize=11)
+        axes.set_title(f"{operation} latency", fontsize=11)
         axes.grid(False, axis="x")
     both[0].set_yscale("log")
     both[0].set_ylim(0.3, 300)
-    both[0].set_ylabel("milliseconds (logarithmic)")
+    both[0].set_ylabel("latency (ms, log scale)")
     both[0].yaxis.set_major_formatter(FuncFormatter(lambda ms, _: f"{ms:g}"))
     handles = []
-    for part, colour, marker in shown:
-        for filled, whose in ((True, "measurement"), (False, "prediction")):
+    for quantile, colour, marker in shown:
+        for filled, source in ((True, "measured"), (False, "predicted")):
             handles.append(
                 Line2D(
                     [],
@@ -167,7 +174,7 @@ def draw_latency(data: Data, stem: Path) -> None:
                     linestyle="none",
                     markersize=6 if filled else 10,
                     markerfacecolor=colour if filled else "none",
-                    label=f"{part:.0%} take no longer: {whose}",
+                    label=f"{100 * quantile:g}th percentile, {source}",
                 )
             )
     both[1].legend(handles=handles, loc="upper right", fontsize=9)
@@ -179,7 +186,7 @@ def draw_availability(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
     from matplotlib.colors import LinearSegmentedColormap
 
-    figure, (puts, gets, chances) = pyplot.subplots(
+    figure, (puts, gets, failures) = pyplot.subplots(
         1,
         3,
         figsize=(10.4, 4.4),
@@ -187,9 +194,10 @@ def draw_availability(data: Data, stem: Path) -> None:
         gridspec_kw={"width_ratios": [2, 2, 3]},
     )
     shades = LinearSegmentedColormap.from_list("", ["#ffd9c2", "#d3efe4"])
-    for axes, what in ((puts, "put"), (gets, "get")):
+    for axes, operation in ((puts, "put"), (gets, "get")):
         rows = [
-            [s.succeeded(what, down) for down in range(s.n + 1)] for s in data.sizes
+            [s.succeeded(operation, down) for down in range(s.n + 1)]
+            for s in data.sizes
         ]
         axes.imshow(rows, cmap=shades, vmin=0, vmax=1, aspect="auto")
         for y, row in enumerate(rows):
@@ -197,7 +205,7 @@ def draw_availability(data: Data, stem: Path) -> None:
                 axes.text(x, y, f"{share:.0%}", ha="center", va="center", fontsize=9)
         axes.set_xticks(range(len(rows[0])))
         axes.set_yticks(range(len(rows)), [f"{s.r}, {s.w}" for s in data.sizes])
-        axes.set_title(f"{what}s that succeed", fontsize=11)
+        axes.set_title(f"successful {operation}s", fontsize=11)
         axes.set_xlabel("replicas down")
         axes.grid(False)
         axes.tick_params(length=0)
@@ -207,31 +215,31 @@ def draw_availability(data: Data, stem: Path) -> None:
     for needed in (1, 2, 3):
         sizes = data.of(needed, needed)
         rows = [row for row in sizes.predicted_availability if 0.5 <= row[0] < 1]
-        chances.plot(
+        failures.plot(
             [1 - row[0] for row in rows],
             [1 - row[3] for row in rows],
-            color=NEEDED[needed],
+            color=QUORUM_COLOURS[needed],
             label=f"R = W = {needed}",
         )
         marks = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5]
-        chances.plot(
+        failures.plot(
             marks,
             [1 - sizes.available("put", 1 - mark) for mark in marks],
-            color=NEEDED[needed],
+            color=QUORUM_COLOURS[needed],
             marker="o",
             markersize=5,
             linestyle="none",
         )
-    chances.set_xscale("log")
-    chances.set_yscale("log")
+    failures.set_xscale("log")
+    failures.set_yscale("log")
     ticks = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5]
-    chances.set_xticks(ticks, [f"{tick:.0%}" for tick in ticks])
-    chances.minorticks_off()
-    chances.yaxis.set_major_formatter(percent)
-    chances.set_ylim(8e-7, 1.3)
-    chances.set_xlabel("part of the time that each replica is down")
-    chances.set_title("puts that fail (logarithmic)", fontsize=11)
-    chances.legend(loc="lower right", fontsize=9)
+    failures.set_xticks(ticks, [f"{tick:.0%}" for tick in ticks])
+    failures.minorticks_off()
+    failures.yaxis.set_major_formatter(percent)
+    failures.set_ylim(8e-7, 1.3)
+    failures.set_xlabel("fraction of time that each replica is down")
+    failures.set_title("failed puts (log scale)", fontsize=11)
+    failures.legend(loc="lower right", fontsize=9)
     save(figure, stem)
     pyplot.close(figure)
 
@@ -242,7 +250,7 @@ def draw_availability(data: Data, stem: Path) -> None:
 def freshness_table(data: Data) -> str:
     """Returns one table row per delay, with the measured and predicted freshness."""
     columns = [data.of(*key) for key in SHOWN]
-    far = {(sizes.name, point.t_ms) for sizes, point in apart(data)}
+    far = {(sizes.name, point.t_ms) for sizes, point in outliers(data)}
     rows = []
     for index, point in enumerate(columns[0].fresh):
         cells = [f"<th scope=row>{point.t_ms:g}</th>"]
@@ -276,38 +284,39 @@ def times_table(data: Data) -> str:
     rows = []
     for sizes in data.sizes:
         cells = [f"<th scope=row>{sizes.r}, {sizes.w}</th>"]
-        for what in ("put", "get"):
-            seen = sizes.times(what, measured=True)
-            due = sizes.times(what, measured=False)
-            for part in (0.5, 0.99, 0.999):
-                index = data.parts.index(part)
+        for operation in ("put", "get"):
+            measured_ms = sizes.times(operation, measured=True)
+            predicted_ms = sizes.times(operation, measured=False)
+            for quantile in (0.5, 0.99, 0.999):
+                index = data.quantiles.index(quantile)
                 cells.append(
-                    f"<td>{seen[index]:.2f}</td><td class=paper>{due[index]:.2f}</td>"
+                    f"<td>{measured_ms[index]:.2f}</td>"
+                    f"<td class=paper>{predicted_ms[index]:.2f}</td>"
                 )
         rows.append("<tr>" + "".join(cells) + "</tr>")
     return "\n".join(rows)
 
 
-def verdict_of(data: Data) -> str:
-    far = apart(data)
+def verdict(data: Data) -> str:
+    far = outliers(data)
     if not far:
         return (
-            "<p class=verdict>The measurements agree with the "
-            "prediction at every point, as well as chance allows.</p>"
+            "<p class=verdict>Every measurement agrees with the prediction, within "
+            "the sampling error.</p>"
         )
     sizes, worst = max(far, key=lambda pair: abs(pair[1].share - pair[1].predicted))
     return (
-        f"<p class='verdict off'>{len(far)} points are further from the "
-        f"prediction than chance explains. The farthest: {sizes.name} at "
-        f"{worst.t_ms:g} ms, {worst.share:.1%} fresh instead of "
-        f"{worst.predicted:.1%}. Either <code>staleness.c</code> is wrong, which "
-        f"{command_for('lab2', 'Staleness*')} would show, or the register "
-        "does something that the model does not: wait for more answers than R, "
-        "write back in the background, ask again early. Which?</p>"
+        f"<p class='verdict off'>{len(far)} points differ from the prediction by "
+        f"more than the sampling error. The largest difference is for {sizes.name} "
+        f"at {worst.t_ms:g} ms, where {worst.share:.1%} of gets were fresh instead "
+        f"of {worst.predicted:.1%}. Check <code>staleness.c</code> with "
+        f"{command_for('lab2', 'Staleness*')}. If it passes, the register behaves "
+        "differently from the model. For example, it may wait for more than R "
+        "replies, write back in the background, or retransmit early.</p>"
     )
 
 
-def page_of(data: Data, out: Path) -> Path:
+def write_index(data: Data, out: Path) -> Path:
     first = data.of(1, 1).fresh[0]
     return write_page(
         "lab2",
@@ -315,7 +324,7 @@ def page_of(data: Data, out: Path) -> Path:
         freshness=inline_svg(out / "freshness.svg", "Freshness of gets"),
         latency=inline_svg(out / "latency.svg", "Latency of puts and gets"),
         availability=inline_svg(out / "availability.svg", "Availability"),
-        verdict=verdict_of(data),
+        verdict=verdict(data),
         summary=summary_table(data),
         fresh_table=freshness_table(data),
         times=times_table(data),
@@ -334,21 +343,21 @@ def draw(data: Data, out: Path) -> Path:
     draw_freshness(data, out / "freshness")
     draw_latency(data, out / "latency")
     draw_availability(data, out / "availability")
-    return page_of(data, out)
+    return write_index(data, out)
 
 
 FIGURES = Figures(
     lab="lab2",
-    about="Draw what R and W cost and buy, from the lab's register.",
-    program="lab2-figures, as make builds it",
-    count="trials",
-    count_help="puts and gets for each point",
-    count_of_check=CHECK_TRIALS,
+    description="Plot the freshness, latency and availability of the lab's register.",
+    program_help="path to lab2-figures",
+    count_option="trials",
+    count_help="puts and gets per point",
+    check_count=CHECK_TRIALS,
     measure=measure,
-    complaints=complaints,
-    praise="Lab 2: the register does what staleness.c predicts.",
+    check=check,
+    success_message="Lab 2: the register matches the predictions of staleness.c.",
     draw=draw,
-    runs=(("stale-get", "A stale get"),),
+    traces=(("stale-get", "A stale get"),),
 )
 
 if __name__ == "__main__":

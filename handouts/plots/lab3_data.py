@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import output_of
+from handouts.plots.common import run_program
 
 # The fraction of requests to Amazon's shopping cart that saw exactly one version during
 # 24 hours (DeCandia et al., 2007, section 6.3).
@@ -16,7 +16,7 @@ CHECK_ROUNDS = 400  # the seeds are fixed
 
 
 @dataclass(frozen=True)
-class Crowd:
+class Run:
     """The results of a run in which clients repeatedly get and put the same key."""
 
     program: str  # "vclock" or "dvv"
@@ -32,11 +32,11 @@ class Crowd:
     def lost_share(self) -> float:
         return self.lost / self.puts
 
-    def found(self, least: int, most: int | None = None) -> float:
+    def found(self, low: int, high: int | None = None) -> float:
         """Returns the fraction of gets that returned between `low` and `high` versions,
         inclusive."""
-        end = None if most is None else most + 1
-        return sum(self.versions[least:end]) / self.gets
+        end = None if high is None else high + 1
+        return sum(self.versions[low:end]) / self.gets
 
     @property
     def mean(self) -> float:
@@ -55,45 +55,47 @@ class Data:
     raw: dict[str, Any]
 
     @property
-    def crowds(self) -> list[Crowd]:
-        return [Crowd(**row) for row in self.raw["crowds"]]
+    def contention_runs(self) -> list[Run]:
+        return [Run(**row) for row in self.raw["crowds"]]
 
     @property
-    def pauses(self) -> list[Crowd]:
+    def think_time_runs(self) -> list[Run]:
         """The runs with two clients and increasing think times."""
-        return [Crowd(**row) for row in self.raw["pauses"]]
+        return [Run(**row) for row in self.raw["pauses"]]
 
-    def of(self, program: str, one: bool) -> list[Crowd]:
-        return [c for c in self.crowds if (c.program, c.one) == (program, one)]
+    def of(self, program: str, one: bool) -> list[Run]:
+        return [c for c in self.contention_runs if (c.program, c.one) == (program, one)]
 
 
 def measure(program: Path, rounds: int | None) -> Data:
     arguments = [] if rounds is None else [f"--rounds={rounds}"]
-    return Data(json.loads(output_of(program, arguments, "test-lab3")))
+    return Data(json.loads(run_program(program, arguments, "test-lab3")))
 
 
 # ---- Checks ----
 
 
-def complaints(data: Data) -> list[str]:
+def check(data: Data) -> list[str]:
     """Returns the differences between the results and the expected values."""
     found = []
-    for crowd in [*data.crowds, *data.pauses]:
-        name = f"{crowd.program}, {crowd.clients} clients, {crowd.pause_ms} ms"
-        if crowd.program == "dvv" and crowd.lost > 0:
-            found.append(f"{name}: dots lose {crowd.lost} of {crowd.puts} puts")
-        if crowd.clients == 1 and (crowd.lost > 0 or crowd.most > 1):
-            found.append(f"{name}: one client alone races with nobody")
-        if crowd.most > crowd.clients:
-            found.append(f"{name}: a get found {crowd.most} versions")
-    for one, least in ((True, 0.4), (False, 0.1)):
+    for run in [*data.contention_runs, *data.think_time_runs]:
+        name = f"{run.program}, {run.clients} clients, {run.pause_ms} ms"
+        if run.program == "dvv" and run.lost > 0:
+            found.append(f"{name}: {run.lost} of {run.puts} puts were lost with dots")
+        if run.clients == 1 and (run.lost > 0 or run.most > 1):
+            found.append(f"{name}: a single client caused a lost put or siblings")
+        if run.most > run.clients:
+            found.append(f"{name}: a get returned {run.most} versions")
+    for one, minimum in ((True, 0.4), (False, 0.1)):
         shares = [c.lost_share for c in data.of("vclock", one)]
-        if shares[-1] < least or shares[-1] <= shares[1]:
-            found.append(f"the paper's clocks lose too few puts: {shares}")
+        if shares[-1] < minimum or shares[-1] <= shares[1]:
+            found.append(f"plain vector clocks lose fewer puts than expected: {shares}")
     means = [c.mean for c in data.of("dvv", True)]
     if means[-1] < 1.5 or means[-1] <= means[1]:
-        found.append(f"siblings do not grow with the number of clients: {means}")
-    shares = [c.found(2) for c in data.pauses]
+        found.append(
+            f"the sibling count does not grow with the number of clients: {means}"
+        )
+    shares = [c.found(2) for c in data.think_time_runs]
     if shares[0] < 0.2 or shares[-1] > 0.01:
-        found.append(f"siblings do not become rare with time: {shares}")
+        found.append(f"siblings do not become rare with longer think times: {shares}")
     return found

@@ -24,9 +24,9 @@ from handouts.plots.common import (
 from handouts.plots.lab3_data import (
     CHECK_ROUNDS,
     PAPER_ONE_VERSION,
-    Crowd,
+    Run,
     Data,
-    complaints,
+    check,
     measure,
 )
 
@@ -45,8 +45,8 @@ MARKERS = {
     ("dvv", False): "x",
 }
 NAMES = {
-    ("vclock", True): "the paper's clocks, one coordinator",
-    ("vclock", False): "the paper's clocks, any replica",
+    ("vclock", True): "vector clocks, one coordinator",
+    ("vclock", False): "vector clocks, any replica",
     ("dvv", True): "dots, one coordinator",
     ("dvv", False): "dots, any replica",
 }
@@ -62,16 +62,16 @@ def draw_lost(data: Data, stem: Path) -> None:
 
     figure, axes = pyplot.subplots(figsize=(7.4, 4.4), layout="constrained")
     for key, name in NAMES.items():
-        crowds = data.of(*key)
+        runs = data.of(*key)
         axes.plot(
-            [c.clients for c in crowds],
-            [c.lost_share for c in crowds],
+            [c.clients for c in runs],
+            [c.lost_share for c in runs],
             color=COLOURS[key],
             marker=MARKERS[key],
             markersize=6,
             label=name,
         )
-    axes.set_xlabel("clients that get and put one key")
+    axes.set_xlabel("clients updating the same key")
     axes.set_ylabel("acknowledged puts that are lost")
     axes.set_ylim(-0.02, None)
     axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
@@ -80,12 +80,12 @@ def draw_lost(data: Data, stem: Path) -> None:
     pyplot.close(figure)
 
 
-def shares_of(crowd: Crowd) -> list[float]:
+def shares_of(run: Run) -> list[float]:
     """Returns the fractions of gets with at most 1 version, 2 versions, and so on. The
     last entry includes all higher counts."""
     last = len(SHADES)
-    return [crowd.found(0, 1)] + [
-        crowd.found(n, n if n < last else None) for n in range(2, last + 1)
+    return [run.found(0, 1)] + [
+        run.found(n, n if n < last else None) for n in range(2, last + 1)
     ]
 
 
@@ -93,23 +93,26 @@ def draw_siblings(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
     from matplotlib.ticker import PercentFormatter
 
-    crowds = data.of("dvv", True)
+    runs = data.of("dvv", True)
     figure, axes = pyplot.subplots(figsize=(7.4, 4.4), layout="constrained")
-    below = [0.0] * len(crowds)
+    below = [0.0] * len(runs)
     for index, shade in enumerate(SHADES):
-        parts = [shares_of(crowd)[index] for crowd in crowds]
+        parts = [shares_of(run)[index] for run in runs]
         name = f"{index + 1}" + (" or more" if index == len(SHADES) - 1 else "")
         axes.bar(
-            range(len(crowds)), parts, bottom=below, color=shade, width=0.7, label=name
+            range(len(runs)), parts, bottom=below, color=shade, width=0.7, label=name
         )
         below = [a + b for a, b in zip(below, parts)]
-    axes.set_xticks(range(len(crowds)), [str(c.clients) for c in crowds])
-    axes.set_xlabel("clients that get and put one key, through one coordinator")
+    axes.set_xticks(range(len(runs)), [str(c.clients) for c in runs])
+    axes.set_xlabel("clients updating the same key through one coordinator")
     axes.set_ylabel("gets")
     axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
     axes.grid(False, axis="x")
     axes.legend(
-        title="versions found", loc="center left", bbox_to_anchor=(1, 0.5), fontsize=9
+        title="versions returned",
+        loc="center left",
+        bbox_to_anchor=(1, 0.5),
+        fontsize=9,
     )
     save(figure, stem)
     pyplot.close(figure)
@@ -119,7 +122,7 @@ def draw_pauses(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, axes = pyplot.subplots(figsize=(7.4, 4.4), layout="constrained")
-    seen = [c for c in data.pauses if c.found(2) > 0]
+    seen = [c for c in data.think_time_runs if c.found(2) > 0]
     axes.plot(
         [c.pause_ms / 1000 for c in seen],
         [c.found(2) for c in seen],
@@ -130,8 +133,8 @@ def draw_pauses(data: Data, stem: Path) -> None:
     )
     axes.axhline(1 - PAPER_ONE_VERSION, color="#222222", linestyle="--", linewidth=1.2)
     axes.annotate(
-        "the paper's cart: 0.06 %",
-        ((seen or data.pauses)[0].pause_ms / 1000, 1 - PAPER_ONE_VERSION),
+        "Amazon's shopping cart: 0.06 %",
+        ((seen or data.think_time_runs)[0].pause_ms / 1000, 1 - PAPER_ONE_VERSION),
         xytext=(0, 5),
         textcoords="offset points",
         fontsize=9,
@@ -141,8 +144,8 @@ def draw_pauses(data: Data, stem: Path) -> None:
     axes.set_ylim(3e-4, 1)
     axes.xaxis.set_major_formatter(lambda s, _: f"{s:g} s")
     axes.yaxis.set_major_formatter(percent)
-    axes.set_xlabel("pause of a client between two rounds (logarithmic)")
-    axes.set_ylabel("gets that find siblings (logarithmic)")
+    axes.set_xlabel("mean think time between updates (log scale)")
+    axes.set_ylabel("gets that return siblings (log scale)")
     axes.legend(loc="upper right", fontsize=9)
     save(figure, stem)
     pyplot.close(figure)
@@ -151,28 +154,28 @@ def draw_pauses(data: Data, stem: Path) -> None:
 # ---- HTML page ----
 
 
-def verdict_of(data: Data) -> str:
-    lost = sum(c.lost for c in data.crowds if c.program == "dvv")
-    puts = sum(c.puts for c in data.crowds if c.program == "dvv")
+def verdict(data: Data) -> str:
+    lost = sum(c.lost for c in data.contention_runs if c.program == "dvv")
+    puts = sum(c.puts for c in data.contention_runs if c.program == "dvv")
     if lost == 0:
         return (
-            f"<p class=verdict>Of {puts:,} acknowledged puts, the store with dots "
-            "lost none.</p>"
+            f"<p class=verdict>With dots, the store lost none of its {puts:,} "
+            "acknowledged puts.</p>"
         )
     return (
-        f"<p class='verdict off'>Of {puts:,} acknowledged puts, the store with dots "
-        f"lost {lost:,}. Nothing failed in these runs, so none may be lost: "
-        f"{command_for('lab3', 'Dotted*')} will show how.</p>"
+        f"<p class='verdict off'>With dots, the store lost {lost:,} of its {puts:,} "
+        "acknowledged puts. These runs contain no faults, so no put should be lost. "
+        f"Run {command_for('lab3', 'Dotted*')} to find the cause.</p>"
     )
 
 
-def crowds_table(data: Data) -> str:
+def contention_table(data: Data) -> str:
     rows = []
     columns = [data.of(*key) for key in NAMES]
     for index, first in enumerate(columns[0]):
         cells = [f"<th scope=row>{first.clients}</th>"]
-        for crowds in columns:
-            c = crowds[index]
+        for runs in columns:
+            c = runs[index]
             cells.append(
                 f'<td title="{c.lost} of {c.puts} puts">{c.lost_share:.1%}</td>'
                 f"<td>{c.mean:.2f}</td><td>{c.most}</td>"
@@ -185,24 +188,24 @@ def pauses_table(data: Data) -> str:
     return "\n".join(
         f"<tr><th scope=row>{c.pause_ms / 1000:g} s</th><td>{c.gets:,}</td>"
         f"<td>{c.found(0, 1):.3%}</td><td>{c.found(2):.3%}</td></tr>"
-        for c in data.pauses
+        for c in data.think_time_runs
     )
 
 
-def page_of(data: Data, out: Path) -> Path:
-    crowd = data.of("vclock", True)[-1]
+def write_index(data: Data, out: Path) -> Path:
+    run = data.of("vclock", True)[-1]
     return write_page(
         "lab3",
         out,
-        lost=inline_svg(out / "lost.svg", "Puts that are lost"),
-        siblings=inline_svg(out / "siblings.svg", "Versions that gets find"),
-        pauses=inline_svg(out / "pauses.svg", "Siblings against time"),
-        verdict=verdict_of(data),
-        crowds=crowds_table(data),
+        lost=inline_svg(out / "lost.svg", "Lost puts by number of clients"),
+        siblings=inline_svg(out / "siblings.svg", "Versions returned per get"),
+        pauses=inline_svg(out / "pauses.svg", "Siblings by think time"),
+        verdict=verdict(data),
+        crowds=contention_table(data),
         pauses_table=pauses_table(data),
-        puts=f"{crowd.puts:,}",
-        gets=f"{data.pauses[0].gets:,}",
-        busy=f"{crowd.pause_ms:g}",
+        puts=f"{run.puts:,}",
+        gets=f"{data.think_time_runs[0].gets:,}",
+        busy=f"{run.pause_ms:g}",
         seed=data.raw["seed"],
     )
 
@@ -212,19 +215,19 @@ def draw(data: Data, out: Path) -> Path:
     draw_lost(data, out / "lost")
     draw_siblings(data, out / "siblings")
     draw_pauses(data, out / "pauses")
-    return page_of(data, out)
+    return write_index(data, out)
 
 
 FIGURES = Figures(
     lab="lab3",
-    about="Draw what clocks lose and what gets find, from your own store.",
-    program="lab3-figures, as make builds it",
-    count="rounds",
-    count_help="gets and puts for each point",
-    count_of_check=CHECK_ROUNDS,
+    description="Plot the lost writes and siblings in your store.",
+    program_help="path to lab3-figures",
+    count_option="rounds",
+    count_help="rounds of one get and one put per point",
+    check_count=CHECK_ROUNDS,
     measure=measure,
-    complaints=complaints,
-    praise="Lab 3: the paper's clocks lose puts, and dots none.",
+    check=check,
+    success_message="Lab 3: plain vector clocks lose puts, and dots do not.",
     draw=draw,
 )
 

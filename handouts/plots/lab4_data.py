@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import output_of
+from handouts.plots.common import run_program
 
 CHECK_RUNS = 1  # the seeds are fixed
 CHECK_NODES = 100  # 1,000 nodes would take almost a minute
@@ -46,7 +46,7 @@ class Second:
 
 
 @dataclass(frozen=True)
-class Trouble:
+class Fault:
     """A period during which nodes are down or the network is partitioned."""
 
     from_ms: int
@@ -55,11 +55,11 @@ class Trouble:
 
     @property
     def name(self) -> str:
-        return {0: "cut in halves", 1: "one down"}.get(self.down, "two down")
+        return {0: "partition", 1: "one node down"}.get(self.down, "two nodes down")
 
 
 @dataclass(frozen=True)
-class Homecoming:
+class Recovery:
     """The cost for a restarted node to catch up."""
 
     missed: int  # number of keys
@@ -69,7 +69,7 @@ class Homecoming:
 
 
 @dataclass(frozen=True)
-class Rumour:
+class GossipRun:
     """The spread of one membership change from a single node to all nodes."""
 
     nodes: int
@@ -97,7 +97,7 @@ class Data:
     def repairs(self) -> list[Repair]:
         return [Repair(**row) for row in self.raw["repairs"]]
 
-    def drawn(self) -> dict[int, list[Repair]]:
+    def repairs_by_size(self) -> dict[int, list[Repair]]:
         """Groups the repairs by range size, preferring the runs with full nodes."""
         whole = {r.keys for r in self.repairs if r.whole}
         lines: dict[int, list[Repair]] = {}
@@ -107,8 +107,8 @@ class Data:
         return lines
 
     @property
-    def troubles(self) -> list[Trouble]:
-        return [Trouble(**row) for row in self.raw["outages"]["troubles"]]
+    def faults(self) -> list[Fault]:
+        return [Fault(**row) for row in self.raw["outages"]["troubles"]]
 
     @property
     def in_time_ms(self) -> int:
@@ -124,9 +124,9 @@ class Data:
         """
         spans = [
             (t.from_ms // 1000, t.until_ms // 1000)
-            for t in self.troubles
+            for t in self.faults
             if t.down == down
-        ] or [(0, min(t.from_ms for t in self.troubles) // 1000)]
+        ] or [(0, min(t.from_ms for t in self.faults) // 1000)]
         rows = [s for a, b in spans for s in self.seconds(mode)[a:b]]
         return Second(
             sum(s.asked for s in rows),
@@ -135,21 +135,21 @@ class Data:
             sum(s.stale for s in rows),
         )
 
-    def homecomings(self, kind: str) -> dict[int, Homecoming]:
+    def recoveries(self, kind: str) -> dict[int, Recovery]:
         """Returns the recoveries by cluster size. `kind` is "hints" or "trees"."""
-        return {row["nodes"]: Homecoming(**row[kind]) for row in self.raw["scales"]}
+        return {row["nodes"]: Recovery(**row[kind]) for row in self.raw["scales"]}
 
     @property
     def lacks_gossip(self) -> str:
         """The reason why the gossip experiment failed, or an empty string."""
         return str(self.raw["rumours"]["lacks"])
 
-    def rumours(self) -> dict[int, list[Rumour]]:
+    def gossip_runs(self) -> dict[int, list[GossipRun]]:
         """Returns the gossip runs by cluster size."""
         looks = self.raw["rumours"]["looks"]
-        found: dict[int, list[Rumour]] = {}
+        found: dict[int, list[GossipRun]] = {}
         for row in self.raw["rumours"]["runs"]:
-            found.setdefault(row["nodes"], []).append(Rumour(looks=looks, **row))
+            found.setdefault(row["nodes"], []).append(GossipRun(looks=looks, **row))
         return found
 
 
@@ -157,13 +157,13 @@ def measure(program: Path, runs: int | None) -> Data:
     arguments = [] if runs is None else [f"--runs={runs}"]
     if runs == CHECK_RUNS:
         arguments.append(f"--nodes={CHECK_NODES}")
-    return Data(json.loads(output_of(program, arguments, "test-lab4")))
+    return Data(json.loads(run_program(program, arguments, "test-lab4")))
 
 
 # ---- Checks ----
 
 
-def most_bytes(keys: int, differ: int) -> int:
+def max_tree_bytes(keys: int, differ: int) -> int:
     """Returns an upper bound on the bytes of subtree requests and replies.
 
     Each differing key needs one path from the root, with 16 hashes per level, and one
@@ -177,82 +177,89 @@ def most_bytes(keys: int, differ: int) -> int:
         subtrees *= 16
 
 
-def repair_complaints(data: Data) -> list[str]:
+def check_repair(data: Data) -> list[str]:
     found = []
-    both: dict[tuple[int, int], set[int]] = {}
+    byte_counts: dict[tuple[int, int], set[int]] = {}
     for r in data.repairs:
         name = f"{r.differ} of {r.keys} keys differ"
-        if r.trees > most_bytes(r.keys, r.differ):
-            found.append(f"{name}: {r.trees} bytes about subtrees")
-        both.setdefault((r.keys, r.differ), set()).add(r.bytes)
-    for (keys, differ), sums in both.items():
+        if r.trees > max_tree_bytes(r.keys, r.differ):
+            found.append(f"{name}: comparing subtrees took {r.trees} bytes")
+        byte_counts.setdefault((r.keys, r.differ), set()).add(r.bytes)
+    for (keys, differ), sums in byte_counts.items():
         if len(sums) > 1:
             found.append(
-                f"{differ} of {keys} keys differ: whole nodes and trees alone say "
-                f"different numbers of bytes, {sorted(sums)}"
+                f"{differ} of {keys} keys differ: the byte counts for full nodes and "
+                f"for the trees alone disagree: {sorted(sums)}"
             )
-    lines = data.drawn()
+    lines = data.repairs_by_size()
     for line in lines.values():
         if line[0].keys >= 10000 and line[0].bytes * 20 > line[0].naive:
-            found.append(f"one of {line[0].keys} keys costs {line[0].bytes} bytes")
+            found.append(
+                f"repairing one of {line[0].keys} keys took {line[0].bytes} bytes"
+            )
     return found
 
 
-def outage_complaints(data: Data) -> list[str]:
+def check_outage(data: Data) -> list[str]:
     found = []
     for mode in ("strict", "sloppy"):
         if data.during(mode, None).answered_share < 0.99:
-            found.append(f"{mode}: not all is answered while all nodes are up")
+            found.append(f"{mode}: operations fail while all nodes are up")
     if any(s.stale for s in data.seconds("strict")):
-        found.append("strict: gets are stale, though R + W > N")
+        found.append("strict: some gets are stale although R + W > N")
     if data.during("strict", 0).answered_share > 0.7:
-        found.append("strict: a halved cluster answers on both sides")
+        found.append("strict: too many operations succeed during the partition")
     for down in (0, 2):
         strict, sloppy = (data.during(m, down) for m in ("strict", "sloppy"))
         if sloppy.answered_share < strict.answered_share + 0.03:
             found.append(
-                f"sloppy quorums answer no more with {down or 'half the nodes'} "
-                f"down: {sloppy.answered_share:.2f} after {strict.answered_share:.2f}"
+                "sloppy quorums do not improve availability with "
+                f"{down or 'half the'} nodes unreachable: "
+                f"{sloppy.answered_share:.2f}, against {strict.answered_share:.2f} "
+                "for strict quorums"
             )
     if data.during("sloppy", 0).stale_share < 0.02:
-        found.append("sloppy: no get is stale in a cluster that is halved")
+        found.append("sloppy: too few gets are stale during the partition")
     if any(s.stale for s in data.seconds("sloppy")[-2:]):
-        found.append("sloppy: gets are stale seconds after all is healed")
+        found.append("sloppy: gets are still stale seconds after the last fault")
     return found
 
 
-def scale_complaints(data: Data) -> list[str]:
+def check_recovery(data: Data) -> list[str]:
     found = []
-    for kind, most_ms in (("hints", 5000), ("trees", 30000)):
-        homes = data.homecomings(kind)
-        for nodes, home in homes.items():
-            if home.ms > most_ms:
-                found.append(f"{kind}, {nodes} nodes: {home.ms} ms to come home")
-        low, high = homes[min(homes)], homes[max(homes)]
+    for kind, max_ms in (("hints", 5000), ("trees", 30000)):
+        recoveries = data.recoveries(kind)
+        for nodes, recovery in recoveries.items():
+            if recovery.ms > max_ms:
+                found.append(f"{kind}, {nodes} nodes: recovery took {recovery.ms} ms")
+        low, high = recoveries[min(recoveries)], recoveries[max(recoveries)]
         if high.own_bytes > 4 * low.own_bytes:
             found.append(
-                f"{kind}: with {max(homes)} nodes the one that returns says and is "
-                f"told {high.own_bytes} bytes, after {low.own_bytes} with {min(homes)}"
+                f"{kind}: the recovering node exchanged {high.own_bytes} bytes in a "
+                f"cluster of {max(recoveries)} nodes, but only {low.own_bytes} in a "
+                f"cluster of {min(recoveries)}"
             )
     return found
 
 
-def rumour_complaints(data: Data) -> list[str]:
+def check_gossip(data: Data) -> list[str]:
     found = [f"gossip: {data.lacks_gossip}"] if data.lacks_gossip else []
-    for nodes, runs in data.rumours().items():
+    for nodes, runs in data.gossip_runs().items():
         slowest = max(run.rounds for run in runs)
         # With push-pull gossip, each round first doubles the number of informed nodes,
         # and later squares the fraction of uninformed nodes.
         if not 1 <= slowest <= 2 * math.log2(nodes) + 4:
-            found.append(f"{nodes} nodes: {slowest} rounds until all know")
+            found.append(
+                f"{nodes} nodes: the change took {slowest} rounds to reach every node"
+            )
     return found
 
 
-def complaints(data: Data) -> list[str]:
+def check(data: Data) -> list[str]:
     """Returns the differences between the results and the expected values."""
     return (
-        repair_complaints(data)
-        + outage_complaints(data)
-        + scale_complaints(data)
-        + rumour_complaints(data)
+        check_repair(data)
+        + check_outage(data)
+        + check_recovery(data)
+        + check_gossip(data)
     )

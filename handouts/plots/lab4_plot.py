@@ -16,7 +16,7 @@ import sys
 from pathlib import Path
 
 from handouts.plots.common import Figures, command_for, inline_svg, save, write_page
-from handouts.plots.lab4_data import CHECK_RUNS, Data, complaints, measure
+from handouts.plots.lab4_data import CHECK_RUNS, Data, check, measure
 
 # The colours are colour-blind safe.
 RANGES = ["#56b4e9", "#0072b2", "#d55e00", "#444444"]
@@ -24,8 +24,8 @@ MARKERS = ["o", "s", "^", "D"]
 MODES = {"strict": "#d55e00", "sloppy": "#0072b2"}
 STYLES = {"strict": "--", "sloppy": "-"}
 KINDS = {
-    "hints": ("#0072b2", "o", "hints, after it was down"),
-    "trees": ("#d55e00", "s", "trees, after its disk was lost"),
+    "hints": ("#0072b2", "o", "hinted handoff, after downtime"),
+    "trees": ("#d55e00", "s", "anti-entropy, after disk loss"),
 }
 
 
@@ -43,7 +43,7 @@ def draw_repair(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, axes = pyplot.subplots(figsize=(7.4, 5.0), layout="constrained")
-    lines = data.drawn()
+    lines = data.repairs_by_size()
     for (keys, line), colour, marker in zip(lines.items(), RANGES, MARKERS):
         differ = [r.differ for r in line]
         axes.plot(
@@ -56,7 +56,7 @@ def draw_repair(data: Data, stem: Path) -> None:
         )
         axes.plot(differ, [r.naive for r in line], color=colour, linestyle=":")
         axes.annotate(
-            f"all {keys:,} keys told",
+            f"sending all {keys:,} keys",
             (1, line[0].naive),
             xytext=(4, 4),
             textcoords="offset points",
@@ -67,8 +67,8 @@ def draw_repair(data: Data, stem: Path) -> None:
     axes.set_yscale("log")
     axes.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
     axes.yaxis.set_major_formatter(bytes_text)
-    axes.set_xlabel("keys of the range that are not the same (logarithmic)")
-    axes.set_ylabel("bytes that two replicas say (logarithmic)")
+    axes.set_xlabel("differing keys in the range (log scale)")
+    axes.set_ylabel("bytes exchanged (log scale)")
     axes.legend(
         title="with Merkle trees", loc="lower right", fontsize=9, title_fontsize=9
     )
@@ -84,19 +84,19 @@ def draw_outage(data: Data, stem: Path) -> None:
         2, 1, figsize=(7.4, 5.6), sharex=True, layout="constrained"
     )
     for axes in (above, below):
-        for trouble in data.troubles:
+        for fault in data.faults:
             axes.axvspan(
-                trouble.from_ms / 1000,
-                trouble.until_ms / 1000,
-                color="#eeeeee" if trouble.down == 1 else "#d8d8d8",
+                fault.from_ms / 1000,
+                fault.until_ms / 1000,
+                color="#eeeeee" if fault.down == 1 else "#d8d8d8",
                 linewidth=0,
             )
         axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
         axes.grid(False, axis="x")
     spans: dict[str, list[float]] = {}
-    for trouble in data.troubles:
-        name = "one after the other" if trouble.down == 1 else trouble.name
-        spans.setdefault(name, []).extend([trouble.from_ms, trouble.until_ms])
+    for fault in data.faults:
+        name = "one node down at a time" if fault.down == 1 else fault.name
+        spans.setdefault(name, []).extend([fault.from_ms, fault.until_ms])
     for name, ends in spans.items():
         above.text(
             (min(ends) + max(ends)) / 2000,
@@ -122,11 +122,11 @@ def draw_outage(data: Data, stem: Path) -> None:
                 label=mode,
             )
     above.set_ylim(-0.03, 1.03)
-    above.set_ylabel(f"answered DYN_OK within {data.in_time_ms} ms")
+    above.set_ylabel(f"DYN_OK within {data.in_time_ms} ms")
     above.legend(loc="lower left", fontsize=9)
     below.set_ylim(bottom=-0.01)
-    below.set_ylabel("of gets answered, stale")
-    below.set_xlabel("time (s, virtual)")
+    below.set_ylabel("stale gets")
+    below.set_xlabel("virtual time (s)")
     below.set_xlim(0, len(data.seconds("strict")))
     save(figure, stem)
     pyplot.close(figure)
@@ -139,16 +139,16 @@ def draw_scale(data: Data, stem: Path) -> None:
         1, 2, figsize=(7.4, 4.2), layout="constrained"
     )
     for kind, (colour, marker, name) in KINDS.items():
-        homes = data.homecomings(kind)
-        nodes = list(homes)
+        recoveries = data.recoveries(kind)
+        nodes = list(recoveries)
         for axes, values in (
-            (left, [h.ms / 1000 for h in homes.values()]),
-            (right, [h.own_bytes for h in homes.values()]),
+            (left, [h.ms / 1000 for h in recoveries.values()]),
+            (right, [h.own_bytes for h in recoveries.values()]),
         ):
             axes.plot(nodes, values, color=colour, marker=marker, label=name)
         right.plot(
             nodes,
-            [h.bytes / n for n, h in homes.items()],
+            [h.bytes / n for n, h in recoveries.items()],
             color=colour,
             marker=marker,
             markerfacecolor="white",
@@ -157,16 +157,16 @@ def draw_scale(data: Data, stem: Path) -> None:
     for axes in (left, right):
         axes.set_xscale("log")
         axes.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
-        axes.set_xlabel("nodes (logarithmic)")
-    left.set_ylabel("time until it holds all again (s, virtual)")
+        axes.set_xlabel("nodes (log scale)")
+    left.set_ylabel("recovery time (virtual seconds)")
     right.set_yscale("log")
     right.yaxis.set_major_formatter(bytes_text)
-    right.set_ylabel("bytes until then (logarithmic)")
+    right.set_ylabel("traffic during recovery (log scale)")
     right.set_ylim(top=6 * right.get_ylim()[1])
-    right.plot([], [], color="#222222", label="of the node that returns")
-    right.plot([], [], color="#222222", linestyle=":", label="of a node, in the mean")
+    right.plot([], [], color="#222222", label="recovering node")
+    right.plot([], [], color="#222222", linestyle=":", label="mean per node")
     right.legend(handles=right.get_lines()[-2:], loc="upper right", fontsize=8)
-    slowest = max(h.ms for h in data.homecomings("trees").values()) / 1000
+    slowest = max(h.ms for h in data.recoveries("trees").values()) / 1000
     left.set_ylim(0, 1.4 * slowest)
     left.legend(loc="upper left", fontsize=8)
     save(figure, stem)
@@ -180,41 +180,41 @@ def draw_gossip(data: Data, stem: Path) -> None:
     figure, (left, right) = pyplot.subplots(
         1, 2, figsize=(7.4, 4.2), layout="constrained"
     )
-    rumours = data.rumours()
-    nodes = list(rumours)
+    gossip_runs = data.gossip_runs()
+    nodes = list(gossip_runs)
     left.plot(
-        [n for n, runs in rumours.items() for _ in runs],
-        [run.rounds for runs in rumours.values() for run in runs],
+        [n for n, runs in gossip_runs.items() for _ in runs],
+        [run.rounds for runs in gossip_runs.values() for run in runs],
         color="#0072b2",
         marker="o",
         linestyle="",
-        label="each run",
+        label="individual runs",
     )
     left.plot(
         nodes,
         [math.log2(n) for n in nodes],
         color="#444444",
         linestyle=":",
-        label="log\N{SUBSCRIPT TWO} of the nodes",
+        label="log\N{SUBSCRIPT TWO}(nodes)",
     )
     left.set_ylim(bottom=0)
-    left.set_ylabel("rounds until all know")
+    left.set_ylabel("rounds to reach every node")
     left.set_xscale("log")
     left.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
-    left.set_xlabel("nodes (logarithmic)")
+    left.set_xlabel("nodes (log scale)")
     left.legend(loc="upper left", fontsize=8)
     shades = ["#bcd9ec", "#7fb8dd", "#56b4e9", "#0072b2", "#023858"]
-    for (n, runs), colour in zip(rumours.items(), shades):
+    for (n, runs), colour in zip(gossip_runs.items(), shades):
         run = runs[0]
         right.plot(
-            [look / run.looks for look in range(len(run.knowing))],
+            [sample / run.looks for sample in range(len(run.knowing))],
             run.shares,
             color=colour,
             label=f"{n:,} nodes",
         )
     right.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
-    right.set_ylabel("of the nodes know")
-    right.set_xlabel("rounds since one was told")
+    right.set_ylabel("informed nodes")
+    right.set_xlabel("rounds since the join")
     right.set_xlim(left=0)
     right.legend(loc="lower right", fontsize=8)
     save(figure, stem)
@@ -224,17 +224,17 @@ def draw_gossip(data: Data, stem: Path) -> None:
 # ---- HTML page ----
 
 
-def verdict_of(data: Data) -> str:
+def verdict(data: Data) -> str:
     stale = sum(s.stale for s in data.seconds("strict"))
     if stale == 0:
         return (
-            "<p class=verdict>Of the strict store's gets none was stale, whatever "
-            "was down.</p>"
+            "<p class=verdict>With strict quorums, no get returned stale data during "
+            "any of the faults.</p>"
         )
     return (
-        f"<p class='verdict off'>Of the strict store's gets {stale:,} were stale. "
-        f"R + W &gt; N, so none may be: {command_for('lab4', 'StrictStore*')} "
-        "will show how.</p>"
+        f"<p class='verdict off'>With strict quorums, {stale:,} gets returned stale "
+        "data, which R + W &gt; N should rule out. Run "
+        f"{command_for('lab4', 'StrictStore*')} to find the cause.</p>"
     )
 
 
@@ -243,13 +243,13 @@ def repair_table(data: Data) -> str:
         f"<tr><th scope=row>{r.keys:,}</th><td>{r.differ:,}</td>"
         f"<td>{r.bytes:,}</td><td>{r.bytes / r.differ:,.0f}</td>"
         f"<td>{r.trees / r.differ:,.0f}</td><td>{r.naive:,}</td></tr>"
-        for line in data.drawn().values()
+        for line in data.repairs_by_size().values()
         for r in line
     )
 
 
 def outage_table(data: Data) -> str:
-    names = {None: "all well", 1: "one down", 2: "two down", 0: "cut in halves"}
+    names = {None: "no faults", 1: "one node down", 2: "two nodes down", 0: "partition"}
     rows = []
     for down, name in names.items():
         cells = "".join(
@@ -262,7 +262,7 @@ def outage_table(data: Data) -> str:
 
 
 def scale_table(data: Data) -> str:
-    hints, trees = data.homecomings("hints"), data.homecomings("trees")
+    hints, trees = data.recoveries("hints"), data.recoveries("trees")
     return "\n".join(
         f"<tr><th scope=row>{nodes:,}</th>"
         + "".join(
@@ -279,9 +279,9 @@ def lacks_gossip(data: Data) -> str:
     if not data.lacks_gossip:
         return ""
     return (
-        "<p class='verdict off'>There is nothing to draw yet: "
-        f"{html.escape(data.lacks_gossip)}. {command_for('lab4', 'Views*')} "
-        "tells more.</p>"
+        "<p class='verdict off'>The gossip experiment failed: "
+        f"{html.escape(data.lacks_gossip)}. Run {command_for('lab4', 'Views*')} for "
+        "details.</p>"
     )
 
 
@@ -291,21 +291,21 @@ def gossip_table(data: Data) -> str:
         f"<td>{', '.join(f'{run.rounds:.1f}' for run in runs)}</td>"
         f"<td>{math.log2(nodes):.1f}</td>"
         f"<td>{sum(run.bytes for run in runs) / len(runs) / nodes:,.0f}</td></tr>"
-        for nodes, runs in data.rumours().items()
+        for nodes, runs in data.gossip_runs().items()
     )
 
 
-def page_of(data: Data, out: Path) -> Path:
-    hints, trees = data.homecomings("hints"), data.homecomings("trees")
+def write_index(data: Data, out: Path) -> Path:
+    hints, trees = data.recoveries("hints"), data.recoveries("trees")
     return write_page(
         "lab4",
         out,
-        repair=inline_svg(out / "repair.svg", "Bytes of a repair"),
-        outage=inline_svg(out / "outage.svg", "What clients are told in an outage"),
-        scale=inline_svg(out / "scale.svg", "How a node of many comes home"),
+        repair=inline_svg(out / "repair.svg", "Bytes exchanged during repair"),
+        outage=inline_svg(out / "outage.svg", "Availability during outages"),
+        scale=inline_svg(out / "scale.svg", "Recovery cost by cluster size"),
         lacks_gossip=lacks_gossip(data),
-        gossip=inline_svg(out / "gossip.svg", "How fast a join is known"),
-        verdict=verdict_of(data),
+        gossip=inline_svg(out / "gossip.svg", "Spread of a join by gossip"),
+        verdict=verdict(data),
         repair_table=repair_table(data),
         outage_table=outage_table(data),
         scale_table=scale_table(data),
@@ -324,20 +324,20 @@ def draw(data: Data, out: Path) -> Path:
     draw_outage(data, out / "outage")
     draw_scale(data, out / "scale")
     draw_gossip(data, out / "gossip")
-    return page_of(data, out)
+    return write_index(data, out)
 
 
 FIGURES = Figures(
     lab="lab4",
-    about="Draw what outages do to clients and what repair costs, from your own store.",
-    program="lab4-figures, as make builds it",
-    count="runs",
-    count_help="runs of the outage, of which the means are drawn",
-    count_of_check=CHECK_RUNS,
+    description="Plot the availability, repair cost and gossip speed of your store.",
+    program_help="path to lab4-figures",
+    count_option="runs",
+    count_help="number of outage runs to average",
+    check_count=CHECK_RUNS,
     measure=measure,
-    complaints=complaints,
-    praise="Lab 4: repair costs what differs, strict stores serve no stale gets, and "
-    "gossip takes some multiple of log n rounds.",
+    check=check,
+    success_message="Lab 4: repair cost depends on the number of differences, strict "
+    "quorums return no stale data, and gossip takes O(log n) rounds.",
     draw=draw,
 )
 

@@ -12,18 +12,30 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import FiguresError, Unfinished, output_of
+from handouts.plots.common import FiguresError, ReportedFailure, run_program
 
 FIGURES = ("stall", "stores", "ways", "hedges", "writes", "repair", "pages")
 CHECK_PAGES = 20000  # the seed is fixed
 TOLERANCE = 0.01  # the relative error that histogram.h and fanout.h allow
-NAMED = [500000, 900000, 990000, 999000, 999900]  # the percentiles shown in tables
-CHANCE = 4.0  # allowed deviation of the fraction of slow pages, in standard errors
+TABLE_PERCENTILES = [
+    500000,
+    900000,
+    990000,
+    999000,
+    999900,
+]  # the percentiles shown in tables
+MAX_SIGMAS = 4.0  # allowed deviation of the fraction of slow pages, in standard errors
 
 
-def off(seen: float, right: float) -> float:
+STORE_TITLES = {
+    "asked": "all nodes get the same load",
+    "avoided": "the slow node gets 1/50 as much load",
+}
+
+
+def relative_error(measured: float, exact: float) -> float:
     """Returns the error of `measured` as a fraction of `exact`."""
-    return abs(seen - right) / right
+    return abs(measured - exact) / exact
 
 
 @dataclass(frozen=True)
@@ -76,7 +88,7 @@ class Predicted:
 
 
 @dataclass(frozen=True)
-class Drawn:
+class Simulated:
     """The results for simulated pages. Each percentile is (lower bound, value, upper
     bound), where the bounds are its confidence interval."""
 
@@ -91,11 +103,11 @@ class Pages:
     drawn: int  # pages simulated for each number of calls
     per_million: list[int]
     curve: list[Predicted]
-    points: list[tuple[Predicted, Drawn]]
+    points: list[tuple[Predicted, Simulated]]
 
 
 @dataclass(frozen=True)
-class Compared:
+class Comparison:
     """Latency percentiles with and without the technique under test."""
 
     percentiles: list[tuple[int, int, int]]  # percentile, latency with, latency without
@@ -105,14 +117,14 @@ class Compared:
 
 
 @dataclass(frozen=True)
-class Way(Compared):
+class Coordination(Comparison):
     """The latency of gets or puts, client-driven and through a load balancer."""
 
     means: tuple[float, float]
 
 
 @dataclass(frozen=True)
-class Writes(Compared):
+class Writes(Comparison):
     """The latency of puts with and without write buffering."""
 
     puts: int
@@ -134,7 +146,7 @@ class Tail:
 
 
 @dataclass(frozen=True)
-class Storm:
+class Overload:
     """The median read latency in each second of the overload experiment."""
 
     budget: int
@@ -149,12 +161,12 @@ class Hedges:
     storm_reads: int
     from_s: int  # the period during which all replicas are overloaded
     to_s: int
-    storms: list[Storm]
+    storms: list[Overload]
 
     def tail(self, budget: int) -> Tail:
         return next(tail for tail in self.tails if tail.budget == budget)
 
-    def storm(self, budget: int) -> Storm:
+    def storm(self, budget: int) -> Overload:
         return next(storm for storm in self.storms if storm.budget == budget)
 
     @property
@@ -164,7 +176,7 @@ class Hedges:
 
 
 @dataclass(frozen=True)
-class Repaired:
+class RepairRun:
     """Per-period results for a disk that is shared by clients and repair work."""
 
     begun: list[int]  # cumulative number of repair slices started
@@ -178,10 +190,10 @@ class Repair:
     period_us: int
     promise_us: int
     from_us: int  # when the repair starts
-    all: Repaired  # without admission control
-    admitted: Repaired  # with admission control
+    all: RepairRun  # without admission control
+    admitted: RepairRun  # with admission control
 
-    def kept(self, run: Repaired) -> float:
+    def kept(self, run: RepairRun) -> float:
         """Returns the fraction of periods during the repair in which the 99th
         percentile was at most 1.5 times the SLA."""
         first = self.from_us // self.period_us
@@ -226,13 +238,15 @@ class Data:
             Tail(**row | {"percentiles": [tuple(p) for p in row["percentiles"]]})
             for row in raw["tails"]
         ]
-        storms = [Storm(**row) for row in raw["storms"]]
+        storms = [Overload(**row) for row in raw["storms"]]
         return Hedges(**raw | {"tails": tails, "storms": storms})
 
     @property
-    def ways(self) -> dict[str, Way]:
+    def ways(self) -> dict[str, Coordination]:
         """The results for "gets" and "puts"."""
-        return {name: Way(**self.raw["ways"][name]) for name in ("gets", "puts")}
+        return {
+            name: Coordination(**self.raw["ways"][name]) for name in ("gets", "puts")
+        }
 
     @property
     def writes(self) -> Writes:
@@ -241,7 +255,7 @@ class Data:
     @property
     def repair(self) -> Repair:
         raw = self.raw["repair"]
-        runs = {name: Repaired(**raw[name]) for name in ("all", "admitted")}
+        runs = {name: RepairRun(**raw[name]) for name in ("all", "admitted")}
         return Repair(**raw | runs)
 
     @property
@@ -253,7 +267,8 @@ class Data:
             per_million=raw["per_million"],
             curve=[Predicted(**row) for row in raw["curve"]],
             points=[
-                (Predicted(**p["predicted"]), Drawn(**p["met"])) for p in raw["points"]
+                (Predicted(**p["predicted"]), Simulated(**p["met"]))
+                for p in raw["points"]
             ],
         )
 
@@ -276,8 +291,8 @@ def measure(program: Path, pages: int | None) -> Data:
     errors = []
     for figure in FIGURES:
         try:
-            text = output_of(program, [f"--only={figure}", *arguments], "test-lab5")
-        except Unfinished:
+            text = run_program(program, [f"--only={figure}", *arguments], "test-lab5")
+        except ReportedFailure:
             continue
         except FiguresError as error:
             print(f"figures: {figure}: {error}.", file=sys.stderr)
@@ -285,7 +300,7 @@ def measure(program: Path, pages: int | None) -> Data:
         raw |= json.loads(text)
         errors.append(raw["error"])
     if not errors:
-        raise Unfinished(1)
+        raise ReportedFailure(1)
     raw["error"] = {
         "most": max(error["most"] for error in errors),
         "compared": sum(error["compared"] for error in errors),
@@ -304,45 +319,47 @@ def ms_text(us: float) -> str:
     return f"{us / 1000:,.3g} ms" if us < 1e6 else f"{us / 1000:,.0f} ms"
 
 
-def load_complaints(data: Data) -> list[str]:
+def check_load(data: Data) -> list[str]:
     """Checks that the load generator reports the latency that clients experienced."""
-    found = []
-    left, meant = data.stall["left"], data.stall["requests"]
-    if left != meant:
-        found.append(f"of {meant:,} requests {left:,} have left")
-    wrong = [p for p in data.percentiles if off(p.latency, p.met) > TOLERANCE]
+    problems = []
+    sent, scheduled = data.stall["left"], data.stall["requests"]
+    if sent != scheduled:
+        problems.append(f"only {sent:,} of {scheduled:,} requests were sent")
+    wrong = [
+        p for p in data.percentiles if relative_error(p.latency, p.met) > TOLERANCE
+    ]
     if wrong:
-        named = [p for p in wrong if p.per_million in NAMED]
-        worst = max(named or wrong, key=lambda p: off(p.latency, p.met))
-        found.append(
-            f"load_latency says that {share_text(worst.per_million)} of the requests "
-            f"took no more than {ms_text(worst.latency)}; clients met "
-            f"{ms_text(worst.met)}"
+        named = [p for p in wrong if p.per_million in TABLE_PERCENTILES]
+        worst = max(named or wrong, key=lambda p: relative_error(p.latency, p.met))
+        problems.append(
+            f"load_latency reports {ms_text(worst.latency)} at the "
+            f"{share_text(worst.per_million)} percentile, but the true client "
+            f"latency was {ms_text(worst.met)}"
         )
-    return found
+    return problems
 
 
-def histogram_complaints(data: Data) -> list[str]:
+def check_histograms(data: Data) -> list[str]:
     if data.error <= TOLERANCE:
         return []
-    return [f"a percentile of a histogram is off by {data.error:.2%} of it"]
+    return [f"a histogram percentile has a relative error of {data.error:.2%}"]
 
 
-def store_complaints(data: Data) -> list[str]:
+def check_merging(data: Data) -> list[str]:
     return [
-        f"the merged histogram of the ten nodes (the slow one {store.name}) says "
-        f"{ms_text(store.merged)}, and the exact percentile is {ms_text(store.exact)}"
+        f"the merged histogram of the ten nodes reports {ms_text(store.merged)}, but "
+        f"the exact percentile is {ms_text(store.exact)} ({STORE_TITLES[store.name]})"
         for store in data.stores.values()
-        if off(store.merged, store.exact) > TOLERANCE
+        if relative_error(store.merged, store.exact) > TOLERANCE
     ]
 
 
-def hedge_complaints(data: Data) -> list[str]:
+def check_hedging(data: Data) -> list[str]:
     """Checks that hedging stays within its budget and shortens the tail."""
     hedges = data.hedges
-    found = [
-        f"{run.seconds:,} second requests for {reads:,} reads are more than the budget "
-        f"of {run.budget / 10:g} %"
+    problems = [
+        f"{run.seconds:,} hedged requests for {reads:,} reads exceed the budget of "
+        f"{run.budget / 10:g} %"
         for reads, runs in (
             (hedges.reads, hedges.tails),
             (hedges.storm_reads, hedges.storms),
@@ -351,116 +368,121 @@ def hedge_complaints(data: Data) -> list[str]:
         if run.seconds * 1000 > reads * run.budget
     ]
     if hedges.gain < 5:
-        found.append(
-            f"with second requests the 99.9th percentile is {hedges.gain:.1f} times "
-            "shorter, and could be 5 times"
+        problems.append(
+            "hedging reduces the 99.9th percentile by a factor of "
+            f"{hedges.gain:.1f}, but a factor of at least 5 is expected"
         )
-    return found
+    return problems
 
 
-def way_complaints(data: Data) -> list[str]:
+def check_coordination(data: Data) -> list[str]:
     """Checks that client-driven coordination at least halves the 99.9th percentile."""
-    found = []
-    for name, way in data.ways.items():
-        client, server = way.at(999000)
+    problems = []
+    for name, comparison in data.ways.items():
+        client, server = comparison.at(999000)
         if client * 2 > server:
-            found.append(
-                f"the 99.9th percentile of {name} is {ms_text(client)} by the client "
-                f"and {ms_text(server)} through a load balancer; it could be half"
+            problems.append(
+                f"the 99.9th percentile of client-driven {name} is "
+                f"{ms_text(client)}, but should be at most half of the "
+                f"{ms_text(server)} through a load balancer"
             )
-    return found
+    return problems
 
 
-def write_complaints(data: Data) -> list[str]:
+def check_buffering(data: Data) -> list[str]:
     """Checks that the buffer hides disk stalls from clients."""
-    found = []
+    problems = []
     buffered, waiting = data.writes.at(999000)
     if buffered * 5 > waiting:
-        found.append(
-            f"the 99.9th percentile of puts is {ms_text(buffered)} with the buffer "
-            f"and {ms_text(waiting)} without; it could be a fifth"
+        problems.append(
+            f"the 99.9th percentile of buffered puts is {ms_text(buffered)}, but "
+            f"should be at most a fifth of the {ms_text(waiting)} without a buffer"
         )
     if max(data.writes.at_risk) == 0:
-        found.append("buffer_at_risk says that a crash never takes anything")
-    return found
+        problems.append("buffer_at_risk always returns 0")
+    return problems
 
 
-def repair_complaints(data: Data) -> list[str]:
+def check_admission(data: Data) -> list[str]:
     """Checks that the repair finishes without hurting client latency."""
     repair = data.repair
     if repair.admitted.done_us == 0:
         return [
-            f"of {repair.slices} slices of repair {repair.admitted.begun[-1]} have "
-            "begun in the end"
+            f"the repair did not finish: only {repair.admitted.begun[-1]} of "
+            f"{repair.slices} slices were started"
         ]
     kept = repair.kept(repair.admitted)
     if kept >= 0.9:
         return []
     return [
-        f"in {kept:.0%} of the periods 99 % of the requests took no more than one and "
-        "a half times what was promised"
+        f"the 99th percentile was within 1.5 times the SLA in only {kept:.0%} of the "
+        "periods"
     ]
 
 
-def page_complaints(data: Data) -> list[str]:
-    """Checks the predictions against the simulated pages, allowing for sampling error."""
-    found = []
+def check_fanout(data: Data) -> list[str]:
+    """Checks the predictions against the simulation, allowing for sampling error."""
+    problems = []
     pages = data.pages
     for predicted, drawn in pages.points:
-        calls = f"pages of {predicted.calls:,} calls"
-        chance = math.sqrt(
+        calls = f"pages with {predicted.calls:,} calls"
+        sigma = math.sqrt(
             max(predicted.over * (1 - predicted.over), 1e-9) / pages.drawn
         )
-        if abs(drawn.over - predicted.over) > CHANCE * chance:
-            found.append(
-                f"{calls}: {predicted.over:.3%} are predicted to exceed "
-                f"{ms_text(pages.limit_us)}, and {drawn.over:.3%} did"
+        if abs(drawn.over - predicted.over) > MAX_SIGMAS * sigma:
+            problems.append(
+                f"{calls}: {predicted.over:.3%} were predicted to exceed "
+                f"{ms_text(pages.limit_us)}, but {drawn.over:.3%} did"
             )
         for share, us, (low, met, high) in zip(
             pages.per_million, predicted.us, drawn.us
         ):
             if not low * (1 - TOLERANCE) <= us <= high * (1 + TOLERANCE):
-                found.append(
-                    f"{calls}: their percentile {share_text(share)} is predicted as "
-                    f"{ms_text(us)}, and was {ms_text(met)}"
+                problems.append(
+                    f"{calls}: the {share_text(share)} percentile was predicted to "
+                    f"be {ms_text(us)}, but was {ms_text(met)}"
                 )
-    return found
+    return problems
 
 
 # ---- Checks of the experiments ----
 
 
-def lesson_complaints(data: Data) -> list[str]:
-    """Checks that each experiment clearly shows the effect that it is meant to teach."""
-    found = []
+def check_experiments(data: Data) -> list[str]:
+    """Checks that each experiment clearly shows its intended effect."""
+    problems = []
     p = data.percentile(999000)
     if p.closed * 10 > p.met:
-        found.append(
-            f"the closed loop's 99.9 % is {ms_text(p.closed)}, no tenth of what "
-            f"clients met, {ms_text(p.met)}"
+        problems.append(
+            f"the closed loop's 99.9th percentile of {ms_text(p.closed)} is more "
+            f"than a tenth of the true {ms_text(p.met)}"
         )
     p = data.percentile(990000)
     if p.service * 10 > p.latency:
-        found.append(
-            f"load_service says {ms_text(p.service)} at 99 %, no tenth of "
-            f"load_latency, {ms_text(p.latency)}"
+        problems.append(
+            f"the 99th percentile of load_service ({ms_text(p.service)}) is more "
+            f"than a tenth of that of load_latency ({ms_text(p.latency)})"
         )
     for store in data.stores.values():
         if store.factor <= 2:
-            found.append(
-                f"the average of percentiles (the slow node {store.name}) is off by "
-                f"no more than a factor of {store.factor:.1f}"
+            problems.append(
+                "the average of the percentiles is wrong by a factor of only "
+                f"{store.factor:.1f} ({STORE_TITLES[store.name]})"
             )
     if data.repair.kept(data.repair.all) > 0.2:
-        found.append("without admission clients hardly notice the repair")
+        problems.append(
+            "the repair barely affects clients even without admission control"
+        )
     hedges = data.hedges
     end = hedges.to_s + 10
-    calm, kept, fed = (hedges.storm(budget).medians[end] for budget in (0, 50, 1000))
-    if kept > 2 * calm or fed < 20 * calm:
-        found.append(
-            f"ten seconds after the storm half of the reads take {ms_text(calm)} "
-            f"without second requests, {ms_text(kept)} with a budget, and "
-            f"{ms_text(fed)} without one"
+    unhedged, kept, unlimited = (
+        hedges.storm(budget).medians[end] for budget in (0, 50, 1000)
+    )
+    if kept > 2 * unhedged or unlimited < 20 * unhedged:
+        problems.append(
+            "ten seconds after the overload, the median read latency is "
+            f"{ms_text(unhedged)} without hedging, {ms_text(kept)} with a budget, and "
+            f"{ms_text(unlimited)} with unlimited hedging"
         )
     narrow = [
         (us, met)
@@ -469,27 +491,27 @@ def lesson_complaints(data: Data) -> list[str]:
         if high <= 1.1 * low
     ]
     if len(narrow) < 10:
-        found.append(f"too few pages were drawn: {data.pages.drawn}")
-    found += [
-        f"pages met {ms_text(met)} where {ms_text(us)} is predicted"
+        problems.append(f"too few pages were simulated: {data.pages.drawn}")
+    problems += [
+        f"simulated pages took {ms_text(met)}, but the prediction is {ms_text(us)}"
         for us, met in narrow
-        if off(us, met) > 0.05
+        if relative_error(us, met) > 0.05
     ]
-    return found
+    return problems
 
 
-def complaints(data: Data) -> list[str]:
+def check(data: Data) -> list[str]:
     """Returns the differences between the results and the expected values."""
     if data.missing:
-        return [f"not drawn: {', '.join(data.missing)}"]
+        return [f"experiments that did not run: {', '.join(data.missing)}"]
     return (
-        load_complaints(data)
-        + histogram_complaints(data)
-        + store_complaints(data)
-        + way_complaints(data)
-        + hedge_complaints(data)
-        + write_complaints(data)
-        + repair_complaints(data)
-        + page_complaints(data)
-        + lesson_complaints(data)
+        check_load(data)
+        + check_histograms(data)
+        + check_merging(data)
+        + check_coordination(data)
+        + check_hedging(data)
+        + check_buffering(data)
+        + check_admission(data)
+        + check_fanout(data)
+        + check_experiments(data)
     )

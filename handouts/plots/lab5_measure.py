@@ -95,7 +95,7 @@ class Run:
         return False
 
     def result(self, seconds: float) -> Result:
-        hint = "make test-lab5 should show why"
+        hint = "run make test-lab5 to find the cause"
         if self.runs_until(seconds + OVERTIME_S):
             raise Failed(f"The experiment did not finish; {hint}.")
         status = self.process.returncode
@@ -192,7 +192,7 @@ def measure(options: argparse.Namespace, skipped: dict[str, str]) -> Result:
         outcome = f"skipped: {skipped[name]}" if name in skipped else "done"
         end_progress(experiment.title, outcome)
     if len(skipped) == len(EXPERIMENTS):
-        raise Failed("no experiment has finished")
+        raise Failed("all experiments failed")
     return results | {"skipped": skipped}
 
 
@@ -200,12 +200,18 @@ def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Measure a real cluster.")
     parser.add_argument("--program", type=Path, required=True)
     parser.add_argument("--out", type=Path, required=True)
-    parser.add_argument("--store", required=True, help="whose code the nodes run")
-    parser.add_argument("--seconds", default="50", help="of all experiments together")
+    parser.add_argument(
+        "--store", required=True, help="a sentence that says whose code the nodes run"
+    )
+    parser.add_argument(
+        "--seconds", default="50", help="total running time of the experiments"
+    )
     parser.add_argument("launcher", nargs="+", help="dynamo-cluster and its options")
     options = parser.parse_args()
     if not options.seconds.isdecimal() or not 1 <= int(options.seconds) <= 3600:
-        raise FiguresError(f"SECONDS is 1 to 3600, not {options.seconds!r}")
+        raise FiguresError(
+            f"SECONDS must be between 1 and 3600, not {options.seconds!r}"
+        )
     options.seconds = int(options.seconds)
     return options
 

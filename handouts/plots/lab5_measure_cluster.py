@@ -65,7 +65,7 @@ def free_ports() -> int:
             return first
         except OSError as error:
             reason = error.strerror
-    raise FiguresError(f"no port of 127.0.0.1 is available: {reason}")
+    raise FiguresError(f"cannot find free ports on 127.0.0.1: {reason}")
 
 
 def await_output(launcher: subprocess.Popen[bytes], log: Path, text: str) -> None:

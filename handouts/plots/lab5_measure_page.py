@@ -107,13 +107,14 @@ def pause_ms(result: Result) -> str:
 
 
 def overload_warning(result: Result, histogram: Result) -> str:
-    """Returns a warning if the tail is far longer than the injected pauses can explain."""
+    """Returns a warning if the tail is far longer than the injected pauses."""
     tail = ms(histogram, "99th percentile")
     if tail <= 3 * int(pause_ms(result)):
         return ""
     return verdict(
-        f"A 99th percentile of {tail:.0f} ms is much longer than the injected pauses. "
-        "The machine was probably overloaded: close other programs and run it again.",
+        f"The 99th percentile of {tail:.0f} ms is much longer than the injected "
+        "pauses. The machine was probably overloaded. Close other programs and "
+        "rerun the benchmark.",
         False,
     )
 
@@ -239,7 +240,7 @@ def hedging(results: Result, out: Path) -> dict[str, str]:
     right.set_ylim(0, max(*shares, 0.1) * 1.15)
     right.set_ylabel("stale reads (%)")
     right.grid(False, axis="x")
-    head = ["", "reads", *LATENCY_HEAD, "replicas asked per read", "stale reads"]
+    head = ["", "reads", *LATENCY_HEAD, "replicas contacted per read", "stale reads"]
     return {
         "hedging": embed(figure, out / "hedging", "Latency and staleness of reads"),
         "hedging_table": table(head, rows),

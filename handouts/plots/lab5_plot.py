@@ -28,27 +28,28 @@ from handouts.plots.common import (
 )
 from handouts.plots.lab5_data import (
     CHECK_PAGES,
-    NAMED,
+    TABLE_PERCENTILES,
+    STORE_TITLES,
     TOLERANCE,
     Data,
     Store,
-    complaints,
-    hedge_complaints,
-    histogram_complaints,
-    load_complaints,
+    check,
+    check_hedging,
+    check_histograms,
+    check_load,
     measure,
     ms_text,
-    off,
-    page_complaints,
-    repair_complaints,
+    relative_error,
+    check_fanout,
+    check_admission,
     share_text,
-    store_complaints,
-    way_complaints,
-    write_complaints,
+    check_merging,
+    check_coordination,
+    check_buffering,
 )
 
 # The colours are colour-blind safe.
-MET, LATENCY, SERVICE, CLOSED = "#bbbbbb", "#0072b2", "#d55e00", "#009e73"
+EXACT, LATENCY, SERVICE, CLOSED = "#bbbbbb", "#0072b2", "#d55e00", "#009e73"
 PAGE_COLOURS = ["#009e73", "#0072b2", "#d55e00"]
 PAGE_MARKERS = ["o", "s", "^"]
 HEDGE_STYLES: dict[int, dict[str, Any]] = {
@@ -56,10 +57,6 @@ HEDGE_STYLES: dict[int, dict[str, Any]] = {
     10: {"color": "#0072b2", "lw": 1.8, "ls": "-."},
     50: {"color": "#009e73", "lw": 1.8},
     1000: {"color": "#d55e00", "lw": 1.8, "ls": "--"},
-}
-STORE_TITLES = {
-    "asked": "the slow node is asked as much as the others",
-    "avoided": "the slow node is asked a fiftieth of it",
 }
 
 
@@ -77,7 +74,7 @@ def set_up_percentiles(axes: Any) -> None:
     ticks = [0.5, 0.1, 0.01, 0.001, 0.0001]
     axes.set_xticks(ticks, [share_text(round(1e6 * (1 - t))) for t in ticks])
     axes.minorticks_off()
-    axes.set_xlabel("percentile (the rest, logarithmic)")
+    axes.set_xlabel("percentile")
     axes.set_yscale("log")
     axes.yaxis.set_major_formatter(ms_tick)
 
@@ -92,7 +89,11 @@ def draw_stall(data: Data, stem: Path) -> None:
     percentiles = data.percentiles
     rest = [p.rest for p in percentiles]
     for name, values, style in (
-        ("clients met", [p.met for p in percentiles], {"color": MET, "lw": 7}),
+        (
+            "true client latency",
+            [p.met for p in percentiles],
+            {"color": EXACT, "lw": 7},
+        ),
         (
             "load_latency",
             [p.latency for p in percentiles],
@@ -104,7 +105,7 @@ def draw_stall(data: Data, stem: Path) -> None:
             {"color": SERVICE, "lw": 1.8, "ls": "--"},
         ),
         (
-            "the closed loop",
+            "closed loop",
             [p.closed for p in percentiles],
             {"color": CLOSED, "lw": 1.8, "ls": "-."},
         ),
@@ -112,7 +113,7 @@ def draw_stall(data: Data, stem: Path) -> None:
         right.plot(rest, [us / 1000 for us in values], label=name, **style)
     set_up_percentiles(right)
     right.set_ylim(0.2, 3000)
-    right.set_ylabel("no longer than (ms, logarithmic)")
+    right.set_ylabel("latency (ms, log scale)")
     right.legend(loc="upper left", fontsize=9, ncol=2)
     save(figure, stem)
     pyplot.close(figure)
@@ -122,19 +123,21 @@ def draw_dots(data: Data, axes: Any) -> None:
     """Plots the individual requests around the first stall."""
     stall = data.stall
     axes.axvspan(0, stall["stall_ms"], color="#eeeeee", linewidth=0)
-    axes.text(
-        stall["stall_ms"] / 2, 214, "the store stands still", ha="center", fontsize=9
-    )
+    axes.text(stall["stall_ms"] / 2, 214, "the store stalls", ha="center", fontsize=9)
     hollow = {"markerfacecolor": "none", "markeredgewidth": 1}
     for name, key, style in (
-        ("what clients met", "met_dots", {"color": "#999999", "marker": ".", "ms": 5}),
         (
-            "requests of the closed loop",
+            "true client latency",
+            "met_dots",
+            {"color": "#999999", "marker": ".", "ms": 5},
+        ),
+        (
+            "closed-loop requests",
             "closed_dots",
             {"color": CLOSED, "marker": "D", "ms": 8, **hollow},
         ),
         (
-            "service of the generator's requests",
+            "service time in the open loop",
             "service_dots",
             {"color": SERVICE, "marker": "x", "ms": 4.5},
         ),
@@ -145,8 +148,8 @@ def draw_dots(data: Data, axes: Any) -> None:
         )
     axes.set_xlim(-40, 280)
     axes.set_ylim(-8, 300)
-    axes.set_xlabel("when a request came, or left (ms after the stall begins)")
-    axes.set_ylabel("what it took (ms)")
+    axes.set_xlabel("arrival or send time (ms after the stall begins)")
+    axes.set_ylabel("latency (ms)")
     axes.legend(loc="upper left", fontsize=9)
 
 
@@ -158,7 +161,7 @@ def draw_stores(data: Data, stem: Path) -> None:
     )
     for axes, store in zip(both, data.stores.values()):
         draw_store(store, axes)
-    both[0].set_ylabel("99.9th percentile (ms, logarithmic)")
+    both[0].set_ylabel("99.9th percentile (ms, log scale)")
     save(figure, stem)
     pyplot.close(figure)
 
@@ -186,14 +189,14 @@ def draw_store(store: Store, axes: Any) -> None:
     axes.set_ylim(1, 1000)
     axes.yaxis.set_major_formatter(ms_tick)
     axes.grid(False, axis="x")
-    axes.set_xlabel("node, and the store of all ten")
+    axes.set_xlabel("individual nodes, and all ten combined")
     axes.set_title(STORE_TITLES[store.name], fontsize=10)
 
 
 def budget_text(budget: int) -> str:
     if budget == 0:
-        return "no second request"
-    return "no budget" if budget == 1000 else f"a budget of {budget / 10:g} %"
+        return "no hedging"
+    return "unlimited hedging" if budget == 1000 else f"{budget / 10:g} % budget"
 
 
 def draw_hedges(data: Data, stem: Path) -> None:
@@ -212,7 +215,7 @@ def draw_hedges(data: Data, stem: Path) -> None:
         )
     set_up_percentiles(left)
     left.set_ylim(1, 300)
-    left.set_ylabel("no longer than (ms, logarithmic)")
+    left.set_ylabel("latency (ms, log scale)")
     right.axvspan(hedges.from_s, hedges.to_s, color="#eeeeee", linewidth=0)
     for storm in hedges.storms:
         right.plot(
@@ -225,25 +228,27 @@ def draw_hedges(data: Data, stem: Path) -> None:
     right.set_yscale("log")
     right.yaxis.set_major_formatter(ms_tick)
     right.set_ylim(1, 30000)
-    right.set_xlabel("when reads began (s); shaded: all replicas are slow")
-    right.set_ylabel("half of them took no longer than (ms, logarithmic)")
+    right.set_xlabel(
+        "start of the read (s); all replicas are slow in the shaded period"
+    )
+    right.set_ylabel("median latency (ms, log scale)")
     for axes in (left, right):
         axes.legend(loc="upper left", fontsize=9)
     save(figure, stem)
     pyplot.close(figure)
 
 
-def draw_two(
+def draw_comparison(
     axes: Any, percentiles: list[tuple[int, int, int]], names: tuple[str, str]
 ) -> None:
     """Plots the percentiles with a technique in blue, and without it in grey."""
-    for place, name, style in (
+    for column, name, style in (
         (2, names[1], HEDGE_STYLES[0]),
         (1, names[0], {"color": LATENCY, "lw": 1.8}),
     ):
         axes.plot(
             [1 - p[0] / 1e6 for p in percentiles],
-            [p[place] / 1000 for p in percentiles],
+            [p[column] / 1000 for p in percentiles],
             label=name,
             **style,
         )
@@ -251,17 +256,19 @@ def draw_two(
     axes.legend(loc="upper left", fontsize=9)
 
 
-def draw_ways(data: Data, stem: Path) -> None:
+def draw_coordination(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, both = pyplot.subplots(
         1, 2, figsize=(10, 4.4), sharey=True, layout="constrained"
     )
-    for axes, (name, way) in zip(both, data.ways.items()):
-        draw_two(axes, way.percentiles, ("client-driven", "a load balancer"))
+    for axes, (name, comparison) in zip(both, data.ways.items()):
+        draw_comparison(
+            axes, comparison.percentiles, ("client-driven", "through a load balancer")
+        )
         axes.set_title(name, fontsize=10)
     both[0].set_ylim(0.5, 200)
-    both[0].set_ylabel("no longer than (ms, logarithmic)")
+    both[0].set_ylabel("latency (ms, log scale)")
     save(figure, stem)
     pyplot.close(figure)
 
@@ -273,9 +280,9 @@ def draw_writes(data: Data, stem: Path) -> None:
         1, 2, figsize=(10, 4.4), layout="constrained"
     )
     writes = data.writes
-    draw_two(left, writes.percentiles, ("with the buffer", "each waits for its disk"))
+    draw_comparison(left, writes.percentiles, ("buffered", "unbuffered"))
     left.set_ylim(0.5, 200)
-    left.set_ylabel("puts took no longer than (ms, logarithmic)")
+    left.set_ylabel("put latency (ms, log scale)")
     right.plot(
         [i * writes.every_us / 1e6 for i in range(len(writes.at_risk))],
         writes.at_risk,
@@ -284,8 +291,8 @@ def draw_writes(data: Data, stem: Path) -> None:
     )
     right.set_xlim(0, len(writes.at_risk) * writes.every_us / 1e6)
     right.set_ylim(0, None)
-    right.set_xlabel("when a replica crashes (s)")
-    right.set_ylabel("objects that it takes")
+    right.set_xlabel("time of the crash (s)")
+    right.set_ylabel("objects lost by one replica")
     save(figure, stem)
     pyplot.close(figure)
 
@@ -299,7 +306,7 @@ def draw_repair(data: Data, stem: Path) -> None:
     repair = data.repair
     period_s = repair.period_us / 1e6
     for name, run, style in (
-        ("all at once", repair.all, HEDGE_STYLES[1000]),
+        ("without admission control", repair.all, HEDGE_STYLES[1000]),
         ("with admission control", repair.admitted, HEDGE_STYLES[50]),
     ):
         at = [period_s * (i + 1) for i in range(len(run.us))]
@@ -309,11 +316,11 @@ def draw_repair(data: Data, stem: Path) -> None:
     left.set_yscale("log")
     left.set_ylim(0.2, 1000)
     left.yaxis.set_major_formatter(ms_tick)
-    left.set_ylabel("99 % took no longer than (ms, logarithmic)")
+    left.set_ylabel("99th percentile (ms, log scale)")
     left.legend(loc="upper right", fontsize=9)
     right.set_ylim(0, 1.05)
     right.yaxis.set_major_formatter(percent)
-    right.set_ylabel("slices of repair that have begun")
+    right.set_ylabel("repair slices started")
     for axes in (left, right):
         axes.set_xlim(0, period_s * len(repair.all.us))
         axes.set_xlabel("time (s)")
@@ -335,7 +342,7 @@ def draw_pages(data: Data, stem: Path) -> None:
             calls,
             [p.us[i] / 1000 for p in pages.curve],
             color=PAGE_COLOURS[i],
-            label=f"{share_text(share)} of pages",
+            label=f"{share / 1e4:g}th percentile",
         )
         bounds = [drawn.us[i] for _, drawn in pages.points]
         left.errorbar(
@@ -357,7 +364,7 @@ def draw_pages(data: Data, stem: Path) -> None:
     left.set_yscale("log")
     left.set_ylim(1, 5000)
     left.yaxis.set_major_formatter(ms_tick)
-    left.set_ylabel("no longer than (ms, logarithmic)")
+    left.set_ylabel("page latency (ms, log scale)")
     left.legend(loc="upper left", fontsize=9, ncol=3, columnspacing=1, handlelength=1.3)
     right.plot(calls, [p.over for p in pages.curve], color=LATENCY, label="fanout_over")
     right.plot(
@@ -368,17 +375,17 @@ def draw_pages(data: Data, stem: Path) -> None:
         markersize=5,
         markerfacecolor="white",
         linestyle="",
-        label=f"of {pages.drawn:,} pages drawn",
+        label=f"{pages.drawn:,} simulated pages",
     )
     right.set_yscale("log")
     right.set_ylim(5e-4, 1.2)
     right.yaxis.set_major_formatter(percent)
-    right.set_ylabel(f"pages above {ms_text(pages.limit_us)} (logarithmic)")
+    right.set_ylabel(f"pages slower than {ms_text(pages.limit_us)} (log scale)")
     right.legend(loc="upper left", fontsize=9)
     for axes in (left, right):
         axes.set_xscale("log")
         axes.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
-        axes.set_xlabel("calls of a page (logarithmic)")
+        axes.set_xlabel("calls per page (log scale)")
     save(figure, stem)
     pyplot.close(figure)
 
@@ -386,40 +393,40 @@ def draw_pages(data: Data, stem: Path) -> None:
 # ---- HTML page ----
 
 
-def verdict(found: list[str], praise: str, test: str) -> str:
-    if not found:
-        return f"<p class=verdict>{praise}</p>"
-    more = f" (and {len(found) - 1} more)" if len(found) > 1 else ""
+def verdict(problems: list[str], success_message: str, test: str) -> str:
+    if not problems:
+        return f"<p class=verdict>{success_message}</p>"
+    more = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
     return (
-        f"<p class='verdict off'>Not yet: {html.escape(found[0])}{more}. "
-        f"{command_for('lab5', test)} tells more.</p>"
+        f"<p class='verdict off'>Check failed: {html.escape(problems[0])}{more}. Run "
+        f"{command_for('lab5', test)} for details.</p>"
     )
 
 
 def load_verdict(data: Data) -> str:
-    found = load_complaints(data)
+    problems = check_load(data)
     return verdict(
-        ["; ".join(found)] if found else [],
-        "The load generator reports what clients experience: at all percentiles "
-        f"drawn, <code>load_latency</code> is within {TOLERANCE:.0%} of what was "
-        "counted.",
+        ["; ".join(problems)] if problems else [],
+        "The load generator reports the latency that clients experience: "
+        f"<code>load_latency</code> is within {TOLERANCE:.0%} of the exact value at "
+        "every plotted percentile.",
         "Load*",
     )
 
 
 def histogram_verdict(data: Data) -> str:
     return verdict(
-        histogram_complaints(data),
-        f"Of {data.compared:,} percentiles of the histograms in these experiments, "
-        f"none was off by more than {data.error:.2%} of the exact one.",
+        check_histograms(data),
+        f"All {data.compared:,} histogram percentiles in these experiments were "
+        f"within {data.error:.2%} of their exact values.",
         "Histogram*",
     )
 
 
 def stall_table(data: Data) -> str:
     rows = []
-    for p in map(data.percentile, NAMED):
-        mark = " class=far" if off(p.latency, p.met) > TOLERANCE else ""
+    for p in map(data.percentile, TABLE_PERCENTILES):
+        mark = " class=far" if relative_error(p.latency, p.met) > TOLERANCE else ""
         rows.append(
             f"<tr><th scope=row>{share_text(p.per_million)}</th>"
             f"<td>{p.met / 1000:.2f}</td><td{mark}>{p.latency / 1000:.2f}</td>"
@@ -448,15 +455,15 @@ def way_table(data: Data) -> str:
     each pair, the server-driven value comes first."""
     paper = {"gets": ((68.9, 30.4), (3.9, 1.55)), "puts": ((68.5, 30.4), (4.02, 1.9))}
     rows = []
-    for name, way in data.ways.items():
-        client, server = way.at(999000)
-        ours = ((server, client), (way.means[1], way.means[0]))
-        for what, (slow, quick), (old, new) in zip(
+    for name, comparison in data.ways.items():
+        client, server = comparison.at(999000)
+        ours = ((server, client), (comparison.means[1], comparison.means[0]))
+        for what, (slow, fast), (old, new) in zip(
             ("99.9&nbsp;%", "mean"), ours, paper[name]
         ):
             rows.append(
                 f"<tr><th scope=row>{name}, {what}</th><td>{slow / 1000:.2f}</td>"
-                f"<td>{quick / 1000:.2f}</td><td>{slow / quick:.1f}</td>"
+                f"<td>{fast / 1000:.2f}</td><td>{slow / fast:.1f}</td>"
                 f"<td class=paper>{old}</td><td class=paper>{new}</td>"
                 f"<td class=paper>{old / new:.1f}</td></tr>"
             )
@@ -486,8 +493,8 @@ def stall_values(data: Data) -> dict[str, object]:
 def store_values(data: Data) -> dict[str, object]:
     return {
         "store_verdict": verdict(
-            store_complaints(data),
-            "The percentile of the merged histograms is that of all requests.",
+            check_merging(data),
+            "The merged histogram gives the true percentile of all requests.",
             "HistogramMerge*",
         ),
         "asked_factor": f"{data.stores['asked'].factor:.1f}",
@@ -495,14 +502,14 @@ def store_values(data: Data) -> dict[str, object]:
     }
 
 
-def way_values(data: Data) -> dict[str, object]:
+def coordination_values(data: Data) -> dict[str, object]:
     client, server = data.ways["gets"].at(999000)
     return {
         "way_verdict": verdict(
-            way_complaints(data),
-            "With <code>client.c</code>, the 99.9th percentile of gets is "
-            f"{server / client:.1f} times shorter than through a load balancer; in the "
-            "paper, 2.3 times.",
+            check_coordination(data),
+            "Compared with a load balancer, <code>client.c</code> reduces the "
+            f"99.9th percentile of gets by a factor of {server / client:.1f}. The "
+            "paper reports a factor of 2.3.",
             "Client*",
         ),
         "way_table": way_table(data),
@@ -513,10 +520,10 @@ def hedge_values(data: Data) -> dict[str, object]:
     hedges = data.hedges
     return {
         "hedge_verdict": verdict(
-            hedge_complaints(data),
-            f"For {hedges.tail(50).seconds / hedges.reads:.1%} more requests, "
-            "<code>hedge.c</code> makes the 99.9th percentile "
-            f"{hedges.gain:.1f} times shorter.",
+            check_hedging(data),
+            "<code>hedge.c</code> reduces the 99.9th percentile by a factor of "
+            f"{hedges.gain:.1f}, at the cost of "
+            f"{hedges.tail(50).seconds / hedges.reads:.1%} more requests.",
             "Hedge*",
         ),
         "reads": f"{hedges.reads:,}",
@@ -534,9 +541,9 @@ def write_values(data: Data) -> dict[str, object]:
     with_buffer, without_buffer = writes.at(999000)
     return {
         "write_verdict": verdict(
-            write_complaints(data),
-            "With <code>buffer.c</code>, the 99.9th percentile of puts is "
-            f"{without_buffer / with_buffer:.0f} times shorter.",
+            check_buffering(data),
+            "<code>buffer.c</code> reduces the 99.9th percentile of puts by a "
+            f"factor of {without_buffer / with_buffer:.0f}.",
             "Buffer*",
         ),
         "objects": f"{writes.objects:,}",
@@ -548,11 +555,11 @@ def repair_values(data: Data) -> dict[str, object]:
     repair = data.repair
     return {
         "repair_verdict": verdict(
-            repair_complaints(data),
-            "With <code>admission.c</code>, the repair ends in "
-            f"{(repair.admitted.done_us - repair.from_us) / 1e6:.1f} s, and in "
-            f"{repair.kept(repair.admitted):.0%} of that time clients hardly "
-            "notice it.",
+            check_admission(data),
+            "With <code>admission.c</code>, the repair finishes in "
+            f"{(repair.admitted.done_us - repair.from_us) / 1e6:.1f} s. For "
+            f"{repair.kept(repair.admitted):.0%} of that time, the 99th percentile "
+            "stays within 1.5 times the SLA.",
             "Admission*",
         ),
         "slices": repair.slices,
@@ -565,7 +572,7 @@ def repair_values(data: Data) -> dict[str, object]:
 def page_values(data: Data) -> dict[str, object]:
     return {
         "page_verdict": verdict(
-            page_complaints(data),
+            check_fanout(data),
             "The predictions of <code>fanout.c</code> match the simulated pages, "
             "within the sampling error.",
             "Fanout*",
@@ -587,13 +594,15 @@ class Section:
 
 
 SECTIONS = (
-    Section("stall", "What a stall does", draw_stall, stall_values),
-    Section("stores", "Averages of percentiles", draw_stores, store_values),
-    Section("ways", "Two ways to a replica", draw_ways, way_values),
-    Section("hedges", "Asking twice", draw_hedges, hedge_values),
-    Section("writes", "Writing later", draw_writes, write_values),
-    Section("repair", "Work in the background", draw_repair, repair_values),
-    Section("pages", "Pages of many calls", draw_pages, page_values),
+    Section("stall", "Coordinated omission", draw_stall, stall_values),
+    Section("stores", "Averaging percentiles", draw_stores, store_values),
+    Section(
+        "ways", "Client-driven coordination", draw_coordination, coordination_values
+    ),
+    Section("hedges", "Hedged requests", draw_hedges, hedge_values),
+    Section("writes", "Write buffering", draw_writes, write_values),
+    Section("repair", "Admission control", draw_repair, repair_values),
+    Section("pages", "Fan-out", draw_pages, page_values),
 )
 
 
@@ -613,15 +622,15 @@ def draw(data: Data, out: Path) -> Path:
 
 FIGURES = Figures(
     lab="lab5",
-    about="Draw what becomes of tails, from your own code.",
-    program="figures.c linked with the lab's files",
-    count="pages",
-    count_help="pages that are drawn for each number of calls",
-    count_of_check=CHECK_PAGES,
+    description="Plot the tail latency experiments with your code.",
+    program_help="path to lab5-figures",
+    count_option="pages",
+    count_help="pages to simulate for each number of calls",
+    check_count=CHECK_PAGES,
     measure=measure,
-    complaints=complaints,
-    praise="Lab 5: the load says what clients met, merged histograms what all nodes "
-    "did, and pages meet what is predicted.",
+    check=check,
+    success_message="Lab 5: the load generator and the merged histograms match the "
+    "exact values, and the fan-out predictions match the simulation.",
     draw=draw,
 )
 

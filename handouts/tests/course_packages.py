@@ -61,7 +61,7 @@ class Package:
 
     @cached_property
     def searches(self) -> dict[str, str]:
-        """Maps each test of `make search-LAB` to the handout anchor that it links to."""
+        """Maps each test of `make search-LAB` to its anchor in the handout."""
         return {
             f"{suite}.{name}": anchor
             for suite, name, anchor in HUNT.findall(self.test_sources)

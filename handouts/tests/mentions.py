@@ -144,12 +144,12 @@ def provided_functions(package: Package) -> frozenset[str]:
     in compiled form."""
     lab = package.lab
     provided = {name for file in lab.given for name in definitions(solution(file))}
-    unwritten = set()
+    unimplemented = set()
     for file in lab.files:
         complete = definitions(solution(file))
         for name, body in definitions(starter_of(lab, file)).items():
-            (provided if body == complete.get(name) else unwritten).add(name)
-    return frozenset(provided - unwritten)
+            (provided if body == complete.get(name) else unimplemented).add(name)
+    return frozenset(provided - unimplemented)
 
 
 def functions(package: Package, document: Document) -> Iterator[str]:
@@ -170,7 +170,7 @@ def ownership(package: Package, document: Document) -> Iterator[str]:
     phrase = re.compile(rf"\b[Yy]our (?:own )?(?:{'|'.join(nouns)})\b(?!\.h)")
     for sentence in sentences(package, document) if nouns else ():
         for match in phrase.findall(sentence):
-            yield f"says '{match}' of provided code"
+            yield f"refers to provided code as '{match}'"
 
 
 @cache

@@ -158,7 +158,10 @@ def run(package: Package, *words: str) -> str | None:
             make.wait()
         text = output()
     if status is None:
-        return f"{text}\nIt did not exit. See package_commands.py for the rules."
+        return (
+            f"{text}\nThe command did not exit. See package_commands.py for the "
+            "rules."
+        )
     if before_interrupt is not None:
         succeeded = "make: ***" not in before_interrupt
     else:

@@ -212,7 +212,7 @@ def replay(session: Session, folder: Path, data: str) -> None:
 
 
 def replay_page(page: Path, folder: Path) -> int:
-    """Replays a page's sessions with the Makefile in `folder`, and returns their count."""
+    """Replays a page's sessions in the package `folder`, and returns their count."""
     sessions = sessions_of(page)
     for number, session in enumerate(sessions, 1):
         with tempfile.TemporaryDirectory() as data, removing_saved_scenarios(folder):
@@ -234,7 +234,7 @@ def main(arguments: list[str]) -> int:
         sys.exit(str(error))
     if count == 0:
         sys.exit(f"{folder}/handouts has no page with a session")
-    print(f"{folder.name}: {count} replayed at the prompt")
+    print(f"{folder.name}: sessions replayed: {count}")
     return 0
 
 

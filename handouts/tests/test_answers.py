@@ -21,6 +21,6 @@ def test_questions_and_answers_are_not_in_the_handout(lab: Lab) -> None:
     assert len(items) >= 5
     for item in items:
         question = re.match(r"\*\*(.+?)\*\* (.*)", item)
-        assert question and "?" in question[1], f"This is no question: {item[:60]}"
+        assert question and "?" in question[1], f"not a question: {item[:60]}"
         assert question[1] not in handout
         assert question[2] not in handout

@@ -21,7 +21,7 @@ title = "The ring"
 files = ["ring.c"]
 handout = "handouts/lab1.md"
 [limits]
-hang_s = 20  # comments go, as they could name Ring.KeepsItsSecret
+hang_s = 20  # comments are stripped, because they could mention Ring.KeepsItsSecret
 [[part]]
 id = "A"
 title = "Tokens \\"and\\" more"
@@ -137,7 +137,7 @@ int ring_next(void);
     ]
 
 
-def test_the_guide_may_quote_a_section_in_the_handouts_place(lab: Lab) -> None:
+def test_a_section_may_be_quoted_in_the_guide_instead(lab: Lab) -> None:
     quoted = "<!-- contract: ring.h#Placement -->"
     directives.text_of(lab).write_text(MARKDOWN.replace(quoted, ""), encoding="utf-8")
     directives.guide_of(lab).write_text(quoted, encoding="utf-8")
@@ -146,7 +146,7 @@ def test_the_guide_may_quote_a_section_in_the_handouts_place(lab: Lab) -> None:
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "complaint"),
+    ("old", "new", "message"),
     [
         ("#Placement", "#Positions", "2 times"),
         ("<!-- contract: ring.h#Placement -->", "", "0 times"),
@@ -154,11 +154,11 @@ def test_the_guide_may_quote_a_section_in_the_handouts_place(lab: Lab) -> None:
         ("<!-- tests: A -->", "<!-- contract: rong.h -->", "rong.h: No such"),
     ],
 )
-def test_a_handout_that_does_not_fit_its_sources_is_refused(
-    lab: Lab, old: str, new: str, complaint: str
+def test_invalid_directives_are_rejected(
+    lab: Lab, old: str, new: str, message: str
 ) -> None:
     directives.text_of(lab).write_text(MARKDOWN.replace(old, new), encoding="utf-8")
-    with pytest.raises(HandoutError, match=complaint):
+    with pytest.raises(HandoutError, match=message):
         directives.expand(lab)
 
 
@@ -179,12 +179,12 @@ def test_conditions_select_text(text: str, selected: str) -> None:
 
 
 @pytest.mark.parametrize("condition", ["cor", "A or ful", "B and lab", "A B"])
-def test_a_misspelled_condition_is_refused(condition: str) -> None:
+def test_a_misspelled_condition_is_rejected(condition: str) -> None:
     with pytest.raises(HandoutError, match="unknown name"):
         directives.select(f"<!-- if: {condition} -->a<!-- end -->", {"A"})
 
 
-def test_the_package_holds_the_list_and_no_more(lab: Lab, tmp_path: Path) -> None:
+def test_the_package_contains_only_listed_files(lab: Lab, tmp_path: Path) -> None:
     (tmp_path / "handouts/notes.txt").write_text("for instructors", encoding="utf-8")
     found = members(package.write(lab, {"handouts/lab1.html": b"<p>"}, tmp_path / "o"))
     assert "labs/starter/ring" in found
@@ -195,9 +195,7 @@ def test_the_package_holds_the_list_and_no_more(lab: Lab, tmp_path: Path) -> Non
     assert "tests/lab1-ring/hidden_test.cc" not in found
 
 
-def test_of_hidden_tests_only_their_points_are_handed_out(
-    lab: Lab, tmp_path: Path
-) -> None:
+def test_hidden_tests_are_reduced_to_their_points(lab: Lab, tmp_path: Path) -> None:
     found = members(package.write(lab, {}, tmp_path / "o"))
     data = tomllib.loads(found["labs/lab1-ring/lab.toml"].decode())
     assert [test["name"] for test in data["test"]] == ["Ring.IsRound"]
@@ -212,7 +210,7 @@ def test_of_hidden_tests_only_their_points_are_handed_out(
     assert data["limits"] == {"hang_s": 20, "heap_mb": 512, "output_kb": 64}
 
 
-def test_the_judge_finds_the_keys_that_it_needs(lab: Lab) -> None:
+def test_required_keys_are_written_even_if_empty(lab: Lab) -> None:
     """The judge rejects a lab.toml without these keys, so they must be written even if
     they are empty."""
     bare = replace(lab, handout="", parts=(replace(lab.parts[0], anchor=""),))
@@ -220,7 +218,7 @@ def test_the_judge_finds_the_keys_that_it_needs(lab: Lab) -> None:
     assert (data["handout"], data["part"][0]["anchor"]) == ("", "")
 
 
-def test_the_same_input_gives_the_same_bytes(lab: Lab, tmp_path: Path) -> None:
+def test_the_package_is_reproducible(lab: Lab, tmp_path: Path) -> None:
     one = package.write(lab, {}, tmp_path / "one").read_bytes()
     (tmp_path / "starter/ring.c").touch()
     assert package.write(lab, {}, tmp_path / "two").read_bytes() == one
@@ -235,16 +233,14 @@ def test_the_same_input_gives_the_same_bytes(lab: Lab, tmp_path: Path) -> None:
         "int ring_lookup(void) { return 42; }\n",
     ],
 )
-def test_what_is_secret_stops_the_package(lab: Lab, tmp_path: Path, text: str) -> None:
+def test_a_leaked_secret_fails_the_build(lab: Lab, tmp_path: Path, text: str) -> None:
     (tmp_path / "starter/ring.c").write_text(text, encoding="utf-8")
     with pytest.raises(HandoutError, match="starter/ring.c would be handed out"):
         package.write(lab, {}, tmp_path / "o")
 
 
 @pytest.mark.parametrize("name", ["ring_walk.c", "ring_walk.h"])
-def test_files_split_from_the_solution_stay_here(
-    lab: Lab, tmp_path: Path, name: str
-) -> None:
+def test_split_solution_files_are_withheld(lab: Lab, tmp_path: Path, name: str) -> None:
     line = "static int walk_from_the_first_token(const struct ring *ring);"
     (tmp_path / "solution" / name).write_text(f"{line}\n", encoding="utf-8")
     found = members(package.write(lab, {}, tmp_path / "o"))
@@ -254,20 +250,22 @@ def test_files_split_from_the_solution_stay_here(
         package.write(lab, {}, tmp_path / "o")
 
 
-def test_a_link_into_the_solution_stops_the_package(lab: Lab, tmp_path: Path) -> None:
+def test_a_link_into_the_solution_fails_the_build(lab: Lab, tmp_path: Path) -> None:
     (tmp_path / "starter/ring.c").unlink()
     (tmp_path / "starter/ring.c").symlink_to("../solution/ring.c")
     with pytest.raises(HandoutError, match="link or comes from solution"):
         package.write(lab, {}, tmp_path / "o")
 
 
-def test_a_file_on_neither_list_stops_the_package(lab: Lab, tmp_path: Path) -> None:
+def test_a_file_on_neither_list_fails_the_build(lab: Lab, tmp_path: Path) -> None:
     (tmp_path / "tests/lab1-ring/answers.cc").write_text("42", encoding="utf-8")
-    with pytest.raises(HandoutError, match="answers.cc is neither handed out nor kept"):
+    with pytest.raises(
+        HandoutError, match="answers.cc is neither handed out nor withheld"
+    ):
         package.write(lab, {}, tmp_path / "o")
 
 
-def test_a_missing_file_stops_the_package(lab: Lab, tmp_path: Path) -> None:
+def test_a_missing_file_fails_the_build(lab: Lab, tmp_path: Path) -> None:
     (tmp_path / "LICENSE").unlink()
-    with pytest.raises(HandoutError, match="LICENSE is to be handed out"):
+    with pytest.raises(HandoutError, match="LICENSE is listed in HANDED_OUT"):
         package.write(lab, {}, tmp_path / "o")

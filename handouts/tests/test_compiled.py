@@ -28,8 +28,8 @@ def unpacked(
 ) -> Path:
     """Builds and unpacks a package, and installs the reference solution in it."""
     lab = chosen(lab_of(lab_id), parse(track, None))
-    made = package.compiled(lab, ROOT / "build", machine)
-    with tarfile.open(package.write(lab, made, folder)) as tar:
+    binaries = package.compiled(lab, ROOT / "build", machine)
+    with tarfile.open(package.write(lab, binaries, folder)) as tar:
         tar.extractall(folder)
     home = folder / f"dynamo-{lab_id}"
     (home / "starter").mkdir()
@@ -48,13 +48,13 @@ def with_common_objects(home: Path) -> Path:
     """Copies in the objects that all packages share, to save build time. Only the test
     for lab 1 compiles them from scratch."""
     assert make(home, "help")[0] == 0  # the first make in a package empties build/
-    of_labs = shutil.ignore_patterns("lab*")
-    shutil.copytree(ROOT / "build/kit/obj", home / "build/kit/obj", ignore=of_labs)
+    lab_objects = shutil.ignore_patterns("lab*")
+    shutil.copytree(ROOT / "build/kit/obj", home / "build/kit/obj", ignore=lab_objects)
     return home
 
 
 def make(home: Path, *words: str) -> tuple[int, str]:
-    done = subprocess.run(
+    result = subprocess.run(
         ["make", *words],
         cwd=home,
         env={"PATH": f"{home.parent}/bin:{os.environ['PATH']}", "HOME": "/nowhere"},
@@ -62,22 +62,22 @@ def make(home: Path, *words: str) -> tuple[int, str]:
         stderr=subprocess.STDOUT,
         text=True,
     )
-    return done.returncode, done.stdout
+    return result.returncode, result.stdout
 
 
 def test_a_student_needs_no_cpp_compiler(tmp_path: Path) -> None:
     home = unpacked("lab1", tmp_path)
-    status, said = make(home, "test")
-    assert (status, CALLED in said) == (0, False), said
-    assert f"{len(lab_of('lab1').of('public'))} passed, 0 failed" in said
+    status, output = make(home, "test")
+    assert (status, CALLED in output) == (0, False), output
+    assert f"{len(lab_of('lab1').of('public'))} passed, 0 failed" in output
 
     # Modifying a test must trigger a rebuild of the judge.
     model = next((home / "tests/lab1-ring").glob("*_model.h"))
     model.write_text(model.read_text() + "// mine\n")
-    status, said = make(home, "test")
+    status, output = make(home, "test")
     assert status != 0
-    assert "The tests are built first, as they were changed" in said
-    assert CALLED in said
+    assert "The tests are built first, as they were changed" in output
+    assert CALLED in output
 
 
 def test_the_core_course_has_a_package(tmp_path: Path) -> None:
@@ -86,55 +86,55 @@ def test_the_core_course_has_a_package(tmp_path: Path) -> None:
     objects = [f"build/reference/{Path(name).stem}.o" for name in lab.needs]
     subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
     home = with_common_objects(unpacked("lab3", tmp_path, track="core"))
-    status, said = make(home, "test")
-    assert status == 0, said
-    assert f"{len(lab.of('public'))} passed, 0 failed" in said
+    status, output = make(home, "test")
+    assert status == 0, output
+    assert f"{len(lab.of('public'))} passed, 0 failed" in output
     for path in (home / "starter").iterdir():
         path.unlink()
-    status, said = make(home, "test")
-    assert status != 0 and "\n0 passed, " in said
+    status, output = make(home, "test")
+    assert status != 0 and "\n0 passed, " in output
 
 
-def test_a_cluster_is_explored_without_one(tmp_path: Path) -> None:
+def test_the_explorer_links_without_a_cpp_compiler(tmp_path: Path) -> None:
     home = with_common_objects(unpacked("lab2", tmp_path))
     test = next(t.name for t in lab_of("lab2").of("public") if t.part == "D")
-    status, said = make(home, "test", f"T={test}")
-    assert (status, CALLED in said) == (0, False), said
+    status, output = make(home, "test", f"T={test}")
+    assert (status, CALLED in output) == (0, False), output
     assert (home / "build/hosts/starter/lab2-direct").exists()
 
 
-def test_another_machine_builds_its_own(tmp_path: Path) -> None:
+def test_other_architectures_compile_the_judge(tmp_path: Path) -> None:
     home = with_common_objects(unpacked("lab1", tmp_path, "sparc64"))
-    status, said = make(home, "test")
+    status, output = make(home, "test")
     assert status != 0
-    assert CALLED in said
+    assert CALLED in output
 
 
-@pytest.mark.parametrize("told", [b"/home/ada/solution/ring.c", b"hidden_test.cc"])
-def test_no_judge_tells_what_it_was_made_of(tmp_path: Path, told: bytes) -> None:
+@pytest.mark.parametrize("leak", [b"/home/ada/solution/ring.c", b"hidden_test.cc"])
+def test_a_judge_with_source_paths_is_rejected(tmp_path: Path, leak: bytes) -> None:
     lab = lab_of("lab1")
-    judge = {"labs/judges/x86_64/lab1-public": package.ELF + told}
+    judge = {"labs/judges/x86_64/lab1-public": package.ELF + leak}
     with pytest.raises(HandoutError, match="lab1-public would be handed out"):
         package.write(lab, judge, tmp_path)
 
 
-def test_other_systems_are_told_of_the_container(tmp_path: Path) -> None:
+def test_other_operating_systems_are_pointed_to_the_container(tmp_path: Path) -> None:
     home = unpacked("lab1", tmp_path)
     (tmp_path / "bin/uname").write_text("#!/bin/sh\necho Darwin\n")
     (tmp_path / "bin/uname").chmod(0o755)
-    status, said = make(home, "test")
-    assert status != 0 and "This needs Linux. On a Mac" in said
+    status, output = make(home, "test")
+    assert status != 0 and "This needs Linux. On a Mac" in output
     readme = (home / "README.md").read_text()
     assert "container" in readme and (home / ".devcontainer/Dockerfile").exists()
 
 
-def test_who_has_no_cross_compiler_is_told(tmp_path: Path) -> None:
+def test_a_missing_cross_compiler_is_reported(tmp_path: Path) -> None:
     """Without root or sudo, the script cannot install the compiler."""
     tools = {"dpkg-query": "exit 1", "id": "echo 1000", "sudo": "exit 1"}
     for tool, text in tools.items():
         (tmp_path / tool).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / tool).chmod(0o755)
-    done = subprocess.run(
+    result = subprocess.run(
         [
             "sh",
             ROOT / "handouts/tools/cross-compiler.sh",
@@ -145,7 +145,7 @@ def test_who_has_no_cross_compiler_is_told(tmp_path: Path) -> None:
         capture_output=True,
         text=True,
     )
-    assert done.returncode == 1
-    assert "apt-get install g++-aarch64-linux-gnu\n" in done.stderr
-    assert "For aarch64 nothing can be compiled here" in done.stderr
+    assert result.returncode == 1
+    assert "apt-get install g++-aarch64-linux-gnu\n" in result.stderr
+    assert "Cannot cross-compile for aarch64" in result.stderr
     assert not (tmp_path / "cross/tools").exists()

@@ -65,7 +65,7 @@ def test_only_plain_clocks_lose_the_write(
     assert output.endswith(f"\n{values}\n\nNo expectation failed.\n")
 
 
-def test_overlapping_quorums_refuse_the_put_instead(tmp_path: Path) -> None:
+def test_overlapping_quorums_reject_the_put_instead(tmp_path: Path) -> None:
     status, output = run("lab2-stale-read", tmp_path, "--r=2", "--w=2")
     assert status == 1
     assert "> alice put x b at 1\nUNAVAILABLE" in output

@@ -24,10 +24,10 @@ each_lab = pytest.mark.parametrize("lab", LABS, ids=[lab.id for lab in LABS])
 
 def write_page(argv: list[str], stdin: str | None = None) -> None:
     """Stubs out pandoc and WeasyPrint. Only links and anchors are converted to HTML."""
-    made = [word.removeprefix("--output=") for word in argv if "--output=" in word]
+    outputs = [word.removeprefix("--output=") for word in argv if "--output=" in word]
     text = re.sub(r"\[[^][]+\]\(([^)\s]+)\)", r'<a href="\1">x</a>', stdin or "")
     text = ANCHOR.sub(r'<p id="\1">', text)
-    Path(made[0] if made else argv[-1]).write_text(text, encoding="utf-8")
+    Path(outputs[0] if outputs else argv[-1]).write_text(text, encoding="utf-8")
 
 
 @each_lab
@@ -36,8 +36,8 @@ def test_the_guide_is_in_the_package(
 ) -> None:
     packed: dict[str, bytes] = {}
 
-    def write(_: Lab, made: dict[str, bytes], __: Path) -> None:
-        packed.update(made)
+    def write(_: Lab, outputs: dict[str, bytes], __: Path) -> None:
+        packed.update(outputs)
 
     monkeypatch.setattr(build, "run", write_page)
     monkeypatch.setattr(build.package, "write", write)
@@ -48,7 +48,7 @@ def test_the_guide_is_in_the_package(
     assert b"guide.html" not in packed[f"handouts/{lab.id}.pdf"]
 
 
-def test_a_link_to_no_section_of_the_guide_stops_the_build(tmp_path: Path) -> None:
+def test_a_broken_link_to_the_guide_fails_the_build(tmp_path: Path) -> None:
     page, guide = tmp_path / "lab1.html", tmp_path / "guide.html"
     parts = "".join(f'<p id="{part.anchor}">' for part in LABS[0].parts)
     guide.write_text('<p id="rules">', encoding="utf-8")
@@ -108,7 +108,7 @@ def table(anchor: str) -> list[str]:
     return rows[1:]
 
 
-def said_by_the_judge() -> str:
+def judge_source() -> str:
     """Returns the judge's source code with adjacent string literals joined, so that
     messages can be searched for."""
     files = [*ROOT.glob("tests/harness/**/*.cc"), *ROOT.glob("tests/check/*.cc")]
@@ -118,14 +118,14 @@ def said_by_the_judge() -> str:
 
 
 @pytest.mark.parametrize("anchor", ["messages", "broken-rules"])
-def test_messages_are_quoted_as_they_are(anchor: str) -> None:
+def test_messages_are_quoted_verbatim(anchor: str) -> None:
     phrases = table(anchor)
     assert len(phrases) >= 5
-    judge = said_by_the_judge()
+    judge = judge_source()
     assert [phrase for phrase in phrases if phrase not in judge] == []
 
 
-def test_functions_that_are_allowed_are() -> None:
+def test_listed_functions_are_allowed_by_the_build() -> None:
     section = GUIDE.partition("{#allowed}")[2].partition("\n# ")[0]
     names = set(re.findall(r"`([a-z_]+)`", section)) - {"strtok", "assert"}
     allowed = (ROOT / "labs/host/compile/allowed-symbols.txt").read_text().splitlines()
@@ -134,20 +134,20 @@ def test_functions_that_are_allowed_are() -> None:
 
 
 @each_lab
-def test_anchors_that_programs_name_exist(lab: Lab) -> None:
+def test_anchors_linked_from_tests_exist(lab: Lab) -> None:
     """Failure reports and trace pages link to sections of the handout."""
-    there = set(ANCHOR.findall(directives.text_of(lab).read_text(encoding="utf-8")))
+    anchors = set(ANCHOR.findall(directives.text_of(lab).read_text(encoding="utf-8")))
     tests = "".join(path.read_text() for path in ROOT.glob(f"tests/{lab.slug}/*.cc"))
     named = set(re.findall(rf"{lab.id}\.html#([\w-]+)", tests))
     named |= set(re.findall(r'^HUNT\([^"]*"([\w-]+)"', tests, re.MULTILINE))
     report = (ROOT / "tests/harness/report/failure_report.cc").read_text()
     if '"rules-of-the-house"' in report:
         named.add("rules-of-the-house")
-    assert named <= there
+    assert named <= anchors
 
 
 @each_lab
-def test_the_first_command_comes_soon(lab: Lab) -> None:
+def test_the_first_command_is_near_the_start(lab: Lab) -> None:
     text = directives.expand(lab).partition("\n---\n")[2]
     before, command, _ = text.partition(f"make test-{lab.id}")
     assert command

@@ -35,8 +35,8 @@ def tarball(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
         f"handouts/{lab.id}.html": directives.expand(lab).encode(),
         "handouts/guide.html": directives.expand_guide(lab).encode(),
     }
-    made = pages | package.reference_objects(lab, REFERENCE)
-    return package.write(lab, made, tmp_path_factory.mktemp(lab.id))
+    generated = pages | package.reference_objects(lab, REFERENCE)
+    return package.write(lab, generated, tmp_path_factory.mktemp(lab.id))
 
 
 @pytest.fixture(scope="module")
@@ -51,7 +51,7 @@ def packed(lab: Lab, tarball: Path) -> dict[str, bytes]:
     return found
 
 
-def test_the_handout_has_all_that_it_stands_for(lab: Lab) -> None:
+def test_all_directives_are_expanded(lab: Lab) -> None:
     text = directives.expand(lab)
     assert not directives.DIRECTIVE.search(text)
     assert (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text().strip() in text
@@ -67,7 +67,9 @@ def test_each_contract_is_quoted_once(lab: Lab) -> None:
             assert text.count(section.strip()) == 1, (header.name, title)
 
 
-def test_the_package_is_of_one_lab(lab: Lab, packed: dict[str, bytes]) -> None:
+def test_the_package_contains_only_its_own_lab(
+    lab: Lab, packed: dict[str, bytes]
+) -> None:
     def under(folder: str) -> set[str]:
         return {Path(name).name for name in packed if name.startswith(folder + "/")}
 
@@ -81,7 +83,7 @@ def test_the_package_is_of_one_lab(lab: Lab, packed: dict[str, bytes]) -> None:
     assert "tests/nemesis/README.md" in packed
 
 
-def test_nothing_of_it_tells_a_hidden_test(packed: dict[str, bytes]) -> None:
+def test_no_file_reveals_a_hidden_test(packed: dict[str, bytes]) -> None:
     for other in LABS:
         for test in lab_of(other).of("hidden"):
             for secret in (test.name, test.hint):
@@ -91,7 +93,7 @@ def test_nothing_of_it_tells_a_hidden_test(packed: dict[str, bytes]) -> None:
 @pytest.mark.parametrize(
     "file", sorted(p.name for p in (ROOT / "solution").glob("*.c"))
 )
-def test_no_line_of_any_solution_gets_out(lab: Lab, file: str) -> None:
+def test_a_leaked_solution_line_is_detected(lab: Lab, file: str) -> None:
     all_lines = package.solution_lines(lab_of("lab1"))
     lines = [line for line, of in all_lines.items() if of == file]
     assert len(lines) >= 2
@@ -101,7 +103,7 @@ def test_no_line_of_any_solution_gets_out(lab: Lab, file: str) -> None:
             package.check_no_solution_line(lab, {name: text.encode()})
 
 
-def test_a_reference_object_tells_nothing_of_its_source(tmp_path: Path) -> None:
+def test_reference_objects_are_stripped(tmp_path: Path) -> None:
     lab = lab_of("lab2")
     for data in package.reference_objects(lab, REFERENCE).values():
         named = set(re.findall(rb"[A-Za-z_]{6,}", data))
@@ -116,7 +118,7 @@ def test_a_reference_object_tells_nothing_of_its_source(tmp_path: Path) -> None:
         package.write(lab, package.reference_objects(lab, tmp_path), tmp_path / "out")
 
 
-def test_the_readme_is_the_labs(lab: Lab, packed: dict[str, bytes]) -> None:
+def test_the_readme_is_specific_to_the_lab(lab: Lab, packed: dict[str, bytes]) -> None:
     text = packed["README.md"].decode()
     assert f"`handouts/{lab.id}.html`" in text
     assert "`handouts/guide.html`" in text
@@ -127,23 +129,23 @@ def test_the_readme_is_the_labs(lab: Lab, packed: dict[str, bytes]) -> None:
     assert all(f"`{name}`" in text for name in lab.files + lab.needs)
 
 
-def test_help_lists_what_the_readme_names(
+def test_help_lists_every_command_in_the_readme(
     lab: Lab, packed: dict[str, bytes], tarball: Path, tmp_path: Path
 ) -> None:
     folder = tmp_path / f"dynamo-{lab.id}"
     with tarfile.open(tarball) as tar:
         tar.extractall(tmp_path)
     command = ["make", "-C", str(folder), "help"]
-    told = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    listed = set(re.findall(r"^  make (\S+) ", told, re.M))
+    output = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    listed = set(re.findall(r"^  make (\S+) ", output, re.M))
     named = set(re.findall(r"\bmake ([a-z][\w-]*)", packed["README.md"].decode()))
     assert len(named) >= 3
-    assert named <= listed, told
+    assert named <= listed, output
     assert "grade" not in listed
 
 
-def test_who_has_a_part_gets_its_figure(tmp_path: Path) -> None:
-    """If only one of lab 5's experiments works, the other sections show a placeholder."""
+def test_a_partial_solution_gets_its_figures(tmp_path: Path) -> None:
+    """If only one of lab 5's experiments works, the others show a placeholder."""
     program = tmp_path / "figures"
     real = ROOT / "build/hosts/solution/lab5-figures"
     program.write_text(
@@ -156,5 +158,5 @@ def test_who_has_a_part_gets_its_figure(tmp_path: Path) -> None:
     subprocess.run(command, check=True)
     page = (tmp_path / "index.html").read_text()
     assert page.count("<svg") == 1
-    assert page.count("Not yet: your code for this is not finished") == 6
+    assert page.count("Skipped: the code for this experiment") == 6
     assert subprocess.run([*command, "--check"]).returncode == 1

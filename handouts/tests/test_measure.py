@@ -19,7 +19,7 @@ from labs.course.syllabus import chosen, parse, starter_of
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
-thorough = pytest.mark.skipif(not THOROUGH, reason="make test-more runs it")
+thorough = pytest.mark.skipif(not THOROUGH, reason="slow; run by make test-more")
 SCENARIO = "SCENARIO=tests/scenarios/lab5-paused-replica.scenario"
 
 
@@ -86,7 +86,7 @@ def results_of(package):
     return json.loads(package.read("build/measure/lab5/measurements.json"))
 
 
-def test_the_store_is_the_references_unless_the_student_has_files(package):
+def test_the_store_falls_back_to_the_reference_solution(package):
     assert not [name for name in package.files if name.endswith("/coordinator.c")]
     own = package.home / "starter/vclock.c"
     own.write_text(solution("vclock.c"))
@@ -116,22 +116,26 @@ def test_unfinished_files_are_reported(package):
     for name in ("load.c", "hedge.c"):
         (package.home / "starter" / name).write_text(starter_of(LAB, name))
     status, output = make(package, "measure-lab5", "SECONDS=1")
-    assert status == 0 and "skipped: hedge_begin is not written yet." in output, output
+    assert (
+        status == 0 and "skipped: hedge_begin is not implemented yet." in output
+    ), output
     page = package.read("build/measure/lab5/index.html")
-    assert page.count("<svg") == 2 and "hedge_begin is not written yet." in page
+    assert page.count("<svg") == 2 and "hedge_begin is not implemented yet." in page
     assert "of an independent record" not in page  # the starter load.c is buggy
 
 
 @thorough
-def test_unwritten_histograms_are_blamed_instead_of_their_callers(package):
+def test_histogram_stubs_are_reported_instead_of_their_callers(package):
     (package.home / "starter/histogram.c").write_text(starter_of(LAB, "histogram.c"))
     status, output = make(package, "measure-lab5")
     assert status != 0, output
-    assert "histogram_bucket is not written yet, so no experiment can run." in output
+    assert (
+        "histogram_bucket is not implemented yet, so no experiment can run." in output
+    )
     assert make(package, "build/hosts/starter/lab5-figures")[0] == 0
     command = [package.home / "build/hosts/starter/lab5-figures", "--only=repair"]
     message = subprocess.run(command, capture_output=True, text=True).stderr
-    assert message.startswith("figures: histogram_bucket is not written yet")
+    assert message.startswith("figures: histogram_bucket is not implemented yet")
 
 
 def test_an_interrupt_during_a_pause_leaves_nothing(package):

@@ -86,7 +86,7 @@ def test_make_accepts_every_command(package: Package) -> None:
 
 
 def prepare(package: Package) -> None:
-    """Installs the solution, and copies in the host's object files to save build time."""
+    """Installs the solution, and reuses the host's object files to save time."""
     package.install_solution()
     objects = ROOT / "build/kit/obj"
     others = [path.name for path in objects.glob("lab*")]
@@ -112,7 +112,7 @@ def check_figures(package: Package) -> set[str]:
 
 
 def fewer_trials(package: Package) -> str:
-    """Returns a make argument that cuts the time for lab 2's figures to a few seconds."""
+    """Returns a make argument that speeds up lab 2's figures."""
     python = package.home.parent / "python"
     python.write_text('#!/bin/sh\nexec /usr/bin/python3 "$@" --trials=10\n')
     python.chmod(0o755)

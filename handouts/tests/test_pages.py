@@ -31,7 +31,7 @@ HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
 TRACE_TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 TRACE = ROOT / "tests/kit/trace/stale-get.jsonl"
-LOOKS = Path(__file__).with_name("looks.js").read_text(encoding="utf-8")
+CHECKS = Path(__file__).with_name("page_checks.js").read_text(encoding="utf-8")
 WIDTHS = (390, 1000, 1440)
 LABS = all_labs()
 
@@ -45,7 +45,7 @@ def browser() -> Iterator[webdriver.Chrome]:
         yield chrome
 
 
-def wrong_with(browser: webdriver.Chrome, page: Path) -> list[str]:
+def page_problems(browser: webdriver.Chrome, page: Path) -> list[str]:
     """Returns one line for each layout or contrast problem in the page."""
     browser.get(page.as_uri())
     found = []
@@ -57,8 +57,8 @@ def wrong_with(browser: webdriver.Chrome, page: Path) -> list[str]:
             size |= {"deviceScaleFactor": 1, "mobile": False}
             browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
             # Contrast does not depend on the width, so check it only once.
-            said = browser.execute_script(LOOKS, width == WIDTHS[-1])
-            found += [f"{width} px, {mode}: {line}" for line in said]
+            problems = browser.execute_script(CHECKS, width == WIDTHS[-1])
+            found += [f"{width} px, {mode}: {line}" for line in problems]
     return found
 
 
@@ -80,17 +80,19 @@ return copied;
 """
 
 
-def test_buttons_copy_commands_alone(browser: webdriver.Chrome, tmp_path: Path) -> None:
+def test_copy_buttons_omit_prompts_and_comments(
+    browser: webdriver.Chrome, tmp_path: Path
+) -> None:
     browser.get(build.to_html(SESSION, tmp_path / "page.html").as_uri())
     copied = browser.execute_script(COPY)
     assert copied == ["make test-lab1 'T=Ring*'", "make test-lab1"]
 
 
-PICTURES = ["![A ring](figures/{}.svg)", '<img alt="A ring" src="figures/{}.svg">']
+IMAGES = ["![A ring](figures/{}.svg)", '<img alt="A ring" src="figures/{}.svg">']
 
 
-@pytest.mark.parametrize("text", PICTURES)
-def test_a_drawing_is_an_image_inside_the_page(
+@pytest.mark.parametrize("text", IMAGES)
+def test_svg_is_embedded_as_an_img_element(
     browser: webdriver.Chrome, tmp_path: Path, text: str
 ) -> None:
     page = build.to_html(text.format("tiny-ring"), tmp_path / "page.html")
@@ -99,8 +101,8 @@ def test_a_drawing_is_an_image_inside_the_page(
     assert browser.execute_script(shown) == [["A ring", True]]
 
 
-@pytest.mark.parametrize("text", PICTURES)
-def test_a_missing_drawing_stops_the_build(tmp_path: Path, text: str) -> None:
+@pytest.mark.parametrize("text", IMAGES)
+def test_a_missing_image_fails_the_build(tmp_path: Path, text: str) -> None:
     with pytest.raises(directives.HandoutError, match="handouts/figures/lost.svg"):
         build.to_html(text.format("lost"), tmp_path / "page.html")
 
@@ -108,12 +110,12 @@ def test_a_missing_drawing_stops_the_build(tmp_path: Path, text: str) -> None:
 @pytest.mark.parametrize("lab", LABS, ids=lambda lab: lab.id)
 def test_handouts(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
     page = build.to_html(directives.expand(lab), tmp_path / "page.html")
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []
 
 
 def test_guide(browser: webdriver.Chrome, tmp_path: Path) -> None:
     page = build.to_html(directives.expand_guide(LABS[0]), tmp_path / "guide.html")
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []
 
 
 def sample_values(page: str) -> dict[str, str]:
@@ -135,15 +137,15 @@ def test_figures(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
     text = common.template_of(lab.id)
     values = sample_values(text)
     del values["style"]
-    assert wrong_with(browser, common.write_page(lab.id, tmp_path, **values)) == []
+    assert page_problems(browser, common.write_page(lab.id, tmp_path, **values)) == []
 
 
-def test_run(browser: webdriver.Chrome, tmp_path: Path) -> None:
+def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:
     if not TRACE_TOOL.exists():
         pytest.skip(f"{TRACE_TOOL} is not built")
     page = tmp_path / "run.html"
     subprocess.run([TRACE_TOOL, "page", "--root=../", TRACE, page], check=True)
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []
 
 
 def grader_pages() -> dict[str, str]:
@@ -153,8 +155,8 @@ def grader_pages() -> dict[str, str]:
     message = (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text(encoding="utf-8")
     failed = graded(lab, {test.name: message for test in lab.tests[::3]}, kind="hang")
     refused = replace(graded(lab, name="Bo"), status="refused", note="no client.c")
-    raceds = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
-    boards = leaderboard.of([row(lab, result) for result in raceds])
+    entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
+    boards = leaderboard.of([row(lab, result) for result in entries])
     return {
         "overview": overview.overview_page([book(lab, failed, refused)], ["Run make."]),
         "report": student_page(row(lab, failed)),
@@ -167,4 +169,4 @@ def grader_pages() -> dict[str, str]:
 def test_grades(browser: webdriver.Chrome, tmp_path: Path, name: str) -> None:
     page = tmp_path / "page.html"
     page.write_text(grader_pages()[name], encoding="utf-8")
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from handouts.plots.lab1_data import complaints_of_places, run_places
-from handouts.plots.lab1_plot import places_of
+from handouts.plots.lab1_data import check_places, run_places
+from handouts.plots.lab1_plot import places_html
 from labs.course.merged_source import whole
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -18,29 +18,33 @@ NAME = "ring_list_across_places"
 # Each mistake is an edit to the reference solution (old text, new text), followed by
 # the expected diagnostic.
 MISTAKES = {
-    "takes the last of several places": (
+    "breaks ties in favour of the last place": (
         "if (there < fewest)",
         "if (there <= fewest)",
-        "Then the list of 2 is",
+        "The expected list of 2 is",
     ),
-    "takes places in turn, not the emptiest": (
+    "alternates between places instead of choosing the least used": (
         "size_t there = in_place(ring, places, place, order, met);",
         "size_t there = met > 0 && in_place(ring, places, place, order + met - 1, 1);",
-        "Then the list of 3 is",
+        "The expected list of 3 is",
     ),
-    "forgets the places": ("there < fewest", "i == met", "Then the list of 3 is"),
+    "ignores the places": ("there < fewest", "i == met", "The expected list of 3 is"),
     "changes the order of the walk": (
         "memmove(order + met + 1, order + met, (best - met) * sizeof *order);",
         "order[best] = order[met];",
-        "Then the list of",
+        "The expected list of",
     ),
-    "takes any number of places": (
+    "accepts any number of places": (
         "|| count != ring->member_count",
         "",
-        "there is one place less than members",
+        "places has fewer entries than the ring has members",
     ),
-    "takes any n": ("if (n > count)", "if (n > count + 1)", "DYN_ERANGE is due"),
-    "dies of NULL": ("if (ring == NULL || (places", "if ((places", "Your code died"),
+    "accepts any n": ("if (n > count)", "if (n > count + 1)", "instead of DYN_ERANGE"),
+    "crashes on NULL": (
+        "if (ring == NULL || (places",
+        "if ((places",
+        "Your code crashed",
+    ),
 }
 
 
@@ -64,26 +68,26 @@ def edited(before: str, after: str) -> str:
     return head + begin + body.replace(before, after) + end + tail
 
 
-def test_the_reference_is_right(tmp_path: Path) -> None:
+def test_the_reference_passes(tmp_path: Path) -> None:
     table = run_places(figures_of(whole("ring.c"), tmp_path))
-    assert complaints_of_places(table) == []
-    assert "<td>100.0%</td>" in places_of(table)
+    assert check_places(table) == []
+    assert "<td>100.0%</td>" in places_html(table)
 
 
 @pytest.mark.parametrize("mistake", MISTAKES)
-def test_a_mistake_is_told(mistake: str, tmp_path: Path) -> None:
-    before, after, told = MISTAKES[mistake]
+def test_a_mistake_is_reported(mistake: str, tmp_path: Path) -> None:
+    before, after, diagnostic = MISTAKES[mistake]
     table = run_places(figures_of(edited(before, after), tmp_path))
-    assert table.startswith("wrong: ") and told in table
-    assert complaints_of_places(table)
-    assert "is not right yet" in places_of(table)
+    assert table.startswith("wrong: ") and diagnostic in table
+    assert check_places(table)
+    assert "is incorrect" in places_html(table)
 
 
-def test_a_ring_may_lack_it(tmp_path: Path) -> None:
+def test_the_function_is_optional(tmp_path: Path) -> None:
     """The function may be absent, as in older starter files, or may still be a stub."""
     without = whole("ring.c").replace(f"int {NAME}(", "int ring_of_my_own(")
     starter = (ROOT / "starter/ring.c").read_text()
     for ring in (without, starter):
         table = run_places(figures_of(ring, tmp_path))
         assert table == "unwritten\n"
-        assert "not written yet" in places_of(table)
+        assert "not implemented yet" in places_html(table)

@@ -142,7 +142,7 @@ def test_a_sanitizer_error_is_shown_and_the_other_nodes_keep_running(tmp_path):
         assert terminal.enter("put x a at 2").startswith("OK")
 
 
-def test_a_stub_is_named(tmp_path):
+def test_a_stub_is_reported(tmp_path):
     source = sources("stub", "lab1", {"ring.c": (ROOT / "starter/ring.c").read_text()})
     with cluster(tmp_path, f"SRC={source}") as (terminal, printed):
         assert terminal.process.wait() != 0
@@ -150,7 +150,7 @@ def test_a_stub_is_named(tmp_path):
     assert not list((tmp_path / "data").glob("node-*"))
 
 
-def test_a_coordinator_of_lab_3_is_named_in_lab_4(tmp_path):
+def test_a_lab_3_coordinator_is_rejected_in_lab_4(tmp_path):
     pieces = starter.pieces(SOLUTION / "coordinator.c")
     text = starter.starter(pieces, lambda piece: piece.part == "lab4", SOLUTION)
     source = sources("old-coordinator", "lab4", {"coordinator.c": text})

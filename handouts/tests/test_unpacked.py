@@ -33,7 +33,7 @@ def make(home: Path, *words: str) -> str:
     return done.stdout + done.stderr
 
 
-def test_make_gives_who_begins_the_starter(packed: Path, tmp_path: Path) -> None:
+def test_the_first_make_creates_the_starter_files(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
     assert "starter/ring.c is new" in make(home, "help")
     starter = (ROOT / "starter/ring.c").read_bytes()
@@ -41,7 +41,7 @@ def test_make_gives_who_begins_the_starter(packed: Path, tmp_path: Path) -> None
     assert "starter/ring.c is new" not in make(home, "help")
 
 
-def test_a_newer_package_keeps_work_and_builds_anew(
+def test_a_newer_package_keeps_student_work_and_rebuilds(
     packed: Path, tmp_path: Path
 ) -> None:
     home = unpack(packed, tmp_path)
@@ -51,15 +51,15 @@ def test_a_newer_package_keeps_work_and_builds_anew(
     grade, product = home / "build/grades/mine", home / "build/kit/stamp"
     for path in (*(home / name for name in gone + kept), grade, product):
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text("half of it")
+        path.write_text("work in progress")
     unpack(packed, tmp_path)
 
     assert "older-package/" in make(home, "help")
     assert not product.exists() and grade.exists()
-    assert [(home / name).read_text() for name in kept] == ["half of it"] * 3
+    assert [(home / name).read_text() for name in kept] == ["work in progress"] * 3
     for name in gone:
         assert not (home / name).exists()
-        assert (home / "older-package" / name).read_text() == "half of it"
+        assert (home / "older-package" / name).read_text() == "work in progress"
     built = make(home, "-n", "kit")
     assert "labs/host/main.c" in built and "gone.c" not in built
 
@@ -70,7 +70,7 @@ def test_a_newer_package_keeps_work_and_builds_anew(
     assert product.exists()
 
 
-def test_git_leaves_out_what_make_builds(packed: Path, tmp_path: Path) -> None:
+def test_git_ignores_build_products(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
     make(home, "help")
     subprocess.run(["git", "init", "-q"], cwd=home, check=True)
@@ -80,7 +80,7 @@ def test_git_leaves_out_what_make_builds(packed: Path, tmp_path: Path) -> None:
     assert not [name for name in files if name.startswith("build/")]
 
 
-def test_a_part_is_chosen_in_either_case(packed: Path, tmp_path: Path) -> None:
+def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
 
     def chosen(part: str) -> str:

@@ -25,27 +25,31 @@ esac
 rm -f "$folder/tools"
 
 fail() {
-    echo "For $machine nothing can be compiled here: $1" >&2
+    echo "Cannot cross-compile for $machine: $1" >&2
     exit 1
 }
 
-command -v dpkg >/dev/null || fail 'this is not Debian'
-sh "$(dirname "$0")/../../labs/scripts/install-packages.sh" "cross-$machine" || fail 'its compiler is missing'
+command -v dpkg >/dev/null || fail 'this is not a Debian-based system'
+sh "$(dirname "$0")/../../labs/scripts/install-packages.sh" "cross-$machine" ||
+    fail 'the cross compiler is not installed'
 
 mkdir -p "$folder/apt/lists/partial" "$folder/apt/archives/partial" "$folder/bin"
 folder=$(realpath "$folder")
 : >"$folder/apt/status"
 apt() {
-    apt-get -qq -o APT::Architecture=$debian -o APT::Architectures=$debian -o APT::Sandbox::User= \
-        -o Dir::State="$folder/apt" -o Dir::State::status="$folder/apt/status" -o Dir::Cache="$folder/apt" "$@"
+    apt-get -qq -o APT::Architecture=$debian -o APT::Architectures=$debian \
+        -o APT::Sandbox::User= \
+        -o Dir::State="$folder/apt" -o Dir::State::status="$folder/apt/status" \
+        -o Dir::Cache="$folder/apt" "$@"
 }
 log=$folder/apt/log
 # Ignore errors from package sources that do not support the target architecture.
 apt update >"$log" 2>&1 || true
 (cd "$folder/apt/archives" && apt download libgtest-dev libgmock-dev libssl-dev libmsgpuck-dev \
-    libuv1-dev liblmdb-dev libhiredis-dev libedit-dev libncurses-dev libbsd-dev libmd-dev) >>"$log" 2>&1 || {
+    libuv1-dev liblmdb-dev libhiredis-dev libedit-dev \
+    libncurses-dev libbsd-dev libmd-dev) >>"$log" 2>&1 || {
     cat "$log" >&2
-    fail "apt cannot get its libraries (its words are above)"
+    fail "apt could not download the libraries (see its output above)"
 }
 for package in "$folder"/apt/archives/*.deb; do
     dpkg -x "$package" "$folder/root"

@@ -115,22 +115,22 @@ CODE = re.compile(
     r"`[^`]+`|(?:(?<!\S)\*)?\b(?:[a-zA-Z]\w*_\w+(?:\[[^]]*\]|\(\))?|[a-z]\w*\[[^]]*\])"
     r"|(?<!\S)\*[a-z]\w*"
 )
-LONG = 90  # longer summaries are cut to their first clause
+SUMMARY_MAX = 90  # longer summaries are cut to their first clause
 
 
 def functions(text: str) -> dict[str, str]:
     """Maps each function declared in `text` to the first sentence of its comment."""
     found = {}
-    said = ""
+    sentence = ""
     end = 0  # the end of the previous declaration
     for match in FUNCTION.finditer(COMMENT.sub(blank, text)):
         between = text[end : match.start()]
         comments = list(COMMENT.finditer(between))
         if comments and not between[comments[-1].end() :].strip():
-            said = first_sentence(comments[-1][0])
+            sentence = first_sentence(comments[-1][0])
         elif between.strip():
-            said = ""
-        found[match["name"]] = said
+            sentence = ""
+        found[match["name"]] = sentence
         end = match.end()
     return found
 
@@ -145,14 +145,18 @@ def first_sentence(comment: str) -> str:
     text = re.sub(r"^/\* ----.*$|^ ?/?\*+/? ?|\*/$", "", comment, flags=re.MULTILINE)
     text = re.split(r"\n {4}", text)[0]  # drop an indented table
     found = SENTENCE.match(" ".join(text.split()))
-    said = found[0] if found else ""
-    clause = re.match(r".{35,}?(?=[:;] )", said)
-    if len(said) > LONG and clause and clause[0].count("(") == clause[0].count(")"):
-        said = clause[0]
-    return said.rstrip(".:")
+    sentence = found[0] if found else ""
+    clause = re.match(r".{35,}?(?=[:;] )", sentence)
+    if (
+        len(sentence) > SUMMARY_MAX
+        and clause
+        and clause[0].count("(") == clause[0].count(")")
+    ):
+        sentence = clause[0]
+    return sentence.rstrip(".:")
 
 
-def in_table(text: str) -> str:
+def to_markdown(text: str) -> str:
     """Converts plain text to Markdown: formats C identifiers as code, and escapes
     special characters."""
     pieces = []
@@ -167,7 +171,7 @@ def escaped(text: str) -> str:
     return re.sub(r"([\\`*_{}\[\]<>|^~$#@])", r"\\\1", text)
 
 
-def folded(title: str, text: str) -> str:
+def collapsed(title: str, text: str) -> str:
     """Wraps header text in a collapsed <details> element."""
     shown = fenced(re.sub(r"\n#endif\s*\Z", "\n", text), "c")
     summary = f"<summary>The contract: {html.escape(title)}</summary>"
@@ -188,18 +192,18 @@ def contract(lab: Lab, argument: str) -> str:
             raise HandoutError(f"{name} has no section {section!r}")
         text = pieces[section]
         title = f"“{section}” in {name}" if section else f"the beginning of {name}"
-    return "\n".join([*function_table(text), folded(title, text)])
+    return "\n".join([*function_table(text), collapsed(title, text)])
 
 
 def function_table(text: str) -> list[str]:
     """Returns the lines of a table of functions. Functions with the same comment share
     a row."""
     rows = [
-        f"| {', '.join(f'`{name}`' for name, _ in group)} | {in_table(said)} |"
-        for said, group in groupby(functions(text).items(), lambda item: item[1])
+        f"| {', '.join(f'`{name}`' for name, _ in group)} | {to_markdown(sentence)} |"
+        for sentence, group in groupby(functions(text).items(), lambda item: item[1])
     ]
     return (
-        ["| function | what it does |", "|:----|:--------|", *rows, ""] if rows else []
+        ["| function | description |", "|:----|:--------|", *rows, ""] if rows else []
     )
 
 
@@ -207,7 +211,7 @@ def points(lab: Lab, part: str) -> str:
     if part:
         return str(lab.points_of(part=part))
     rows = [
-        "| part | subject | points of public tests | of hidden tests | all |",
+        "| part | topic | public tests | hidden tests | total points |",
         "|:-:|:--|--:|--:|--:|",
     ]
     for entry in lab.parts:
@@ -217,7 +221,7 @@ def points(lab: Lab, part: str) -> str:
             f"| {public} | {hidden} | **{public + hidden}** |"
         )
     rows.append(
-        f"| | all | {lab.points_of('public')} | {lab.points_of('hidden')} "
+        f"| | total | {lab.points_of('public')} | {lab.points_of('hidden')} "
         f"| **{lab.points}** |"
     )
     if has_gaps(lab):
@@ -257,27 +261,29 @@ def lines_of(lab: Lab, part: str) -> str:
 def reference_size(lab: Lab, _: str) -> str:
     if not (lab.root / "solution").exists():
         return ""
-    lines = f"about {lines_of(lab, '')} lines of C, without blank lines and comments"
+    lines = f"about {lines_of(lab, '')} lines of C, excluding blank lines and comments"
     if lab.track == "core":
-        return f"In the reference solution, the code that you write has {lines}."
+        return f"In the reference solution, the parts that you will write take {lines}."
     return f"The reference solution has {lines}."
 
 
 def failure_example(lab: Lab, of: str) -> str:
     path = text_of(lab).parent / "examples" / f"{of or lab.id}-failure.txt"
     if not path.exists():
-        print(f"handouts: warning: there is no {path}", file=sys.stderr)
+        print(f"handouts: warning: {path} does not exist", file=sys.stderr)
         return ""
     example = path.read_text(encoding="utf-8")
     # Use a long fence, because the example may contain backticks.
     return f"``````text\n{example.strip()}\n``````"
 
 
-def story_example(lab: Lab, of: str) -> str:
+def timeline_example(lab: Lab, of: str) -> str:
     """Returns only the timeline of the example. The rest of the report names a test and
     commands that other labs' packages do not have."""
-    story = re.search(r"(?m)^  What happened\n(?:   .*\n)+", failure_example(lab, of))
-    return f"``````text\n{story[0]}``````" if story else ""
+    timeline = re.search(
+        r"(?m)^  What happened\n(?:   .*\n)+", failure_example(lab, of)
+    )
+    return f"``````text\n{timeline[0]}``````" if timeline else ""
 
 
 def allowed_functions(_: Lab, __: str) -> str:
@@ -290,16 +296,16 @@ ERROR = re.compile(r"X\((DYN_E\w+), *(-\d+), *\"(.*?)\"\)")
 def index(lab: Lab, _: str) -> str:
     """Returns a table of all error codes, and a table of every header's functions."""
     headers = lab.root / "labs/include/dynamo"
-    rows = ["| header | about | functions |", "|:---|:------|:--------------|"]
-    codes = ["| error code | | in words |", "|:---|--:|:-----------|"]
+    rows = ["| header | purpose | functions |", "|:---|:------|:--------------|"]
+    codes = ["| error code | value | message |", "|:---|--:|:-----------|"]
     for path in sorted(headers.glob("*.h")):
         text = path.read_text(encoding="utf-8")
         about = first_sentence(text[: text.find("*/") + 2]).partition(": ")[2]
         names = ", ".join(f"`{name}`" for name in functions(text))
-        rows.append(f"| `{path.name}` | {in_table(about)} | {names} |")
+        rows.append(f"| `{path.name}` | {to_markdown(about)} | {names} |")
         codes += [
-            f"| `{name}` | {code} | {in_table(said)} |"
-            for name, code, said in ERROR.findall(text)
+            f"| `{name}` | {code} | {to_markdown(message)} |"
+            for name, code, message in ERROR.findall(text)
         ]
     return "\n".join([*codes, "", *rows])
 
@@ -312,13 +318,13 @@ def listed(names: Iterable[str]) -> str:
 
 def files(lab: Lab, _: str) -> str:
     noun = "one file" if len(lab.files) == 1 else f"{len(lab.files)} files"
-    said = f"Hand in {noun}: {listed(lab.files)}."
+    text = f"Submit {noun}: {listed(lab.files)}."
     if earlier := earlier_files(lab):
-        said += (
-            f" You may add your own {listed(earlier)} of earlier labs. Grading then "
-            "uses your files, and otherwise the reference solution's."
+        text += (
+            f" You may also submit your own {listed(earlier)} from earlier labs. The "
+            "grader uses the reference solution for any that you omit."
         )
-    return said
+    return text
 
 
 def earlier_files(lab: Lab) -> list[str]:
@@ -326,21 +332,22 @@ def earlier_files(lab: Lab) -> list[str]:
 
 
 def needs(lab: Lab, _: str) -> str:
-    said = []
+    paragraphs = []
     if earlier := earlier_files(lab):
         one = len(earlier) == 1
-        said.append(
-            f"This lab also uses {listed(earlier)} of "
-            f"{'an earlier lab' if one else 'earlier labs'}. You need not do anything: "
-            "without a file of yours, the tests use the reference solution's. "
+        paragraphs.append(
+            f"This lab also uses {listed(earlier)} from "
+            f"{'an earlier lab' if one else 'earlier labs'}. "
+            "By default, the tests use the reference solution's code, so you do not "
+            "need to do anything. "
             f"To use your own, copy {'it' if one else 'them'} into `starter/`."
         )
     if lab.given:
-        said.append(
-            f"This course provides {listed(lab.given)}, compiled in `labs/reference/`. "
-            "Do not copy your own into `starter/`."
+        paragraphs.append(
+            f"This course provides {listed(lab.given)} in compiled form, in "
+            "`labs/reference/`. Do not copy your own versions into `starter/`."
         )
-    return "\n\n".join(said)
+    return "\n\n".join(paragraphs)
 
 
 def lab_id(lab: Lab, _: str) -> str:
@@ -391,11 +398,11 @@ def commands(lab: Lab, _: str) -> str:
         command += ["-v", f"{name}={lab.id if has else ''}"]
     command += ["-f", "labs/scripts/help.awk", "Makefile", "labs/cluster.mk"]
     command += map(str, lab.home.glob("*.mk"))
-    told = subprocess.run(
+    help_text = subprocess.run(
         command, cwd=lab.root, capture_output=True, text=True, check=True
     ).stdout
     targets = rf"\S+-{lab.id}|cluster|scenario|break-nodes"
-    unwrapped = re.sub(r"\n {20,}", " ", told)
+    unwrapped = re.sub(r"\n {20,}", " ", help_text)
     # Omit each target's list of options.
     rows = re.findall(rf"(?m)^  make ({targets}) +(.*?)(?:: [A-Z]+=.*)?$", unwrapped)
     return "\n".join(f"    make {target:<30} {text}" for target, text in rows)
@@ -409,7 +416,7 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "lines": lines_of,
     "reference-size": reference_size,
     "failure-example": failure_example,
-    "story-example": story_example,
+    "story-example": timeline_example,
     "allowed-functions": allowed_functions,
     "index": index,
     "files": files,
@@ -436,7 +443,7 @@ def quoted_sections(markdown: str) -> dict[str, list[str]]:
     return found
 
 
-def check_contract_is_whole(lab: Lab, markdown: str, guide: str) -> None:
+def check_headers_fully_quoted(lab: Lab, markdown: str, guide: str) -> None:
     """Fails unless a header that is quoted by section is quoted completely.
 
     Each section must appear exactly once in the handout, or else in the guide. It may
@@ -512,19 +519,19 @@ def select(text: str, names: set[str]) -> str:
     return text
 
 
-def of_course(lab: Lab, markdown: str) -> str:
+def filter_for_course(lab: Lab, markdown: str) -> str:
     """Evaluates the conditions, and removes the sections of the parts that the course
     omits."""
     text = select(markdown, true_names(lab))
     if lab.origin is None:
         return text
     has = {part.anchor for part in lab.parts}
-    left_out = {p.anchor for p in load_lab(lab.origin).parts} - has
-    text = PART.sub(lambda part: "" if part[1] in left_out else part[0], text)
-    there = set(re.findall(r"\{#([\w-]+)\}", text))
+    omitted = {p.anchor for p in load_lab(lab.origin).parts} - has
+    text = PART.sub(lambda part: "" if part[1] in omitted else part[0], text)
+    anchors = set(re.findall(r"\{#([\w-]+)\}", text))
     return re.sub(
         r"\[([^]]+)\]\(#([\w-]+)\)",
-        lambda link: link[0] if link[2] in there else link[1],
+        lambda link: link[0] if link[2] in anchors else link[1],
         text,
     )
 
@@ -548,7 +555,7 @@ def replace_directives(lab: Lab, path: Path, text: str) -> str:
 
 def fill(lab: Lab, path: Path) -> str:
     """Expands a handout, the guide or the README for the lab's course."""
-    return replace_directives(lab, path, of_course(lab, read(path)))
+    return replace_directives(lab, path, filter_for_course(lab, read(path)))
 
 
 def fill_file(lab: Lab, path: Path) -> str:
@@ -563,7 +570,7 @@ def expand(lab: Lab) -> str:
         texts = (
             path.read_text(encoding="utf-8") for path in (text_of(lab), guide_of(lab))
         )
-        check_contract_is_whole(lab, *texts)
+        check_headers_fully_quoted(lab, *texts)
     return markdown
 
 

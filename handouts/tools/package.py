@@ -76,7 +76,7 @@ HANDED_OUT = [
 # manifest labs/packed.
 
 # Files in the COVERED directories that are not copied.
-KEPT = [
+WITHHELD = [
     "labs/project.mk",
     "labs/README.md",
     "labs/{slug}/lab.toml",
@@ -129,7 +129,7 @@ def matches(path: str, pattern: str) -> bool:
     return path.count("/") == pattern.count("/") and fnmatchcase(path, pattern)
 
 
-def is_litter(name: str) -> bool:
+def is_temporary(name: str) -> bool:
     """Returns whether `name` is a backup or cache file."""
     return name == "__pycache__" or name.endswith(("~", ".pyc", ".swp", ".orig"))
 
@@ -138,7 +138,7 @@ def selected(lab: Lab) -> list[str]:
     """Returns the paths of the files to copy, in a fixed order. Fails if a file in a
     covered directory is on neither list."""
     wanted = patterns(lab, HANDED_OUT)
-    kept = patterns(lab, KEPT)
+    withheld = patterns(lab, WITHHELD)
     folders = {str(Path(pattern).parent) for pattern in wanted}
     covered = patterns(lab, COVERED)
     found = []
@@ -148,18 +148,18 @@ def selected(lab: Lab) -> list[str]:
             continue
         for path in sorted(directory.iterdir()):
             name = path.relative_to(lab.root).as_posix()
-            if path.is_dir() and not path.is_symlink() or is_litter(path.name):
+            if path.is_dir() and not path.is_symlink() or is_temporary(path.name):
                 continue
             if any(matches(name, pattern) for pattern in wanted):
                 found.append(name)
-            elif folder in covered and not any(matches(name, p) for p in kept):
+            elif folder in covered and not any(matches(name, p) for p in withheld):
                 raise HandoutError(
-                    f"{name} is neither handed out nor kept back: "
-                    "add it to HANDED_OUT or KEPT in handouts/tools/package.py"
+                    f"{name} is neither handed out nor withheld: add it to "
+                    "HANDED_OUT or WITHHELD in handouts/tools/package.py"
                 )
     for pattern in wanted:
         if "*" not in pattern and "[" not in pattern and pattern not in found:
-            raise HandoutError(f"{pattern} is to be handed out but does not exist")
+            raise HandoutError(f"{pattern} is listed in HANDED_OUT but does not exist")
     return found
 
 
@@ -202,13 +202,13 @@ COMPILED = (f"{compiled_judges.FOLDER}/", "labs/reference/")
 DISTINCTIVE = 40  # shorter lines could match the solution by coincidence
 
 
-def one_spaced(text: str) -> str:
+def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
 @cache  # every package checks the same files
 def distinctive_lines(text: str) -> tuple[str, ...]:
-    lines = map(one_spaced, text.splitlines())
+    lines = map(collapse_whitespace, text.splitlines())
     return tuple(line for line in lines if len(line) >= DISTINCTIVE)
 
 
@@ -223,12 +223,12 @@ def solution_lines(lab: Lab) -> dict[str, str]:
             for line in distinctive_lines(path.read_text(encoding="utf-8"))
         }
 
-    begun = lines("starter")
-    given = one_spaced(b"\n".join(starters(lab).values()).decode())
+    in_starter = lines("starter")
+    given = collapse_whitespace(b"\n".join(starters(lab).values()).decode())
     return {
         line: name
         for line, name in lines("solution").items()
-        if line not in begun and line not in given
+        if line not in in_starter and line not in given
     }
 
 
@@ -254,34 +254,34 @@ def check_no_solution_line(lab: Lab, content: dict[str, bytes]) -> None:
         text = data.decode("utf-8", "replace")
         if name.endswith(".html"):
             text = html.unescape(re.sub(r"<[^>]*>", "", text))
-        text = one_spaced(text)
+        text = collapse_whitespace(text)
         words = {"", *text.split(" ")}  # a cheap filter before the substring search
         for line, word, source in lines:
             if word in words and line in text:
                 raise HandoutError(
-                    f"{name} would be handed out and has a line of the solution's "
-                    f"{source}: {line}"
+                    f"{name} would be handed out but contains a line of the "
+                    f"solution's {source}: {line}"
                 )
 
 
 def check_compiled(name: str, data: bytes, root: Path) -> None:
     """Fails if a binary contains debug information or local paths, or if a reference
     object contains the name of a source file."""
-    told = [b".debug_", b"solution/", b"hidden_test", str(root).encode()]
+    forbidden = [b".debug_", b"solution/", b"hidden_test", str(root).encode()]
     if name.startswith("labs/reference/"):
-        told += [b".c\0", b"solution"]
-    if not data.startswith(ELF) or any(word in data for word in told):
+        forbidden += [b".c\0", b"solution"]
+    if not data.startswith(ELF) or any(word in data for word in forbidden):
         raise HandoutError(
-            f"{name} would be handed out and is not compiled without debug information "
-            "and paths; make it by 'make handout'"
+            f"{name} would be handed out but was not compiled without debug "
+            "information and local paths; build it with 'make handout'"
         )
 
 
 def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
-    whole = load_lab(lab.origin) if lab.origin else lab  # includes omitted parts
-    public = {name for test in whole.of("public") for name in test.name.split(".")}
+    full_lab = load_lab(lab.origin) if lab.origin else lab  # includes omitted parts
+    public = {name for test in full_lab.of("public") for name in test.name.split(".")}
     secrets: dict[bytes, str] = {}
-    for test in whole.of("hidden"):
+    for test in full_lab.of("hidden"):
         case = test.name.partition(".")[2]
         secrets[test.name.encode()] = test.name
         if case not in public:
@@ -295,10 +295,10 @@ def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
     for name, data in content.items():
         for secret, meaning in secrets.items():
             if secret in data:
-                raise HandoutError(f"{name} would be handed out and contains {meaning}")
+                raise HandoutError(f"{name} would be handed out but contains {meaning}")
         if data in solutions:
             raise HandoutError(
-                f"{name} would be handed out and is the solution's "
+                f"{name} would be handed out but is a copy of the solution's "
                 f"{solutions[data]}"
             )
         if name.startswith(COMPILED) and name != compiled_judges.SOURCES:
@@ -310,7 +310,7 @@ def read(lab: Lab, name: str) -> bytes:
     path = lab.root / name
     real = path.resolve()
     if path.is_symlink() or (lab.root / "solution").resolve() in real.parents:
-        raise HandoutError(f"{name} is a link or comes from solution/")
+        raise HandoutError(f"{name} is a symbolic link or comes from solution/")
     return path.read_bytes()
 
 
@@ -347,7 +347,9 @@ def objects_of(
     for name in sources:
         built = (reference / name).with_suffix(".o")
         if not built.is_file():
-            raise HandoutError(f"there is no {built}; make it by 'make reference'")
+            raise HandoutError(
+                f"{built} does not exist; build it with 'make reference'"
+            )
         found[f"labs/reference/{machine}/{built.name}"] = built.read_bytes()
     return found
 
@@ -364,13 +366,13 @@ def packed_name(name: str) -> str:
     return name
 
 
-def listing(content: dict[str, bytes]) -> bytes:
+def manifest(content: dict[str, bytes]) -> bytes:
     """Returns the manifest: every path, followed by a checksum of the whole package."""
     sums = "".join(f"{n} {sha256(d).hexdigest()}\n" for n, d in sorted(content.items()))
     return "\n".join([*sorted(content), sha256(sums.encode()).hexdigest(), ""]).encode()
 
 
-def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
+def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     """Writes a lab's package and returns its path. `generated` holds the handout pages
     and the binaries, by path."""
     content = {name: read(lab, name) for name in selected(lab)}
@@ -382,12 +384,12 @@ def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
     content["compile_flags.txt"] = COMPILE_FLAGS.encode()
     content["README.md"] = readme(lab).encode()
     content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)
-    content.update(made)
-    if any(name.startswith(compiled_judges.FOLDER) for name in made):
+    content.update(generated)
+    if any(name.startswith(compiled_judges.FOLDER) for name in generated):
         content[compiled_judges.SOURCES] = compiled_judges.sums_of_sources(content)
     check_nothing_leaks(lab, content)
     content = {packed_name(name): data for name, data in content.items()}
-    content["labs/packed"] = listing(content)
+    content["labs/packed"] = manifest(content)
 
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:

@@ -1,6 +1,6 @@
-"""On paper, no word of a table runs into the next column.
+"""Checks that no word in a PDF table overflows its column.
 
-In a PDF, the dashes below a wide table's head give the widths of its columns.
+In a wide table, the number of dashes below each heading sets the width of the column.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from handouts.tools import directives
 from labs.course.lab import all_labs
 
 pytestmark = pytest.mark.skipif(
-    os.environ.get("THOROUGH") != "1", reason="make test-more lays out the tables"
+    os.environ.get("THOROUGH") != "1", reason="slow; run by make test-more"
 )
 
 HANDOUTS = Path(__file__).resolve().parents[1]
@@ -26,11 +26,12 @@ TABLE = re.compile(r"(?m)(?:^\|.*\n)+")
 
 
 def overflowing(markdown: str, folder: Path) -> list[str]:
-    """The words that are wider than their column. Only tables are laid out, as whole
-    handouts take a minute."""
+    """Returns the words that are wider than their column. Only the tables are laid out,
+    because a whole handout takes a minute."""
     tables = "\n".join(TABLE.findall(markdown))
     text = build.to_html(tables, folder / "page.html").read_text(encoding="utf-8")
-    text = re.sub(r"(?s)<table>\s*<thead>.*?</table>", "", text)  # no fixed widths
+    # skip tables without fixed column widths
+    text = re.sub(r"(?s)<table>\s*<thead>.*?</table>", "", text)
     return [
         box.text
         for page in HTML(string=text).render().pages
@@ -49,4 +50,6 @@ def test_a_narrow_column_is_found(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 def test_words_fit_their_columns(lab, tmp_path: Path) -> None:
-    assert overflowing(directives.expand(lab), tmp_path) == [], "give it more dashes"
+    assert (
+        overflowing(directives.expand(lab), tmp_path) == []
+    ), "widen the column by adding dashes"

@@ -1,9 +1,9 @@
-// What is wrong with the looks of the page that is open, a sentence each: it scrolls
-// sideways, a picture has no words for those who cannot see it, or the contrast of a text is
-// below 4.5 (WCAG 2.1, level AA). The argument says whether to look at contrasts.
+// Returns a list of layout and accessibility problems in the current page: horizontal scrolling,
+// images without alt text, and text with a contrast ratio below 4.5 (WCAG 2.1, level AA). Contrast
+// is checked only if the script's argument is true.
 
 const [withContrast] = arguments;
-const complaints = new Set();
+const problems = new Set();
 const quote = (text) => JSON.stringify(text.trim().replace(/\s+/g, " ").slice(0, 40));
 
 // ---- Width ----
@@ -13,22 +13,22 @@ if (root.scrollWidth > root.clientWidth) {
   const right = (element) => element.getBoundingClientRect().right;
   const widest = [...document.body.querySelectorAll("*")].reduce((best, one) =>
     right(one) > right(best) ? one : best);
-  complaints.add(`it is ${root.scrollWidth} px wide in a window of ${root.clientWidth}; ` +
+  problems.add(`the page is ${root.scrollWidth} px wide in a window of ${root.clientWidth}; ` +
     `see <${widest.localName}> ${quote(widest.textContent)}`);
 }
 
-// ---- Pictures ----
+// ---- Images ----
 
-const silent = "img:not([alt]), img[alt=''], svg[role=img]:not([aria-label])";
-for (const picture of document.querySelectorAll(silent))
-  complaints.add(`a <${picture.localName}> has no text alternative`);
+const withoutAltText = "img:not([alt]), img[alt=''], svg[role=img]:not([aria-label])";
+for (const picture of document.querySelectorAll(withoutAltText))
+  problems.add(`a <${picture.localName}> has no text alternative`);
 
 // ---- Contrast ----
 
 const pixel = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
 const known = new Map();
 
-// Any CSS colour as red, green, blue and alpha, each from 0 to 1.
+// Converts any CSS colour to [red, green, blue, alpha], each between 0 and 1.
 function rgba(colour) {
   if (!known.has(colour)) {
     pixel.clearRect(0, 0, 1, 1);
@@ -73,6 +73,6 @@ while (withContrast && texts.nextNode()) {
     continue;
   const contrast = contrastOf(parentElement);
   if (contrast < 4.5)
-    complaints.add(`${quote(data)} has a contrast of ${contrast.toFixed(1)}`);
+    problems.add(`${quote(data)} has a contrast of ${contrast.toFixed(1)}`);
 }
-return [...complaints];
+return [...problems];
