@@ -88,8 +88,11 @@ class TraceDiagram(Diagram):
         self.bottom = float(TOP + 2 * ROW_HEIGHT)
 
     def find(self, event_type: str, **fields: int) -> list[Event]:
-        wanted = {"e": event_type, **fields}.items()
-        return [e for e in self.events if all(e.get(k) == v for k, v in wanted)]
+        return [
+            event
+            for event in self.events
+            if event["e"] == event_type and fields.items() <= event.items()
+        ]
 
     def row_of(self, event_type: str, **fields: int) -> float | None:
         """Returns the y coordinate of the first visible event that matches."""

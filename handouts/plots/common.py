@@ -178,7 +178,13 @@ def write_trace_page(lab: str, program: Path, run: str, out: Path) -> Path:
     events = run_program(program, [f"--run={run}"], f"test-{lab}")
     trace.write_text(events, encoding="utf-8")
     root = os.path.relpath(ROOT, out) + "/"
-    command = [trace_tool(program), "page", f"--root={root}", trace, page]
+    command: list[str | Path] = [
+        trace_tool(program),
+        "page",
+        f"--root={root}",
+        trace,
+        page,
+    ]
     if subprocess.run(command, check=False).returncode != 0:
         raise ValueError(f"{trace} is not a valid trace")
     return page

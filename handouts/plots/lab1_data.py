@@ -83,7 +83,7 @@ def run_places(program: Path) -> str:
     A crash is reported in the returned string, so that the other figures can still be
     drawn.
     """
-    command = [program.resolve(), "places"]
+    command = [str(program.resolve()), "places"]
     result = subprocess.run(command, stdout=subprocess.PIPE, check=False)
     if result.returncode != 0:
         return (

@@ -294,7 +294,7 @@ def draw(tables: Tables, out: Path) -> Path:
     return write_index(points, windows, tables.places, out)
 
 
-FIGURES = Figures(
+FIGURES: Figures[Tables] = Figures(
     lab="lab1",
     description="Reproduce Figures 6 and 8 of the Dynamo paper with your ring.",
     program_help="path to lab1-figures",

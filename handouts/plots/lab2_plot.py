@@ -214,10 +214,10 @@ def draw_availability(data: Data, stem: Path) -> None:
     puts.set_ylabel("R, W")
     for needed in (1, 2, 3):
         sizes = data.of(needed, needed)
-        rows = [row for row in sizes.predicted_availability if 0.5 <= row[0] < 1]
+        curve = [row for row in sizes.predicted_availability if 0.5 <= row[0] < 1]
         failures.plot(
-            [1 - row[0] for row in rows],
-            [1 - row[3] for row in rows],
+            [1 - row[0] for row in curve],
+            [1 - row[3] for row in curve],
             color=QUORUM_COLOURS[needed],
             label=f"R = W = {needed}",
         )

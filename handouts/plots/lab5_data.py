@@ -357,15 +357,13 @@ def check_merging(data: Data) -> list[str]:
 def check_hedging(data: Data) -> list[str]:
     """Checks that hedging stays within its budget and shortens the tail."""
     hedges = data.hedges
+    runs = [(hedges.reads, run.budget, run.seconds) for run in hedges.tails]
+    runs += [(hedges.storm_reads, run.budget, run.seconds) for run in hedges.storms]
     problems = [
-        f"{run.seconds:,} hedged requests for {reads:,} reads exceed the budget of "
-        f"{run.budget / 10:g} %"
-        for reads, runs in (
-            (hedges.reads, hedges.tails),
-            (hedges.storm_reads, hedges.storms),
-        )
-        for run in runs
-        if run.seconds * 1000 > reads * run.budget
+        f"{hedged:,} hedged requests for {reads:,} reads exceed the budget of "
+        f"{budget / 10:g} %"
+        for reads, budget, hedged in runs
+        if hedged * 1000 > reads * budget
     ]
     if hedges.gain < 5:
         problems.append(
