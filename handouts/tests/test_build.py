@@ -77,7 +77,7 @@ def lab(tmp_path: Path) -> Lab:
         "tests/lab1-ring/public_test.cc": "// Ring.LooksUp\n",
         "labs/lab1-ring/calls.c": "/* calls */\n",
     }
-    slots = {"slug": "lab1-ring", "lab": "lab1", "file": "ring.c"}
+    slots = {"slug": "lab1-ring", "lab": "lab1", "file": "ring.c", "folder": "base"}
     for pattern in package.HANDED_OUT:
         name = pattern.format(**slots)
         if "*" not in name:
@@ -193,6 +193,15 @@ def test_the_package_contains_only_listed_files(lab: Lab, tmp_path: Path) -> Non
     assert found["handouts/lab1.html"] == b"<p>"
     assert not [n for n in found if n.startswith(("solution", "grader", "handouts/n"))]
     assert "tests/lab1-ring/hidden_test.cc" not in found
+
+
+def test_maintainer_readmes_are_withheld(lab: Lab, tmp_path: Path) -> None:
+    for folder in ("labs", "solution", "starter", "tests/harness"):
+        (tmp_path / folder).mkdir(exist_ok=True)
+        (tmp_path / folder / "README.md").write_text("# Notes\n", encoding="utf-8")
+    found = members(package.write(lab, {}, tmp_path / "o"))
+    readmes = {name for name in found if "README" in name}
+    assert readmes == {"README.md", "tests/nemesis/README.md"}
 
 
 def test_hidden_tests_are_reduced_to_their_points(lab: Lab, tmp_path: Path) -> None:

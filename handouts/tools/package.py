@@ -79,6 +79,7 @@ HANDED_OUT = [
 WITHHELD = [
     "labs/project.mk",
     "labs/README.md",
+    "tests/harness/README.md",
     "labs/{slug}/lab.toml",
     "tests/{slug}/unit_hidden.cc",
     "tests/{slug}/*hidden_test.cc",
@@ -93,6 +94,7 @@ COVERED = [
     "labs/wire",
     "labs/env",
     "labs/store",
+    "tests/harness",
     "tests/nemesis",
     "tests/check",
     "tests/{slug}",
