@@ -544,9 +544,7 @@ def test_all_this_holds_for_an_ordinary_user(folder: Path) -> None:
     shutil.copytree(
         HERE.parent, copy / "grader", ignore=shutil.ignore_patterns("__pycache__")
     )
-    (copy / "labs").mkdir()
-    for module in (ROOT / "labs").glob("*.py"):
-        shutil.copy(module, copy / "labs")
+    shutil.copytree(ROOT / "labs/course", copy / "labs/course")
     for path in (copy, *copy.rglob("*")):
         path.chmod(0o755 if path.is_dir() else 0o644)
     done = subprocess.run(
