@@ -13,12 +13,18 @@ from grader.common.options import Options, chosen
 from grader.common.paths import COMMAND, PRODUCTS
 from grader.common.text import counted
 from grader.grades import class_results, merge, outdated, roster, stored_syllabus
-from grader.grades.gradebook import doubts, fill, for_canvas, listed, to_csv
+from grader.grades.gradebook import (
+    canvas_instructions,
+    fill,
+    format_names,
+    student_warnings,
+    to_csv,
+)
 from grader.grades.outdated import Outdated
 from grader.grading import reference_files, scheduler, sharding
 from grader.grading.judge_check import check_judges
 from grader.grading.progress import summary
-from grader.intake.find_submissions import only, survey
+from grader.intake.find_submissions import filter_by_name, find_submissions
 from grader.results import result as results
 from grader.results import version
 from grader.results.statuses import Status
@@ -30,12 +36,12 @@ EXAMPLE = "lab1"  # the lab of the examples that are graded without a folder
 
 def _labs(given: argparse.Namespace) -> list[Lab]:
     if not given.lab:
-        return stored_syllabus.of(all_labs(), given)
+        return stored_syllabus.apply(all_labs(), given)
     names = [name for word in given.lab for name in word.split(",")]
     found = [load_lab(find_lab(name)) for name in names]
     if len({lab.id for lab in found}) != len(found):
         raise GraderError(f"--lab {','.join(names)}: name each lab once")
-    return stored_syllabus.of(found, given)
+    return stored_syllabus.apply(found, given)
 
 
 def _stored(given: argparse.Namespace) -> tuple[Path, Sequence[class_results.Book]]:
@@ -51,7 +57,7 @@ def _outdated(
 ) -> list[tuple[Outdated, Path]]:
     """The labs with grades that are not today's, and the folders of their results."""
     options, labs = _options(given), _labs(given)
-    found = [(outdated.of(b, options), b.lab) for b in books]
+    found = [(outdated.find(b, options), b.lab) for b in books]
     return [
         (old, class_results.results_folder(labs, lab, out))
         for old, lab in found
@@ -62,7 +68,7 @@ def _outdated(
 def _warnings(
     given: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
 ) -> list[str]:
-    return [outdated.sentence(*each) for each in _outdated(given, out, books)]
+    return [outdated.warning(*each) for each in _outdated(given, out, books)]
 
 
 def write(path: Path, data: bytes) -> None:
@@ -86,9 +92,9 @@ def grade(given: argparse.Namespace) -> int:
     if given.jobs < 1:
         raise GraderError(f"--jobs={given.jobs}: at least one job is needed")
     reference_files.check_names(labs, options.with_reference)
-    found = survey(Path(given.submissions))
-    print(f"Submissions: {found.form}", flush=True)
-    sources = only(found.sources, given.only)
+    found = find_submissions(Path(given.submissions))
+    print(f"Submissions: {found.description}", flush=True)
+    sources = filter_by_name(found.sources, given.only)
     part = sharding.parse(given.share) if given.share else None
     if part is not None:
         sources = part.taken(sources)
@@ -121,7 +127,9 @@ def grade(given: argparse.Namespace) -> int:
         return FAILED if missing else 0
     more = []
     if names := sorted(set.intersection(*empty)):
-        more.append(f"{listed(names)} handed in no file of any lab: there is no grade")
+        more.append(
+            f"{format_names(names)} handed in no file of any lab: there is no grade"
+        )
     _write_class(given, labs, out, more)
     return FAILED if missing else 0
 
@@ -148,7 +156,7 @@ def _write_class(
 ) -> None:
     """The gradebook and the pages of all that is stored, after a grading."""
     books = class_results.read(labs, out, zero_refused=given.zero_refused)
-    warnings = [*more, *doubts(books), *_warnings(given, out, books)]
+    warnings = [*more, *student_warnings(books), *_warnings(given, out, books)]
     for warning in warnings:
         print(f"Warning: {warning}")
     if given.no_report:
@@ -160,7 +168,7 @@ def _write_class(
     overview = report.write_all(books, out, warnings)
     print(f"Gradebook: {_near(gradebook)}")
     print(f"Overview: {overview.resolve().as_uri()}")
-    print(for_canvas(labs, out))
+    print(canvas_instructions(labs, out))
 
 
 def regrade(given: argparse.Namespace) -> int:
@@ -185,7 +193,7 @@ def regrade(given: argparse.Namespace) -> int:
                 jobs=given.jobs,
                 backend=given.backend,
             )
-            found = survey(folder).sources
+            found = find_submissions(folder).sources
             if there := [s for s in found if s.student.file in files]:
                 tally = scheduler.grade(plan, there)
                 for line in summary(tally, given.zero_refused):
@@ -230,13 +238,13 @@ def collect(given: argparse.Namespace) -> int:
     if given.roster:
         table = roster.read(Path(given.roster))
         filled = fill(table, books, given.column, given.keep_scores)
-        text, said = filled.text, filled.doubts + said
+        text, said = filled.text, filled.warnings + said
         count = (
             f"{counted(filled.written, 'grade')} for "
             f"{counted(len(table.students), 'student')}"
         )
     else:
-        text, said = to_csv(books, given.column), doubts(books) + said
+        text, said = to_csv(books, given.column), student_warnings(books) + said
         rows = class_results.rows(books)
         graded = sum(row.counts for row in rows)
         count = counted(graded, "grade")
@@ -258,7 +266,7 @@ def report(given: argparse.Namespace) -> int:
 
     out, books = _stored(given)
     overview = pages.write_all(
-        books, out, [*doubts(books), *_warnings(given, out, books)]
+        books, out, [*student_warnings(books), *_warnings(given, out, books)]
     )
     written = counted(len(class_results.rows(books)), "page")
     print(f"{overview} and {written} in {out / 'students'}")
@@ -270,11 +278,11 @@ def leaderboard(given: argparse.Namespace) -> int:
 
     out, books = _stored(given)
     if not given.lab:  # the one with a race, if there is one
-        ranked = [book for book in books if boards.measured(book.results)]
+        ranked = [book for book in books if boards.has_measures(book.results)]
         if len(ranked) == 1:
             books = ranked
             out = class_results.results_folder(_labs(given), ranked[0].lab, out)
-    found = boards.of(class_results.rows(books), given.codes)
+    found = boards.rank(class_results.rows(books), given.codes)
     if not found:
         raise GraderError(
             f"no student in {out} has passed a test that measures something, such as "
@@ -333,7 +341,7 @@ def diff(given: argparse.Namespace) -> int:
 
     labs = _labs(given)
     places = [Path(f) for f in given.folders] or [class_results.folder(labs, given.out)]
-    for lab, _ in class_results.graded(labs, places[0], named=bool(given.lab)):
+    for lab, _ in class_results.graded_labs(labs, places[0], named=bool(given.lab)):
         if len(labs) > 1:
             print(lab.label)
         folders = [class_results.results_folder(labs, lab, place) for place in places]

@@ -72,7 +72,7 @@ def parser() -> argparse.ArgumentParser:
                 help="the folder of the results (default: "
                 f"{shown('grades/LAB')}, or {shown('grades')} for several labs)",
             )
-            stored_syllabus.declare(sub)
+            stored_syllabus.add_arguments(sub)
         return sub
 
     sub = add(
@@ -291,7 +291,7 @@ def parser() -> argparse.ArgumentParser:
         "several labs, set the assignment's points to their sum.",
     )
     sub.add_argument("--to", metavar="ZIP", help="the file to write")
-    stored_syllabus.declare(sub, kept=False)
+    stored_syllabus.add_arguments(sub, stored=False)
     declare(sub.add_argument, "seed")
 
     if INSTALLED:
@@ -299,7 +299,7 @@ def parser() -> argparse.ArgumentParser:
         sub.add_argument(
             "--out", metavar="DIR", help="the folder to write (default: handout)"
         )
-        stored_syllabus.declare(sub, kept=False)
+        stored_syllabus.add_arguments(sub, stored=False)
         # main() passes it on, as cluster.py reads its options itself.
         commands.add_parser("cluster", help="start a store on this machine")
     return top

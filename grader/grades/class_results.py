@@ -125,7 +125,7 @@ def results_folder(labs: Sequence[Lab], lab: Lab, place: Path) -> Path:
     return place if len(labs) == 1 else place / lab.id
 
 
-def graded(
+def graded_labs(
     labs: Sequence[Lab], place: Path, named: bool = True
 ) -> list[tuple[Lab, Path]]:
     """The labs, and where their results are. Unless they were `named`, those without
@@ -141,7 +141,7 @@ def read(
     labs: Sequence[Lab], place: Path, named: bool = True, zero_refused: bool = False
 ) -> Sequence[Book]:
     """The stored results; those of refused submissions count as 0 if so wanted."""
-    books = [Book(lab, everything(at)) for lab, at in graded(labs, place, named)]
+    books = [Book(lab, everything(at)) for lab, at in graded_labs(labs, place, named)]
     if zero_refused:
         books = [
             Book(book.lab, [(_zero(result), newer) for result, newer in book.pairs])

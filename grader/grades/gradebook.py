@@ -39,7 +39,7 @@ NAME_SHOWN = 40  # characters of it
 NAMED = 10  # in one sentence
 
 
-def listed(names: Iterable[str]) -> str:
+def format_names(names: Iterable[str]) -> str:
     """The first of them, and how many more there are."""
     every = [one_line(name, 2 * NAME_SHOWN) for name in names]
     more = len(every) - NAMED
@@ -111,12 +111,16 @@ def to_csv(books: Sequence[Book], column: str | None = None) -> str:
     return text.getvalue()
 
 
-def doubts(books: Sequence[Book]) -> list[str]:
+def student_warnings(books: Sequence[Book]) -> list[str]:
     """Warnings about the students in the table, a sentence each."""
     found = [f"{a} and {b}" for a, b in map(_names, class_results.people(books).doubts)]
     return [
         *_several(books),
-        *([f"kept apart, but maybe one student: {listed(found)}"] if found else []),
+        *(
+            [f"kept apart, but maybe one student: {format_names(found)}"]
+            if found
+            else []
+        ),
     ]
 
 
@@ -133,10 +137,12 @@ def _several(books: Sequence[Book]) -> list[str]:
         for entry in row.entries
         if entry.others
     ]
-    return [f"handed in several times, the best counts: {listed(found)}"] * bool(found)
+    return [f"handed in several times, the best counts: {format_names(found)}"] * bool(
+        found
+    )
 
 
-def for_canvas(labs: Sequence[Lab], place: Path) -> Advice:
+def canvas_instructions(labs: Sequence[Lab], place: Path) -> Advice:
     """How the grades get there. Canvas deletes a score where a cell is empty, so it
     must not import the table that knows nothing of its scores."""
     words = [*COMMAND, "collect", *class_results.flags(labs, place)]
@@ -192,13 +198,13 @@ class Filled:
 
     text: str = ""
     written: int = 0  # grades
-    doubts: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
 
 
 class _Filling:
     def __init__(self, roster: Roster, books: Sequence[Book], keep: bool) -> None:
         self.roster, self.books, self.keep = roster, books, keep
-        self.result = Filled(doubts=list(roster.doubts))
+        self.result = Filled(warnings=list(roster.doubts))
         self.columns: list[int] = []
         self.replaced: list[str] = []
         self.kept: list[str] = []
@@ -210,7 +216,7 @@ class _Filling:
             row.append("")
         if roster.points is not None:
             roster.rows[roster.points][-1] = roster.number(number(lab.points))
-        self.result.doubts.append(
+        self.result.warnings.append(
             f"the roster has no column for {lab.label}, so Canvas will ask to make an "
             "assignment of it; if there is one, name its column with --column"
         )
@@ -225,7 +231,7 @@ class _Filling:
             row = self.roster.points
             possible = value(self.roster.rows[row][at]) if row is not None else None
             if possible is not None and possible != lab.points:
-                self.result.doubts.append(
+                self.result.warnings.append(
                     f"{self.roster.header[at]!r} has {number(possible)} points there, "
                     f"but {lab.label} gives {number(lab.points)}; change it in Canvas"
                 )
@@ -283,14 +289,14 @@ def fill(
             known = [score_cell(entry.result) or "-" for entry in row.entries]
             told = [", ".join(known), *([f"maybe {maybe}"] if maybe else [])]
             strangers.append(f"{row.student.name} ({'; '.join(told)})")
-    said = filling.result.doubts
+    said = filling.result.warnings
     for sentence, names in (
         ("not in the roster, and so not in the table", strangers),
         ("these cells held something else and were replaced", filling.replaced),
         ("these cells were left as they are, though there is a grade", filling.kept),
     ):
         if names:
-            said.append(f"{sentence}: {listed(names)}")
+            said.append(f"{sentence}: {format_names(names)}")
     said += _several(books)
     if not importable(roster.header):
         said.append(

@@ -87,7 +87,7 @@ def _why(
     return "" if same_seed else "another seed"
 
 
-def of(book: Book, options: Options) -> Outdated:
+def find(book: Book, options: Options) -> Outdated:
     grades = [r for r in book.results if r.status == Status.GRADED]
     if not grades:
         return Outdated(book, [], [], 0, None)
@@ -104,7 +104,7 @@ def of(book: Book, options: Options) -> Outdated:
     )
 
 
-def sentence(old: Outdated, place: Path) -> Advice:
+def warning(old: Outdated, place: Path) -> Advice:
     """How many there are, why, and what to do; `place` holds the lab's results."""
     lab = old.lab
     flags = class_results.flags([lab], place)

@@ -17,10 +17,10 @@ from labs.course.lab import Lab, load_lab
 from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
 
 
-def declare(parser: argparse.ArgumentParser, kept: bool = True) -> None:
+def add_arguments(parser: argparse.ArgumentParser, stored: bool = True) -> None:
     """Add the options that choose a track and parts."""
-    default = "default: as in the stored results, or" if kept else "default:"
-    parser.set_defaults(kept=kept)
+    default = "default: as in the stored results, or" if stored else "default:"
+    parser.set_defaults(stored_syllabus=stored)
     parser.add_argument(
         "--track",
         metavar="TRACK",
@@ -34,11 +34,11 @@ def declare(parser: argparse.ArgumentParser, kept: bool = True) -> None:
     )
 
 
-def of(labs: Sequence[Lab], given: argparse.Namespace) -> list[Lab]:
+def apply(labs: Sequence[Lab], given: argparse.Namespace) -> list[Lab]:
     """The labs with what was asked for, or else with what is kept with the results."""
     track, parts = getattr(given, "track", None), getattr(given, "parts", None)
     asked = parse(track, parts) if track or parts else None
-    if not getattr(given, "kept", False):
+    if not getattr(given, "stored_syllabus", False):
         return [chosen(lab, asked or Syllabus()) for lab in labs]
     out = class_results.folder(labs, given.out)
     places = [class_results.results_folder(labs, lab, out) / "lab.toml" for lab in labs]

@@ -22,7 +22,7 @@ from grader.grading.recorder import Recorder
 from grader.grading.reference_files import wanted
 from grader.grading.submission_run import SubmissionRun
 from grader.intake.archives import archive_stem
-from grader.intake.read_submission import take
+from grader.intake.read_submission import read_submission
 from grader.results import result as results
 from grader.results import version
 from grader.sandbox.slot import Level, Shelter
@@ -142,7 +142,9 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
     shelter = Shelter(chosen.confine, level, given.slot, _work_folder(config))
     try:
         source = Source(student, path, problem=problem)
-        submission = take(source, lab, wanted(lab, chosen.with_reference), shelter)
+        submission = read_submission(
+            source, lab, wanted(lab, chosen.with_reference), shelter
+        )
     except OSError as error:
         raise GraderError(f"cannot read {path}: {error.strerror}") from None
     seed = version.normal_seed(chosen.seed) if chosen.seed else None

@@ -30,7 +30,7 @@ from grader.grading.job import Job
 from grader.grading.progress import Tally, remark, verdict_of
 from grader.grading.sharding import Turns
 from grader.intake import migrate_names
-from grader.intake.read_submission import take
+from grader.intake.read_submission import read_submission
 from grader.results import result as results
 from grader.results import version
 from grader.results.folders import out_folder, work_folder
@@ -165,7 +165,7 @@ class Grading:
         path = self.plan.out / "results" / f"{student.file}.json"
         try:
             shelter = Shelter(self.options.confine, self.level, slot, self.work)
-            taken = take(task.source, self.lab, self.reference, shelter)
+            taken = read_submission(task.source, self.lab, self.reference, shelter)
         except OSError as error:
             fresh = self._blank(task, "")
             attempt = results.attempt(path, fresh, task.again)
@@ -357,7 +357,7 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         )
         if level.warning:
             say(f"Warning: {level.warning}")
-        migrate_names.adopt(plan.out, [source.student for source in sources])
+        migrate_names.migrate(plan.out, [source.student for source in sources])
         return grading.run(sources)
 
 

@@ -25,11 +25,11 @@ _NOTES = {"readme", "license", "makefile"}
 class Found:
     """The submissions of a class, and the form in which they came."""
 
-    form: str  # for the instructor, such as "Gradescope's export"
+    description: str  # for the instructor, such as "Gradescope's export"
     sources: list[Source]
 
 
-def survey(place: Path) -> Found:
+def find_submissions(place: Path) -> Found:
     """The submissions in a folder or a platform's zip, and how they were recognised."""
     if place.is_dir():
         found = _in_folder(place)
@@ -50,10 +50,10 @@ def survey(place: Path) -> Found:
             f"{place} holds no submission: it needs one folder, archive or file a "
             "student"
         )
-    return Found(found.form, sorted(found.sources, key=lambda s: s.student.file))
+    return Found(found.description, sorted(found.sources, key=lambda s: s.student.file))
 
 
-def only(sources: list[Source], names: Sequence[str]) -> list[Source]:
+def filter_by_name(sources: list[Source], names: Sequence[str]) -> list[Source]:
     """The submissions of the students that the instructor named, or all."""
     if not names:
         return sources

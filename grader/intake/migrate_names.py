@@ -18,7 +18,7 @@ from grader.results import result as results
 _NAMED = re.compile(r"_\d+_(?!.*\.next\.json$)")
 
 
-def adopt(out: Path, students: Collection[Student]) -> None:
+def migrate(out: Path, students: Collection[Student]) -> None:
     """Stores such results under their students' names, as earlier grades, if these
     `students` show that the class is handed in through that platform."""
     today = {student.file: student for student in students}

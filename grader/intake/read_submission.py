@@ -24,7 +24,7 @@ NOT_THERE = "there is none in the folder with this lab's files"
 UNTOUCHED = "yours is the starter as it was handed out"
 
 
-def take(
+def read_submission(
     source: Source,
     lab: Lab,
     reference: Mapping[str, str] | None = None,

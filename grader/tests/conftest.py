@@ -15,7 +15,7 @@ from grader.cli.parser import main
 from grader.common.options import Options
 from grader.grading import scheduler
 from grader.grading.progress import Tally
-from grader.intake.find_submissions import only, survey
+from grader.intake.find_submissions import filter_by_name, find_submissions
 from grader.results.result import Result, load
 from grader.sandbox.slot import Level
 from grader.tests.fake_backend import FakeBackend
@@ -93,7 +93,9 @@ class Course:
 
     def grade(self, *names: str, **more: Any) -> Tally:
         plan = self.plan(**more)
-        return scheduler.grade(plan, only(survey(plan.submissions).sources, names))
+        return scheduler.grade(
+            plan, filter_by_name(find_submissions(plan.submissions).sources, names)
+        )
 
     def result(self, student: str) -> Result:
         result = load(self.out / "results" / f"{student}.json")

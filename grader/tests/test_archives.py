@@ -16,7 +16,7 @@ from grader.common.submission import Submission
 from grader.intake import archives, unpack_main
 from grader.intake.archives import Packed, Unpacked
 from grader.intake.folder_reader import Refusal
-from grader.intake.read_submission import take as take_in
+from grader.intake.read_submission import read_submission
 from grader.sandbox.slot import Level, Shelter, detect
 from grader.tests.conftest import Course
 from grader.tests.packing import packed, rar, tarred, zip_of, zipped
@@ -27,7 +27,7 @@ LIMITS = Limits()
 
 
 def take(course: Course, path: Path, shelter: Shelter | None = None) -> Submission:
-    return take_in(Source(person("ada"), path), course.lab, None, shelter)
+    return read_submission(Source(person("ada"), path), course.lab, None, shelter)
 
 
 def opened(*data: bytes, limits: Limits = LIMITS) -> list[Unpacked]:

@@ -37,7 +37,7 @@ from grader.cli.examples import make_attack
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.grading import scheduler
-from grader.intake.find_submissions import survey
+from grader.intake.find_submissions import find_submissions
 from grader.results.reader import everything
 from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
@@ -298,7 +298,7 @@ def grade(
         ),
         jobs=os.cpu_count() or 1,
     )
-    scheduler.grade(plan, survey(plan.submissions).sources)
+    scheduler.grade(plan, find_submissions(plan.submissions).sources)
     results = {r.student.name: r for r, _ in everything(grading / "out")}
     found = {name[4:]: r for name, r in results.items() if name[2:4] == "a-"}
     assert set(found) == {attack.name for attack in attacks}

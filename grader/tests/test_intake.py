@@ -16,9 +16,9 @@ from hypothesis import strategies as st
 from grader.common.errors import GraderError
 from grader.common.students import Source, person, safe_name
 from grader.common.submission import Submission
-from grader.intake.find_submissions import survey
+from grader.intake.find_submissions import find_submissions
 from grader.intake.gradescope_export import METADATA
-from grader.intake.read_submission import take as take_in
+from grader.intake.read_submission import read_submission
 from grader.tests.conftest import Course
 from grader.tests.packing import tarred, zipped
 from labs.course.lab import ROOT
@@ -27,7 +27,7 @@ GOOD = b"int ring;\n"
 
 
 def take(course: Course, path: Path) -> Submission:
-    return take_in(Source(person("ada"), path), course.lab)
+    return read_submission(Source(person("ada"), path), course.lab)
 
 
 def special(name: str, kind: bytes, target: str = "") -> tarfile.TarInfo:
@@ -183,8 +183,8 @@ def test_links_and_devices_in_a_folder(course: Course) -> None:
         make(folder / "ring.c")
         refused(take(course, folder), "ring.c")
     (course.submissions / "dir").symlink_to(course.submissions / "soft")
-    found = {s.student.name: s for s in survey(course.submissions).sources}
-    refused(take_in(found["dir"], course.lab), "link")
+    found = {s.student.name: s for s in find_submissions(course.submissions).sources}
+    refused(read_submission(found["dir"], course.lab), "link")
     linked = course.submissions / "sub"
     linked.mkdir()
     (linked / "inner").symlink_to(course.submissions)
@@ -317,7 +317,10 @@ def test_gradescopes_export(course: Course) -> None:
         for path in root.rglob("*"):
             file.write(path, path.relative_to(root.parent))
     for place in (root, root.parent, archive):
-        found = {s.student.login or s.student.name: s for s in survey(place).sources}
+        found = {
+            s.student.login or s.student.name: s
+            for s in find_submissions(place).sources
+        }
         assert set(found) == {
             "ada@example.edu",
             "s1@example.edu",
@@ -328,8 +331,8 @@ def test_gradescopes_export(course: Course) -> None:
         assert (ada.student.name, ada.student.id) == ("Ada Lovelace", "17")
         # By what no other student can take, and the same in each lab's export.
         assert {s.student.file for s in found.values()} == set(found)
-        assert take_in(ada, course.lab).files == {"ring.c": GOOD}
-        refused(take_in(found["submission_13"], course.lab))
+        assert read_submission(ada, course.lab).files == {"ring.c": GOOD}
+        refused(read_submission(found["submission_13"], course.lab))
 
 
 def test_a_student_cannot_hand_in_for_others(course: Course) -> None:
@@ -337,7 +340,9 @@ def test_a_student_cannot_hand_in_for_others(course: Course) -> None:
     folder = course.hand_in("mallory")
     (folder / METADATA).write_text(YML)
     (folder / "submission_11").mkdir()
-    assert [s.student.name for s in survey(course.submissions).sources] == ["mallory"]
+    assert [s.student.name for s in find_submissions(course.submissions).sources] == [
+        "mallory"
+    ]
     # Nor spoil an export that was zipped without its folder.
     archive = zipped(
         course.root / "export.zip",
@@ -347,11 +352,11 @@ def test_a_student_cannot_hand_in_for_others(course: Course) -> None:
             f"submission_11/{METADATA}": b"submission_12: {}",
         },
     )
-    assert len(survey(archive).sources) == 4
+    assert len(find_submissions(archive).sources) == 4
     # Nor become the only one of a class that came as one archive.
     zipped(archive, {"ada/ring.c": GOOD, f"mallory/{METADATA}": YML.encode()})
     with pytest.raises(GraderError, match="not a download"):
-        survey(archive).sources
+        find_submissions(archive).sources
 
 
 @pytest.mark.parametrize("text", ["- 1", "{", "../x: {}", "a: &a [*a]"])
@@ -359,7 +364,7 @@ def test_a_broken_export_is_one_sentence(course: Course, text: str) -> None:
     course.submissions.mkdir()
     (course.submissions / METADATA).write_text(text)
     with pytest.raises(GraderError):
-        survey(course.submissions).sources
+        find_submissions(course.submissions).sources
 
 
 def test_own_files_of_earlier_labs_lie_beside_this_labs(course: Course) -> None:
@@ -368,14 +373,14 @@ def test_own_files_of_earlier_labs_lie_beside_this_labs(course: Course) -> None:
     folder = course.hand_in("ada")
     (folder / "old").mkdir()
     (folder / "old/vclock.c").write_bytes(GOOD)
-    taken = take_in(Source(person("ada"), folder), lab)
+    taken = read_submission(Source(person("ada"), folder), lab)
     assert taken.earlier == {} and set(taken.reference) == {"vclock.c"}
     (folder / "vclock.c").write_bytes(GOOD)
-    taken = take_in(Source(person("ada"), folder), lab)
+    taken = read_submission(Source(person("ada"), folder), lab)
     assert taken.earlier == {"vclock.c": GOOD} and taken.reference == {}
     (folder / "vclock.c").write_bytes((ROOT / "starter/vclock.c").read_bytes())
     lab = replace(lab, limits=replace(lab.limits, source_kb=256))
-    taken = take_in(Source(person("ada"), folder), lab)
+    taken = read_submission(Source(person("ada"), folder), lab)
     assert taken.earlier == {} and "starter" in taken.reference["vclock.c"]
 
 
@@ -384,13 +389,13 @@ def test_several_submissions_of_one_name(course: Course) -> None:
     zipped(course.submissions / "ada.zip", {"ring.c": GOOD})
     course.hand_in("bob")
     (course.submissions / "roster.csv").write_text("")
-    found = {s.student.name: s for s in survey(course.submissions).sources}
+    found = {s.student.name: s for s in find_submissions(course.submissions).sources}
     assert set(found) == {"ada", "bob"}
-    refused(take_in(found["ada"], course.lab), "several")
-    assert not take_in(found["bob"], course.lab).refusal
+    refused(read_submission(found["ada"], course.lab), "several")
+    assert not read_submission(found["bob"], course.lab).refusal
 
 
 def test_an_empty_or_missing_folder_is_one_sentence(course: Course) -> None:
     for place in (course.root / "nothing", course.root / "kit"):
         with pytest.raises(GraderError):
-            survey(place).sources
+            find_submissions(place).sources

@@ -298,7 +298,7 @@ def test_the_class_is_ranked(course: Course) -> None:
     unfinished = raced(course.lab, "Eve", 1, 9000, "e")
     unfinished.status = Status.PENDING
     rows = [row(course.lab, result) for result in [*results, unfinished]]
-    tail, rate = leaderboard.of(rows)
+    tail, rate = leaderboard.rank(rows)
     assert [(p.rank, p.who) for p in tail.places] == [
         (1, "<b>Bob"),
         (2, "Ada"),
@@ -307,13 +307,13 @@ def test_the_class_is_ranked(course: Course) -> None:
     assert [p.who for p in rate.places] == ["<b>Bob", "Cleo", "Ada"]
     page = leaderboard.page([tail, rate], "Lab 5")
     assert "<b>Bob" not in page and "&lt;b&gt;Bob" in page
-    coded = leaderboard.page(leaderboard.of(rows, codes=True), "Lab 5")
+    coded = leaderboard.page(leaderboard.rank(rows, codes=True), "Lab 5")
     assert "Ada" not in coded and "a" * 12 in coded
     assert any("6.25" in line for line in leaderboard.text([tail]))
-    assert leaderboard.of(rows[3:4]) == []
+    assert leaderboard.rank(rows[3:4]) == []
     other = raced(course.lab, "Fay", 1, 9000, "f")
     other.seed = "0x7"  # another race: nobody else's number says anything about it
-    boards = leaderboard.of([*rows, row(course.lab, other)])
+    boards = leaderboard.rank([*rows, row(course.lab, other)])
     assert [(b.apart, len(b.places)) for b in boards] == [
         (False, 3),
         (True, 1),

@@ -11,9 +11,9 @@ from hypothesis import strategies as st
 
 from grader.common.errors import GraderError
 from grader.common.students import Source
-from grader.intake.find_submissions import survey
+from grader.intake.find_submissions import find_submissions
 from grader.intake.gradescope_export import METADATA
-from grader.intake.read_submission import take
+from grader.intake.read_submission import read_submission
 from grader.tests.conftest import Course
 from grader.tests.packing import zip_of
 
@@ -28,14 +28,14 @@ def lay(place: Path, files: dict[str, bytes]) -> Path:
 
 
 def found(place: Path) -> dict[str, Source]:
-    sources = {s.student.file: s for s in survey(place).sources}
-    assert len(sources) == len(survey(place).sources)
+    sources = {s.student.file: s for s in find_submissions(place).sources}
+    assert len(sources) == len(find_submissions(place).sources)
     return sources
 
 
 def ring(course: Course, source: Source) -> bytes | str | None:
     """The ring.c that is taken, or why none is."""
-    taken = take(source, course.lab)
+    taken = read_submission(source, course.lab)
     return taken.refusal or taken.files["ring.c"]
 
 
@@ -62,7 +62,7 @@ def test_canvas_download(course: Course) -> None:
             file.writestr(name, data)
     alone = lay(course.root / "alone", {"submissions (1).zip": archive.read_bytes()})
     for each in (place, archive, alone):
-        assert survey(each).form == "Canvas's download"
+        assert find_submissions(each).description == "Canvas's download"
         sources = found(each)
         assert {file: ring(course, s) for file, s in sources.items()} == {
             "canvas-501": GOOD,
@@ -107,7 +107,10 @@ def test_of_two_versions_with_a_browsers_numbers_neither_is_guessed(
 
 def test_one_odd_file_does_not_hide_the_form(course: Course) -> None:
     place = lay(course.submissions, {**CANVAS, "zoe/ring.c": GOOD, "ring_tom.c": GOOD})
-    assert survey(place).form == "Canvas's download, and 2 named otherwise"
+    assert (
+        find_submissions(place).description
+        == "Canvas's download, and 2 named otherwise"
+    )
     sources = found(place)
     assert {"canvas-501", "zoe", "tom"} <= set(sources)
     assert ring(course, sources["tom"]) == GOOD
@@ -165,7 +168,7 @@ def test_moodles_export(course: Course) -> None:
     archive = course.root / "CS 451-Lab 1-77.zip"
     archive.write_bytes(zip_of(MOODLE))
     for place in (folders, prefixes, archive):
-        assert survey(place).form == "Moodle's export"
+        assert find_submissions(place).description == "Moodle's export"
         by_name = {s.student.name: s for s in found(place).values()}
         assert set(by_name) == {"Anna Berg", "Ben Okafor", "Li Wang"}
         assert ring(course, by_name["Ben Okafor"]) == GOOD
@@ -181,7 +184,7 @@ def test_repositories_of_github_classroom(course: Course) -> None:
     def clones(place: Path, *names: str) -> set[tuple[str, str]]:
         for name in names:
             lay(place / name, {".git/HEAD": b"", "starter/ring.c": name.encode()})
-        assert survey(place).form == "repositories of GitHub Classroom"
+        assert find_submissions(place).description == "repositories of GitHub Classroom"
         sources = found(place)
         assert all(str(ring(course, s)).count("lab") == 1 for s in sources.values())
         return {(s.student.file, s.student.login) for s in sources.values()}
@@ -241,7 +244,7 @@ def test_an_export_of_several_documents(course: Course, encoding: str) -> None:
     assert set(found(place)) == {f"{n}@example.edu" for n in ("ada", "bo", "cy")}
     (place / METADATA).write_text(YML + " x: [")
     with pytest.raises(GraderError, match="see line 19"):
-        survey(place)
+        find_submissions(place)
 
 
 NAMES = st.lists(
@@ -289,7 +292,7 @@ def test_no_two_students_share_a_result(
     files |= {f"{name}/ring.c": GOOD for name in folders if name}
     lay(course.submissions, files or {"ada/ring.c": GOOD})
     try:
-        sources = survey(course.submissions).sources
+        sources = find_submissions(course.submissions).sources
     except GraderError:  # nothing but what was typed
         return
     results = [source.student.file for source in sources]

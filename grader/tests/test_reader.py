@@ -10,7 +10,7 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.grades.class_results import row
-from grader.grades.pages.class_statistics import facts, table
+from grader.grades.pages.class_statistics import collect_statistics, table_context
 from grader.grades.visibility import view
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result, TestResult, load
@@ -124,7 +124,9 @@ def test_the_class_is_counted_test_by_test(course: Course) -> None:
     for one in several:
         one.status = Status.GRADED
     students = [row(lab, one) for one in several]
-    found = facts(students, table(students, [], None)).counts[lab.id]
+    found = collect_statistics(students, table_context(students, [], None)).counts[
+        lab.id
+    ]
     for test in lab.tests:
         went = [got for one in several if (got := one.test(test.name))]
         judged = [got for got in went if got.verdict != "infra-error"]

@@ -54,19 +54,19 @@ def test_only_cells_with_a_grade_change(course: Course) -> None:
     want = cells(TABLE)
     want[3][5] = "61.50"
     assert cells(done.text) == want
-    assert (done.written, done.doubts) == (1, [])
+    assert (done.written, done.warnings) == (1, [])
     # What was there is replaced by a grade only, and told; or kept, if so wanted.
     several = [result(course, "loa"), result(course, "wtan", 55)]
     done = filled(course, TABLE, *several)
     want = cells(TABLE)
     want[4][5] = "70"
     assert cells(done.text) == want  # 55.00 is the same grade
-    assert done.doubts == [
+    assert done.warnings == [
         "these cells held something else and were replaced: "
         "Óskarsdóttir, Lóa (EX, graded 70)"
     ]
     done = filled(course, TABLE, *several, keep=True)
-    assert cells(done.text) == cells(TABLE) and "left as they are" in done.doubts[0]
+    assert cells(done.text) == cells(TABLE) and "left as they are" in done.warnings[0]
 
 
 FORMS = {
@@ -125,7 +125,7 @@ def test_one_column_is_enough(course: Course) -> None:
         text = f'{title},Lab 1\n"{value}",\n'
         done = filled(course, text, student)
         assert cells(done.text) == [[title, "Lab 1"], [value, "70"]]
-        assert "Canvas imports only tables" in done.doubts[-1]
+        assert "Canvas imports only tables" in done.warnings[-1]
 
 
 def test_numbers_that_a_spreadsheet_has_changed(course: Course) -> None:
@@ -135,7 +135,7 @@ def test_numbers_that_a_spreadsheet_has_changed(course: Course) -> None:
     done = filled(course, table, result(course, "x", id="00701"))
     assert cells(done.text)[3][5] == "70"
     done = filled(course, table.replace("501.0", "5.01E+09"), result(course, "iva"))
-    assert "shortened 1 numbers" in done.doubts[0]
+    assert "shortened 1 numbers" in done.warnings[0]
 
 
 def test_strangers_are_told_and_get_no_row(course: Course) -> None:
@@ -151,7 +151,7 @@ def test_strangers_are_told_and_get_no_row(course: Course) -> None:
     want = cells(TABLE)
     want[3][5] = "70"
     assert cells(done.text) == want
-    assert done.doubts == [
+    assert done.warnings == [
         "not in the roster, and so not in the table: Iva Ferro (10; maybe Ferro, Iva), "
         "=1+1 (20)"
     ]
@@ -178,7 +178,7 @@ def test_the_labs_column_is_found(course: Course, title: str, found: bool) -> No
         assert table == [*cells(text)[:1], ["Iva", "1", "iferro", "S1", "70"]]
     else:
         assert table[0][4:] == [title, "Lab 1: The ring"] and table[1][4:] == ["", "70"]
-        assert "no column for Lab 1" in done.doubts[0]
+        assert "no column for Lab 1" in done.warnings[0]
 
 
 def test_columns_that_may_both_be_meant(course: Course) -> None:
@@ -189,7 +189,7 @@ def test_columns_that_may_both_be_meant(course: Course) -> None:
 
 def test_other_points_in_canvas_are_told(course: Course) -> None:
     done = filled(course, TABLE.replace("70.00", "100.00"))
-    assert "has 100 points there, but Lab 1: The ring gives 70" in done.doubts[0]
+    assert "has 100 points there, but Lab 1: The ring gives 70" in done.warnings[0]
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ from grader.grades.class_results import rows as rows_of
 from grader.grading import scheduler
 from grader.grading.progress import summary
 from grader.intake.gradescope_export import METADATA
-from grader.intake.read_submission import take
+from grader.intake.read_submission import read_submission
 from grader.results.folders import out_folder
 from grader.results.reader import everything
 from grader.results.result import load, next_path
@@ -55,11 +55,11 @@ def test_a_submission_is_read_once(
     folder = course.hand_in("ada", "Ring.Finds fail")
 
     def once(*words: Any) -> Submission:
-        taken = take(*words)
+        taken = read_submission(*words)
         (folder / "ring.c").unlink()
         return taken
 
-    monkeypatch.setattr(scheduler, "take", once)
+    monkeypatch.setattr(scheduler, "read_submission", once)
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)
 

@@ -110,10 +110,10 @@ def test_the_leaderboard_compares_them(course: Course, tmp_path: Path) -> None:
         result = course.result(name)
         result.tests[0].measures = (measure,)
         rows.append(row(course.lab, result))
-    (board,) = leaderboard.of(rows)
+    (board,) = leaderboard.rank(rows)
     assert [place.who for place in board.places] == ["ada", "bob"]
     # What was graded when all had the grading's own seed is compared with them.
     rows[0].results[0].seed = version.default_seed(
         course.lab, rows[0].results[0].lab_version
     )
-    assert len(leaderboard.of(rows)) == 1
+    assert len(leaderboard.rank(rows)) == 1

@@ -11,7 +11,7 @@ import pytest
 from grader.common.students import Source, person
 from grader.common.submission import Submission
 from grader.intake.file_names import known, meant
-from grader.intake.read_submission import take
+from grader.intake.read_submission import read_submission
 from grader.intake.source_text import essence, plain
 from grader.tests.conftest import Course
 from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab
@@ -69,7 +69,7 @@ def handed_in(
     for name, data in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(data)
-    return take(Source(person("ada"), folder), lab or course.lab)
+    return read_submission(Source(person("ada"), folder), lab or course.lab)
 
 
 @pytest.fixture
@@ -278,4 +278,4 @@ def test_the_folder_is_ours_to_read(course: Course, tmp_path: Path) -> None:
     """Trouble of the disk is no refusal."""
     gone = Source(person("ada"), tmp_path / "gone")
     with pytest.raises(OSError):
-        take(gone, course.lab)
+        read_submission(gone, course.lab)

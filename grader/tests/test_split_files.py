@@ -13,8 +13,8 @@ from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.grades.visibility import view
 from grader.grading import scheduler
-from grader.intake.find_submissions import survey
-from grader.intake.read_submission import take
+from grader.intake.find_submissions import find_submissions
+from grader.intake.read_submission import read_submission
 from grader.intake.source_text import functions
 from grader.results.result import load
 from grader.tests.classes import FORMS, Pupil, zipped
@@ -37,8 +37,8 @@ def handed_in(course: Course, works: dict[str, bytes], **more: Any) -> Submissio
         path = course.submissions / "ada" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(data)
-    (ada,) = survey(course.submissions).sources
-    return take(ada, replace(course.lab, **more))
+    (ada,) = find_submissions(course.submissions).sources
+    return read_submission(ada, replace(course.lab, **more))
 
 
 def test_they_come_along(course: Course) -> None:
@@ -64,10 +64,10 @@ def test_every_platform_delivers_them(
 
     pupils: list[Pupil] = [Splitting(1, "Okafor", "Ben"), Splitting(2, "Wang", "Li")]
     pupils[1] = replace(pupils[1], way="again")
-    sources = survey(write(course.root / "download", pupils)).sources
+    sources = find_submissions(write(course.root / "download", pupils)).sources
     assert len(sources) == 2
     for source in sources:
-        taken = take(source, course.lab)
+        taken = read_submission(source, course.lab)
         assert taken.refusal is None
         names = set(taken.files) - {"ring_walk-1.h"}  # it may be included by this name
         assert names == set(SPLIT)
@@ -198,7 +198,7 @@ def test_what_was_built_is_listed(course: Course) -> None:
     (folder / "ring_old.c").write_text("this does not compile\n")
     plan = scheduler.Plan(lab, course.submissions, course.out, Options())
     plan = replace(plan, pytest_args=("-k", "LoadEfficiency or LoadImbalance"))
-    scheduler.grade(plan, survey(course.submissions).sources)
+    scheduler.grade(plan, find_submissions(course.submissions).sources)
     ada = load(course.out / "results/ada.json")
     assert ada is not None and ada.tests and all(test.passed for test in ada.tests)
     assert "ring_measures.c" in ada.files and "ring_old.c" not in ada.files

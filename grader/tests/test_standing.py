@@ -169,7 +169,7 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
         old = {"grader": "1.0+old", "seed": default_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))
     (book,) = courses.read([course.lab], course.out)
-    assert outdated.of(book, Options()).seed is None  # nobody has asked for it
+    assert outdated.find(book, Options()).seed is None  # nobody has asked for it
     call(course, "collect")
     said = capsys.readouterr().err
     assert "another version of the grader" in said

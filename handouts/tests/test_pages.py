@@ -156,7 +156,7 @@ def grader_pages() -> dict[str, str]:
     failed = graded(lab, {test.name: message for test in lab.tests[::3]}, kind="hang")
     refused = replace(graded(lab, name="Bo"), status="refused", note="no client.c")
     entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
-    boards = leaderboard.of([row(lab, result) for result in entries])
+    boards = leaderboard.rank([row(lab, result) for result in entries])
     return {
         "overview": overview.overview_page([book(lab, failed, refused)], ["Run make."]),
         "report": student_page(row(lab, failed)),

@@ -104,7 +104,9 @@ class Table:
     logs: dict[str, Logs]  # by lab
 
 
-def table(students: Sequence[Row], books: Sequence[Book], out: Path | None) -> Table:
+def table_context(
+    students: Sequence[Row], books: Sequence[Book], out: Path | None
+) -> Table:
     """With `out`, the folder of the overview, the table has links to the logs there."""
     slowest = max((row.spent_ms for row in students), default=0) or 1
     return Table(slowest, {b.lab.id: logs_of(b.lab, out) for b in books} if out else {})
@@ -121,7 +123,7 @@ class Facts:
     rows: Markup = Markup()  # of the table of submissions
 
 
-def facts(students: Sequence[Row], table: Table) -> Facts:
+def collect_statistics(students: Sequence[Row], table: Table) -> Facts:
     found = Facts(rows=render("submissions.html", rows=students, table=table))
     graded: dict[Lab, list[Result]] = {}
     for row in students:

@@ -45,12 +45,12 @@ def _board(entries: Entries, apart: bool) -> Board:
     return Board(entries[0][0], apart, sorted(places, key=lambda p: (p.rank, p.who)))
 
 
-def measured(results: Sequence[Result]) -> bool:
+def has_measures(results: Sequence[Result]) -> bool:
     """Whether there is anything to rank by."""
     return any(t.measures for r in results if r.counts for t in r.tests)
 
 
-def of(rows: Sequence[Row], codes: bool = False) -> list[Board]:
+def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
     """One board a measure, in the order of the tests, each with the best first. By
     codes: of the submissions that it was measured on."""
     found: dict[str, dict[tuple[str, str], Entries]] = {}

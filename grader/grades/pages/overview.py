@@ -9,7 +9,12 @@ from typing import Any, Sequence
 
 from grader.common.text import number, visible
 from grader.grades.class_results import Book, Row, label, rows
-from grader.grades.pages.class_statistics import Count, Facts, facts, table
+from grader.grades.pages.class_statistics import (
+    Count,
+    Facts,
+    collect_statistics,
+    table_context,
+)
 from grader.grades.pages.templating import environment
 from grader.results.result import Result
 from grader.results.statuses import Status
@@ -217,7 +222,7 @@ def overview_page(
 ) -> str:
     """The students and the facts are found here, unless they are known already."""
     students = rows(books) if students is None else students
-    known = known or facts(students, table(students, books, None))
+    known = known or collect_statistics(students, table_context(students, books, None))
     return (
         environment()
         .get_template("overview.html")

@@ -15,8 +15,14 @@ from typing import Sequence
 
 from grader.common.errors import StoreError
 from grader.grades.class_results import Book, Row, rows
-from grader.grades.gradebook import for_canvas
-from grader.grades.pages.class_statistics import Facts, Table, facts, table, together
+from grader.grades.gradebook import canvas_instructions
+from grader.grades.pages.class_statistics import (
+    Facts,
+    Table,
+    collect_statistics,
+    table_context,
+    together,
+)
 from grader.grades.pages.overview import overview_page
 from grader.grades.pages.student_page import student_page
 from grader.results.result import write_whole
@@ -44,7 +50,7 @@ def _write_share(begin: int) -> Facts:
     share = [row.with_tests() for row in students[begin : begin + SHARE]]
     for row in share:
         _write(row, folder)
-    return facts(share, table)
+    return collect_statistics(share, table)
 
 
 def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) -> Path:
@@ -55,7 +61,7 @@ def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) ->
     except OSError as error:
         raise StoreError(f"cannot write to {folder}: {error.strerror}") from None
     students = rows(books)
-    given = students, folder, table(students, books, out)
+    given = students, folder, table_context(students, books, out)
     shares = range(0, len(students), SHARE)
     jobs = min(len(os.sched_getaffinity(0)), len(shares))
     if jobs < 2:
@@ -67,7 +73,7 @@ def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) ->
         with ProcessPoolExecutor(jobs, fork, _begin, given) as pool:
             known = together(pool.map(_write_share, shares))
     overview = out / "overview.html"
-    canvas = for_canvas([book.lab for book in books], out)
+    canvas = canvas_instructions([book.lab for book in books], out)
     page = overview_page(books, warnings, canvas, students, known)
     write_whole(overview, page.encode("utf-8"))
     return overview
