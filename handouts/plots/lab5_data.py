@@ -1,4 +1,7 @@
-"""What becomes of tails: a student's numbers, from labs/lab5-tail/figures.c."""
+"""Parses and checks the output of lab5-figures (labs/lab5-tail/figures.c).
+
+Percentiles are given in parts per million, and latencies in microseconds.
+"""
 
 from __future__ import annotations
 
@@ -9,33 +12,45 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import FiguresError, Unfinished, output_of
+from handouts.plots.common import FiguresError, ReportedFailure, run_program
 
 FIGURES = ("stall", "stores", "ways", "hedges", "writes", "repair", "pages")
-CHECK_PAGES = 20000  # the same seed every time
-TOLERANCE = 0.01  # what histogram.h and fanout.h allow
-NAMED = [500000, 900000, 990000, 999000, 999900]  # percentiles that tables have
-CHANCE = 4.0  # deviations by which a share of pages may be off
+CHECK_PAGES = 20000  # the seed is fixed
+TOLERANCE = 0.01  # the relative error that histogram.h and fanout.h allow
+TABLE_PERCENTILES = [
+    500000,
+    900000,
+    990000,
+    999000,
+    999900,
+]  # the percentiles shown in tables
+MAX_SIGMAS = 4.0  # allowed deviation of the fraction of slow pages, in standard errors
 
 
-def off(seen: float, right: float) -> float:
-    """How far, as a share of what is right."""
-    return abs(seen - right) / right
+STORE_TITLES = {
+    "asked": "all nodes get the same load",
+    "avoided": "the slow node gets 1/50 as much load",
+}
+
+
+def relative_error(measured: float, exact: float) -> float:
+    """Returns the error of `measured` as a fraction of `exact`."""
+    return abs(measured - exact) / exact
 
 
 @dataclass(frozen=True)
 class Percentile:
-    """One percentile under the stalls, in microseconds."""
+    """One latency percentile from the coordinated omission experiment."""
 
     per_million: int
-    met: int  # by clients, counted from all times
-    latency: int  # what the student's load says
+    met: int  # the exact client latency, computed from all samples
+    latency: int  # as reported by load_latency
     service: int
-    closed: int  # what the closed loop says
+    closed: int  # as reported by a closed-loop generator
 
     @property
     def rest(self) -> float:
-        """The share of requests beyond it."""
+        """The fraction of requests above this percentile."""
         return 1 - self.per_million / 1e6
 
 
@@ -47,9 +62,10 @@ class Node:
 
 @dataclass(frozen=True)
 class Store:
-    """Ten nodes' percentiles, and those of the whole."""
+    """The 99.9th percentiles of ten nodes, and of the store as a whole."""
 
-    name: str  # 'asked' or 'avoided': what becomes of the slow node, the last one
+    # "asked" if the slow node gets its full share of requests, else "avoided"
+    name: str
     nodes: list[Node]
     average: float
     merged: int
@@ -57,23 +73,24 @@ class Store:
 
     @property
     def factor(self) -> float:
-        """By which the average is wrong, up or down."""
+        """The factor by which the average is too high or too low."""
         return max(self.average / self.exact, self.exact / self.average)
 
 
 @dataclass(frozen=True)
 class Predicted:
-    """What fanout.h says of pages of so many calls."""
+    """The predictions of fanout.c for pages that make `calls` calls."""
 
     calls: int
-    over: float  # share of pages that exceed the limit
+    over: float  # fraction of pages that exceed the latency limit
     us: list[int]  # percentiles
-    budget: int  # of a million calls
+    budget: int  # the result of fanout_budget, per million calls
 
 
 @dataclass(frozen=True)
-class Drawn:
-    """What pages met that were drawn; each percentile with the bounds of chance."""
+class Simulated:
+    """The results for simulated pages. Each percentile is (lower bound, value, upper
+    bound), where the bounds are its confidence interval."""
 
     calls: int
     over: float
@@ -83,54 +100,54 @@ class Drawn:
 @dataclass(frozen=True)
 class Pages:
     limit_us: int
-    drawn: int  # for each number of calls
+    drawn: int  # pages simulated for each number of calls
     per_million: list[int]
     curve: list[Predicted]
-    points: list[tuple[Predicted, Drawn]]
+    points: list[tuple[Predicted, Simulated]]
 
 
 @dataclass(frozen=True)
-class Compared:
-    """What requests took with the student's code, and without."""
+class Comparison:
+    """Latency percentiles with and without the technique under test."""
 
-    percentiles: list[tuple[int, int, int]]  # millionths, microseconds of both
+    percentiles: list[tuple[int, int, int]]  # percentile, latency with, latency without
 
     def at(self, per_million: int) -> tuple[int, int]:
         return next((a, b) for share, a, b in self.percentiles if share == per_million)
 
 
 @dataclass(frozen=True)
-class Way(Compared):
-    """Gets or puts: by the student's client, and through a load balancer."""
+class Coordination(Comparison):
+    """The latency of gets or puts, client-driven and through a load balancer."""
 
     means: tuple[float, float]
 
 
 @dataclass(frozen=True)
-class Writes(Compared):
-    """Puts whose replicas have a buffer, and puts that wait for disks."""
+class Writes(Comparison):
+    """The latency of puts with and without write buffering."""
 
     puts: int
-    objects: int  # for which a buffer has room
-    every_us: int  # from one of at_risk to the next
-    at_risk: list[int]  # objects that a crash of one replica would take
+    objects: int  # the capacity of a buffer
+    every_us: int  # the interval between samples of at_risk
+    at_risk: list[int]  # objects that one replica would lose in a crash
 
 
 @dataclass(frozen=True)
 class Tail:
-    """What reads took with second requests for some of them."""
+    """The read latency for one hedging budget."""
 
-    budget: int  # in thousandths of the reads
-    seconds: int  # second requests
-    percentiles: list[tuple[int, int]]  # millionths, microseconds
+    budget: int  # hedged requests allowed per thousand reads
+    seconds: int  # the number of hedged ("second") requests
+    percentiles: list[tuple[int, int]]  # percentile, latency
 
     def at(self, per_million: int) -> int:
         return dict(self.percentiles)[per_million]
 
 
 @dataclass(frozen=True)
-class Storm:
-    """What half of the reads took, second by second."""
+class Overload:
+    """The median read latency in each second of the overload experiment."""
 
     budget: int
     seconds: int
@@ -142,29 +159,29 @@ class Hedges:
     reads: int
     tails: list[Tail]
     storm_reads: int
-    from_s: int  # while all replicas have more to do than they can
+    from_s: int  # the period during which all replicas are overloaded
     to_s: int
-    storms: list[Storm]
+    storms: list[Overload]
 
     def tail(self, budget: int) -> Tail:
         return next(tail for tail in self.tails if tail.budget == budget)
 
-    def storm(self, budget: int) -> Storm:
+    def storm(self, budget: int) -> Overload:
         return next(storm for storm in self.storms if storm.budget == budget)
 
     @property
     def gain(self) -> float:
-        """By which the 99.9th percentile is shorter with the budget of 5 %."""
+        """The factor by which a 5 % budget reduces the 99.9th percentile."""
         return self.tail(0).at(999000) / self.tail(50).at(999000)
 
 
 @dataclass(frozen=True)
-class Repaired:
-    """A disk that clients and repair share, period by period."""
+class RepairRun:
+    """Per-period results for a disk that is shared by clients and repair work."""
 
-    begun: list[int]  # slices of repair, up to the period's end
-    us: list[int]  # 99 % of the requests that came in it
-    done_us: int  # when all slices were done; 0: never
+    begun: list[int]  # cumulative number of repair slices started
+    us: list[int]  # 99th percentile of the requests that arrived in the period
+    done_us: int  # when the last slice finished, or 0 if the repair did not finish
 
 
 @dataclass(frozen=True)
@@ -172,12 +189,13 @@ class Repair:
     slices: int
     period_us: int
     promise_us: int
-    from_us: int  # when there is something to repair
-    all: Repaired  # whatever wants to begin does
-    admitted: Repaired  # as the student's admission allows
+    from_us: int  # when the repair starts
+    all: RepairRun  # without admission control
+    admitted: RepairRun  # with admission control
 
-    def kept(self, run: Repaired) -> float:
-        """The share of periods of the repair in which the promise was kept, nearly."""
+    def kept(self, run: RepairRun) -> float:
+        """Returns the fraction of periods during the repair in which the 99th
+        percentile was at most 1.5 times the SLA."""
         first = self.from_us // self.period_us
         end = run.done_us // self.period_us + 1 if run.done_us else len(run.us)
         during = run.us[first:end]
@@ -186,13 +204,13 @@ class Repair:
 
 @dataclass(frozen=True)
 class Data:
-    """What the program printed."""
+    """The combined JSON output of the experiments."""
 
     raw: dict[str, Any]
 
     @property
     def missing(self) -> list[str]:
-        """Figures whose code is not finished."""
+        """The names of the experiments that failed to run."""
         return [figure for figure in FIGURES if figure not in self.raw]
 
     @property
@@ -220,13 +238,15 @@ class Data:
             Tail(**row | {"percentiles": [tuple(p) for p in row["percentiles"]]})
             for row in raw["tails"]
         ]
-        storms = [Storm(**row) for row in raw["storms"]]
+        storms = [Overload(**row) for row in raw["storms"]]
         return Hedges(**raw | {"tails": tails, "storms": storms})
 
     @property
-    def ways(self) -> dict[str, Way]:
-        """'gets' and 'puts'."""
-        return {name: Way(**self.raw["ways"][name]) for name in ("gets", "puts")}
+    def ways(self) -> dict[str, Coordination]:
+        """The results for "gets" and "puts"."""
+        return {
+            name: Coordination(**self.raw["ways"][name]) for name in ("gets", "puts")
+        }
 
     @property
     def writes(self) -> Writes:
@@ -235,7 +255,7 @@ class Data:
     @property
     def repair(self) -> Repair:
         raw = self.raw["repair"]
-        runs = {name: Repaired(**raw[name]) for name in ("all", "admitted")}
+        runs = {name: RepairRun(**raw[name]) for name in ("all", "admitted")}
         return Repair(**raw | runs)
 
     @property
@@ -247,31 +267,32 @@ class Data:
             per_million=raw["per_million"],
             curve=[Predicted(**row) for row in raw["curve"]],
             points=[
-                (Predicted(**p["predicted"]), Drawn(**p["met"])) for p in raw["points"]
+                (Predicted(**p["predicted"]), Simulated(**p["met"]))
+                for p in raw["points"]
             ],
         )
 
     @property
     def error(self) -> float:
-        """The largest of a histogram's percentile, as a share of the exact one."""
+        """The largest relative error of any histogram percentile."""
         return float(self.raw["error"]["most"])
 
     @property
     def compared(self) -> int:
-        """How many percentiles it is the largest of."""
+        """The number of histogram percentiles that were checked."""
         return int(self.raw["error"]["compared"])
 
 
 def measure(program: Path, pages: int | None) -> Data:
-    """What the program prints, a JSON for each figure. Who has written only a part of
-    the lab gets the figures of that."""
+    """Runs each experiment in its own process and merges the results, so that an
+    unfinished part of the lab does not affect the other figures."""
     arguments = [] if pages is None else [f"--pages={pages}"]
     raw: dict[str, Any] = {}
     errors = []
     for figure in FIGURES:
         try:
-            text = output_of(program, [f"--only={figure}", *arguments], "test-lab5")
-        except Unfinished:
+            text = run_program(program, [f"--only={figure}", *arguments], "test-lab5")
+        except ReportedFailure:
             continue
         except FiguresError as error:
             print(f"figures: {figure}: {error}.", file=sys.stderr)
@@ -279,7 +300,7 @@ def measure(program: Path, pages: int | None) -> Data:
         raw |= json.loads(text)
         errors.append(raw["error"])
     if not errors:
-        raise Unfinished(1)
+        raise ReportedFailure(1)
     raw["error"] = {
         "most": max(error["most"] for error in errors),
         "compared": sum(error["compared"] for error in errors),
@@ -287,7 +308,7 @@ def measure(program: Path, pages: int | None) -> Data:
     return Data(raw)
 
 
-# ---- What is not right ----
+# ---- Checks of the lab's code ----
 
 
 def share_text(per_million: int) -> str:
@@ -298,163 +319,168 @@ def ms_text(us: float) -> str:
     return f"{us / 1000:,.3g} ms" if us < 1e6 else f"{us / 1000:,.0f} ms"
 
 
-def load_complaints(data: Data) -> list[str]:
-    """Where the load does not say what clients met."""
-    found = []
-    left, meant = data.stall["left"], data.stall["requests"]
-    if left != meant:
-        found.append(f"of {meant:,} requests {left:,} have left")
-    wrong = [p for p in data.percentiles if off(p.latency, p.met) > TOLERANCE]
+def check_load(data: Data) -> list[str]:
+    """Checks that the load generator reports the latency that clients experienced."""
+    problems = []
+    sent, scheduled = data.stall["left"], data.stall["requests"]
+    if sent != scheduled:
+        problems.append(f"only {sent:,} of {scheduled:,} requests were sent")
+    wrong = [
+        p for p in data.percentiles if relative_error(p.latency, p.met) > TOLERANCE
+    ]
     if wrong:
-        named = [p for p in wrong if p.per_million in NAMED]
-        worst = max(named or wrong, key=lambda p: off(p.latency, p.met))
-        found.append(
-            f"load_latency says that {share_text(worst.per_million)} of the requests "
-            f"took no more than {ms_text(worst.latency)}; clients met "
-            f"{ms_text(worst.met)}"
+        named = [p for p in wrong if p.per_million in TABLE_PERCENTILES]
+        worst = max(named or wrong, key=lambda p: relative_error(p.latency, p.met))
+        problems.append(
+            f"load_latency reports {ms_text(worst.latency)} at the "
+            f"{share_text(worst.per_million)} percentile, but the true client "
+            f"latency was {ms_text(worst.met)}"
         )
-    return found
+    return problems
 
 
-def histogram_complaints(data: Data) -> list[str]:
+def check_histograms(data: Data) -> list[str]:
     if data.error <= TOLERANCE:
         return []
-    return [f"a percentile of a histogram is off by {data.error:.2%} of it"]
+    return [f"a histogram percentile has a relative error of {data.error:.2%}"]
 
 
-def store_complaints(data: Data) -> list[str]:
+def check_merging(data: Data) -> list[str]:
     return [
-        f"the merged histogram of the ten nodes (the slow one {store.name}) says "
-        f"{ms_text(store.merged)}, and the exact percentile is {ms_text(store.exact)}"
+        f"the merged histogram of the ten nodes reports {ms_text(store.merged)}, but "
+        f"the exact percentile is {ms_text(store.exact)} ({STORE_TITLES[store.name]})"
         for store in data.stores.values()
-        if off(store.merged, store.exact) > TOLERANCE
+        if relative_error(store.merged, store.exact) > TOLERANCE
     ]
 
 
-def hedge_complaints(data: Data) -> list[str]:
-    """Where second requests cost more than they may, or help less than they can."""
+def check_hedging(data: Data) -> list[str]:
+    """Checks that hedging stays within its budget and shortens the tail."""
     hedges = data.hedges
-    found = [
-        f"{run.seconds:,} second requests for {reads:,} reads are more than the budget "
-        f"of {run.budget / 10:g} %"
-        for reads, runs in (
-            (hedges.reads, hedges.tails),
-            (hedges.storm_reads, hedges.storms),
-        )
-        for run in runs
-        if run.seconds * 1000 > reads * run.budget
+    runs = [(hedges.reads, run.budget, run.seconds) for run in hedges.tails]
+    runs += [(hedges.storm_reads, run.budget, run.seconds) for run in hedges.storms]
+    problems = [
+        f"{hedged:,} hedged requests for {reads:,} reads exceed the budget of "
+        f"{budget / 10:g} %"
+        for reads, budget, hedged in runs
+        if hedged * 1000 > reads * budget
     ]
     if hedges.gain < 5:
-        found.append(
-            f"with second requests the 99.9th percentile is {hedges.gain:.1f} times "
-            "shorter, and could be 5 times"
+        problems.append(
+            "hedging reduces the 99.9th percentile by a factor of "
+            f"{hedges.gain:.1f}, but a factor of at least 5 is expected"
         )
-    return found
+    return problems
 
 
-def way_complaints(data: Data) -> list[str]:
-    """Where a client that knows the way gains less than it can."""
-    found = []
-    for name, way in data.ways.items():
-        client, server = way.at(999000)
+def check_coordination(data: Data) -> list[str]:
+    """Checks that client-driven coordination at least halves the 99.9th percentile."""
+    problems = []
+    for name, comparison in data.ways.items():
+        client, server = comparison.at(999000)
         if client * 2 > server:
-            found.append(
-                f"the 99.9th percentile of {name} is {ms_text(client)} by the client "
-                f"and {ms_text(server)} through a load balancer; it could be half"
+            problems.append(
+                f"the 99.9th percentile of client-driven {name} is "
+                f"{ms_text(client)}, but should be at most half of the "
+                f"{ms_text(server)} through a load balancer"
             )
-    return found
+    return problems
 
 
-def write_complaints(data: Data) -> list[str]:
-    """Where the buffer does not keep the disk's stalls from clients."""
-    found = []
+def check_buffering(data: Data) -> list[str]:
+    """Checks that the buffer hides disk stalls from clients."""
+    problems = []
     buffered, waiting = data.writes.at(999000)
     if buffered * 5 > waiting:
-        found.append(
-            f"the 99.9th percentile of puts is {ms_text(buffered)} with the buffer "
-            f"and {ms_text(waiting)} without; it could be a fifth"
+        problems.append(
+            f"the 99.9th percentile of buffered puts is {ms_text(buffered)}, but "
+            f"should be at most a fifth of the {ms_text(waiting)} without a buffer"
         )
     if max(data.writes.at_risk) == 0:
-        found.append("buffer_at_risk says that a crash never takes anything")
-    return found
+        problems.append("buffer_at_risk always returns 0")
+    return problems
 
 
-def repair_complaints(data: Data) -> list[str]:
-    """Where admission does not end the repair, or clients pay for it."""
+def check_admission(data: Data) -> list[str]:
+    """Checks that the repair finishes without hurting client latency."""
     repair = data.repair
     if repair.admitted.done_us == 0:
         return [
-            f"of {repair.slices} slices of repair {repair.admitted.begun[-1]} have "
-            "begun in the end"
+            f"the repair did not finish: only {repair.admitted.begun[-1]} of "
+            f"{repair.slices} slices were started"
         ]
     kept = repair.kept(repair.admitted)
     if kept >= 0.9:
         return []
     return [
-        f"in {kept:.0%} of the periods 99 % of the requests took no more than one and "
-        "a half times what was promised"
+        f"the 99th percentile was within 1.5 times the SLA in only {kept:.0%} of the "
+        "periods"
     ]
 
 
-def page_complaints(data: Data) -> list[str]:
-    """Where pages meet something else than was predicted, beyond chance."""
-    found = []
+def check_fanout(data: Data) -> list[str]:
+    """Checks the predictions against the simulation, allowing for sampling error."""
+    problems = []
     pages = data.pages
     for predicted, drawn in pages.points:
-        calls = f"pages of {predicted.calls:,} calls"
-        chance = math.sqrt(
+        calls = f"pages with {predicted.calls:,} calls"
+        sigma = math.sqrt(
             max(predicted.over * (1 - predicted.over), 1e-9) / pages.drawn
         )
-        if abs(drawn.over - predicted.over) > CHANCE * chance:
-            found.append(
-                f"{calls}: {predicted.over:.3%} are predicted to exceed "
-                f"{ms_text(pages.limit_us)}, and {drawn.over:.3%} did"
+        if abs(drawn.over - predicted.over) > MAX_SIGMAS * sigma:
+            problems.append(
+                f"{calls}: {predicted.over:.3%} were predicted to exceed "
+                f"{ms_text(pages.limit_us)}, but {drawn.over:.3%} did"
             )
         for share, us, (low, met, high) in zip(
             pages.per_million, predicted.us, drawn.us
         ):
             if not low * (1 - TOLERANCE) <= us <= high * (1 + TOLERANCE):
-                found.append(
-                    f"{calls}: their percentile {share_text(share)} is predicted as "
-                    f"{ms_text(us)}, and was {ms_text(met)}"
+                problems.append(
+                    f"{calls}: the {share_text(share)} percentile was predicted to "
+                    f"be {ms_text(us)}, but was {ms_text(met)}"
                 )
-    return found
+    return problems
 
 
-# ---- What the experiments must show ----
+# ---- Checks of the experiments ----
 
 
-def lesson_complaints(data: Data) -> list[str]:
-    """Where the picture would not show what it is there to show."""
-    found = []
+def check_experiments(data: Data) -> list[str]:
+    """Checks that each experiment clearly shows its intended effect."""
+    problems = []
     p = data.percentile(999000)
     if p.closed * 10 > p.met:
-        found.append(
-            f"the closed loop's 99.9 % is {ms_text(p.closed)}, no tenth of what "
-            f"clients met, {ms_text(p.met)}"
+        problems.append(
+            f"the closed loop's 99.9th percentile of {ms_text(p.closed)} is more "
+            f"than a tenth of the true {ms_text(p.met)}"
         )
     p = data.percentile(990000)
     if p.service * 10 > p.latency:
-        found.append(
-            f"load_service says {ms_text(p.service)} at 99 %, no tenth of "
-            f"load_latency, {ms_text(p.latency)}"
+        problems.append(
+            f"the 99th percentile of load_service ({ms_text(p.service)}) is more "
+            f"than a tenth of that of load_latency ({ms_text(p.latency)})"
         )
     for store in data.stores.values():
         if store.factor <= 2:
-            found.append(
-                f"the average of percentiles (the slow node {store.name}) is off by "
-                f"no more than a factor of {store.factor:.1f}"
+            problems.append(
+                "the average of the percentiles is wrong by a factor of only "
+                f"{store.factor:.1f} ({STORE_TITLES[store.name]})"
             )
     if data.repair.kept(data.repair.all) > 0.2:
-        found.append("without admission clients hardly notice the repair")
+        problems.append(
+            "the repair barely affects clients even without admission control"
+        )
     hedges = data.hedges
     end = hedges.to_s + 10
-    calm, kept, fed = (hedges.storm(budget).medians[end] for budget in (0, 50, 1000))
-    if kept > 2 * calm or fed < 20 * calm:
-        found.append(
-            f"ten seconds after the storm half of the reads take {ms_text(calm)} "
-            f"without second requests, {ms_text(kept)} with a budget, and "
-            f"{ms_text(fed)} without one"
+    unhedged, kept, unlimited = (
+        hedges.storm(budget).medians[end] for budget in (0, 50, 1000)
+    )
+    if kept > 2 * unhedged or unlimited < 20 * unhedged:
+        problems.append(
+            "ten seconds after the overload, the median read latency is "
+            f"{ms_text(unhedged)} without hedging, {ms_text(kept)} with a budget, and "
+            f"{ms_text(unlimited)} with unlimited hedging"
         )
     narrow = [
         (us, met)
@@ -463,27 +489,27 @@ def lesson_complaints(data: Data) -> list[str]:
         if high <= 1.1 * low
     ]
     if len(narrow) < 10:
-        found.append(f"too few pages were drawn: {data.pages.drawn}")
-    found += [
-        f"pages met {ms_text(met)} where {ms_text(us)} is predicted"
+        problems.append(f"too few pages were simulated: {data.pages.drawn}")
+    problems += [
+        f"simulated pages took {ms_text(met)}, but the prediction is {ms_text(us)}"
         for us, met in narrow
-        if off(us, met) > 0.05
+        if relative_error(us, met) > 0.05
     ]
-    return found
+    return problems
 
 
-def complaints(data: Data) -> list[str]:
-    """Where the reference's figures are not what they must be."""
+def check(data: Data) -> list[str]:
+    """Returns the differences between the results and the expected values."""
     if data.missing:
-        return [f"not drawn: {', '.join(data.missing)}"]
+        return [f"experiments that did not run: {', '.join(data.missing)}"]
     return (
-        load_complaints(data)
-        + histogram_complaints(data)
-        + store_complaints(data)
-        + way_complaints(data)
-        + hedge_complaints(data)
-        + write_complaints(data)
-        + repair_complaints(data)
-        + page_complaints(data)
-        + lesson_complaints(data)
+        check_load(data)
+        + check_histograms(data)
+        + check_merging(data)
+        + check_coordination(data)
+        + check_hedging(data)
+        + check_buffering(data)
+        + check_admission(data)
+        + check_fanout(data)
+        + check_experiments(data)
     )

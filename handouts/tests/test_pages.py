@@ -1,6 +1,7 @@
-"""Every page that the kit makes can be read on a phone and at night.
+"""Checks that every generated page is readable on a phone and in dark mode.
 
-A browser opens each at three widths, light and dark, and looks.js measures it.
+A browser opens each page at three widths, in light and dark mode, and runs the checks
+in page_checks.js.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
 TRACE_TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 TRACE = ROOT / "tests/kit/trace/stale-get.jsonl"
-LOOKS = Path(__file__).with_name("looks.js").read_text(encoding="utf-8")
+CHECKS = Path(__file__).with_name("page_checks.js").read_text(encoding="utf-8")
 WIDTHS = (390, 1000, 1440)
 LABS = all_labs()
 
@@ -39,13 +40,13 @@ pytestmark = pytest.mark.xdist_group("browser")
 
 @pytest.fixture(scope="module")
 def browser() -> Iterator[webdriver.Chrome]:
-    """One for all pages, without a window."""
+    """Starts one headless browser for all tests."""
     with headless_chromium() as chrome:
         yield chrome
 
 
-def wrong_with(browser: webdriver.Chrome, page: Path) -> list[str]:
-    """What is wrong with a page's looks, a line each."""
+def page_problems(browser: webdriver.Chrome, page: Path) -> list[str]:
+    """Returns one line for each layout or contrast problem in the page."""
     browser.get(page.as_uri())
     found = []
     for mode in ("light", "dark"):
@@ -55,9 +56,9 @@ def wrong_with(browser: webdriver.Chrome, page: Path) -> list[str]:
             size = {"width": width, "height": 900}
             size |= {"deviceScaleFactor": 1, "mobile": False}
             browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
-            # Colours do not depend on the width.
-            said = browser.execute_script(LOOKS, width == WIDTHS[-1])
-            found += [f"{width} px, {mode}: {line}" for line in said]
+            # Contrast does not depend on the width, so check it only once.
+            problems = browser.execute_script(CHECKS, width == WIDTHS[-1])
+            found += [f"{width} px, {mode}: {line}" for line in problems]
     return found
 
 
@@ -79,17 +80,19 @@ return copied;
 """
 
 
-def test_buttons_copy_commands_alone(browser: webdriver.Chrome, tmp_path: Path) -> None:
+def test_copy_buttons_omit_prompts_and_comments(
+    browser: webdriver.Chrome, tmp_path: Path
+) -> None:
     browser.get(build.to_html(SESSION, tmp_path / "page.html").as_uri())
     copied = browser.execute_script(COPY)
     assert copied == ["make test-lab1 'T=Ring*'", "make test-lab1"]
 
 
-PICTURES = ["![A ring](figures/{}.svg)", '<img alt="A ring" src="figures/{}.svg">']
+IMAGES = ["![A ring](figures/{}.svg)", '<img alt="A ring" src="figures/{}.svg">']
 
 
-@pytest.mark.parametrize("text", PICTURES)
-def test_a_drawing_is_an_image_inside_the_page(
+@pytest.mark.parametrize("text", IMAGES)
+def test_svg_is_embedded_as_an_img_element(
     browser: webdriver.Chrome, tmp_path: Path, text: str
 ) -> None:
     page = build.to_html(text.format("tiny-ring"), tmp_path / "page.html")
@@ -98,8 +101,8 @@ def test_a_drawing_is_an_image_inside_the_page(
     assert browser.execute_script(shown) == [["A ring", True]]
 
 
-@pytest.mark.parametrize("text", PICTURES)
-def test_a_missing_drawing_stops_the_build(tmp_path: Path, text: str) -> None:
+@pytest.mark.parametrize("text", IMAGES)
+def test_a_missing_image_fails_the_build(tmp_path: Path, text: str) -> None:
     with pytest.raises(directives.HandoutError, match="handouts/figures/lost.svg"):
         build.to_html(text.format("lost"), tmp_path / "page.html")
 
@@ -107,16 +110,16 @@ def test_a_missing_drawing_stops_the_build(tmp_path: Path, text: str) -> None:
 @pytest.mark.parametrize("lab", LABS, ids=lambda lab: lab.id)
 def test_handouts(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
     page = build.to_html(directives.expand(lab), tmp_path / "page.html")
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []
 
 
 def test_guide(browser: webdriver.Chrome, tmp_path: Path) -> None:
     page = build.to_html(directives.expand_guide(LABS[0]), tmp_path / "guide.html")
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []
 
 
 def sample_values(page: str) -> dict[str, str]:
-    """Something to see for each blank of a page of figures."""
+    """Returns a sample value for each placeholder in a figure page's template."""
     values = dict.fromkeys(Template(page).get_identifiers(), "12.5")
     for name in re.findall(r"<figure>\n\$(\w+)", page):
         values[name] = "<svg width='900' height='300'><text y='20'>keys</text></svg>"
@@ -134,26 +137,26 @@ def test_figures(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
     text = common.template_of(lab.id)
     values = sample_values(text)
     del values["style"]
-    assert wrong_with(browser, common.write_page(lab.id, tmp_path, **values)) == []
+    assert page_problems(browser, common.write_page(lab.id, tmp_path, **values)) == []
 
 
-def test_run(browser: webdriver.Chrome, tmp_path: Path) -> None:
+def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:
     if not TRACE_TOOL.exists():
         pytest.skip(f"{TRACE_TOOL} is not built")
     page = tmp_path / "run.html"
     subprocess.run([TRACE_TOOL, "page", "--root=../", TRACE, page], check=True)
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []
 
 
 def grader_pages() -> dict[str, str]:
-    """The overview, a student's report and the leaderboard, with all that they can
-    show."""
+    """Renders the grader's overview, student reports and leaderboard, with data that
+    exercises all of their elements."""
     lab = LABS[-1]
     message = (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text(encoding="utf-8")
     failed = graded(lab, {test.name: message for test in lab.tests[::3]}, kind="hang")
     refused = replace(graded(lab, name="Bo"), status="refused", note="no client.c")
-    raceds = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
-    boards = leaderboard.of([row(lab, result) for result in raceds])
+    entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
+    boards = leaderboard.rank([row(lab, result) for result in entries])
     return {
         "overview": overview.overview_page([book(lab, failed, refused)], ["Run make."]),
         "report": student_page(row(lab, failed)),
@@ -166,4 +169,4 @@ def grader_pages() -> dict[str, str]:
 def test_grades(browser: webdriver.Chrome, tmp_path: Path, name: str) -> None:
     page = tmp_path / "page.html"
     page.write_text(grader_pages()[name], encoding="utf-8")
-    assert wrong_with(browser, page) == []
+    assert page_problems(browser, page) == []

@@ -1,56 +1,56 @@
-"""A handout's Markdown, with the directives filled in.
+"""Expands the directives and conditions in a handout's Markdown.
 
-A directive is an HTML comment. What it stands for has one source elsewhere:
+A directive is an HTML comment that is replaced by text generated from another source:
 
-    <!-- contract: ring.h# -->             the header up to its first section, folded
-    <!-- contract: ring.h#Placement -->    one section of it: a table of its functions,
-                                           and its text, folded
-    <!-- contract: err.h -->               a whole header, in the same way
-    <!-- points -->                        the table of parts and points
-    <!-- points: A -->                     the points of part A
-    <!-- tests: A -->                      part A's tests
-    <!-- hours: A -->                      the hours that part A takes, by its lines
-    <!-- hours -->                         the hours that the lab takes
-    <!-- lines: A -->                      the lines that the reference has of part A
-    <!-- reference-size -->                a sentence on the size of the reference
-    <!-- failure-example -->               examples/LAB-failure.txt
-    <!-- failure-example: lab2 -->         that of another lab
-    <!-- story-example: lab2 -->           only the "What happened" block of that file
-    <!-- allowed-functions -->             where the list is of what students may call
-    <!-- index -->                         the functions of all headers, and error codes
-    <!-- files -->                         a sentence on the files to hand in
-    <!-- needs -->                         where a file of an earlier lab comes from
-    <!-- lab -->                           its id; and its name in words:
-    <!-- name -->
-    <!-- own-files -->                     the names of the files to hand in
-    <!-- commands -->                      make's targets for the lab
-    <!-- first-part -->                    the letter of the course's first part
-    <!-- first-test -->                    the name of its first public test
-    <!-- first-pass -->                    the judge's line when that test passes
-    <!-- first-file -->                    its first file to hand in, without the .c
-    <!-- whose: hedge.c -->                "your", or "the provided"
+    <!-- contract: ring.h# -->           the header up to its first section, collapsed
+    <!-- contract: ring.h#Placement -->  one section: a table of its functions, followed
+                                         by its collapsed text
+    <!-- contract: err.h -->             the same for a whole header
+    <!-- points -->                      the table of parts and points
+    <!-- points: A -->                   the points for part A
+    <!-- tests: A -->                    the table of part A's tests
+    <!-- hours: A -->                    the estimated hours for part A
+    <!-- hours -->                       the estimated hours for the lab
+    <!-- lines: A -->                    the size of part A in the reference solution
+    <!-- reference-size -->              a sentence with the size of the whole solution
+    <!-- failure-example -->             the contents of examples/LAB-failure.txt
+    <!-- failure-example: lab2 -->       the same for another lab
+    <!-- story-example: lab2 -->         only the timeline from that file
+    <!-- allowed-functions -->           a link to the list of allowed library functions
+    <!-- index -->                       the error codes and functions of all headers
+    <!-- files -->                       a sentence that lists the files to submit
+    <!-- needs -->                       a paragraph on the files from earlier labs
+    <!-- lab -->                         the lab's ID
+    <!-- name -->                        the lab's number and title
+    <!-- own-files -->                   the names of the files to submit
+    <!-- commands -->                    the lab's make targets
+    <!-- first-part -->                  the letter of the course's first part
+    <!-- first-test -->                  the name of the first public test
+    <!-- first-pass -->                  the judge's output when that test passes
+    <!-- first-file -->                  the first file to submit, without the .c
+    <!-- whose: hedge.c -->              "your" or "the provided"
 
-A course may have only some parts of a lab, or its core (labs/course/syllabus.py).
-Sections of
-other parts, whose headings have their anchors, are left out, and links to them become
-text. Any other text that depends on the course is conditional:
+A course may use only some parts of a lab, or its core track (see
+labs/course/syllabus.py). The section of an omitted part is found by its anchor and
+removed, and links to it become plain text. Any other text that depends on the course
+needs a condition:
 
     <!-- if: D -->...<!-- end -->
     <!-- if: core and not E -->...<!-- else -->...<!-- end -->
 
-Conditions can be nested. They combine these names with `not`, `and` and `or`, in
-decreasing order of precedence:
+Conditions can be nested. They combine the following names with `not`, `and` and `or`,
+in decreasing order of precedence:
 
-    A, B, ...      the course has this part
-    core, full     the course's track
-    provided       the student's files contain provided code: on the core track, or
-                   because they are shared with a part that the course omits
-    lab1, ...      the package is of this lab
+    A, B, ...      the course includes this part
+    core, full     the course is on this track
+    provided       the student's files contain provided code, either on the core track
+                   or because they are shared with a part that the course omits
+    lab1, ...      the package is for this lab
     nodes          the lab runs on simulated clusters
     common         the text is the guide that all labs share, outside any package
 
 The guide (guide.md), a package's README (student-README.md), its other Markdown files
-and its figure page are processed in the same way. SVG pictures may have conditions. A
+and its figure page are processed in the same way. SVG images may contain conditions. A
 handout links to a section of the guide as [the guide](guide.html#reading-a-failure).
 """
 
@@ -75,11 +75,11 @@ SECTION = re.compile(r"^/\* ---- (.*?)(?: \([^)]*\))? ----", re.MULTILINE)
 
 
 class HandoutError(UserError):
-    """One sentence for whoever builds a handout, without its full stop."""
+    """An error in building a handout. The message has no trailing full stop."""
 
 
 def text_of(lab: Lab) -> Path:
-    """The handout's source."""
+    """Returns the path of the handout's Markdown source."""
     return lab.root / lab.handout
 
 
@@ -91,11 +91,12 @@ def fenced(text: str, language: str = "") -> str:
     return f"```{language}\n{text.strip()}\n```"
 
 
-# ---- The directives ----
+# ---- Directives ----
 
 
 def header_sections(text: str) -> dict[str, str]:
-    """The pieces of a header: '' is what stands before the first section."""
+    """Splits a header into sections by title. The text before the first section has the
+    empty title."""
     marks = list(SECTION.finditer(text))
     pieces = {"": text[: marks[0].start()] if marks else text}
     for mark, following in zip(marks, [*marks[1:], None]):
@@ -114,23 +115,22 @@ CODE = re.compile(
     r"`[^`]+`|(?:(?<!\S)\*)?\b(?:[a-zA-Z]\w*_\w+(?:\[[^]]*\]|\(\))?|[a-z]\w*\[[^]]*\])"
     r"|(?<!\S)\*[a-z]\w*"
 )
-LONG = 90  # characters of a line in a table
+SUMMARY_MAX = 90  # longer summaries are cut to their first clause
 
 
 def functions(text: str) -> dict[str, str]:
-    """The functions that a piece of a header declares, each with the first sentence of
-    its comment."""
+    """Maps each function declared in `text` to the first sentence of its comment."""
     found = {}
-    said = ""
-    end = 0  # of what has been read
+    sentence = ""
+    end = 0  # the end of the previous declaration
     for match in FUNCTION.finditer(COMMENT.sub(blank, text)):
         between = text[end : match.start()]
         comments = list(COMMENT.finditer(between))
         if comments and not between[comments[-1].end() :].strip():
-            said = first_sentence(comments[-1][0])
+            sentence = first_sentence(comments[-1][0])
         elif between.strip():
-            said = ""
-        found[match["name"]] = said
+            sentence = ""
+        found[match["name"]] = sentence
         end = match.end()
     return found
 
@@ -140,19 +140,25 @@ def blank(match: re.Match[str]) -> str:
 
 
 def first_sentence(comment: str) -> str:
-    """Its clause up to a colon or semicolon where the whole is long."""
+    """Returns a comment's first sentence. A long sentence is cut at a colon or
+    semicolon."""
     text = re.sub(r"^/\* ----.*$|^ ?/?\*+/? ?|\*/$", "", comment, flags=re.MULTILINE)
-    text = re.split(r"\n {4}", text)[0]  # what follows is a table
+    text = re.split(r"\n {4}", text)[0]  # drop an indented table
     found = SENTENCE.match(" ".join(text.split()))
-    said = found[0] if found else ""
-    clause = re.match(r".{35,}?(?=[:;] )", said)
-    if len(said) > LONG and clause and clause[0].count("(") == clause[0].count(")"):
-        said = clause[0]
-    return said.rstrip(".:")
+    sentence = found[0] if found else ""
+    clause = re.match(r".{35,}?(?=[:;] )", sentence)
+    if (
+        len(sentence) > SUMMARY_MAX
+        and clause
+        and clause[0].count("(") == clause[0].count(")")
+    ):
+        sentence = clause[0]
+    return sentence.rstrip(".:")
 
 
-def in_table(text: str) -> str:
-    """Plain text as Markdown: names of C as code, and no character with a meaning."""
+def to_markdown(text: str) -> str:
+    """Converts plain text to Markdown: formats C identifiers as code, and escapes
+    special characters."""
     pieces = []
     end = 0
     for match in CODE.finditer(text):
@@ -165,8 +171,8 @@ def escaped(text: str) -> str:
     return re.sub(r"([\\`*_{}\[\]<>|^~$#@])", r"\\\1", text)
 
 
-def folded(title: str, text: str) -> str:
-    """The text of a header behind a line that opens it."""
+def collapsed(title: str, text: str) -> str:
+    """Wraps header text in a collapsed <details> element."""
     shown = fenced(re.sub(r"\n#endif\s*\Z", "\n", text), "c")
     summary = f"<summary>The contract: {html.escape(title)}</summary>"
     return f'<details class="contract">{summary}\n\n{shown}\n\n</details>'
@@ -186,17 +192,18 @@ def contract(lab: Lab, argument: str) -> str:
             raise HandoutError(f"{name} has no section {section!r}")
         text = pieces[section]
         title = f"“{section}” in {name}" if section else f"the beginning of {name}"
-    return "\n".join([*function_table(text), folded(title, text)])
+    return "\n".join([*function_table(text), collapsed(title, text)])
 
 
 def function_table(text: str) -> list[str]:
-    """Functions that share a comment share a row."""
+    """Returns the lines of a table of functions. Functions with the same comment share
+    a row."""
     rows = [
-        f"| {', '.join(f'`{name}`' for name, _ in group)} | {in_table(said)} |"
-        for said, group in groupby(functions(text).items(), lambda item: item[1])
+        f"| {', '.join(f'`{name}`' for name, _ in group)} | {to_markdown(sentence)} |"
+        for sentence, group in groupby(functions(text).items(), lambda item: item[1])
     ]
     return (
-        ["| function | what it does |", "|:----|:--------|", *rows, ""] if rows else []
+        ["| function | description |", "|:----|:--------|", *rows, ""] if rows else []
     )
 
 
@@ -204,7 +211,7 @@ def points(lab: Lab, part: str) -> str:
     if part:
         return str(lab.points_of(part=part))
     rows = [
-        "| part | subject | points of public tests | of hidden tests | all |",
+        "| part | topic | public tests | hidden tests | total points |",
         "|:-:|:--|--:|--:|--:|",
     ]
     for entry in lab.parts:
@@ -214,7 +221,7 @@ def points(lab: Lab, part: str) -> str:
             f"| {public} | {hidden} | **{public + hidden}** |"
         )
     rows.append(
-        f"| | all | {lab.points_of('public')} | {lab.points_of('hidden')} "
+        f"| | total | {lab.points_of('public')} | {lab.points_of('hidden')} "
         f"| **{lab.points}** |"
     )
     if has_gaps(lab):
@@ -226,7 +233,7 @@ def points(lab: Lab, part: str) -> str:
 
 
 def has_gaps(lab: Lab) -> bool:
-    """Whether the course omits a part that comes before one of its own."""
+    """Returns whether the course omits a part that precedes an included part."""
     every = load_lab(lab.origin).parts if lab.origin else lab.parts
     return any(own.id != part.id for own, part in zip(lab.parts, every))
 
@@ -254,26 +261,29 @@ def lines_of(lab: Lab, part: str) -> str:
 def reference_size(lab: Lab, _: str) -> str:
     if not (lab.root / "solution").exists():
         return ""
-    lines = f"about {lines_of(lab, '')} lines of C, without blank lines and comments"
+    lines = f"about {lines_of(lab, '')} lines of C, excluding blank lines and comments"
     if lab.track == "core":
-        return f"In the reference solution, the code that you write has {lines}."
+        return f"In the reference solution, the parts that you will write take {lines}."
     return f"The reference solution has {lines}."
 
 
 def failure_example(lab: Lab, of: str) -> str:
     path = text_of(lab).parent / "examples" / f"{of or lab.id}-failure.txt"
     if not path.exists():
-        print(f"handouts: warning: there is no {path}", file=sys.stderr)
+        print(f"handouts: warning: {path} does not exist", file=sys.stderr)
         return ""
     example = path.read_text(encoding="utf-8")
-    # Any number of backquotes may be in it, so the fence is longer.
+    # Use a long fence, because the example may contain backticks.
     return f"``````text\n{example.strip()}\n``````"
 
 
-def story_example(lab: Lab, of: str) -> str:
-    """Omits the test's name and the commands, which other labs' packages lack."""
-    story = re.search(r"(?m)^  What happened\n(?:   .*\n)+", failure_example(lab, of))
-    return f"``````text\n{story[0]}``````" if story else ""
+def timeline_example(lab: Lab, of: str) -> str:
+    """Returns only the timeline of the example. The rest of the report names a test and
+    commands that other labs' packages do not have."""
+    timeline = re.search(
+        r"(?m)^  What happened\n(?:   .*\n)+", failure_example(lab, of)
+    )
+    return f"``````text\n{timeline[0]}``````" if timeline else ""
 
 
 def allowed_functions(_: Lab, __: str) -> str:
@@ -284,37 +294,37 @@ ERROR = re.compile(r"X\((DYN_E\w+), *(-\d+), *\"(.*?)\"\)")
 
 
 def index(lab: Lab, _: str) -> str:
-    """The functions and error codes of all labs, each with the header that has it."""
+    """Returns a table of all error codes, and a table of every header's functions."""
     headers = lab.root / "labs/include/dynamo"
-    rows = ["| header | about | functions |", "|:---|:------|:--------------|"]
-    codes = ["| error code | | in words |", "|:---|--:|:-----------|"]
+    rows = ["| header | purpose | functions |", "|:---|:------|:--------------|"]
+    codes = ["| error code | value | message |", "|:---|--:|:-----------|"]
     for path in sorted(headers.glob("*.h")):
         text = path.read_text(encoding="utf-8")
         about = first_sentence(text[: text.find("*/") + 2]).partition(": ")[2]
         names = ", ".join(f"`{name}`" for name in functions(text))
-        rows.append(f"| `{path.name}` | {in_table(about)} | {names} |")
+        rows.append(f"| `{path.name}` | {to_markdown(about)} | {names} |")
         codes += [
-            f"| `{name}` | {code} | {in_table(said)} |"
-            for name, code, said in ERROR.findall(text)
+            f"| `{name}` | {code} | {to_markdown(message)} |"
+            for name, code, message in ERROR.findall(text)
         ]
     return "\n".join([*codes, "", *rows])
 
 
 def listed(names: Iterable[str]) -> str:
-    """`a.c`, `b.c` and `c.c`"""
+    """Formats names as "`a.c`, `b.c` and `c.c`"."""
     quoted = [f"`{name}`" for name in names]
     return " and ".join(filter(None, [", ".join(quoted[:-1]), quoted[-1]]))
 
 
 def files(lab: Lab, _: str) -> str:
     noun = "one file" if len(lab.files) == 1 else f"{len(lab.files)} files"
-    said = f"Hand in {noun}: {listed(lab.files)}."
+    text = f"Submit {noun}: {listed(lab.files)}."
     if earlier := earlier_files(lab):
-        said += (
-            f" You may add your own {listed(earlier)} of earlier labs. Grading then "
-            "uses your files, and otherwise the reference solution's."
+        text += (
+            f" You may also submit your own {listed(earlier)} from earlier labs. The "
+            "grader uses the reference solution for any that you omit."
         )
-    return said
+    return text
 
 
 def earlier_files(lab: Lab) -> list[str]:
@@ -322,21 +332,22 @@ def earlier_files(lab: Lab) -> list[str]:
 
 
 def needs(lab: Lab, _: str) -> str:
-    said = []
+    paragraphs = []
     if earlier := earlier_files(lab):
         one = len(earlier) == 1
-        said.append(
-            f"This lab also uses {listed(earlier)} of "
-            f"{'an earlier lab' if one else 'earlier labs'}. You need not do anything: "
-            "without a file of yours, the tests use the reference solution's. "
+        paragraphs.append(
+            f"This lab also uses {listed(earlier)} from "
+            f"{'an earlier lab' if one else 'earlier labs'}. "
+            "By default, the tests use the reference solution's code, so you do not "
+            "need to do anything. "
             f"To use your own, copy {'it' if one else 'them'} into `starter/`."
         )
     if lab.given:
-        said.append(
-            f"This course provides {listed(lab.given)}, compiled in `labs/reference/`. "
-            "Do not copy your own into `starter/`."
+        paragraphs.append(
+            f"This course provides {listed(lab.given)} in compiled form, in "
+            "`labs/reference/`. Do not copy your own versions into `starter/`."
         )
-    return "\n\n".join(said)
+    return "\n\n".join(paragraphs)
 
 
 def lab_id(lab: Lab, _: str) -> str:
@@ -375,7 +386,7 @@ def whose(lab: Lab, name: str) -> str:
 
 
 def commands(lab: Lab, _: str) -> str:
-    """The targets of the lab and of its store, as `make help` describes them."""
+    """Lists the make targets for the lab and its store, with their `make help` text."""
     lists = {
         "labs": True,
         "nodes": lab.has_nodes,
@@ -387,12 +398,12 @@ def commands(lab: Lab, _: str) -> str:
         command += ["-v", f"{name}={lab.id if has else ''}"]
     command += ["-f", "labs/scripts/help.awk", "Makefile", "labs/cluster.mk"]
     command += map(str, lab.home.glob("*.mk"))
-    told = subprocess.run(
+    help_text = subprocess.run(
         command, cwd=lab.root, capture_output=True, text=True, check=True
     ).stdout
     targets = rf"\S+-{lab.id}|cluster|scenario|break-nodes"
-    unwrapped = re.sub(r"\n {20,}", " ", told)
-    # The lists of options are left to `make help`.
+    unwrapped = re.sub(r"\n {20,}", " ", help_text)
+    # Omit each target's list of options.
     rows = re.findall(rf"(?m)^  make ({targets}) +(.*?)(?:: [A-Z]+=.*)?$", unwrapped)
     return "\n".join(f"    make {target:<30} {text}" for target, text in rows)
 
@@ -405,7 +416,7 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "lines": lines_of,
     "reference-size": reference_size,
     "failure-example": failure_example,
-    "story-example": story_example,
+    "story-example": timeline_example,
     "allowed-functions": allowed_functions,
     "index": index,
     "files": files,
@@ -423,7 +434,7 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
 
 
 def quoted_sections(markdown: str) -> dict[str, list[str]]:
-    """The sections of headers that a text quotes, by header."""
+    """Returns the titles of the sections that `markdown` quotes, by header."""
     found: dict[str, list[str]] = {}
     for name, argument in DIRECTIVE.findall(markdown):
         header, hash_sign, section = argument.partition("#")
@@ -432,9 +443,12 @@ def quoted_sections(markdown: str) -> dict[str, list[str]]:
     return found
 
 
-def check_contract_is_whole(lab: Lab, markdown: str, guide: str) -> None:
-    """A header that is quoted by sections is quoted whole: each section once, in the
-    handout or in the guide. A handout may also quote what is in the guide."""
+def check_headers_fully_quoted(lab: Lab, markdown: str, guide: str) -> None:
+    """Fails unless a header that is quoted by section is quoted completely.
+
+    Each section must appear exactly once in the handout, or else in the guide. It may
+    appear in both.
+    """
     common = quoted_sections(guide)
     for header, sections in quoted_sections(markdown).items():
         path = lab.root / "labs/include/dynamo" / header
@@ -447,10 +461,10 @@ def check_contract_is_whole(lab: Lab, markdown: str, guide: str) -> None:
                 )
 
 
-# ---- Text that depends on the course ----
+# ---- Conditions ----
 
-# These match innermost conditions only. Marks on lines of their own are removed with
-# their line ends, so that they can stand between the rows of a table.
+# These patterns match only the innermost conditions. A marker on a line of its own is
+# removed together with its newline, so markers can be placed between table rows.
 BODY = r"((?:(?!<!-- (?:if:|else |end )).)*)"
 BLOCK = re.compile(
     rf"^<!-- if: ([\w ]+) -->\n{BODY}(?:^<!-- else -->\n{BODY})?^<!-- end -->\n",
@@ -465,7 +479,7 @@ PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL 
 
 
 def true_names(lab: Lab) -> set[str]:
-    """The names in conditions that are true for a course."""
+    """Returns the condition names that are true for a course."""
     names = {part.id for part in lab.parts} | {lab.track, lab.id}
     if lab.has_nodes:
         names.add("nodes")
@@ -481,7 +495,8 @@ def holds(condition: str, names: set[str]) -> bool:
             raise HandoutError(f"unknown name {name!r} in <!-- if: {condition} -->")
         return (name in names) == (name == term)
 
-    # Lists, not generators: a misspelled name is reported for every course.
+    # Use lists rather than generators to avoid short-circuiting, so that a misspelled
+    # name is reported for every course.
     return any(
         [
             all([term_holds(term) for term in alternative.split(" and ")])
@@ -491,7 +506,7 @@ def holds(condition: str, names: set[str]) -> bool:
 
 
 def select(text: str, names: set[str]) -> str:
-    """Replaces each conditional by the branch that applies."""
+    """Replaces each conditional with the branch that applies."""
 
     def branch(match: re.Match[str]) -> str:
         groups = match.groups("")
@@ -504,18 +519,19 @@ def select(text: str, names: set[str]) -> str:
     return text
 
 
-def of_course(lab: Lab, markdown: str) -> str:
-    """What this course has of a text."""
+def filter_for_course(lab: Lab, markdown: str) -> str:
+    """Evaluates the conditions, and removes the sections of the parts that the course
+    omits."""
     text = select(markdown, true_names(lab))
     if lab.origin is None:
         return text
     has = {part.anchor for part in lab.parts}
-    left_out = {p.anchor for p in load_lab(lab.origin).parts} - has
-    text = PART.sub(lambda part: "" if part[1] in left_out else part[0], text)
-    there = set(re.findall(r"\{#([\w-]+)\}", text))
+    omitted = {p.anchor for p in load_lab(lab.origin).parts} - has
+    text = PART.sub(lambda part: "" if part[1] in omitted else part[0], text)
+    anchors = set(re.findall(r"\{#([\w-]+)\}", text))
     return re.sub(
         r"\[([^]]+)\]\(#([\w-]+)\)",
-        lambda link: link[0] if link[2] in there else link[1],
+        lambda link: link[0] if link[2] in anchors else link[1],
         text,
     )
 
@@ -538,34 +554,35 @@ def replace_directives(lab: Lab, path: Path, text: str) -> str:
 
 
 def fill(lab: Lab, path: Path) -> str:
-    """A handout, the guide or the README, with every directive replaced."""
-    return replace_directives(lab, path, of_course(lab, read(path)))
+    """Expands a handout, the guide or the README for the lab's course."""
+    return replace_directives(lab, path, filter_for_course(lab, read(path)))
 
 
 def fill_file(lab: Lab, path: Path) -> str:
-    """The same for a file that has no sections for parts, such as a figure page."""
+    """Like fill(), for a file without per-part sections, such as a figure page."""
     return replace_directives(lab, path, select(read(path), true_names(lab)))
 
 
 def expand(lab: Lab) -> str:
-    """The handout's Markdown."""
+    """Returns the handout's expanded Markdown."""
     markdown = fill(lab, text_of(lab))
     if lab.origin is None:
         texts = (
             path.read_text(encoding="utf-8") for path in (text_of(lab), guide_of(lab))
         )
-        check_contract_is_whole(lab, *texts)
+        check_headers_fully_quoted(lab, *texts)
     return markdown
 
 
 def expand_guide(lab: Lab) -> str:
-    """The Markdown of the guide in this lab's package."""
+    """Returns the expanded Markdown of the guide in this lab's package."""
     return fill(lab, guide_of(lab))
 
 
 def expand_common_guide(root: Path) -> str:
-    """The Markdown of the guide that the handouts of all labs share when they are
-    published in one folder. Its commands say labN, and its examples are of lab 1."""
+    """Returns the Markdown of the guide that all handouts share when they are published
+    in one directory. Its commands use labN as a placeholder, and its examples come from
+    lab 1."""
     labs = all_labs(root)
     names = {"common", "nodes", "full", *ascii_uppercase, *(lab.id for lab in labs)}
     path = guide_of(labs[0])
@@ -574,6 +591,6 @@ def expand_common_guide(root: Path) -> str:
 
 
 def readme(lab: Lab) -> str:
-    """The README of the lab's package."""
+    """Returns the README of the lab's package."""
     text = fill(lab, lab.root / "handouts/student-README.md")
     return re.sub(r"\n{3,}", "\n\n", text)

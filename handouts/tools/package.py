@@ -1,8 +1,8 @@
-"""The package that a student unpacks: dynamo-LAB.tar.gz.
+"""Builds a lab's student package, dynamo-LAB.tar.gz.
 
-What goes in is the list below and nothing else. A file in one of the covered
-folders that is on neither list stops the build, so that nobody hands out, or
-forgets, a file by adding it.
+Only files that match HANDED_OUT are copied. The build fails if a file in one of the
+COVERED directories matches neither HANDED_OUT nor WITHHELD, so a new file is never
+published or omitted by accident.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ from labs.course import prebuilt_judges as compiled_judges
 from labs.course.lab import JUDGED, Lab, load_lab
 from labs.course.syllabus import starter_of, toml_table
 
-# Patterns of paths from the repository's root; {slug} and {lab} are the lab's,
-# {file} is each of its source files, and {folder} each folder of the harness.
-# A * does not cross a folder.
+# Glob patterns, relative to the repository root. {slug} and {lab} are replaced by the
+# lab's slug and ID, {file} by each of its source files, and {folder} by each
+# subdirectory of the harness. A * does not match a slash.
 HANDED_OUT = [
     "Makefile",
     "LICENSE",
@@ -71,13 +71,15 @@ HANDED_OUT = [
     "handouts/plots/page.css",
     "handouts/plots/{lab}[_-]*",
 ]
-# Not copied but made: README.md, labs/{slug}/lab.toml, handouts/{lab}.html, .pdf and
-# guide.html, what compiled() adds, and labs/packed, the list of what is in the package.
+# The following files are generated rather than copied: README.md, compile_flags.txt,
+# labs/{slug}/lab.toml, the handout and the guide, the binaries from compiled(), and the
+# manifest labs/packed.
 
-# In the covered folders, and kept back, or made in another way.
-KEPT = [
+# Files in the COVERED directories that are not copied.
+WITHHELD = [
     "labs/project.mk",
     "labs/README.md",
+    "tests/harness/README.md",
     "labs/{slug}/lab.toml",
     "tests/{slug}/unit_hidden.cc",
     "tests/{slug}/*hidden_test.cc",
@@ -92,14 +94,14 @@ COVERED = [
     "labs/wire",
     "labs/env",
     "labs/store",
+    "tests/harness",
     "tests/nemesis",
     "tests/check",
     "tests/{slug}",
 ]
 
-# For clangd and editors based on it: the language flags of
-# labs/host/compile/build-host.sh, and
-# the include path, relative to this file.
+# For editors that use clangd: the language flags from labs/host/compile/build-host.sh,
+# and the include path relative to the package root.
 COMPILE_FLAGS = """\
 -std=c11
 -fsigned-char
@@ -110,7 +112,7 @@ COMPILE_FLAGS = """\
 -Ilabs/include
 """
 
-MTIME = 1767225600  # 2026-01-01, for every entry: the same input, the same bytes
+MTIME = 1767225600  # 2026-01-01; a fixed timestamp makes the archive reproducible
 
 
 def patterns(lab: Lab, templates: list[str]) -> list[str]:
@@ -129,15 +131,16 @@ def matches(path: str, pattern: str) -> bool:
     return path.count("/") == pattern.count("/") and fnmatchcase(path, pattern)
 
 
-def is_litter(name: str) -> bool:
-    """What editors and interpreters leave lying about."""
+def is_temporary(name: str) -> bool:
+    """Returns whether `name` is a backup or cache file."""
     return name == "__pycache__" or name.endswith(("~", ".pyc", ".swp", ".orig"))
 
 
 def selected(lab: Lab) -> list[str]:
-    """The files to copy, sorted. Fails on a file that is on neither list."""
+    """Returns the paths of the files to copy, in a fixed order. Fails if a file in a
+    covered directory is on neither list."""
     wanted = patterns(lab, HANDED_OUT)
-    kept = patterns(lab, KEPT)
+    withheld = patterns(lab, WITHHELD)
     folders = {str(Path(pattern).parent) for pattern in wanted}
     covered = patterns(lab, COVERED)
     found = []
@@ -147,31 +150,32 @@ def selected(lab: Lab) -> list[str]:
             continue
         for path in sorted(directory.iterdir()):
             name = path.relative_to(lab.root).as_posix()
-            if path.is_dir() and not path.is_symlink() or is_litter(path.name):
+            if path.is_dir() and not path.is_symlink() or is_temporary(path.name):
                 continue
             if any(matches(name, pattern) for pattern in wanted):
                 found.append(name)
-            elif folder in covered and not any(matches(name, p) for p in kept):
+            elif folder in covered and not any(matches(name, p) for p in withheld):
                 raise HandoutError(
-                    f"{name} is neither handed out nor kept back: "
-                    "add it to HANDED_OUT or KEPT in handouts/tools/package.py"
+                    f"{name} is neither handed out nor withheld: add it to "
+                    "HANDED_OUT or WITHHELD in handouts/tools/package.py"
                 )
     for pattern in wanted:
         if "*" not in pattern and "[" not in pattern and pattern not in found:
-            raise HandoutError(f"{pattern} is to be handed out but does not exist")
+            raise HandoutError(f"{pattern} is listed in HANDED_OUT but does not exist")
     return found
 
 
-# ---- lab.toml without what is hidden ----
+# ---- The public lab.toml ----
 
 
 def public_lab_toml(lab: Lab) -> bytes:
-    """The lab's data; of the hidden tests only their points, a number a part."""
+    """Returns a lab.toml in which the hidden tests are replaced by their total points
+    per part."""
     names = ("id", "slug", "title", "handout", "files", "needs")
     top = {name: getattr(lab, name) for name in names}
     if lab.origin is not None:
         top["track"] = lab.track
-    if lab.store_lab is not None:  # the package lacks that lab's lab.toml
+    if lab.store_lab is not None:  # that lab's lab.toml is not in the package
         top |= {"store": lab.store, "store_files": lab.store_lab.sources}
     lines = ["# This lab's parts, tests and points.", "", *toml_table(top)]
     limits = {name: getattr(lab.limits, name) for name in JUDGED}
@@ -192,26 +196,27 @@ def public_lab_toml(lab: Lab) -> bytes:
     return ("\n".join(lines) + "\n").encode()
 
 
-# ---- What must not get out ----
+# ---- Leak checks ----
 
 
 ELF = b"\x7fELF"
 COMPILED = (f"{compiled_judges.FOLDER}/", "labs/reference/")
-DISTINCTIVE = 40  # a line of the solution so long is nobody else's
+DISTINCTIVE = 40  # shorter lines could match the solution by coincidence
 
 
-def one_spaced(text: str) -> str:
+def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-@cache  # each package asks for the same files
+@cache  # every package checks the same files
 def distinctive_lines(text: str) -> tuple[str, ...]:
-    lines = map(one_spaced, text.splitlines())
+    lines = map(collapse_whitespace, text.splitlines())
     return tuple(line for line in lines if len(line) >= DISTINCTIVE)
 
 
 def solution_lines(lab: Lab) -> dict[str, str]:
-    """What only the solutions of all labs say: line, and the file it is in."""
+    """Maps each distinctive line of any lab's solution to the name of its file. Lines
+    that also occur in starter code are excluded."""
 
     def lines(folder: str) -> dict[str, str]:
         return {
@@ -220,24 +225,26 @@ def solution_lines(lab: Lab) -> dict[str, str]:
             for line in distinctive_lines(path.read_text(encoding="utf-8"))
         }
 
-    begun = lines("starter")
-    given = one_spaced(b"\n".join(starters(lab).values()).decode())
+    in_starter = lines("starter")
+    given = collapse_whitespace(b"\n".join(starters(lab).values()).decode())
     return {
         line: name
         for line, name in lines("solution").items()
-        if line not in begun and line not in given
+        if line not in in_starter and line not in given
     }
 
 
 def starters(lab: Lab) -> dict[str, bytes]:
-    """What students are given, by path, where a course has starters of its own."""
+    """Returns the course's customized starter files by path, or an empty dictionary if
+    the course uses the default files."""
     if lab.origin is None:
         return {}
     return {f"starter/{name}": starter_of(lab, name).encode() for name in lab.files}
 
 
 def inner_word(line: str) -> str:
-    """The longest word of a line that has spaces around it, if there is one."""
+    """Returns the longest word of a line other than the first and last, or an empty
+    string."""
     return max(line.split(" ")[1:-1], key=len, default="")
 
 
@@ -249,34 +256,34 @@ def check_no_solution_line(lab: Lab, content: dict[str, bytes]) -> None:
         text = data.decode("utf-8", "replace")
         if name.endswith(".html"):
             text = html.unescape(re.sub(r"<[^>]*>", "", text))
-        text = one_spaced(text)
-        words = {"", *text.split(" ")}  # few lines have all of theirs here
+        text = collapse_whitespace(text)
+        words = {"", *text.split(" ")}  # a cheap filter before the substring search
         for line, word, source in lines:
             if word in words and line in text:
                 raise HandoutError(
-                    f"{name} would be handed out and has a line of the solution's "
-                    f"{source}: {line}"
+                    f"{name} would be handed out but contains a line of the "
+                    f"solution's {source}: {line}"
                 )
 
 
 def check_compiled(name: str, data: bytes, root: Path) -> None:
-    """What is compiled has no debug information and no path of this machine; a file of
-    the reference names nothing of its source either."""
-    told = [b".debug_", b"solution/", b"hidden_test", str(root).encode()]
+    """Fails if a binary contains debug information or local paths, or if a reference
+    object contains the name of a source file."""
+    forbidden = [b".debug_", b"solution/", b"hidden_test", str(root).encode()]
     if name.startswith("labs/reference/"):
-        told += [b".c\0", b"solution"]
-    if not data.startswith(ELF) or any(word in data for word in told):
+        forbidden += [b".c\0", b"solution"]
+    if not data.startswith(ELF) or any(word in data for word in forbidden):
         raise HandoutError(
-            f"{name} would be handed out and is not compiled without debug information "
-            "and paths; make it by 'make handout'"
+            f"{name} would be handed out but was not compiled without debug "
+            "information and local paths; build it with 'make handout'"
         )
 
 
 def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
-    whole = load_lab(lab.origin) if lab.origin else lab  # also what is left out
-    public = {name for test in whole.of("public") for name in test.name.split(".")}
+    full_lab = load_lab(lab.origin) if lab.origin else lab  # includes omitted parts
+    public = {name for test in full_lab.of("public") for name in test.name.split(".")}
     secrets: dict[bytes, str] = {}
-    for test in whole.of("hidden"):
+    for test in full_lab.of("hidden"):
         case = test.name.partition(".")[2]
         secrets[test.name.encode()] = test.name
         if case not in public:
@@ -290,10 +297,10 @@ def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
     for name, data in content.items():
         for secret, meaning in secrets.items():
             if secret in data:
-                raise HandoutError(f"{name} would be handed out and contains {meaning}")
+                raise HandoutError(f"{name} would be handed out but contains {meaning}")
         if data in solutions:
             raise HandoutError(
-                f"{name} would be handed out and is the solution's "
+                f"{name} would be handed out but is a copy of the solution's "
                 f"{solutions[data]}"
             )
         if name.startswith(COMPILED) and name != compiled_judges.SOURCES:
@@ -305,13 +312,13 @@ def read(lab: Lab, name: str) -> bytes:
     path = lab.root / name
     real = path.resolve()
     if path.is_symlink() or (lab.root / "solution").resolve() in real.parents:
-        raise HandoutError(f"{name} is a link or comes from solution/")
+        raise HandoutError(f"{name} is a symbolic link or comes from solution/")
     return path.read_bytes()
 
 
 def compiled(lab: Lab, build: Path, machine: str) -> dict[str, bytes]:
-    """The compiled files for one architecture (`uname -m`), by path: the judges, and
-    the reference's objects for earlier labs' files and for a borrowed store."""
+    """Returns the binaries for one architecture (`uname -m`) by path: the judges, and
+    the reference objects for earlier labs' files and for a borrowed store."""
     names = compiled_judges.judges(lab, ["public"]) + compiled_judges.tools(lab)
     objects = reference_objects(lab, build / "reference", machine)
     store = borrowed_store(lab, build / "reference", machine)
@@ -319,8 +326,8 @@ def compiled(lab: Lab, build: Path, machine: str) -> dict[str, bytes]:
 
 
 def borrowed_store(lab: Lab, reference: Path, machine: str) -> dict[str, bytes]:
-    """The files for building the host of another lab's store: that lab's provided
-    sources, and the reference's objects in place of the files that students write."""
+    """Returns the files needed to build another lab's store: that lab's provided
+    sources, and reference objects in place of the files that students write."""
     store = lab.store_lab
     if store is None:
         return {}
@@ -342,30 +349,34 @@ def objects_of(
     for name in sources:
         built = (reference / name).with_suffix(".o")
         if not built.is_file():
-            raise HandoutError(f"there is no {built}; make it by 'make reference'")
+            raise HandoutError(
+                f"{built} does not exist; build it with 'make reference'"
+            )
         found[f"labs/reference/{machine}/{built.name}"] = built.read_bytes()
     return found
 
 
 def packed_name(name: str) -> str:
-    """Where the package has a file. Unfinished work survives a newer package: make
-    copies to starter/ what is not there (labs/scripts/after-unpack.sh). Without the .c
-    nobody takes
-    the copy for work that was handed in."""
+    """Returns a file's path inside the package.
+
+    Starter files are stored under labs/, so that unpacking a newer package never
+    overwrites a student's work. labs/scripts/after-unpack.sh copies the missing ones to
+    starter/. They have no .c suffix, so they cannot be mistaken for submitted files.
+    """
     if name.startswith("starter/"):
         return f"labs/{name.removesuffix('.c')}"
     return name
 
 
-def listing(content: dict[str, bytes]) -> bytes:
-    """The names of all files, and one sum that tells this package from others."""
+def manifest(content: dict[str, bytes]) -> bytes:
+    """Returns the manifest: every path, followed by a checksum of the whole package."""
     sums = "".join(f"{n} {sha256(d).hexdigest()}\n" for n, d in sorted(content.items()))
     return "\n".join([*sorted(content), sha256(sums.encode()).hexdigest(), ""]).encode()
 
 
-def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
-    """Writes the package of a lab. `made`, by path: the handout's pages, and what is
-    compiled."""
+def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
+    """Writes a lab's package and returns its path. `generated` holds the handout pages
+    and the binaries, by path."""
     content = {name: read(lab, name) for name in selected(lab)}
     executable = {n for n in content if os.access(lab.root / n, os.X_OK)}
     for name in content:
@@ -375,12 +386,12 @@ def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
     content["compile_flags.txt"] = COMPILE_FLAGS.encode()
     content["README.md"] = readme(lab).encode()
     content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)
-    content.update(made)
-    if any(name.startswith(compiled_judges.FOLDER) for name in made):
+    content.update(generated)
+    if any(name.startswith(compiled_judges.FOLDER) for name in generated):
         content[compiled_judges.SOURCES] = compiled_judges.sums_of_sources(content)
     check_nothing_leaks(lab, content)
     content = {packed_name(name): data for name, data in content.items()}
-    content["labs/packed"] = listing(content)
+    content["labs/packed"] = manifest(content)
 
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:
@@ -393,7 +404,8 @@ def write(lab: Lab, made: dict[str, bytes], out: Path) -> Path:
     out.mkdir(parents=True, exist_ok=True)
     path = out / f"dynamo-{lab.id}.tar.gz"
     part = path.with_suffix(".part")
-    # gzip's own level: Python's takes twice as long, and saves less than 1 %.
+    # Level 6 is gzip's default. Python's default of 9 takes twice as long and saves
+    # less than 1 %.
     part.write_bytes(gzip.compress(packed.getvalue(), compresslevel=6, mtime=0))
     part.replace(path)
     return path
