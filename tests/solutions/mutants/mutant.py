@@ -203,7 +203,7 @@ def judged(name: str) -> Judged:
     mutant = load(name)
     wish = Wish(
         mutant.lab,
-        edited(mutant),
+        {file: NO_ASSERTIONS + text for file, text in edited(mutant).items()},
         judged_by(mutant),
         explored=bool(mutant.explored),
         again=not mutant.random and (THOROUGH or NAMES.index(name) % AGAIN_EVERY == 0),
