@@ -34,6 +34,7 @@ from tests.solutions.mechanical.outcome import (
     Outcome,
 )
 from tests.solutions.mutants import workbench
+from tests.solutions.mutants.mutant import NO_ASSERTIONS
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -252,7 +253,7 @@ class MutationRun:
         source = out / "source"
         shutil.rmtree(source, ignore_errors=True)
         source.mkdir(parents=True)
-        (source / change.file).write_text(text)
+        (source / change.file).write_text(NO_ASSERTIONS + text)
         code, output = workbench.build(self.lab, source, out)
         if "terminated program" in output:
             raise RuntimeError(f"The compiler was killed externally:\n{output}")

@@ -43,6 +43,9 @@ from tests.solutions.mutants.workbench import (
 HERE = Path(__file__).resolve().parent
 NAMES = sorted(f"{path.parent.name}-{path.stem}" for path in HERE.glob("*/*.toml"))
 LABS = sorted({name.split("-")[0] for name in NAMES})
+# The graded tests must catch a mutant on their own, since students' code does not have
+# the reference solution's assertions.
+NO_ASSERTIONS = "#define NDEBUG\n"
 AGAIN_EVERY = 8  # of so many mutants `make test` plays the failure of one once more
 AGAIN = re.compile(r"SEED=(0x[0-9a-f]+) CASE=(\d+)")
 
