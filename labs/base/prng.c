@@ -26,7 +26,7 @@ uint64_t prng_below(struct prng *prng, uint64_t bound)
     if (bound == 0)
         return 0;
     /* Avoid modulo bias by rejecting the highest values, so that the number of
-     * accepted values is a multiple of `bound`. */
+     * values that can be accepted is a multiple of `bound`. */
     limit = UINT64_MAX - (UINT64_MAX % bound + 1) % bound;
     do
         draw = prng_next(prng);

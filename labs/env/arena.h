@@ -20,9 +20,10 @@ struct arena {
  * Returns NULL if out of memory. */
 uint8_t *arena_alloc(struct arena *arena, size_t size);
 
-/* Returns the free space in the current chunk and stores its length in *size.
- * The next allocation starts at this address if it fits, so the caller can
- * write first and allocate afterwards. May return NULL with a length of 0. */
+/* Returns a pointer to the free space in the current chunk, and stores the
+ * length of that space in *size. The next allocation starts at this address if
+ * it fits, so the caller can write first and allocate afterwards. May return
+ * NULL with a length of 0. */
 uint8_t *arena_peek(struct arena *arena, size_t *size);
 
 /* Invalidates all blocks, but keeps the memory for reuse. */

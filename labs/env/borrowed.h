@@ -1,10 +1,10 @@
 /* borrowed.h: tracks the keys and values that env_get and env_next return to a
  * handler.
  *
- * env.h specifies their lifetime. Each key or value is copied into an
- * allocation of exactly its size, which is freed when that lifetime ends. The
- * lifetime is therefore the same for every storage engine, and AddressSanitizer
- * reports a use after free or an out-of-bounds read in a handler. */
+ * env.h specifies how long they stay valid. Each key or value is copied into an
+ * exactly sized allocation, which is freed as soon as it becomes invalid. As a
+ * result, all storage engines behave the same, and AddressSanitizer can catch a
+ * use after free or an out-of-bounds read in a handler. */
 #ifndef ENV_BORROWED_H
 #define ENV_BORROWED_H
 

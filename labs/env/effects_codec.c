@@ -145,7 +145,8 @@ static size_t bytes_max(enum effect_kind kind)
     return kind == EFFECT_NOTE ? NOTE_SIZE_MAX : EFFECTS_BYTES_MAX;
 }
 
-/* Returns false for values that env.c would never record. */
+/* Returns false if the effect contains a value that env.c would never
+ * record. */
 static bool is_in_range(const struct effect *effect, unsigned parts)
 {
     if ((parts & KEY) &&

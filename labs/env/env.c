@@ -288,8 +288,8 @@ int env_put(struct env *env, struct slice key, struct slice value)
     if (!is_key(key) || value.size > STORE_VALUE_MAX)
         return DYN_EINVAL;
     effect = prepare(env, EFFECT_PUT);
-    /* Pass the copies to the store, because the put may invalidate the
-     * originals. */
+    /* Pass copies of the key and value to the store, because the put may
+     * invalidate the originals. */
     if (effect == NULL || !copy(env, &effect->key, key) ||
         !copy(env, &effect->bytes, value))
         return env->error;

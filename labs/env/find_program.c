@@ -9,7 +9,7 @@ static bool equals(struct slice name, const char *text)
     return name.size == strlen(text) && memcmp(name.data, text, name.size) == 0;
 }
 
-/* Matches the name of lab 4's program and its alias. */
+/* Returns true if `name` is the name of lab 4's program, or its alias. */
 static bool is_dynamo(struct slice name)
 {
     return equals(name, "dynamo") || equals(name, "failure");

@@ -12,7 +12,7 @@
 #include "null_arguments.h"
 #include "store.h"
 
-enum { LIST_MAX = 4096 /* nodes in a preference list */ };
+enum { LIST_MAX = 4096 /* maximum length of a preference list */ };
 
 static struct ring *rings[SLOTS];
 
@@ -306,7 +306,7 @@ static void call_owners(struct reader *in, struct writer *out)
 
 /* ring_encode(ring, capacity) -> [code, length, bytes, untouched, clean]
  *
- * The length counts as a result even if the buffer is too small. */
+ * For `clean`, the length is a valid result even if the buffer is too small. */
 static void call_encode(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -445,7 +445,7 @@ static void ring_null(struct reader *in, struct writer *out)
     write_bool(out, clean);
 }
 
-/* The provided store, which real clusters run on the student's ring. */
+/* The provided store. Real clusters run it on top of the student's ring. */
 const struct program *const lab_programs[] = {&ring_program, NULL};
 
 static const struct call ring_calls[] = {

@@ -118,14 +118,16 @@ static const char *part_of(enum ring_strategy strategy)
     return strategy == RING_TOKENS ? "A" : "B";
 }
 
-/* Builds a ring with NODES members and `metadata` metadata entries. */
+/* Builds a ring that has NODES members and the given number of metadata
+ * entries. */
 static struct ring *build_ring(enum ring_strategy strategy, uint32_t metadata,
                                uint64_t seed)
 {
     struct ring_config config = {
         .strategy = strategy,
         .tokens = metadata / NODES,
-        /* The paper does not state Q for strategy 2. 1024 matches its curve. */
+        /* The paper does not give Q for strategy 2. Q = 1024 reproduces the
+         * published curve. */
         .partitions = strategy == RING_PARTITIONS ? metadata : 1024,
         .seed = seed,
     };
@@ -183,7 +185,7 @@ static void figure8(const struct options *options)
             struct sample sample = {0};
             double started = cpu_seconds();
 
-            /* Time that the small rings do not use carries over to the large
+            /* Any time left over from the small rings is given to the large
              * rings. */
             double share = (end - started) / (POINTS - done);
 
@@ -220,7 +222,8 @@ static void figure8(const struct options *options)
 enum {
     WINDOWS = 48, /* 30 minutes each */
     HOT_KEYS = 24000,
-    METADATA = 48 * NODES /* T = 48; strategy 3 uses the same size */
+    /* T = 48; strategy 3 gets the same amount of metadata */
+    METADATA = 48 * NODES
 };
 static const double skew = 0.5;
 static const double low_load = 0.125;

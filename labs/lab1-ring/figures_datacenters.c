@@ -20,11 +20,11 @@
 enum {
     MEMBERS_MAX = 8,             /* size of the largest ring that is checked */
     RINGS = 40,                  /* rings checked per size */
-    DATACENTERS = 3,             /* in the outage experiment */
-    NODES = 30,                  /* in the outage experiment */
+    DATACENTERS = 3,             /* data centers in the outage experiment */
+    NODES = 30,                  /* nodes in the outage experiment */
     REPLICAS = 3,                /* per key */
-    KEYS = 10000,                /* in the outage experiment */
-    TEXT_SIZE = 16 * MEMBERS_MAX /* bytes for a formatted list of nodes */
+    KEYS = 10000,                /* keys in the outage experiment */
+    TEXT_SIZE = 16 * MEMBERS_MAX /* buffer size for a formatted node list */
 };
 
 /* A ring, and the data center (place) of each member. */

@@ -14,8 +14,8 @@ struct node {
     uint32_t give_up_ms;
 };
 
-/* Returns `rv`. If it is an error, records the name of the function in the
- * trace. */
+/* Returns `rv`. If `rv` is an error, records the name of the failing function
+ * in the trace. */
 static int check(struct env *env, const char *function, int rv)
 {
     if (rv != DYN_OK)

@@ -114,8 +114,8 @@ static void call_silent(struct reader *in, struct writer *out)
     free(nodes);
 }
 
-/* Writes a bool as its raw byte. Reading it as a bool would be undefined
- * behavior if it was never assigned. */
+/* Writes a bool as its raw byte, because reading an uninitialized bool would be
+ * undefined behavior. */
 static void write_flag(struct writer *out, const bool *flag)
 {
     uint8_t byte;

@@ -1,4 +1,4 @@
-/* programs.c: the programs that a node of lab 2 can run. */
+/* programs.c: the programs that a lab 2 node can run. */
 #include "dynamo/program.h"
 
 #include <stddef.h>

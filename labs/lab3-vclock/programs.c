@@ -1,4 +1,4 @@
-/* programs.c: the programs that a node of lab 3 can run. */
+/* programs.c: the programs that a lab 3 node can run. */
 #include "dynamo/program.h"
 
 #include <stddef.h>

@@ -43,13 +43,15 @@
 /* Failure detector settings, in multiples of retry_ms. */
 enum { SUSPECT_TIMEOUT = 2, PROBE_INTERVAL = 1, PROBE_INTERVAL_MAX = 20 };
 
-enum { REBALANCE_PAUSE_MS = 1 }; /* between two batches of keys */
+enum { REBALANCE_PAUSE_MS = 1 }; /* delay between batches of keys */
 
-/* program.h uses `struct node *` for the state of any program. In this folder
- * that type means the coordinator's state, except in the five entry points of
- * failure_program, which convert it to and from this struct. */
+/* program.h uses `struct node *` for the state of any program, but in this
+ * folder that type refers to the coordinator's state. The only exceptions are
+ * the five entry points of failure_program, which cast between that type and
+ * this struct. */
 struct dynamo_node {
-    /* A deep copy, in which `first` is always the number of seed nodes. */
+    /* A deep copy of the configuration, with `first` always set to the number
+     * of seed nodes. */
     struct config config;
 
     /* Your components. */
@@ -67,12 +69,12 @@ struct dynamo_node {
     struct view_barrier barrier;
     struct replica_hooks hooks;
 
-    /* True if applying the latest view failed, usually for lack of memory. The
-     * gossip timer retries. */
+    /* True if the latest view could not be applied, usually for lack of memory.
+     * The node tries again when the gossip timer fires. */
     bool view_stale;
     node_id *nodes; /* scratch space for a list of nodes */
 
-    /* Each timer is 0 while it is not armed. */
+    /* A timer ID of 0 means that the timer is not armed. */
     timer_id probe_timer, handoff_timer, sync_timer;
     timer_id gossip_timer, rebalance_timer, read_timer;
 };
@@ -140,8 +142,9 @@ static int record_view(struct dynamo_node *node, enum view_state state)
                                         gossip_view(node->gossip), state);
 }
 
-/* Starts placing keys according to the latest view. If the view has fewer than
- * N members, keeps the current ring, or uses the seed nodes at startup. */
+/* Switches to the ring of the latest view. If the view has fewer than N
+ * members, the node keeps its current ring, or at startup uses a ring of the
+ * seed nodes. */
 static int switch_ring(struct dynamo_node *node, struct env *env)
 {
     struct ring *ring = NULL;
@@ -162,7 +165,8 @@ static int switch_ring(struct dynamo_node *node, struct env *env)
         ring_close(ring);
         return rv;
     }
-    /* Anti-entropy borrows the ring, and its key ranges depend on the ring. */
+    /* Reopen anti-entropy, because it holds a pointer to the ring and derives
+     * its key ranges from the ring. */
     antientropy_close(node->antientropy);
     node->antientropy = NULL;
     lab4_placement_set_ring(&node->placement, ring);
@@ -297,8 +301,9 @@ static int copy_config(struct config *copy, const struct config *config)
 }
 
 /* Returns DYN_ETODO if handoff_held or handoff_name is not implemented. Without
- * the first, no "versions?" gets a reply. Without the second, all nodes share
- * one actor ID. Tests would report either problem as lost writes. */
+ * handoff_held, the node never replies to "versions?". Without handoff_name,
+ * all nodes share one actor ID. Tests would report either problem as lost
+ * writes. */
 static int check_handoff_stubs(const struct dynamo_node *node, struct env *env)
 {
     const struct slice key = {(const uint8_t *)"x", 1};
@@ -314,12 +319,13 @@ static int check_handoff_stubs(const struct dynamo_node *node, struct env *env)
     return DYN_OK;
 }
 
-/* Opens hinted handoff, unless handoff_ms is UINT32_MAX. A fallback node
- * without handoff stores writes in its own replica, so sloppy quorums and
+/* Opens hinted handoff, unless handoff_ms is UINT32_MAX. Without handoff, a
+ * fallback node stores writes in its own replica, so sloppy quorums and
  * anti-entropy can be tested before handoff.c is implemented.
  *
- * Handoff is always opened with gossip, because rebalancing uses hints, and on
- * a replacement disk, because handoff.c provides the new actor ID. */
+ * Handoff cannot be disabled if gossip is enabled, because rebalancing uses
+ * hints. Nor can it be disabled if the node runs on a replacement disk, because
+ * handoff.c provides the new actor ID. */
 static int open_handoff(struct dynamo_node *node, struct env *env)
 {
     const struct handoff_config config = {
@@ -395,8 +401,8 @@ static int init_modules(struct dynamo_node *node)
     return node->nodes == NULL ? DYN_ENOMEM : DYN_OK;
 }
 
-/* Also cleans up after a failed open, so every close function must accept a
- * module that is still zeroed. */
+/* This function also cleans up after a failed open, so every close function
+ * must accept a module that is still zeroed. */
 static void on_close(struct node *state)
 {
     struct dynamo_node *const node = as_dynamo_node(state);
@@ -573,7 +579,8 @@ static void on_timer(struct node *state, struct env *env, timer_id timer,
         break;
     case TIMER_SYNC:
         node->sync_timer = 0;
-        /* Reopening anti-entropy after a ring change may have failed. */
+        /* The pointer is NULL if anti-entropy could not be reopened after a
+         * ring change. */
         if (node->antientropy != NULL)
             antientropy_look(node->antientropy, env);
         break;

@@ -10,7 +10,8 @@
 #include <stdint.h>
 
 /* In a host process, student code allocates from a separate heap
- * (labs/host/heap.h), and the build defines this macro as that heap's free. */
+ * (labs/host/heap.h), and the build defines this macro as the function that
+ * frees memory from that heap. */
 #ifndef STUDENT_FREE
 #define STUDENT_FREE free
 #endif

@@ -19,7 +19,7 @@
 struct node_status {
     const struct config *config;
     const struct detector *detector;
-    const node_id *members; /* of the current ring */
+    const node_id *members; /* members of the current ring */
     size_t member_count;
     bool rebalancing;
     bool lab3_coordinator;

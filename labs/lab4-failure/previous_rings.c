@@ -50,8 +50,8 @@ static size_t count_settled(const struct previous_rings *previous,
            memcmp(&changes[settled], &previous->changes[settled],
                   sizeof *changes) == 0)
         settled++;
-    /* Every node starts with the joins of the seeds. settled_count is not
-     * persistent, so a restarted node falls back to this minimum. */
+    /* Every change log starts with the joins of the seed nodes. settled_count
+     * is not persistent, so a restarted node falls back to this minimum. */
     if (settled < previous->config->first)
         settled = previous->config->first;
     if (count > PREVIOUS_RINGS_MAX && settled < count - PREVIOUS_RINGS_MAX)
@@ -134,7 +134,7 @@ int lab4_previous_rings_build(struct previous_rings *previous)
 
     if (count == previous->ring_count)
         return DYN_OK;
-    /* Every change to the inputs of `count` frees the rings. */
+    /* The rings are freed whenever a value that `count` depends on changes. */
     assert(previous->rings == NULL);
     previous->rings = calloc(count, sizeof(struct ring *));
     if (previous->rings == NULL)
@@ -157,8 +157,8 @@ int lab4_previous_rings_build(struct previous_rings *previous)
 /* ---- Looking up a key ---- */
 
 /* Returns true if the ring assigns the key to N nodes other than this node, and
- * leaves those owners in previous->nodes. A ring with fewer than N members was
- * never used to place keys, so the result for such a ring is false. */
+ * stores those owners in previous->nodes. Returns false for a ring with fewer
+ * than N members, because such a ring was never used to place keys. */
 static bool is_owned_by_others(struct previous_rings *previous,
                                const struct ring *ring, struct slice key)
 {
@@ -186,8 +186,8 @@ int lab4_previous_rings_next(struct previous_rings *previous, struct slice key,
             previous->needed = true;
             return DYN_OK;
         }
-    /* The current ring comes last. While a view is pending, the loop above has
-     * already covered the current ring. */
+    /* Check the current ring last. If a view is pending, the loop above has
+     * already checked it. */
     if (!previous->view_pending && *index == previous->ring_count &&
         is_owned_by_others(previous, previous->placement->ring, key))
         return DYN_OK;

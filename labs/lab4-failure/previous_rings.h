@@ -23,7 +23,7 @@ struct previous_rings {
 
     struct view_change *changes; /* a copy of the latest view's change log */
     size_t change_count;
-    /* No keys are left on rings that have fewer changes than this. */
+    /* Rings built from fewer than this many changes no longer hold any keys. */
     size_t settled_count;
     bool view_pending;
 
@@ -59,12 +59,12 @@ int lab4_previous_rings_build(struct previous_rings *previous);
 /* Discards the previous rings. Call this once no keys are left on them. */
 void lab4_previous_rings_discard(struct previous_rings *previous);
 
-/* Finds the next ring in use on which this node does not own the key. Rings are
- * numbered from 0, the oldest, and the search starts at *index.
+/* Finds the next ring that is in use and does not assign the key to this node.
+ * Rings are numbered from 0, oldest first, and the search starts at *index.
  *
- * On success, sets *index to that ring and points *owners to the key's N owners
- * on it. The array is valid until the next call into this module. Returns
- * DYN_ENOENT if there is no such ring, or DYN_ENOMEM. */
+ * On success, sets *index to the ring's number and points *owners to the key's
+ * N owners on that ring. The array is valid until the next call into this
+ * module. Returns DYN_ENOENT if there is no such ring, or DYN_ENOMEM. */
 int lab4_previous_rings_next(struct previous_rings *previous, struct slice key,
                              size_t *index, const node_id **owners);
 

@@ -1,4 +1,4 @@
-/* programs.c: the program that a node of lab 4 can run. */
+/* programs.c: the program that a lab 4 node can run. */
 #include "dynamo/program.h"
 
 #include <stddef.h>

@@ -26,8 +26,8 @@ struct rebalance {
 
     node_id *owners; /* scratch space */
     enum rebalance_phase phase;
-    /* True if this node has stored a key that it does not own since the last
-     * scan started. */
+    /* True if, since the last scan started, this node has stored a key that it
+     * does not own. */
     bool needs_scan;
     size_t cursor_size;            /* 0 at the start of a phase */
     uint8_t cursor[STORE_KEY_MAX]; /* last key visited */

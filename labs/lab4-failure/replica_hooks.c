@@ -60,7 +60,8 @@ static void hook_asked(void *context, struct env *env, node_id node)
 {
     const struct replica_hooks *const hooks = context;
 
-    /* If memory runs out, the detector just does not time this request. */
+    /* Errors are ignored: if memory runs out, the detector simply does not
+     * track this request. */
     if (node != hooks->uses.config->self)
         (void)detector_asked(hooks->uses.detector, node, env_now_ms(env));
 }
@@ -105,8 +106,8 @@ static int hook_held(void *context, struct env *env, struct slice key,
         *set = (struct slice){NULL, 0};
         return DYN_OK;
     }
-    /* If the membership can change, any node may once have owned the key, so
-     * the hints for all nodes are relevant. */
+    /* If the membership can change, any node may have owned the key in the
+     * past, so check the hints for all nodes. */
     if (hooks->uses.dynamic_membership) {
         rv = handoff_held(handoff, env, key, config->members,
                           config->member_count, set);

@@ -21,11 +21,11 @@ struct hook_dependencies {
     struct node *coordinator;
     struct detector *detector;
     struct handoff *handoff; /* NULL if hinted handoff is disabled */
-    /* Indirect, because anti-entropy is reopened whenever the ring changes.
-     * *antientropy is NULL if anti-entropy is disabled. */
+    /* A double pointer, because anti-entropy is reopened whenever the ring
+     * changes. *antientropy is NULL if anti-entropy is disabled. */
     struct antientropy *const *antientropy;
 
-    /* The next two are used only if the membership can change. */
+    /* `rebalance` and `reads` are used only if the membership can change. */
     bool dynamic_membership;
     struct rebalance *rebalance;
     const struct transition_reads *reads;
@@ -33,7 +33,8 @@ struct hook_dependencies {
 
 struct replica_hooks {
     struct hook_dependencies uses;
-    /* Scratch space for a preference list, and for a flag per entry. */
+    /* Scratch space for a preference list and the `suspected` flag of each
+     * entry. */
     node_id *nodes;
     bool *suspected;
     size_t capacity;

@@ -15,9 +15,9 @@ enum { OPERATION_TAG = 0xff, TAG_SHIFT = 56, COUNTER_BITS = 16 };
 /* The origin of a deferred request: a client's get or a node's "versions?". */
 struct origin {
     bool is_client;
-    request_id request; /* for a client */
-    node_id node;       /* for a node */
-    uint64_t operation; /* for a node */
+    request_id request; /* set if the origin is a client */
+    node_id node;       /* set if the origin is a node */
+    uint64_t operation; /* set if the origin is a node */
 };
 
 struct owner {
@@ -32,8 +32,9 @@ struct deferred_read {
     uint64_t deadline_ms;
     size_t ring_index;    /* the ring being read (lab4_previous_rings_next) */
     struct owner *owners; /* the N owners on that ring */
-    uint64_t operation;   /* ID of the requests to them, or 0 if none sent */
-    struct slice set;     /* the merged replies, allocated by student code */
+    /* ID of the requests to the owners, or 0 if none were sent */
+    uint64_t operation;
+    struct slice set; /* the merged replies, allocated by student code */
 };
 
 void lab4_reads_init(struct transition_reads *reads,
@@ -90,8 +91,9 @@ static void reply_error(struct env *env, const struct origin *origin, int rv)
         env_reply(env, origin->request, &(struct reply){.code = rv});
 }
 
-/* Passes a deferred get to the coordinator. The coordinator may read the local
- * replica in a later handler, so the fetched versions are stored there. */
+/* Passes a deferred get to the coordinator. The fetched versions are first
+ * merged into the local replica, because the coordinator may not read it until
+ * a later handler. */
 static void resume_get(struct transition_reads *reads, struct env *env,
                        const struct deferred_read *read)
 {
@@ -108,8 +110,9 @@ static void resume_get(struct transition_reads *reads, struct env *env,
         &(struct request){.kind = REQUEST_GET, .key = read->key});
 }
 
-/* Passes a deferred "versions?" to the coordinator. The fetched versions are
- * not stored. They reach the reply through lab4_reads_fetched. */
+/* Passes a deferred "versions?" request to the coordinator. The fetched
+ * versions are not stored, but are added to the reply through
+ * lab4_reads_fetched. */
 static void resume_versions_request(struct transition_reads *reads,
                                     struct env *env,
                                     const struct deferred_read *read)
@@ -188,7 +191,7 @@ static bool is_ring_done(const struct transition_reads *reads, struct env *env,
     return replied >= reads->config->r || outstanding == 0;
 }
 
-/* Returns true if the read's last requests went to the same list of owners. */
+/* Returns true if the read's previous requests were sent to the same owners. */
 static bool has_same_owners(const struct transition_reads *reads,
                             const struct deferred_read *read,
                             const node_id *owners)

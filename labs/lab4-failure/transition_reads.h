@@ -30,7 +30,8 @@ struct transition_reads {
 
     struct deferred_read *head; /* reads in progress, newest first */
     uint64_t operation_count;   /* operation IDs generated since startup */
-    /* The read whose "versions?" the coordinator is handling, or NULL. */
+    /* The deferred "versions?" request that the coordinator is currently
+     * handling, or NULL. */
     const struct deferred_read *resuming;
 };
 
@@ -41,18 +42,18 @@ void lab4_reads_init(struct transition_reads *reads,
                      struct detector *detector);
 void lab4_reads_close(struct transition_reads *reads);
 
-/* Takes over a client's get if the key must be fetched from other nodes first.
+/* Intercepts a client's get if the key must be fetched from other nodes first.
  * Returns false if the caller should pass the request to the coordinator. */
 bool lab4_reads_on_request(struct transition_reads *reads, struct env *env,
                            request_id id, const struct request *request);
 
-/* Takes over a "versions?" that must be deferred, or a "versions" that replies
- * to this module. Returns false for any other message. */
+/* Intercepts a "versions?" request that must be deferred, or a "versions" reply
+ * to one of this module's requests. Returns false for any other message. */
 bool lab4_reads_on_message(struct transition_reads *reads, struct env *env,
                            node_id from, const struct message *message);
 
-/* Returns the versions of the key that were fetched for the deferred
- * "versions?" that the coordinator is currently handling. Returns an empty
+/* While the coordinator is handling a deferred "versions?" request, returns the
+ * versions of the key that were fetched for that request. Returns an empty
  * slice at any other time. The caller must not free the result. */
 struct slice lab4_reads_fetched(const struct transition_reads *reads,
                                 struct slice key);

@@ -10,8 +10,8 @@
 enum {
     PINGS_PER_POLL = 32,
     HANDOFF_ROUNDS = 2, /* rounds of confirmations for the second barrier */
-    /* Anti-entropy rounds per ring member to wait before skipping a peer that
-     * has left and does not reply. */
+    /* A peer that has left the ring and does not reply is skipped after
+     * SYNC_ROUNDS * (number of ring members) anti-entropy rounds. */
     SYNC_ROUNDS = 3,
 };
 
@@ -106,9 +106,9 @@ bool lab4_barrier_on_pong(struct view_barrier *barrier, node_id from,
     return all_confirmed && barrier->previous->view_pending;
 }
 
-/* Returns true if a peer has left the ring, is suspected, and has been waited
- * for long enough. Such a peer may never come back. Other replicas have its
- * data, and anti-entropy has had time to copy that data to this node. */
+/* Returns true if a peer has left the ring, is suspected, and has not confirmed
+ * in time. Such a peer may never come back. Other replicas have its data, and
+ * anti-entropy has had time to copy that data to this node. */
 static bool has_departed(struct view_barrier *barrier, node_id peer,
                          uint64_t now_ms)
 {
@@ -171,7 +171,8 @@ bool lab4_barrier_poll(struct view_barrier *barrier, struct env *env,
         previous->view_pending ? QUERY_VIEW_RECEIVED : QUERY_HANDOFF_DONE;
     const uint64_t query = encode_query(view_id, kind);
 
-    /* The second barrier starts only once a read has needed a previous ring. */
+    /* The second barrier does not start until a read has had to consult a
+     * previous ring. */
     if (!previous->view_pending && !previous->needed)
         return false;
     if (view_id == 0 || lab4_previous_rings_build(previous) != DYN_OK)

@@ -36,8 +36,9 @@ struct view_barrier {
     uint64_t query;      /* the query being sent to peers, or 0 if none */
     uint64_t started_ms; /* when the query was first sent */
     int rounds;          /* completed rounds of confirmations */
-    bool *confirmed;     /* in this round; indexed like config->members */
-    node_id *nodes;      /* scratch space */
+    /* who has confirmed in this round; indexed like config->members */
+    bool *confirmed;
+    node_id *nodes; /* scratch space */
 };
 
 /* Returns DYN_OK or DYN_ENOMEM. The other arguments must outlive `barrier`. */
@@ -53,12 +54,14 @@ void lab4_barrier_close(struct view_barrier *barrier);
 uint64_t lab4_barrier_view_id(const struct view *view);
 
 /* Pings the peers that have not yet confirmed the current query. Returns true
- * when the first barrier is passed, and the caller must then switch to the new
- * ring. Discards the previous rings when the second barrier is passed. */
+ * once the first barrier has been passed, in which case the caller must switch
+ * to the new ring. Discards the previous rings once the second barrier has been
+ * passed. */
 bool lab4_barrier_poll(struct view_barrier *barrier, struct env *env,
                        uint64_t view_id);
 
-/* Returns the `operation` of the "pong" that replies to a peer's query. */
+/* Returns the value of the `operation` field for the "pong" that replies to a
+ * peer's query. */
 uint64_t lab4_barrier_reply(const struct view_barrier *barrier, struct env *env,
                             uint64_t view_id, node_id from, uint64_t query);
 

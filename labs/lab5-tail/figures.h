@@ -133,8 +133,8 @@ static inline uint64_t whole_us(double us)
 /* ---- Output ---- */
 
 /* Returns the percentile to plot at `step`, in parts per million. The
- * percentiles run from p50 to p99.99 on a logarithmic scale, with 20 steps for
- * each factor of ten in the tail. */
+ * percentiles run from p50 to p99.99 on a logarithmic scale, with 20 steps per
+ * additional nine (from p99 to p99.9, for example). */
 static inline uint32_t plotted_percentile(int step)
 {
     return step == 0 ? MILLION / 2

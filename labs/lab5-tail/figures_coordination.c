@@ -21,7 +21,8 @@ struct delays {
     uint64_t client_hop_us;
 };
 
-/* The current stall of each node, or 0 if the node is not stalled. */
+/* The duration of each node's current stall, or 0 if the node is not
+ * stalled. */
 struct stalls {
     uint64_t us[NODES];
 };

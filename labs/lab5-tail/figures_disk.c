@@ -19,7 +19,7 @@ enum {
     WRITE_KEYS = 5000,
     OBJECTS = 1000,
     MEMORY_US = 10,
-    RISK_EVERY = 100, /* puts between two samples of buffer_at_risk */
+    RISK_EVERY = 100, /* sample buffer_at_risk once per this many puts */
 };
 
 struct writer {
@@ -184,7 +184,8 @@ struct disk {
     struct admission *admission; /* NULL admits every slice */
     uint64_t free_us;            /* when the disk's queue becomes empty */
     uint64_t busy_us[REPAIR_TASKS];
-    /* repair slices started; when the last slice completes */
+    /* The number of repair slices started, and the time at which the last slice
+     * completes. */
     uint64_t begun, done_us;
     uint64_t *latency_us, *ends_us; /* indexed by request */
     uint64_t reported; /* requests reported to admission control so far */

@@ -3,7 +3,7 @@
 #include "dynamo/hedge.h"
 #include "figures.h"
 
-/* Reads choose their first replica round-robin from three replicas. */
+/* Each read is first sent to one of three replicas, chosen round-robin. */
 enum {
     REPLICAS = 3,
     READ_EVERY_US = 1 * MS,
@@ -25,8 +25,8 @@ enum { BUDGETS = 3 };
 struct replicas {
     struct prng prng;
     bool storm;
-    /* When each replica's queue becomes empty. Used only in the overload
-     * experiment. */
+    /* The time at which each replica's queue becomes empty. Used only in the
+     * overload experiment. */
     uint64_t free_us[REPLICAS];
 };
 

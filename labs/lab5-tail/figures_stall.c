@@ -7,7 +7,7 @@
  * half a millisecond. It stalls for STALL_US once in every STALL_EVERY_US. */
 enum {
     SECONDS = 60,
-    INTERVAL_US = 1 * MS, /* between two requests */
+    INTERVAL_US = 1 * MS, /* time between requests */
     REQUESTS = SECONDS * 1000 * MS / INTERVAL_US,
     CONNECTIONS = 10,
     STALL_US = 200 * MS,
@@ -87,8 +87,8 @@ static void dots_end(void)
     printf("],\n");
 }
 
-/* Computes the latencies that real clients would experience. A new client
- * arrives at every interval, however long the other clients have been
+/* Computes the latencies that real clients would experience. New clients arrive
+ * at fixed intervals, regardless of how long earlier clients have been
  * waiting. */
 static struct times client_latencies(const struct store *store)
 {

@@ -158,8 +158,9 @@ static void handle_responses(struct connection *connection)
             return;
         }
         flight = take_flight(connection);
-        /* Reset the backoff only after a response, so that it keeps growing for
-         * a target that accepts connections and closes them immediately. */
+        /* Reset the backoff only after a response has arrived. This keeps the
+         * delay growing if the target accepts connections and closes them
+         * immediately. */
         connection->backoff_ms = BACKOFF_FIRST_MS;
         setup->watcher->responded(setup->owner, &flight, response);
     }

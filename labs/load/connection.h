@@ -77,8 +77,8 @@ void connection_submit(struct connection *connection,
 /* Writes the buffered requests, unless a write is already in progress. */
 void connection_flush(struct connection *connection);
 
-/* Times out the connection if its oldest in-flight request was sent before
- * `since_ns`. */
+/* Fails the connection with a timeout if its oldest in-flight request was sent
+ * before `since_ns`. */
 void connection_expire(struct connection *connection, uint64_t since_ns);
 
 /* Closes the connection without reporting its in-flight requests. The caller

@@ -30,9 +30,10 @@ static double seconds_counted(const struct load *load, uint64_t now_ns)
     if (load->result->end == RUN_REQUESTS && load->last_response_ns > 0)
         until_ns = load->last_response_ns;
     else if (load->result->end == RUN_TIME)
-        /* A closed loop needs no extension for responses that arrive after the
-         * end. They compensate for the uncounted responses to warm-up requests
-         * that arrived after the start. */
+        /* In a closed loop, do not extend the measured time to cover responses
+         * that arrive after the end. They are offset by the responses to
+         * warm-up requests, which arrived after the start but were not
+         * counted. */
         until_ns = is_open_loop(load) && load->last_response_ns > load->end_ns
                        ? load->last_response_ns
                        : load->end_ns;

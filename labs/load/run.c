@@ -193,7 +193,8 @@ static void on_tick(uv_timer_t *timer)
         return;
     if (count_up(load, NULL) > 0)
         load->last_up_ns = now_ns;
-    /* Without a time limit, the run would otherwise never finish. */
+    /* A run with no time limit would never finish if all targets stayed
+     * down. */
     else if (load->end_ns == 0 && now_ns - load->last_up_ns > timeout_ns)
         end_early(load, RUN_UNREACHABLE);
 }

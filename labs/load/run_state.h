@@ -34,7 +34,7 @@ struct slot {
     const struct target *target;
     bool tried; /* the first connection attempt has finished */
     bool listed;
-    uint64_t free_since_ns; /* when it joined the ready list */
+    uint64_t free_since_ns; /* when the slot joined the ready list */
     char why[WHY_MAX];      /* error of the last failed attempt at startup */
     struct slot *prev, *next;
 };
@@ -67,7 +67,7 @@ static inline bool is_open_loop(const struct load *load)
 
 /* ---- finish.c ---- */
 
-/* Completes the per-second rows up to `now_ns`. */
+/* Finalizes the per-second statistics up to `now_ns`. */
 void run_update_rows(struct load *load, uint64_t now_ns);
 
 /* Stops sending, and finishes the run once all responses have arrived. */

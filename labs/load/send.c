@@ -18,7 +18,8 @@ static bool next_flight(struct load *load, struct flight *flight)
     if (is_open_loop(load))
         due_ns = load->begin_ns + schedule_next_ns(&load->schedule);
     /* Compare the scheduled time, not the current time. A request that is due
-     * before the end may still be sent after it, once a connection is free. */
+     * before the run ends may still be sent afterwards, once a connection is
+     * free. */
     if (load->end_ns > 0 && due_ns >= load->end_ns) {
         run_drain(load, RUN_TIME);
         return false;

@@ -57,7 +57,7 @@ struct tally {
 struct tally *tally_open(void);
 void tally_close(struct tally *tally);
 
-/* Completes the rows for the first `seconds` seconds of the measurement. */
+/* Finalizes the rows for the first `seconds` seconds of the measurement. */
 void tally_seconds(struct tally *tally, uint64_t seconds);
 
 /* Records a successful request. */

@@ -2,8 +2,8 @@
  *
  * A value starts with the run ID (3 bytes) and the operation number (5 bytes),
  * both big-endian. The remaining bytes are pseudorandom, seeded by that header,
- * the key and the size. Given the key, a value that any run wrote to it can
- * therefore be distinguished from other data. */
+ * the key and the size. The key is therefore all that is needed to verify a
+ * value, even if another run wrote it. */
 #ifndef LOAD_VALUE_H
 #define LOAD_VALUE_H
 

@@ -8,7 +8,7 @@
 
 enum {
     BUFFER_FIRST = 1024,
-    BUFFER_KEPT = 1 << 20, /* largest capacity kept once drained */
+    BUFFER_KEPT = 1 << 20, /* maximum capacity that a drained buffer keeps */
     BUFFER_REUSED = 4096,
 };
 

@@ -42,7 +42,7 @@ enum {
     NS_IN_US = 1000,
     READ_SIZE = 64 << 10,
     CLIENTS_MAX = 1024,
-    IN_FLIGHT_MAX = 128,       /* commands per connection */
+    IN_FLIGHT_MAX = 128,       /* maximum commands in flight per connection */
     UNSENT_MAX = 4 << 20,      /* unsent bytes at which reading pauses */
     DONE_BYTES_MAX = 64 << 20, /* bytes queued behind earlier responses */
     WRITING_KEPT_MAX = 1 << 20 /* largest write buffer kept for reuse */
@@ -303,9 +303,9 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
     }
 }
 
-/* Applies backpressure: reads from the socket only if the connection can start
- * another command and none is buffered. A connection that is quitting keeps
- * reading and discards the input. */
+/* Applies backpressure by reading from the socket only if the connection can
+ * start another command and no command is already buffered. A connection that
+ * is quitting keeps reading and discards the input. */
 static void set_reading(struct client *client)
 {
     bool wanted =
@@ -560,8 +560,8 @@ int clients_open(struct clients **clients, const struct clients_setup *setup,
         return UV_ENOMEM;
     created->setup = *setup;
     sets_open(&created->sets);
-    /* Start from the clock so that a restarted node does not reuse request IDs
-     * that its program may have sent to other nodes. */
+    /* Initialize the counter from the clock, so that a restarted node does not
+     * reuse request IDs that its program may have sent to other nodes. */
     created->next_id = uv_hrtime();
     rv = listener_open(&created->listener, &listener, port);
     if (rv != 0) {

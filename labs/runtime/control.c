@@ -15,8 +15,8 @@
 
 enum { LINE_SIZE_MAX = 256 };
 
-/* Uses poll and read directly, which works the same for pipes, sockets and
- * terminals. */
+/* The channel uses poll and read directly, because they work the same way for
+ * pipes, sockets and terminals. */
 struct control {
     uv_poll_t poll; /* must be first: the handle is cast to the control */
     struct control_setup setup;

@@ -3,7 +3,7 @@
 enum { BITS = 8, HALF = 1 << BITS };
 
 /* Values below 2 * HALF have one bucket each. Larger values are bucketed by
- * their top BITS + 1 bits and their magnitude. */
+ * their magnitude and their top BITS + 1 bits. */
 static unsigned bucket_of(uint64_t us)
 {
     unsigned shift = 0;

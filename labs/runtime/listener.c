@@ -14,7 +14,7 @@
 
 enum {
     BACKLOG = 128,
-    ACCEPT_BATCH = 64, /* per iteration, for fairness */
+    ACCEPT_BATCH = 64, /* limit on accepts per loop iteration, for fairness */
     PAUSE_MS = 50,     /* delay after a failed accept */
 };
 

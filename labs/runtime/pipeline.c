@@ -50,7 +50,8 @@ static void pop_first(struct pipeline *pipeline)
     struct pending_response *first = pipeline->responses;
 
     assert(pipeline->in_flight > 0);
-    assert(first->set == NULL); /* the SET would keep a dangling pointer */
+    /* otherwise the SET would be left with a dangling pointer */
+    assert(first->set == NULL);
     assert(!first->done || first->bytes.size <= pipeline->done_bytes);
     if (first->done)
         pipeline->done_bytes -= first->bytes.size;

@@ -15,15 +15,16 @@
  * pipeline_add may write to `bytes` until it calls pipeline_finish. */
 struct pending_response {
     struct pipeline *pipeline;
-    request_id id; /* 0 if no request was submitted for it */
+    request_id id; /* 0 if the command submitted no request */
     struct call call;
     enum response_form form;
     bool resp3; /* use RESP3 instead of RESP2 */
     bool done;
     enum request_kind kind; /* kind of the submitted request */
-    uint64_t submitted_us;  /* when it was submitted */
+    uint64_t submitted_us;  /* when the request was submitted */
     struct buffer bytes, key;
-    struct set *set; /* the SET that it waits for (sets.h), or NULL */
+    /* the SET that this response waits for (sets.h), or NULL */
+    struct set *set;
     struct pending_response *set_prev, *set_next;
     struct pending_response *next;
     UT_hash_handle hh; /* for the table of pending requests in clients.c */

@@ -133,7 +133,7 @@ static enum redis_outcome build_put(struct slice key, struct slice context,
 }
 
 /* SET overwrites all existing versions. If the program uses contexts, this
- * takes a get for the current context, followed by a put. */
+ * requires a get to fetch the current context, followed by a put. */
 static enum redis_outcome
 build_set(const struct command *command, const struct node_info *info,
           struct buffer *response, struct buffer *scratch,
@@ -426,7 +426,8 @@ void redis_reply(struct buffer *response, enum response_form form, bool resp3,
         break;
     case RESPONSE_HELD:
     case RESPONSE_STATUS:
-        /* Student code can reply to any request ID, with or without a value. */
+        /* Do not assume that there is a value, because student code can send
+         * any reply for any request ID. */
         if (reply->count == 0)
             resp_nil(response, resp3);
         else

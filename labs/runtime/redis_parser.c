@@ -15,7 +15,7 @@
 #include <strings.h>
 
 enum {
-    DIGITS_MAX = 18,            /* in a count or a length */
+    DIGITS_MAX = 18,            /* maximum digits in a count or length */
     ARRAY_LENGTH_MAX = 1 << 20, /* Redis's own limit */
     LETTER_CASE = 'a' ^ 'A',
 };
@@ -363,8 +363,8 @@ bool command_word_is(const struct command *command, size_t at, const char *text)
     const struct slice word =
         at < command->count ? command->words[at] : (struct slice){0};
 
-    /* Compare the first letter first, because it rules out most mismatches
-     * cheaply. */
+    /* Check the initial letter before the rest, since that rules out most
+     * mismatches cheaply. */
     return word.data != NULL && word.size > 0 &&
            ((word.data[0] ^ (uint8_t)text[0]) & ~LETTER_CASE) == 0 &&
            word.size == strlen(text) &&

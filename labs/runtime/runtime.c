@@ -201,9 +201,9 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
     created->loop = loop;
     created->options = options;
     created->program = program;
-    /* Start from the clock so that message numbers are not reused after a
-     * restart. This works because a node sends less than one message per
-     * nanosecond. */
+    /* Initialize the counter from the clock, so that message numbers are not
+     * reused after a restart. This works because a node sends less than one
+     * message per nanosecond. */
     created->number = uv_hrtime();
     created->info =
         (struct node_info){.node = options->config.self,
@@ -272,7 +272,8 @@ void runtime_close(struct runtime *runtime)
     if (runtime->store != NULL)
         runtime->store->engine->close(runtime->store);
     trace_close(runtime->trace);
-    /* Closed last, because the handles above still point to the runtime. */
+    /* Close these handles last. Their callback frees the runtime, which the
+     * handles above still point to. */
     uv_close((uv_handle_t *)&runtime->turn, free_runtime);
     uv_close((uv_handle_t *)&runtime->keep_awake, free_runtime);
 }

@@ -160,7 +160,7 @@ bool sets_add(struct sets *sets, struct pending_response *response,
     const bool is_new = set == NULL;
 
     assert(response->set == NULL);
-    /* A value may be replaced only until the SET's get has been submitted. */
+    /* A SET's value can be replaced only before its get is submitted. */
     assert(is_new || set->submitted_ns == 0);
     if (is_new)
         set = new_set(sets, response);

@@ -34,7 +34,8 @@ struct sets {
     struct set *ready; /* SETs whose next request can be submitted */
     struct set *spare; /* free list */
     size_t spares;
-    /* Stays in both tables, because uthash frees an empty table. */
+    /* A dummy entry that keeps both hash tables non-empty, because uthash frees
+     * a table when its last entry is removed. */
     struct set sentinel;
 };
 
@@ -43,9 +44,9 @@ void sets_open(struct sets *sets);
 void sets_close(struct sets *sets);
 
 /* Queues a SET of response->key with a copy of `value`, and attaches `response`
- * to it. Student programs may never reply, so the SET does not wait for an
- * earlier SET whose request has been pending for 10 seconds. Returns false,
- * without queuing anything, if out of memory. */
+ * to it. A student's program might never reply, so the new SET does not wait
+ * for an earlier SET whose request has been pending for 10 seconds. Returns
+ * false, without queuing anything, if out of memory. */
 bool sets_add(struct sets *sets, struct pending_response *response,
               struct slice value);
 

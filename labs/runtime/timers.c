@@ -22,7 +22,8 @@ struct timers {
     uv_loop_t *loop;
     timers_fired fired;
     void *owner;
-    uint64_t stepped_ms; /* stepped time, or 0 for the system clock */
+    /* current time of the stepped clock, or 0 for the system clock */
+    uint64_t stepped_ms;
     struct timer *all;   /* pending timers, by ID */
     struct timer *spare; /* free list of stopped timers */
 };

@@ -33,7 +33,8 @@ static void put_int(struct trace *trace, const char *name, int64_t number)
     buffer_print(&trace->text, ",\"%s\":%" PRId64, name, number);
 }
 
-/* Escapes backslashes and unprintable bytes as \xNN, and quotes as in JSON. */
+/* Escapes backslashes and unprintable bytes as \xNN. Quotation marks are
+ * escaped as in JSON. */
 static void put_escaped(struct trace *trace, struct slice bytes)
 {
     struct buffer *text = &trace->text;

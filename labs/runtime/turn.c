@@ -41,10 +41,10 @@
 
 enum {
     NS_IN_US = 1000,
-    LOOPBACK_ROUNDS = 4, /* per event loop iteration */
-    /* Longer messages may exceed a limit in message.h, so they are validated
-     * before sending. Dropping an invalid message here keeps the receiver from
-     * closing the connection. */
+    LOOPBACK_ROUNDS = 4, /* maximum delivery rounds per event loop iteration */
+    /* Messages longer than this may exceed a limit in message.h, so they are
+     * validated before they are sent. An invalid message is dropped, because it
+     * would make the receiver close the connection. */
     UNCHECKED_SIZE_MAX = VALUE_SIZE_MAX,
 };
 
@@ -84,8 +84,9 @@ static int do_sync(void *world)
     return DYN_OK;
 }
 
-/* Counts read repairs. A "merge" message is a read repair if its operation has
- * requested versions before; a put sends "merge" without such a request. */
+/* Counts read repairs. A "merge" message is a read repair if the same operation
+ * requested versions earlier. A put sends "merge" without requesting
+ * versions. */
 static void count_read_repair(struct runtime *runtime, struct slice bytes)
 {
     struct message message;
@@ -277,8 +278,8 @@ void turn_client_message(void *owner, const struct message *message)
     runtime->program->on_message(runtime->node, runtime->env, CLIENT_SENDER,
                                  message);
     turn_finish(runtime);
-    /* A replica of the key replies immediately, in which case this call is
-     * ignored as a duplicate. Other nodes may not reply at all, so fail the
+    /* If this node is a replica of the key, it has already replied, and this
+     * call is ignored as a duplicate. Otherwise it may never reply, so fail the
      * command instead of leaving it pending. */
     clients_reply(runtime->clients, message->operation, &none, &call);
 }
@@ -345,8 +346,8 @@ void turn_commit(struct runtime *runtime)
         runtime_log_error(runtime,
                           "cannot write the trace, so tracing has stopped",
                           strerror(errno));
-    /* No output may be sent while a write is unsynced. Only the in-memory store
-     * can be queried for this. */
+    /* No output may be sent while a write is unsynced. We can check this only
+     * for the in-memory store. */
     assert(runtime->options->store_folder != NULL ||
            store_memory_unsynced(runtime->store) == 0);
     peers_flush(runtime->peers);
@@ -360,9 +361,10 @@ static void on_keep_awake(uv_idle_t *idle)
     (void)idle; /* an active idle handle keeps the loop from blocking */
 }
 
-/* Runs held-back commands and delivers the node's messages to itself. A request
- * to itself and the reply fit into one iteration. Longer exchanges continue in
- * the next iteration, so that they cannot starve peers and clients. */
+/* Runs held-back commands and delivers loopback messages, which the node has
+ * sent to itself. A loopback request and its reply fit into one iteration.
+ * Longer exchanges continue in the next iteration, so that they cannot starve
+ * peers and clients. */
 static void process_backlog(struct runtime *runtime)
 {
     clients_process(runtime->clients);

@@ -25,8 +25,8 @@ BEGIN {
         groups = 3
 }
 !/^[$a-z][^=]*:.*## / && !/^\$\([a-z]*:%=[a-z]*-%\):.*## / { next }
-# Skip the student package's `test` target in the full repository, which defines its
-# own.
+# The full repository defines its own `test` target, so skip the one from the student
+# package.
 project && FILENAME == "Makefile" && /^test:/ { next }
 {
     target = $0

@@ -296,7 +296,8 @@ static int lmdb_sync(struct store *store)
     if (writer == NULL)
         return DYN_OK;
     assert(!lmdb->reading); /* an open snapshot would miss this commit */
-    lmdb->writer = NULL;    /* the commit frees it, even on failure */
+    /* mdb_txn_commit frees the transaction even on failure */
+    lmdb->writer = NULL;
     error = mdb_txn_commit(writer);
     return error == 0 ? DYN_OK : mark_broken(lmdb, error);
 }
@@ -348,7 +349,7 @@ static int reserve_lock_file(const struct lmdb *lmdb)
         return errno;
     error = posix_fallocate(file, 0, LOCK_FILE_SIZE);
     close(file);
-    /* Treat any other error as a lack of support for preallocation. */
+    /* Assume that any other error means that preallocation is not supported. */
     return error == ENOSPC || error == EDQUOT ? error : 0;
 }
 
@@ -408,7 +409,8 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
     if (error == 0)
         error = mdb_env_open(lmdb->env, folder, MDB_NOTLS, FILE_MODE);
     if (error == EINVAL)
-        return ENODEV; /* mmap reports a lack of support as either code */
+        /* EINVAL and ENODEV both mean that mmap is unsupported */
+        return ENODEV;
     if (error == 0)
         error = mdb_txn_begin(lmdb->env, NULL, MDB_RDONLY, &lmdb->reader);
     if (error == 0)

@@ -50,8 +50,8 @@ struct memory {
     struct store store;
     struct undo *log;
     size_t logged, log_capacity;
-    struct entry *table;             /* hash table, by key */
-    bool table_incomplete;           /* some entry is not in `table` */
+    struct entry *table;   /* hash table, by key */
+    bool table_incomplete; /* true if an entry is missing from `table` */
     struct entry *first[HEIGHT_MAX]; /* head of each level */
 };
 
@@ -247,8 +247,8 @@ void store_memory_rollback(struct store *store, size_t writes)
 {
     struct memory *memory = (struct memory *)store;
 
-    /* Undo in reverse order, so that each record is applied to the state that
-     * its write produced. */
+    /* Undo the writes in reverse order, so that each undo record finds the
+     * store as its write left it. */
     for (; writes > 0 && memory->logged > 0; writes--)
         undo(memory, &memory->log[--memory->logged]);
 }

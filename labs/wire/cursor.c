@@ -108,7 +108,8 @@ bool cursor_map(struct cursor *cursor, uint32_t *pairs)
 /* Skips a value that is not an array or a map. */
 static bool skip_scalar(struct cursor *cursor)
 {
-    const uint8_t never_used = 0xc1; /* msgpuck treats it as an extension */
+    /* msgpuck would parse this reserved byte as an extension */
+    const uint8_t never_used = 0xc1;
     const char *after = cursor->at;
 
     if (cursor->at == cursor->end || (uint8_t)*cursor->at == never_used ||
@@ -122,8 +123,9 @@ bool cursor_skip(struct cursor *cursor)
 {
     struct cursor ahead = *cursor;
 
-    /* Every pending value occupies at least one byte. Failing as soon as the
-     * count exceeds the remaining bytes keeps it from overflowing. */
+    /* Every pending value occupies at least one byte, so fail as soon as
+     * `pending` exceeds the number of remaining bytes. This also keeps
+     * `pending` from overflowing. */
     for (uint64_t pending = 1; pending > 0; pending--) {
         uint32_t count;
 

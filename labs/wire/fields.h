@@ -30,13 +30,14 @@ bool fields_next(struct fields *fields);
  * after fields_next has returned false. */
 bool fields_complete(const struct fields *fields);
 
-/* Measure and encode a byte string. A string longer than `max`, the decoder's
- * limit, is truncated to max + 1 bytes. This bounds the encoded size, and the
- * decoder still rejects the string. */
+/* These functions compute the encoded size of a byte string and encode it. A
+ * string longer than `max`, the decoder's limit, is truncated to max + 1 bytes.
+ * This bounds the encoded size, and the decoder still rejects the string. */
 size_t packed_size(struct slice bytes, size_t max);
 char *pack_bytes(char *at, struct slice bytes, size_t max);
 
-/* Measure, encode and decode an int, typically an error code from err.h. */
+/* Size calculation, encoding and decoding for an int, typically an error code
+ * from err.h. */
 size_t int_size(int value);
 char *int_write(char *at, int value);
 bool int_read(struct cursor *in, int *value);

@@ -143,8 +143,8 @@ int request_decode(struct request *request, struct slice bytes)
 
 /* ---- Replies ---- */
 
-/* Caps the number of values at one more than the limit, which the decoder still
- * rejects. */
+/* Caps the number of values at REPLY_VALUES_MAX + 1, so that the decoder still
+ * rejects an oversized reply. */
 static uint32_t bounded_count(const struct reply *reply)
 {
     return reply->count <= REPLY_VALUES_MAX ? (uint32_t)reply->count
@@ -218,7 +218,8 @@ int reply_decode(struct reply *reply, struct slice *values, struct slice bytes)
     }
     if (!fields_complete(&fields) || seen != REPLY_PAIRS - 1)
         return DYN_ECORRUPT;
-    /* Write to the caller's array only now that decoding can no longer fail. */
+    /* Decoding can no longer fail, so it is now safe to write to the caller's
+     * array. */
     read_values(&elements, count, values);
     found.values = values;
     found.count = count;

@@ -90,8 +90,8 @@ static void start(struct run *run, uint64_t id)
         if (run->is_being_written[operation->key])
             return;
         run->is_being_written[operation->key] = true;
-        /* A timestamp is larger than any sequence number that earlier
-         * experiments wrote. */
+        /* Use the current time as the sequence number, so that it exceeds any
+         * number written by earlier experiments. */
         operation->sequence = measure_now_us();
     } else if (operation->kind == HEDGED) {
         measure_need(hedge_begin(run->hedge, measure_now_us(), replicas, 2,

@@ -28,7 +28,7 @@ struct measure_options {
     uint16_t balancer;    /* for server-driven requests; 0 picks random nodes */
     uint32_t connections; /* per port */
     uint32_t keys;
-    uint64_t interval_us; /* between two requests */
+    uint64_t interval_us; /* time between requests */
     uint64_t requests;
     uint64_t warmup; /* initial requests that routing.c does not record */
     FILE *out;       /* receives the result, a single JSON object */
@@ -46,8 +46,8 @@ void measure_client_driven(const struct measure_options *options);
 void measure_both_routes(const struct measure_options *options);
 void measure_hedging(const struct measure_options *options);
 
-/* These call an experiment's student functions without a store, to detect stubs
- * early. */
+/* These functions detect stubs early, by calling the student functions that an
+ * experiment needs without connecting to a store. */
 void measure_check_load(void);
 void measure_check_client(void);
 void measure_check_hedge(void);

@@ -34,8 +34,8 @@ struct measure_network {
     struct connection *connections;
     struct pollfd *sockets;
     size_t count, per_target, in_flight;
-    /* The time of the last reply, or of the last request that was sent while
-     * none was in flight. */
+    /* The time at which the last reply arrived or a request was sent on an idle
+     * network, whichever is later. */
     uint64_t active_us;
 };
 

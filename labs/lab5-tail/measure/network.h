@@ -23,7 +23,7 @@ struct measure_reply {
     uint64_t id;
     size_t target;
     uint32_t connection;
-    uint64_t sequence; /* the highest in the reply, or 0 if there is none */
+    uint64_t sequence; /* highest sequence number in the reply, or 0 if none */
     uint64_t at_us;
 };
 

@@ -51,7 +51,8 @@ void measure_closed_loop(const struct measure_options *options)
     struct measure_reply reply;
 
     for (uint64_t id = 0; id < options->requests;) {
-        /* Nothing is in flight, so this only waits. */
+        /* Nothing is in flight, so this call just sleeps until the request is
+         * due. */
         measure_receive(network, begin_us + id * options->interval_us, &reply);
         samples[id].start_us = measure_now_us();
         measure_send(network, 0, 0, get_of(options, id));
