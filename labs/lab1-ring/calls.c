@@ -1,4 +1,4 @@
-/* calls.c: the calls that a judge can make to a lab 1 host, which cover ring.h.
+/* calls.c: the ring.h calls that a judge can make to a lab 1 host.
  *
  * Each handler is documented as `call(arguments) -> [reply]`. A nil argument
  * stands for a NULL pointer. Replies use these flags:
@@ -306,7 +306,8 @@ static void call_owners(struct reader *in, struct writer *out)
 
 /* ring_encode(ring, capacity) -> [code, length, bytes, untouched, clean]
  *
- * For `clean`, the length is a valid result even if the buffer is too small. */
+ * Writing the length does not clear the `clean` flag, even if the buffer is too
+ * small. */
 static void call_encode(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);

@@ -1,4 +1,4 @@
-/* previous_rings.h: the other rings under which keys may still be stored.
+/* previous_rings.h: tracks the other rings that may still hold keys.
  *
  * Every prefix of the view's change log defines a ring. After a membership
  * change, new owners receive their keys gradually, so this node keeps the older

@@ -92,8 +92,8 @@ static void reply_error(struct env *env, const struct origin *origin, int rv)
 }
 
 /* Passes a deferred get to the coordinator. The fetched versions are first
- * merged into the local replica, because the coordinator may not read it until
- * a later handler. */
+ * merged into the local replica, because the coordinator might read that
+ * replica in a later handler. */
 static void resume_get(struct transition_reads *reads, struct env *env,
                        const struct deferred_read *read)
 {

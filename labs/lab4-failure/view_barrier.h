@@ -36,7 +36,7 @@ struct view_barrier {
     uint64_t query;      /* the query being sent to peers, or 0 if none */
     uint64_t started_ms; /* when the query was first sent */
     int rounds;          /* completed rounds of confirmations */
-    /* who has confirmed in this round; indexed like config->members */
+    /* confirmed[i] is true if config->members[i] confirmed in this round. */
     bool *confirmed;
     node_id *nodes; /* scratch space */
 };

@@ -36,7 +36,7 @@ static struct times measured_calls(struct prng *prng)
 static struct histogram *histogram_of_calls(const struct times *calls)
 {
     struct histogram *histogram = histogram_of(calls);
-    /* this value has its own histogram bucket */
+    /* This value has its own histogram bucket. */
     const uint64_t short_us = 100;
     uint64_t over = 0;
 

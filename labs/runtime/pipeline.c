@@ -50,7 +50,7 @@ static void pop_first(struct pipeline *pipeline)
     struct pending_response *first = pipeline->responses;
 
     assert(pipeline->in_flight > 0);
-    /* otherwise the SET would be left with a dangling pointer */
+    /* The response must be detached, or its SET would still point to it. */
     assert(first->set == NULL);
     assert(!first->done || first->bytes.size <= pipeline->done_bytes);
     if (first->done)

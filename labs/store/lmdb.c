@@ -296,7 +296,7 @@ static int lmdb_sync(struct store *store)
     if (writer == NULL)
         return DYN_OK;
     assert(!lmdb->reading); /* an open snapshot would miss this commit */
-    /* mdb_txn_commit frees the transaction even on failure */
+    /* mdb_txn_commit frees the transaction even on failure. */
     lmdb->writer = NULL;
     error = mdb_txn_commit(writer);
     return error == 0 ? DYN_OK : mark_broken(lmdb, error);
@@ -408,8 +408,8 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
     error = mdb_env_set_mapsize(lmdb->env, size_bytes / page * page);
     if (error == 0)
         error = mdb_env_open(lmdb->env, folder, MDB_NOTLS, FILE_MODE);
+    /* EINVAL and ENODEV both mean that mmap is not supported. */
     if (error == EINVAL)
-        /* EINVAL and ENODEV both mean that mmap is unsupported */
         return ENODEV;
     if (error == 0)
         error = mdb_txn_begin(lmdb->env, NULL, MDB_RDONLY, &lmdb->reader);

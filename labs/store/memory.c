@@ -247,8 +247,8 @@ void store_memory_rollback(struct store *store, size_t writes)
 {
     struct memory *memory = (struct memory *)store;
 
-    /* Undo the writes in reverse order, so that each undo record finds the
-     * store as its write left it. */
+    /* Undo the writes in reverse order, because each undo record assumes that
+     * all later writes have been undone. */
     for (; writes > 0 && memory->logged > 0; writes--)
         undo(memory, &memory->log[--memory->logged]);
 }
