@@ -461,7 +461,7 @@ TEST(StoreOnDisk, SaysThatAFolderMayNotBeWrittenTo)
         // Root may write anywhere.
         if (geteuid() == 0 && setuid(kNobody) != 0)
             _exit(kStillRoot);
-        ExpectRefused(folder.Path(), kSize, DYN_EIO, "may not be written");
+        ExpectRefused(folder.Path(), kSize, DYN_EIO, "is not writable");
         if (testing::Test::HasFailure())
             _exit(1);
     });
