@@ -91,8 +91,9 @@ static struct histogram **histogram_of(struct admission *admission,
     return &admission->latencies[period % (admission->config.window + 1)];
 }
 
-/* Sets *slow if the foreground latency percentile exceeds the threshold over
- * the window that ends with the current period. */
+/* Sets *slow to whether the monitored latency percentile exceeds the threshold.
+ * The percentile is computed over the window that ends with the current
+ * period. */
 static int is_slow(struct admission *admission, bool *slow)
 {
     struct histogram *all = NULL;
@@ -153,8 +154,8 @@ static bool is_quiet(struct admission *admission)
 }
 
 /* Advances to the period that contains `now_us`. Once the window is empty and
- * the slices are at their maximum, further periods change nothing and are
- * skipped in one step. */
+ * the number of slices has reached its maximum, further periods change nothing
+ * and are skipped in one step. */
 static int advance_to(struct admission *admission, uint64_t now_us)
 {
     const struct admission_config *config = &admission->config;

@@ -48,7 +48,7 @@ struct antientropy {
     uint8_t *name;         /* scratch space for one range name */
     struct range **ranges; /* sorted by name */
     size_t range_count;
-    struct merkle *empty_tree; /* used for ranges that have no keys here */
+    struct merkle *empty_tree; /* used for ranges with no local keys */
     struct comparison current;
 };
 
@@ -156,7 +156,7 @@ int antientropy_open(struct antientropy **antientropy,
         return DYN_ENOMEM;
     created->config = *config;
     created->current.number = UINT64_C(1) << 63;
-    created->current.peer = UINT32_MAX; // wraps around to the lowest peer
+    created->current.peer = UINT32_MAX; // so the lowest peer is chosen first
     created->owners = calloc(config->n, sizeof *created->owners);
     created->name = calloc(config->n, 4);
     rv = created->owners == NULL || created->name == NULL
@@ -213,8 +213,8 @@ void antientropy_close(struct antientropy *antientropy)
 
 /* @solution */
 
-/* Writes the name of the range that contains `key`, which is the sorted list of
- * the key's owners. */
+/* Writes the name of the range that contains `key` to `name`. A range name is
+ * the sorted list of its owners. */
 static int range_name_of(struct antientropy *antientropy, struct slice key,
                          uint8_t *name)
 {
@@ -267,8 +267,8 @@ int antientropy_storing(struct antientropy *antientropy, struct slice key,
 
 /* @provided */
 
-/* Encodes a subtree's path for a "tree?" or "tree" message in `buffer`, which
- * must hold MERKLE_DEPTH_MAX bytes. */
+/* Encodes a subtree's path for a "tree?" or "tree" message. `buffer` receives
+ * the result and must hold MERKLE_DEPTH_MAX bytes. */
 static inline struct slice write_path(const struct merkle_node *node,
                                       uint8_t *buffer)
 {
@@ -369,7 +369,7 @@ static void begin_requests(struct antientropy *antientropy, struct env *env)
     send_requests(antientropy, env);
 }
 
-/* Returns the first range after `after` that the peer also owns, or NULL if
+/* Returns the first range following `after` that the peer also owns, or NULL if
  * there is none. If `after` is NULL, the search starts at the first range. */
 static const struct range *next_range(const struct antientropy *antientropy,
                                       const struct range *after)
@@ -386,7 +386,8 @@ static const struct range *next_range(const struct antientropy *antientropy,
 }
 
 /* Requests the next subtree, moving on to the next range if necessary. Ends the
- * comparison after the last range. No request may be pending. */
+ * comparison after the last range. Must not be called while a request is
+ * pending. */
 static void advance(struct antientropy *antientropy, struct env *env)
 {
     struct comparison *const current = &antientropy->current;
@@ -514,8 +515,8 @@ static void describe(struct antientropy *antientropy, struct env *env,
     env_send(env, from, &answer);
 }
 
-/* Adds a key that differs between the replicas to the pending keys, unless it
- * is outside the range being compared. */
+/* Marks a key as pending because it differs between the replicas. Keys outside
+ * the range being compared are ignored. */
 static int request_key(struct antientropy *antientropy, struct slice key)
 {
     struct comparison *const current = &antientropy->current;

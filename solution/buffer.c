@@ -20,7 +20,7 @@ struct object {
     /* `dirty_durable` and `dirty_plain` record which kinds of put made the
      * object dirty. */
     bool dirty, dirty_durable, dirty_plain;
-    uint64_t first_dirty_put; /* number of the put that made it dirty */
+    uint64_t first_dirty_put; /* the put that made the object dirty */
     bool writing_plain;       /* the write in progress includes a plain put */
     struct object *next;
 };

@@ -42,14 +42,13 @@ struct client {
     uint64_t poll_us, wait_us;
     node_id *seeds;
     size_t seed_count;
-    bool polled,
-        /* `polled` is set after the first poll for a view, and `replied` once
-         * the latest poll has been answered. */
-        replied;
+    /* `polled` is set once the client has polled for a view, and `replied` is
+     * set once the latest poll has been answered. */
+    bool polled, replied;
     uint64_t polled_us;
     struct view *view; /* NULL until the first view arrives */
-    node_id *quick;    /* per partition, the latest first responder */
-    bool *quick_known; /* per partition, whether `quick` is set */
+    node_id *quick;    /* each partition's fastest recent replica */
+    bool *quick_known; /* which entries of `quick` are valid */
     uint64_t next;     /* number of the next get */
     struct get *gets;  /* list of gets in progress */
 };
@@ -142,8 +141,8 @@ static inline struct view *copy_view(const struct client_view *view)
     return created;
 }
 
-/* Allocates the per-partition record of first responders unless it already
- * exists. The record is kept when the view is replaced. */
+/* Allocates the arrays that track each partition's fastest replica, unless they
+ * already exist. The arrays are kept when the view is replaced. */
 static inline int make_quick(struct client *client, uint32_t partitions)
 {
     node_id *quick;
@@ -424,7 +423,7 @@ int client_answered(struct client *client, uint64_t get, node_id node,
         i++;
     if (i == (*at)->count || (*at)->replicas[i].answered)
         return DYN_ENOENT;
-    assert((*at)->answers < client->r); /* a get ends at r replies */
+    assert((*at)->answers < client->r); /* r replies complete a get */
     (*at)->replicas[i].answered = true;
     if ((*at)->answers++ == 0) {
         client->quick[(*at)->partition] = node;

@@ -11,8 +11,9 @@
 
 enum { DIGEST_SIZE = sizeof(struct digest) };
 
-/* Computes the checksum of a context. It covers the key as well as the encoded
- * clock, so that a context is rejected for any other key. */
+/* Computes the checksum of a context. The checksum covers the key as well as
+ * the encoded clock, so that a context is rejected if it is used with a
+ * different key. */
 static int context_digest(struct slice key, struct slice clock,
                           struct digest *digest)
 {
@@ -52,8 +53,8 @@ int write_context(struct slice key, const struct vclock *clock,
     return DYN_OK;
 }
 
-/* Verifies a context and decodes its clock, which the caller closes. An empty
- * context yields an empty clock. */
+/* Verifies a context and decodes its clock. The caller closes the clock. An
+ * empty context yields an empty clock. */
 int read_context(struct slice key, struct slice context, struct vclock **clock)
 {
     struct slice bytes = context;

@@ -1,5 +1,6 @@
-/* coordinator_ends.c: completion of puts. In lab 4, a put is tracked after the
- * client's reply until a copy exists for every owner. */
+/* coordinator_ends.c: completion of puts. In lab 4, the coordinator keeps
+ * tracking a put after replying to the client, until a copy exists for every
+ * owner. */
 #include "coordinator_parts.h"
 
 /* @solution lab4 */
@@ -45,8 +46,8 @@ static void report_missed(struct node *node, struct env *env,
                                       operation->key, operation->set);
 }
 
-/* Replies to the client if that has not happened yet, and frees the put once
- * all nodes have replied and every owner has a copy. */
+/* Replies to the client unless it already has a reply. Frees the put once all
+ * nodes have replied and every owner has a copy. */
 static void settle_put(struct node *node, struct env *env,
                        struct operation *operation)
 {
@@ -61,7 +62,7 @@ static void settle_put(struct node *node, struct env *env,
 
 /* @provided C */
 
-/* Completes a put that W nodes have stored by replying to the client
+/* Completes a put once W nodes have stored it, and replies to the client
  * (section 4.5). */
 void end_put(struct node *node, struct env *env, struct operation *operation)
 {

@@ -22,13 +22,14 @@ enum operation_kind {
     FORWARDING /* waiting for the result of a forwarded put */
 };
 
-/* The state of one node that an operation contacts, which is either one of the
- * key's N owners or a fallback node (stand-in) for an owner. */
+/* An operation's state for one of the nodes that it contacts. The node is
+ * either one of the key's N owners or a fallback node (stand-in) for an
+ * owner. */
 struct replica {
     struct target target;
-    bool current; /* still one of the key's targets */
+    bool current; /* true if the node is still a target for the key */
     bool answered;
-    struct slice set; /* for a get, the last set received from or sent to it */
+    struct slice set; /* gets only: the last set exchanged with the node */
 };
 
 /* A client request in progress, received either directly from the client or
@@ -64,9 +65,9 @@ struct forward {
     int code;
 };
 
-/* The puts that one node has forwarded to this node. The outcome of operation
- * numbers up to `floor` is unknown, because they arrived before a crash or have
- * been evicted from `kept`. */
+/* The puts that one node has forwarded to this node. The outcome of puts with
+ * operation numbers up to `floor` is unknown, because those puts arrived before
+ * a crash or have been evicted from `kept`. */
 struct origin {
     struct origin *next;
     node_id node;

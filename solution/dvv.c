@@ -102,9 +102,9 @@ static int insert(struct dvv *set, struct dot dot, struct slice value)
     return DYN_OK;
 }
 
-/* Copies into `into` the versions of `from` that survive, skipping duplicates.
- * A version survives if `clock` does not cover it or if `other` also contains
- * it. `other` may be NULL. */
+/* Copies the surviving versions of `from` to `into`, skipping duplicates. A
+ * version survives if `clock` does not cover its dot or if `other` also
+ * contains the version. `other` may be NULL. */
 static int insert_surviving(struct dvv *into, const struct dvv *from,
                             const struct vclock *clock, const struct dvv *other)
 {
@@ -125,8 +125,8 @@ static int insert_surviving(struct dvv *into, const struct dvv *from,
     return rv;
 }
 
-/* Moves the contents of `replacement` into `set`. Frees the old contents and
- * `replacement` itself. */
+/* Moves the contents of `replacement` into `set`. Frees the old contents of
+ * `set` and the `replacement` struct. */
 static void replace_set(struct dvv *set, struct dvv *replacement)
 {
     struct dvv old = *set;

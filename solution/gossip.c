@@ -83,8 +83,8 @@ static int install_view(struct gossip *gossip, struct env *env,
     return DYN_OK;
 }
 
-/* Installs a modified copy of the view if `rv`, the result of the modification,
- * is DYN_OK. Otherwise discards the copy and returns `rv`. */
+/* Installs a modified copy of the view if the modification succeeded (`rv` is
+ * DYN_OK). Otherwise discards the copy and returns `rv`. */
 static int commit_change(struct gossip *gossip, struct env *env,
                          struct view *view, int rv)
 {
@@ -94,8 +94,8 @@ static int commit_change(struct gossip *gossip, struct env *env,
     return rv;
 }
 
-/* Creates the view of a node that has none stored, with the seeds as the only
- * members. */
+/* Creates the initial view, in which the seeds are the only members. It is used
+ * when the node has no stored view. */
 static int initial_view(const struct gossip_config *config, struct view **view)
 {
     struct view *created;
@@ -257,7 +257,7 @@ void gossip_look(struct gossip *gossip, struct env *env)
     for (size_t i = 0; i < members; i++)
         if (nodes[i] != config->self)
             peers[count++] = nodes[i];
-    /* Seeds are always candidates, which prevents the cluster from splitting
+    /* Always include the seeds as candidates, so that the cluster cannot split
      * into separate rings (section 4.8). */
     for (size_t i = 0; i < config->seed_count; i++)
         add_peer(gossip, peers, &count, config->seeds[i]);

@@ -68,8 +68,8 @@ static bool next_hint(struct env *env, struct slice after, struct hint *hint)
     return true;
 }
 
-/* Derives the operation number for delivering a hint from its contents, so that
- * an acknowledgement matches only the exact set that was sent. */
+/* Computes a hint's operation number by hashing its contents, so that an
+ * acknowledgement matches only the exact set that was sent. */
 static uint64_t hint_id(struct slice set)
 {
     const struct digest digest = md5(set);
@@ -221,8 +221,9 @@ static void send_hint(struct handoff *handoff, struct env *env,
                                .versions = hint->set});
 }
 
-/* Finds the first hint after the store key `after` whose owner is not
- * suspected. All hints of a suspected owner are skipped in a single step. */
+/* Finds the first hint whose store key is greater than `after` and whose owner
+ * is not suspected. All hints of a suspected owner are skipped in a single
+ * step. */
 static bool next_to_send(struct handoff *handoff, struct env *env,
                          struct slice after, struct hint *hint)
 {
@@ -277,9 +278,9 @@ void handoff_look(struct handoff *handoff, struct env *env)
 
 /* @solution */
 
-/* Switches to a new actor ID if the hint `set`, which is about to be deleted,
- * contains a counter of the current ID. Deleting the hint loses that counter,
- * and reusing it would give two versions the same dot. Returns false if the
+/* Switches to a new actor ID before a hint is deleted, if the hint's `set` has
+ * a counter for the current ID. Deleting the hint loses that counter, so
+ * keeping the ID could give two versions the same dot. Returns false if the
  * hint must be kept because the IDs are exhausted or an error occurred. */
 static bool rotate_clock_id(struct handoff *handoff, struct env *env,
                             struct slice set)

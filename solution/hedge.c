@@ -133,8 +133,8 @@ static int delay_of(const struct hedge *hedge, uint64_t *us)
 }
 
 /* Returns the read whose second request is due first, even if it is not due
- * yet. Returns NULL if no read is waiting to send one, or if there is not
- * enough credit. */
+ * yet. Returns NULL if no read is waiting to send a second request, or if there
+ * is not enough credit. */
 static struct read *next_to_hedge(const struct hedge *hedge)
 {
     struct read *found = NULL;
@@ -242,8 +242,8 @@ int hedge_next(const struct hedge *hedge, uint64_t *at_us)
 
 /* @solution */
 
-/* Records the time since the read started. This cannot fail, because the count
- * never approaches 2^64. */
+/* Records the time since the read started. This cannot fail, because the
+ * histogram's request count never approaches 2^64. */
 static void record_elapsed(struct histogram *histogram, const struct read *read,
                            uint64_t now_us)
 {

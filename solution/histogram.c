@@ -176,8 +176,8 @@ static uint64_t rank_of(uint64_t count, uint32_t per_million)
     return count / 1000000 * per_million + (rest + 999999) / 1000000;
 }
 
-/* Returns the midpoint of a bucket after clamping its bounds to the recorded
- * minimum and maximum. */
+/* Clamps a bucket's bounds to the recorded minimum and maximum, and returns the
+ * midpoint of the result. */
 static uint64_t midpoint(const struct histogram *histogram, size_t bucket)
 {
     uint64_t min_us = 0, max_us = 0;

@@ -19,13 +19,13 @@
 /* One key in the tree. */
 struct item {
     struct digest position, stored; /* MD5 of the key and of its stored value */
-    /* The key's bytes directly follow this struct, or are in a peer's message
-     * if the item was parsed from one. */
+    /* The key's bytes directly follow this struct. If the item was parsed from
+     * a peer's message, the key points into that message instead. */
     struct slice key;
 };
 
-/* A subtree holds either its items or, once it is split, 16 children, of which
- * the empty ones may be NULL.
+/* A subtree holds its items directly until it is split. After that it has 16
+ * children, and an empty child may be NULL.
  *
  * Whether a subtree is a leaf in the sense of merkle.h depends only on `count`,
  * not on `split`. A put that runs out of memory can leave a subtree split even
@@ -387,7 +387,7 @@ static bool is_below(const struct digest *position,
     return true;
 }
 
-/* Returns the name of child number `i` of `node`. */
+/* Returns the identifier (depth and path) of the i-th child of `node`. */
 static struct merkle_node child_of(const struct merkle_node *node, unsigned i)
 {
     struct merkle_node child = {node->depth + 1, node->path};
@@ -397,7 +397,7 @@ static struct merkle_node child_of(const struct merkle_node *node, unsigned i)
     return child;
 }
 
-/* Removes from `items` all items that are outside the subtree `node`. */
+/* Filters `items`, keeping only those that are inside the subtree `node`. */
 static void keep_below(struct items *items, const struct merkle_node *node)
 {
     size_t kept = 0;
@@ -408,8 +408,9 @@ static void keep_below(struct items *items, const struct merkle_node *node)
     items->count = kept;
 }
 
-/* Returns the subtree that `node` names if it has more than MERKLE_LEAF_MAX
- * keys. Otherwise stores its items in *items and returns NULL. */
+/* Looks up the subtree identified by `node`, and returns it if it has more than
+ * MERKLE_LEAF_MAX keys. Otherwise stores the subtree's items in *items and
+ * returns NULL. */
 static struct subtree *find_subtree(const struct merkle *tree,
                                     const struct merkle_node *node,
                                     struct items *items)
@@ -495,8 +496,8 @@ int merkle_hash(struct merkle *tree, const struct merkle_node *node,
     /* @solution */
     if (tree == NULL || node == NULL || hash == NULL || !is_node(node))
         return DYN_EINVAL;
-    /* Hash the root directly, so that the result is cached even if it is a
-     * leaf. */
+    /* Hash the root directly, so that the result is cached even if the root is
+     * a leaf. */
     *hash = node->depth == 0 ? hash_of(tree->root) : hash_of_node(tree, node);
     return DYN_OK;
     /* @starter

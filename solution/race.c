@@ -1,4 +1,4 @@
-/* race.c: a client that chooses its own strategy for which replicas to query,
+/* race.c: a client with a custom strategy for deciding which replicas to query,
  * and when.
  *
  * The interface is specified in dynamo/race.h. */
@@ -14,9 +14,9 @@
 #include <stdlib.h>
 
 /* Each get goes to the replica with the fewest requests in flight. If that
- * replica takes longer than the 95th percentile, the get is hedged to the next
- * least loaded replica. hedge.c numbers its reads in the same way as the caller
- * numbers gets, so no mapping is needed. */
+ * replica takes longer than the 95th percentile, the get is hedged to the
+ * replica with the second-lowest load. hedge.c numbers its reads in the same
+ * way as the caller numbers gets, so no mapping is needed. */
 struct race {
     struct hedge *hedge;
     uint32_t in_flight[RACE_NODES_MAX]; /* unanswered requests per node */

@@ -447,8 +447,8 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
 
     if (check_history(history, most) != DYN_OK)
         return DYN_EINVAL;
-    /* After a chain of most + 1 writes, truncation has dropped the first
-     * write's only entry from the last clock. The two writes then look
+    /* After a chain of most + 1 writes, truncation has removed the first
+     * write's entry from the last write's clock. These two writes then look
      * concurrent, like <A1> and <B1,C1>. */
     add_chain(&result, most + 1, 0);
     result.first = 0;
@@ -472,10 +472,10 @@ int vclock_lost_write(struct vclock_history *history, size_t most)
 
     if (check_history(history, most) != DYN_OK)
         return DYN_EINVAL;
-    /* Create two concurrent writes through the same node, of which only the
-     * first has read X. Its clock has one entry too many, and X is the oldest.
-     * Truncation turns <X1,B1,A1> into <B1,A1>, which looks like an ancestor of
-     * the second write's <B1,A2>. */
+    /* Create two concurrent writes through the same node. Only the first has
+     * read a write by node X, so its clock has one entry too many, and X's
+     * entry is the oldest. Truncation turns <X1,B1,A1> into <B1,A1>, which
+     * looks like an ancestor of the second write's <B1,A2>. */
     add_write(&result, 1, 0);
     add_chain(&result, most - 1, 0);
     chain = most > 1 ? latest_mask(&result) : 0;

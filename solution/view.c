@@ -22,8 +22,8 @@ struct view {
     node_id *members; /* derived from `changes`, sorted by node ID */
     size_t member_count;
     size_t
-        /* Capacity of both arrays. Every member has a join, so there are never
-         * more members than changes. */
+        /* Capacity of both arrays. Every member was added by a join, so there
+         * are never more members than changes. */
         capacity;
 };
 
@@ -307,9 +307,9 @@ int view_ring(const struct view *view, const struct ring_config *config,
             rv = ring_join(created, change->node, change->weight);
         else
             rv = ring_leave(created, change->node);
-        /* Skip a change that the ring rejects, because every node rejects it in
-         * the same way. Running out of memory is specific to this node, so it
-         * must be reported. */
+        /* A change that the ring rejects can safely be skipped, because every
+         * node rejects the same changes. An allocation failure affects only
+         * this node, so it must be reported. */
         if (rv == DYN_ENOMEM) {
             ring_close(created);
             return rv;

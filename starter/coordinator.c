@@ -1,7 +1,7 @@
 /* coordinator.c: Dynamo's get and put operations on N replicas (section 4.5).
  *
- * The interface is specified in dynamo/coordinator.h, and the callbacks of a
- * node in dynamo/program.h. */
+ * The interface is specified in dynamo/coordinator.h, and the node callbacks
+ * are specified in dynamo/program.h. */
 #include "dynamo/coordinator.h"
 
 #include "dynamo/err.h"

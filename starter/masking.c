@@ -52,8 +52,8 @@ static int node_open(struct node **node, const struct config *config,
     return DYN_ETODO;
 }
 
-/* The remaining callbacks are those of part B. They can be reused as long as
- * register.c makes all its decisions through the rules passed to
+/* The remaining callbacks come from the register of part B. They can be reused
+ * as long as register.c makes all its decisions through the rules passed to
  * register_open. */
 const struct program masking_program = {
     .name = "masking",

@@ -1,4 +1,4 @@
-/* race.c: a client that chooses its own strategy for which replicas to query,
+/* race.c: a client with a custom strategy for deciding which replicas to query,
  * and when.
  *
  * The interface is specified in dynamo/race.h. */

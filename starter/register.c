@@ -1,7 +1,7 @@
 /* register.c: the versioned register from the lecture, replicated on N nodes.
  *
- * The interface is specified in dynamo/register.h, and the callbacks of a node
- * in dynamo/program.h. */
+ * The interface is specified in dynamo/register.h, and the node callbacks are
+ * specified in dynamo/program.h. */
 #include "dynamo/register.h"
 
 #include "dynamo/err.h"

@@ -6,16 +6,17 @@
  * how long its own resources take to serve client (foreground) requests. One
  * example is the 99th percentile of database read latency over the last 60 s.
  * While that value is well below a threshold, such as 50 ms, there is spare
- * capacity for background work. When it approaches the threshold, there is
- * none. Delays in the network and on other nodes are not counted, because less
- * background work on this node would not reduce them.
+ * capacity for background work. As the value approaches the threshold, that
+ * spare capacity disappears. Delays in the network and on other nodes are not
+ * counted, because less background work on this node would not reduce them.
  *
  * This controller divides time into periods, and decides how many slices of
  * background work may start in each period. It uses additive increase and
  * multiplicative decrease (AIMD). While foreground requests are fast, each
- * period gets one more slice than the previous period. When they are slow, it
- * gets half as many. The controller never starves background work indefinitely,
- * because postponing repairs does not make them go away.
+ * period gets one more slice than the previous period. When they are slow, each
+ * period gets half as many slices as the previous period. The controller never
+ * starves background work indefinitely, because postponed repairs still have to
+ * be done eventually.
  *
  * The caller provides the clock and performs the work. These functions work on
  * in-memory data only. Times are in microseconds and come from a single clock.
@@ -81,16 +82,15 @@ int admission_note(struct admission *admission, uint64_t now_us, uint64_t us);
  * DYN_ENOENT: all slices of the current period have been used. */
 int admission_take(struct admission *admission, uint64_t now_us);
 
-/* Finds the number of slices in the current period, including those already
- * used.
+/* Gets the number of slices allowed in the current period, used or not.
  *
  * Period 0 has 1 slice. The number for period i depends on the number for the
  * previous period and on the requests that finished within the window of period
  * i. The window consists of the periods from (i - window) to (i - 1), or as
  * many of them as exist.
- * - If any requests finished within the window, and their histogram_percentile
- *   for per_million exceeds threshold_us, period i gets half as many slices as
- *   the previous period, rounded down.
+ * - If any requests finished within the window, and their latency percentile
+ *   (histogram_percentile with per_million) exceeds threshold_us, period i gets
+ *   half as many slices as the previous period, rounded down.
  * - Otherwise, period i gets one more slice than the previous period, up to
  *   `most`.
  * - As an exception, if the result is 0 and each of the `patience` periods

@@ -34,9 +34,9 @@ struct antientropy_config {
 /* ---- Ranges ----
  *
  * A range consists of all keys that have the same set of owners (the first N
- * nodes of their preference lists, in any order). The name of a range is the
- * IDs of its owners in ascending order, each as 4 bytes, big-endian. Names are
- * sorted in memcmp order.
+ * nodes of their preference lists, in any order). The name of a range consists
+ * of its owners' IDs in ascending order, each encoded as 4 big-endian bytes.
+ * Names are sorted in memcmp order.
  *
  * A node owns a range if it is one of the range's owners. For each range that
  * it owns, a node keeps a Merkle tree (merkle.h) of the keys that it holds as
@@ -51,9 +51,9 @@ int antientropy_open(struct antientropy **antientropy,
 /* Frees the anti-entropy object. NULL is allowed. */
 void antientropy_close(struct antientropy *antientropy);
 
-/* Records a set that the node is about to store as an owner (surroundings.h).
- * If the key is not in a range that the node owns, does nothing and returns
- * DYN_OK. On DYN_ENOMEM, all trees are unchanged. */
+/* Updates the trees with a set that the node is about to store as an owner of
+ * the key (surroundings.h). If the key is not in a range that the node owns,
+ * does nothing and returns DYN_OK. On DYN_ENOMEM, all trees are unchanged. */
 int antientropy_storing(struct antientropy *antientropy, struct slice key,
                         struct slice set);
 
@@ -85,18 +85,19 @@ int antientropy_storing(struct antientropy *antientropy, struct slice key,
  * The comparison continues once every "versions?" has been answered. Keys
  * outside the range are skipped.
  *
- * A reply is ignored unless it matches an outstanding request. It must have the
- * request's operation, range and path, and must come from the node that the
- * request was sent to. A "tree" without a valid description and a "versions"
- * without a valid set are also ignored, and their requests remain outstanding.
+ * A reply is ignored unless it matches an outstanding request. To match, it
+ * must have the request's operation, range and path, and must come from the
+ * node that the request was sent to. A "tree" without a valid description and a
+ * "versions" without a valid set are also ignored, and their requests remain
+ * outstanding.
  *
  * Both nodes keep accepting puts during a comparison. It is harmless if a tree
  * changes between two replies. The nodes merge the sets that they hold at that
  * moment, and the next comparison finds any keys that this comparison missed.
  *
- * Operation numbers have the highest bit set, like those of all operations that
- * do not belong to the coordinator. Every request is reported to the detector
- * (detector_asked), but "merge" is not. */
+ * Anti-entropy operation numbers have the highest bit set, as do all operation
+ * numbers used outside the coordinator. Every request is reported to the
+ * detector (detector_asked), but "merge" is not. */
 
 enum { ANTIENTROPY_AGAIN = 2 };
 
@@ -110,8 +111,8 @@ enum { ANTIENTROPY_AGAIN = 2 };
  * reply to any outstanding request.
  *
  * If no comparison is in progress after that step, a new one starts. The
- * candidate peers are the nodes that co-own, with this node, a range in which
- * this node holds a key. The peer is chosen round-robin: it is the next
+ * candidate peers are the other owners of the ranges that this node owns and in
+ * which it holds a key. The peer is chosen round-robin: it is the next
  * candidate after the previous peer in ascending order of ID, wrapping around
  * to the lowest. The very first peer is the lowest candidate. Suspected nodes
  * are skipped. If no candidate remains, no comparison starts.

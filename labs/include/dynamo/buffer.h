@@ -2,8 +2,8 @@
  * written to disk (section 6.1). You implement these functions in buffer.c
  * (lab 5, part E).
  *
- * A put that waits for the disk is as slow as the disk happens to be at that
- * moment. Dynamo normally accepts this, but offers a write buffer to a few
+ * A put that waits for the disk is exposed to every spike in disk latency.
+ * Dynamo normally accepts this, but offers a write buffer to a few
  * customer-facing services that trade durability for latency. A node with a
  * buffer stores the object in memory, replies immediately, and writes the
  * object to disk in the background. In the paper's measurement, even a very
@@ -15,9 +15,9 @@
  * object is on its disk. The coordinator does not have to wait for that
  * replica, because it needs only W < N replies.
  *
- * The caller manages the clients and the disk, which writes one object at a
- * time. It asks the buffer which object to write and which put to acknowledge.
- * These functions work on in-memory data only.
+ * The caller manages the clients and the disk. The disk writes one object at a
+ * time. The caller asks the buffer which object to write and which put to
+ * acknowledge. These functions work on in-memory data only.
  *
  * Ownership: the caller must close every buffer that it opens. Arguments are
  * borrowed only for the duration of the call. Data returned by a function stays
@@ -55,9 +55,9 @@ void buffer_close(struct buffer *buffer);
 /* ---- Puts and gets ---- */
 
 /* Sets the value of a key. An object occupies one slot in the buffer, no matter
- * how often it is put. Stores the put's number in *put. Puts are numbered from
- * 0. The caller acknowledges a non-durable put immediately, and a durable put
- * when buffer_answer returns its number.
+ * how many puts it receives. Stores the put's number in *put. Puts are numbered
+ * from 0. The caller acknowledges a non-durable put immediately, and a durable
+ * put when buffer_answer returns its number.
  * DYN_ERANGE: the key is not in the buffer, and the buffer is full. */
 int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
                bool durable, uint64_t *put);
@@ -75,12 +75,12 @@ int buffer_get(const struct buffer *buffer, struct slice key,
 /* Selects the object that the caller should start writing now. Its key and
  * value are borrowed until buffer_written is called.
  *
- * An object is *dirty* if it has been put since its last write started, or has
- * never been written. The puts in that interval are its *pending* puts. Dirty
- * objects with a pending durable put are written before all other dirty
- * objects. Within each of these two groups, objects are ordered by the number
- * of their first pending put, durable or not. An object that is put repeatedly
- * therefore waits no longer than the others.
+ * An object is *dirty* if it has received a put since its last disk write
+ * started, or has never been written to disk. The puts that it has received in
+ * that time are its *pending* puts. Dirty objects with a pending durable put
+ * are written before all other dirty objects. Within each of these two groups,
+ * objects are ordered by the number of their first pending put, durable or not.
+ * A frequently updated object therefore waits no longer than the others.
  * DYN_ENOENT: a write is in progress, or no object is dirty. */
 int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value);
 

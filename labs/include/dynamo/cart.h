@@ -62,9 +62,10 @@ int cart_at(const struct cart *cart, size_t index, struct slice *item,
 
 /* Merges another cart into this cart. The result contains the items of both
  * carts, and an item that is in both gets the larger count. (Adding the counts
- * would double-count units inherited from a common ancestor. Taking the larger
- * count instead misses units that one side has added since then.) Merging is
- * order-independent and idempotent. The two arguments may be the same cart. */
+ * would double-count units inherited from a common ancestor. The drawback of
+ * taking the larger count is that it can miss units that one side has added
+ * since that ancestor.) Merging is order-independent and idempotent. The two
+ * arguments may be the same cart. */
 int cart_merge(struct cart *into, const struct cart *from);
 
 /* Creates a cart by merging the values returned by a get. Each value is the
@@ -98,7 +99,7 @@ int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length);
 
 enum cart_change { CART_ADDS = 1, CART_REMOVES = 2 };
 
-/* Write number i of a history, counting from 0. A client merges the carts that
+/* The i-th write in a history, counting from 0. A client merges the carts that
  * it has read, either adds one unit of an item or removes the item, and puts
  * the result. */
 struct cart_write {
@@ -120,10 +121,10 @@ struct cart_history {
     size_t removal; /* index of a write that removes an item */
 };
 
-/* Builds a history in which a deleted item resurfaces. Write number `removal`
- * removes an item, and descends from every write that adds the item. (A write
- * descends from another if it has read that write's cart or the cart of a
- * descendant.) No version is lost: a client that reads afterwards gets the
+/* Builds a history in which a deleted item resurfaces. The write at index
+ * `removal` removes an item, and descends from every write that adds the item.
+ * (A write descends from another if it has read that write's cart or the cart
+ * of a descendant.) No version is lost: a client that reads afterwards gets the
  * carts of all writes that have no descendant, and merges them. The merged cart
  * must contain the removed item. */
 int cart_resurfacing(struct cart_history *history);

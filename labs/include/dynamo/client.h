@@ -9,13 +9,14 @@
  * paper, this cuts the mean and the 99.9th percentile latency by more than half
  * (Table 2). The cost is that the client's view of the membership goes stale
  * when nodes join or leave. The client therefore polls a node for its view
- * every ten seconds, and immediately when it finds that a node is missing.
+ * every ten seconds, and also polls immediately when it finds that a node is
+ * missing.
  *
  * The caller provides the network, the clock and the random numbers. It calls
- * client_ask and client_get, sends requests to the nodes that they return, and
- * reports the results. These functions work on in-memory data only. Times are
- * in microseconds and come from a single clock. They are below 2^63 and never
- * decrease from one call to the next.
+ * client_ask and client_get, sends requests to the nodes that those functions
+ * return, and reports the results. These functions work on in-memory data only.
+ * Times are in microseconds and come from a single clock. They are below 2^63
+ * and never decrease from one call to the next.
  *
  * Ownership: the caller must close every client that it opens. Pointer
  * arguments are borrowed only for the duration of the call.
@@ -68,7 +69,8 @@ void client_close(struct client *client);
 /* A node's view of the cluster: the members, and the replicas of each
  * partition. */
 struct client_view {
-    /* Stamp of the latest join or leave. A higher stamp means a newer view. */
+    /* The logical timestamp of the latest join or leave. A higher stamp means a
+     * newer view. */
     uint64_t stamp;
     const node_id *nodes; /* the members, with no duplicates */
     size_t count;         /* r .. CLIENT_NODES_MAX */
@@ -84,29 +86,29 @@ struct client_view {
 /* Chooses a node to poll for its view, if a poll is due. Stores the node in
  * *node and treats the poll as sent. A poll is due in any of these cases:
  * - The client has never polled a node, even if it already has a view.
- * - The last poll is unanswered, and wait_us have passed since it was sent.
- * - The last poll was answered, and poll_us have passed since it was sent.
+ * - The last poll is unanswered, and wait_us has elapsed since it was sent.
+ * - The last poll was answered, and poll_us has elapsed since it was sent.
  * - The last poll was answered, and a node has been marked missing
- *   (client_missing) since the poll was sent and is still missing. It does not
- *   matter how often that node was missing before.
+ *   (client_missing) since the poll was sent and is still missing. This applies
+ *   even if that node has been missing before.
  *
  * The candidates are the members, or the seeds if the client has no view.
  * Missing nodes are excluded, unless all are missing. The result is the
  * candidate at index `random` modulo the number of candidates, counting from 0
- * in the order in which they were given.
+ * in the order in which the candidates were supplied.
  * DYN_ENOENT: no poll is due. */
 int client_ask(struct client *client, uint64_t now_us, uint64_t random,
                node_id *node);
 
-/* Finds when the next poll is due, assuming that nothing is reported first.
- * This is the time at which client_ask will next return a node. A result of 0
- * means immediately. */
+/* Finds when the next poll is due, assuming that no event is reported before
+ * then. This is the time at which client_ask will next return a node. A result
+ * of 0 means immediately. */
 int client_next(const struct client *client, uint64_t *at_us);
 
 /* Reports a view received from a node. The view counts as the reply to the last
  * poll, no matter how late it arrives. It replaces the client's view if it is
- * newer or if the client has no view. When the view is replaced, all nodes stop
- * being marked missing.
+ * newer or if the client has no view. When the view is replaced, no node is
+ * marked missing any longer.
  * DYN_EINVAL: a number is out of range, or the number of partitions differs
  * from that of the client's current view. The number of partitions never
  * changes. */
@@ -140,19 +142,19 @@ int client_get(struct client *client, uint32_t partition, uint64_t *get,
 int client_answered(struct client *client, uint64_t get, node_id node,
                     bool *over);
 
-/* Abandons a get whose replies the caller is no longer waiting for.
+/* Abandons a get when the caller stops waiting for its replies.
  * DYN_ENOENT: no such get is in progress. */
 int client_give_up(struct client *client, uint64_t get);
 
 /* Chooses the node that should coordinate a put of a key in the given
- * partition. Only a replica can coordinate a put. The preferred node is the
- * node that most recently was the first to reply to a get of this partition.
- * That node is currently fast, and if the get was for the same key, it has the
- * value that was read (section 5).
+ * partition. Only a replica can coordinate a put. The first replica to reply to
+ * a get of this partition becomes the partition's preferred node, replacing the
+ * previous preferred node. That node is currently fast, and if the get was for
+ * the same key, it has the value that was read (section 5).
  *
- * If there is no preferred node, or while it is missing or does not hold this
- * partition, the result is the first replica that is not missing. If all
- * replicas are missing, the result is the first replica.
+ * If there is no preferred node, or if that node is currently missing or does
+ * not hold this partition, the result is the first replica that is not missing.
+ * If all replicas are missing, the result is the first replica.
  * DYN_EUNAVAILABLE: the client has no view.
  * DYN_EINVAL: there is no such partition. */
 int client_coordinator(const struct client *client, uint32_t partition,

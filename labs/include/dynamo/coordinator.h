@@ -32,10 +32,10 @@
  *
  * Replies to a get:
  *     DYN_OK            At least R replicas have replied. The reply holds
- *                       the values, in any order, of all versions that one
- *                       of those replicas holds and none of them has
- *                       superseded, and a single context for these values.
- *                       If there is no such version, it holds no values.
+ *                       the value of every version that one of those replicas
+ *                       holds and none of them has superseded, in any order.
+ *                       It also holds a single context for these values. If
+ *                       there is no such version, it holds no values.
  *     DYN_ERANGE        There are more than REPLY_VALUES_MAX such values.
  * Replies to a put:
  *     DYN_OK            The put succeeded.
@@ -48,7 +48,7 @@
  * Replies to either request:
  *     DYN_EINVAL        The size of the key or value is outside the limits
  *                       in message.h.
- *     DYN_EUNAVAILABLE  The request timed out (give_up_ms have passed since
+ *     DYN_EUNAVAILABLE  The request timed out (give_up_ms has elapsed since
  *                       it arrived), or its outcome cannot be determined.
  *     DYN_ENOMEM        Out of memory.
  * Every request gets exactly one reply, unless its coordinator crashes.
@@ -59,17 +59,21 @@
  * may never take effect, but it never takes effect twice. A put that returned
  * any other error has not taken effect.
  *
- * A put has *read* the values returned by the get whose context it carries and,
- * transitively, everything that the puts of those values had read. A put
- * supersedes the values that it has read, and no others.
+ * A put carries the context of a get, and is said to have *read* the values
+ * that the get returned. Transitively, it has also read everything that the
+ * puts of those values had read. A put supersedes the values that it has read,
+ * and no others.
  * - A get returns only values that were written, never returns the same put
- *   twice, and never returns a value together with a value that supersedes it.
+ *   twice, and never returns a value that is superseded by another value in the
+ *   same reply.
  * - If R + W > N, a get returns every value whose put returned DYN_OK before
- *   the get was issued, unless it returns a value that supersedes that value.
+ *   the get was issued, except for values that are superseded by another value
+ *   in the reply.
  *
- * dvv_program provides these guarantees no matter in which order clients use
- * the contexts returned by gets, and even if they use an old context or no
- * context. vclock_program provides them as long as all of the following hold:
+ * dvv_program provides these guarantees regardless of the order in which
+ * clients use the contexts returned by gets, and even if they use an old
+ * context or no context. vclock_program provides them as long as all of the
+ * following hold:
  * - No two clients put the same key through the same coordinator.
  * - Each client bases its put on the get that it has just completed, and never
  *   uses a context for a second put.
@@ -81,11 +85,11 @@
  * reordered, nodes crash at any point and restart with only their local stores,
  * and no two clocks agree.
  *
- * Liveness. Suppose that from some point on, all messages are delivered between
- * a node and at least max(R, W) replicas, and among those replicas. Suppose
- * also that nodes that are no longer reachable do not reply. Then every later
- * request to that node completes with DYN_OK, soon after the node's next retry
- * (retry_ms). */
+ * Liveness. Suppose that from some point on, the network delivers all messages
+ * between a node X and at least max(R, W) replicas, and all messages among
+ * those replicas. Suppose also that nodes that are no longer reachable do not
+ * reply. Then every later request to X completes with DYN_OK, soon after X's
+ * next retry (retry_ms). */
 
 /* ---- Required behaviour ----
  *
@@ -117,10 +121,11 @@
  * Gets. Any node can coordinate a get. It queries all N replicas at once,
  * merges the replies of R of them, and replies to the client. It then performs
  * read repair (section 5). The node keeps the get's state until all N replicas
- * have replied, or until retry_ms have passed since its reply to the client.
- * Until then, it also merges late replies. It sends the merged set to every
- * replica whose reply differs from that set, including itself and replicas that
- * reply late. If a late reply adds to the set, it sends the set again.
+ * have replied, or until retry_ms has elapsed since its reply to the client.
+ * During that time, it also merges late replies. It sends the merged set to
+ * every replica whose reply differs from that set, including itself and
+ * replicas that reply late. If a late reply adds to the set, the node sends the
+ * set again.
  *
  * Puts. Only a replica of the key can coordinate a put, because a new version
  * needs a counter from its coordinator. The coordinator creates the version
@@ -128,25 +133,26 @@
  * vclock_program truncates the clock to VCLOCK_PAIRS_MAX entries. The
  * coordinator stores the set and sends the whole set in a "merge" to all other
  * replicas at once. It replies to the client once W replicas, including itself,
- * have stored the set. Because each of its versions has its own clock,
- * vclock_program may instead send a set that contains only the new version, as
+ * have stored the set. In vclock_program, each version has its own clock, so
+ * the coordinator may instead send a set that contains only the new version, as
  * the paper's coordinator does (section 4.5).
  *
- * Forwarding. A node that receives a put for a key of which it is not a replica
+ * Forwarding. If a node receives a put but is not a replica of the key, it
  * sends "versions?" to the replicas. It sends the put in a "forward" to the
- * first replica that replies, and to no other replica. It then passes the
- * result in "forwarded" on to the client. Until "forwarded" arrives, the node
- * retransmits "forward" to the same replica every retry_ms, with the same
- * `operation`, and sends nothing to the other replicas. `operation` is at least
- * 1. A node never uses the same number for two forwarded puts, even across
- * crashes, and a put that it received later gets a higher number.
+ * first replica that replies, and to no other replica. It then relays the
+ * result from the "forwarded" reply to the client. Until "forwarded" arrives,
+ * the node retransmits "forward" to the same replica every retry_ms, with the
+ * same `operation`, and sends nothing to the other replicas. `operation` is at
+ * least 1. A node never uses the same number for two forwarded puts, even
+ * across crashes, and assigns increasing numbers in the order in which it
+ * received the puts.
  *
  * "forward" is idempotent. The coordinator creates one version for a put, no
- * matter how often "forward" arrives, or no version if it has ever rejected the
- * put. This holds even if the coordinator crashes. The coordinator replies when
- * the put is finished: either when W replicas have stored it, or with
- * DYN_EUNAVAILABLE give_up_ms after "forward" first arrived. A node that is not
- * a replica does not reply.
+ * matter how many times "forward" arrives. If it has ever rejected the put, it
+ * creates no version. This holds even if the coordinator crashes. The
+ * coordinator replies when the put is finished: either when W replicas have
+ * stored it, or when it times out with DYN_EUNAVAILABLE, give_up_ms after
+ * "forward" first arrived. A node that is not a replica does not reply.
  *
  * To detect duplicates, the coordinator compares the number of a "forward" with
  * all numbers that it has ever received from the same sender, including before
@@ -187,9 +193,9 @@ enum { FORWARDS_KEPT = 64 };
 /* ---- What the two programs have in common ----
  *
  * The two programs differ only in their kind of version set. If your
- * coordinator accesses sets only through the rules below, it works for both
- * programs, and dvv_program does not need its own coordinator. The tests use
- * only the two programs, so this whole section is optional. */
+ * coordinator accesses sets only through the rules below, the same code works
+ * for both programs, and dvv_program does not need its own coordinator. The
+ * tests use only the two programs, so this whole section is optional. */
 
 /* The operations on one kind of version set. Sets are passed in and out in
  * encoded form, and zero bytes represent an empty set. Every result is
@@ -198,9 +204,10 @@ enum { FORWARDS_KEPT = 64 };
 struct version_rules {
     const char *name; /* the name of the program */
 
-    /* Stores in *made the set that results from a put coordinated by this node.
-     * The coordinator, not this function, checks whether the set is too large
-     * for the store. Any error from this function becomes the reply to the put.
+    /* Applies a put that this node coordinates, and stores the resulting set in
+     * *made. The coordinator, not this function, checks whether the set is too
+     * large for the store. Any error from this function becomes the reply to
+     * the put.
      * DYN_ERANGE: the set would have more than REPLY_VALUES_MAX versions, or a
      * counter is UINT64_MAX. */
     int (*put)(struct slice set, const struct vclock *context, node_id node,
@@ -210,8 +217,9 @@ struct version_rules {
     int (*merge)(struct slice a, struct slice b, struct slice *merged);
 
     /* Extracts the values and the context of a set. *values is an array of
-     * *count slices. The slices point into the same allocation that holds the
-     * array. *context is the set's context, which the caller must close. */
+     * *count slices. The array and the bytes that its slices point to share a
+     * single allocation. *context is the set's context, which the caller must
+     * close. */
     int (*read)(struct slice set, struct slice **values, size_t *count,
                 struct vclock **context);
 };
@@ -219,8 +227,8 @@ struct version_rules {
 /* Checks whether merge and read are implemented, by calling both with empty
  * sets. Returns DYN_ETODO if either is not implemented, and DYN_OK otherwise.
  * `file` is the source file that should define them, and is used in the log
- * message. Without this check, a test would only see replicas that never
- * reply. */
+ * message. Without this check, an unimplemented function would show up in tests
+ * only as replicas that never reply. */
 static inline int version_rules_written(const struct version_rules *rules,
                                         struct env *env, const char *file)
 {
@@ -252,7 +260,7 @@ int coordinator_open(struct node **node, const struct config *config,
 /* Starts handling a client request. */
 void coordinator_on_request(struct node *node, struct env *env,
                             request_id request, const struct request *asked);
-/* Handles a message from another node, or from this node itself. */
+/* Handles an incoming message, which may have been sent by this node. */
 void coordinator_on_message(struct node *node, struct env *env, node_id from,
                             const struct message *message);
 /* Handles a timer that has fired. */

@@ -5,7 +5,7 @@
  * nodes. It suspects a peer that leaves a request unanswered for too long, and
  * stops suspecting the peer as soon as any message arrives from it. Suspected
  * peers are probed with exponential backoff. A peer that stays down therefore
- * costs almost nothing, and a peer that recovers is still noticed.
+ * causes very little traffic, yet its recovery is still detected.
  *
  * These functions work on in-memory data only. Times come from this node's
  * clock (env_now_ms). They are below 2^63 ms and never decrease from one call
@@ -57,24 +57,24 @@ int detector_open(struct detector **detector,
 /* Frees the detector. NULL is allowed. */
 void detector_close(struct detector *detector);
 
-/* Records that a request that expects a reply is being sent to a node. If a
+/* Records that a node is being sent a request that requires a reply. If a
  * request to that node is already outstanding, the timeout still runs from the
  * earlier request. */
 int detector_asked(struct detector *detector, node_id node, uint64_t now_ms);
 
 /* Records that a message arrived from a node, whether or not it is a reply.
- * Afterwards, no request to that node is outstanding. It is not an error if
- * none was outstanding before. */
+ * Afterwards, no request to that node is outstanding. It is not an error to
+ * call this function when no request is outstanding. */
 int detector_heard(struct detector *detector, node_id node, uint64_t now_ms);
 
 /* Returns whether a node is suspected. A node is suspected if a request to it
  * has been outstanding for at least patience_ms.
  *
  * A detector may optionally adapt its timeout. This is allowed for a node that
- * has ever left a request outstanding for more than a tenth of patience_ms
- * before a message arrived from it. For such a node, the detector may use a
- * longer timeout, up to DETECTOR_PATIENCE_MOST times patience_ms, and may
- * choose a different timeout for each request. */
+ * has been slow at least once, meaning that a message arrived from it after a
+ * request had been outstanding for more than a tenth of patience_ms. For such a
+ * node, the detector may use a longer timeout, up to DETECTOR_PATIENCE_MOST
+ * times patience_ms, and may choose a different timeout for each request. */
 bool detector_suspects(const struct detector *detector, node_id node,
                        uint64_t now_ms);
 

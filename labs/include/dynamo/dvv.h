@@ -4,8 +4,8 @@
  * implement these functions in dvv.c (lab 3, part E).
  *
  * With the Dynamo paper's clocks, a version has no identifier separate from its
- * history. <A3> means 'A's third write and all of A's earlier writes', even if
- * the writer has read only <A1>. Here, a dot identifies the version, and a
+ * history. <A3> stands for A's third write and all of A's earlier writes, even
+ * if the writer has read only <A1>. Here, a dot identifies the version, and a
  * separate clock records the causal history.
  *
  * Ownership: as in siblings.h.
@@ -13,7 +13,7 @@
  * Errors: see err.h. NULL pointers are checked first and rejected with
  * DYN_EINVAL, or with 0 if the function returns a count. There are two
  * exceptions: dvv_close accepts NULL, and an array may be NULL if its capacity
- * or length is 0. Next, before any other check, a value longer than
+ * or length is 0. The value's size is checked next, and a value longer than
  * VALUE_SIZE_MAX is rejected with DYN_EINVAL. Any function that returns an
  * error code may return DYN_ENOMEM. A function that fails has no effect. */
 #ifndef DYNAMO_DVV_H
@@ -29,9 +29,9 @@
 /* ---- A set with dots ----
  *
  * The dot (node, counter) identifies version number `counter` among the
- * versions of this key that `node` has created. A set consists of a clock,
- * which records every version that the set has seen, and those versions that
- * have not been superseded.
+ * versions of this key that `node` has created. A set consists of a clock and
+ * the versions that have not been superseded. The clock records every version
+ * in the set's causal history.
  *
  * A clock *covers* a dot if the dot's counter is no higher than the clock's
  * counter for that node. A set's clock covers the dots of all versions in the
@@ -56,9 +56,9 @@ void dvv_close(struct dvv *set);
  * steps:
  * - Remove the versions whose dots the context covers, because the client has
  *   read them. Versions that the client has not read are kept.
- * - Merge the context into the set's clock, as by vclock_merge.
+ * - Merge the context into the set's clock, as vclock_merge does.
  * - Increment the node's counter, with `time_ms` as its timestamp.
- * - Add the value with the resulting new dot.
+ * - Add the value, using the node and its new counter as the dot.
  * DYN_ERANGE: the counter is already UINT64_MAX. */
 int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
             uint64_t time_ms, struct slice value);
@@ -66,8 +66,8 @@ int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
 /* Merges another replica's set into this set. A version that is in both sets is
  * kept once (a dot always identifies the same value). A version that is in only
  * one set is kept if the other set's clock does not cover its dot. The clocks
- * are merged as by vclock_merge. The result does not depend on the order in
- * which sets are merged. The two arguments may be the same set. */
+ * are merged in the same way as in vclock_merge. The result does not depend on
+ * the order in which sets are merged. The two arguments may be the same set. */
 int dvv_merge(struct dvv *into, const struct dvv *from);
 
 /* Returns the number of versions. */
@@ -81,7 +81,7 @@ int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
            struct slice *value);
 
 /* Creates the context that a get returns, which is a copy of the set's clock.
- * Stores it in *context, and the caller must close it. */
+ * Stores the context in *context. The caller must close it. */
 int dvv_context(const struct dvv *set, struct vclock **context);
 
 /* ---- Bytes ----

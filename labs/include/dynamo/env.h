@@ -49,8 +49,8 @@ void env_cancel(struct env *env, timer_id timer);
  * STORE_KEY_MAX bytes long and are sorted in memcmp order, with a prefix
  * sorting before any longer key. A put is visible to env_get immediately, and
  * becomes durable before any later message or reply leaves this node. A crash
- * may lose the puts and deletes made since the last send or reply, starting
- * with the most recent. Each put or delete is atomic.
+ * may lose the puts and deletes made since the last send or reply. If one of
+ * them is lost, all later ones are lost too. Each put or delete is atomic.
  *
  * If the disk fills up or fails, the node terminates as if it had crashed, and
  * keeps the data that was already durable. Either none of the handler's effects

@@ -35,9 +35,9 @@ enum dyn_error {
 #undef DYN_ERROR_ENTRY
 };
 
-/* Returns an error code's name, such as "DYN_EINVAL", or its description. Both
- * are constant strings. For an unknown code, the name is "DYN_E?" and the
- * description is "an unknown error". */
+/* Return an error code's name, such as "DYN_EINVAL", and its description,
+ * respectively. Both results are constant strings. For an unknown code, the
+ * name is "DYN_E?" and the description is "an unknown error". */
 const char *dyn_error_name(int code);
 const char *dyn_error_text(int code);
 

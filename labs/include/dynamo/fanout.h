@@ -23,10 +23,10 @@
 
 enum { FANOUT_CALLS_MAX = 1000000 };
 
-/* Computes the fraction of pages that take longer than `us`, in 0 .. 1. Each
- * page makes `calls` calls, 1 .. FANOUT_CALLS_MAX. A page takes longer if at
- * least one of its calls falls in a bucket above the bucket that contains `us`
- * (histogram_over). The relative error of the result must be at most one
+/* Computes the fraction (0 .. 1) of pages that take longer than `us`. Each page
+ * makes `calls` calls, 1 .. FANOUT_CALLS_MAX. A page counts as taking longer if
+ * at least one of its calls falls in a bucket above the bucket that contains
+ * `us` (histogram_over). The relative error of the result must be at most one
  * part in 1,000,000, even if the fraction is very small.
  * DYN_EINVAL: `calls` is out of range.
  * DYN_ENOENT: the histogram is empty. */
@@ -35,8 +35,8 @@ int fanout_over(const struct histogram *call, uint32_t calls, uint64_t us,
 
 /* Estimates a percentile of the page latency to within 1 %. `per_million` is a
  * fraction of pages, 1 .. 999,999 millionths. The exact percentile is the
- * smallest call latency such that at least this fraction of pages take no
- * longer. If the fraction of pages that take no longer is exactly
+ * smallest call latency within which at least this fraction of pages complete.
+ * If the fraction of pages that complete within that latency is exactly
  * `per_million`, the outcome depends on rounding errors, so the next larger
  * call latency is also accepted.
  * DYN_EINVAL: `calls` or `per_million` is out of range.
@@ -45,9 +45,9 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
                       uint32_t per_million, uint64_t *us);
 
 /* Computes how many calls per million may be slow. A page makes `calls` calls,
- * and is slow if at least one of them is slow. At most `per_million` pages per
- * million may be slow, 1 .. 999,999. The result is the largest whole number of
- * slow calls per million that stays within this limit.
+ * and is slow if at least one of them is slow. Out of every million pages, at
+ * most `per_million` (1 .. 999,999) may be slow. The result is the largest
+ * whole number of slow calls per million that stays within this limit.
  * DYN_EINVAL: `calls` or `per_million` is out of range. */
 int fanout_budget(uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million);

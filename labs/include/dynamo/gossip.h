@@ -41,7 +41,7 @@ enum { GOSSIP_VIEW_KEY = 0xf3 };
 /* Creates a node's gossip object and loads the view from the local store. If no
  * view is stored, the initial view consists of one join for each seed, in
  * order, with weight 1 and with `by` set to that seed. This initial view is the
- * same on all nodes and is not stored yet.
+ * same on all nodes, and this function does not store it.
  * DYN_ECORRUPT: the stored bytes are not a valid view. */
 int gossip_open(struct gossip **gossip, const struct gossip_config *config,
                 struct env *env);
@@ -76,15 +76,15 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node);
  * cannot be decoded or cannot be stored is dropped without a reply. */
 
 /* Sends "view?" to one node, chosen with env_random. This function is called
- * every gossip_ms. Every node that is a member or a seed is equally likely to
- * be chosen, except this node itself. A node that has left therefore learns of
- * changes only if it is a seed or sends "view?" itself. If there is no other
- * node to choose, nothing is sent. */
+ * every gossip_ms. The node is chosen uniformly from the members and the seeds,
+ * excluding this node. A node that has left therefore learns of changes only if
+ * it is a seed or sends "view?" itself. If there is no other node to choose,
+ * nothing is sent. */
 void gossip_look(struct gossip *gossip, struct env *env);
 
 /* Handles a "view?" or "view" and returns true, or returns false for any other
- * message. Sets *changed to whether the view's set of changes is different
- * afterwards. *changed is false for any other message. */
+ * message. Sets *changed to whether the message added any changes to this
+ * node's view. *changed is false for any other message. */
 bool gossip_take(struct gossip *gossip, struct env *env, node_id from,
                  const struct message *message, bool *changed);
 

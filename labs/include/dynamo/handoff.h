@@ -45,8 +45,8 @@ void handoff_close(struct handoff *handoff);
  * A hint is a set of versions of one key, kept for an owner that did not reply.
  * In the local store, the hint's key consists of HINT_PREFIX (1 byte), the
  * owner (4 bytes, big-endian) and the client's key. Its value is the encoded
- * set. A hint is never part of the set that the node holds for the key as an
- * owner. */
+ * set. Hints are always kept separate from the set that the node holds as an
+ * owner of the key. */
 
 enum { HINT_PREFIX = 0xf1 };
 
@@ -54,8 +54,9 @@ enum { HINT_PREFIX = 0xf1 };
 int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
                  struct slice key, struct slice set);
 
-/* Merges a key's hints for the given owners into *set. The caller must free
- * *set, which has zero length if there are no such hints. */
+/* Merges the hints kept for a key and the given owners, and stores the result
+ * in *set. The caller must free *set, which has zero length if there are no
+ * such hints. */
 int handoff_held(struct handoff *handoff, struct env *env, struct slice key,
                  const node_id *owners, size_t count, struct slice *set);
 
@@ -71,16 +72,17 @@ bool handoff_any(struct env *env);
  * only when the owner replies "merged" for exactly the set that the hint holds
  * at that time.
  *
- * To make this possible, the operation number identifies the set. It is the
- * first 8 bytes (big-endian) of the MD5 of the set, with the highest bit set. A
- * reply remains valid even if it arrives late, twice, or after this node has
- * restarted, so the node needs no record of what it has sent. */
+ * To make this possible, the operation number identifies the set. The number
+ * consists of the first 8 bytes (big-endian) of the MD5 of the set, with the
+ * highest bit set. A reply remains valid even if it arrives late, twice, or
+ * after this node has restarted, so the node needs no record of what it has
+ * sent. */
 
 enum { HANDOFF_MOST = 32 };
 
-/* Runs one handoff round, sending hints whose owners are not suspected. The
- * round starts after the most recently sent hint. If no later hint can be sent,
- * it starts from the first hint in the store instead. It stops when
+/* Runs one handoff round, which sends hints to owners that are not suspected.
+ * The round starts after the most recently sent hint. If no later hint can be
+ * sent, it starts from the first hint in the store instead. It stops when
  * HANDOFF_MOST hints are in flight, or at the last hint. Hints still in flight
  * from the previous call are considered lost. Every owner that is contacted is
  * reported to the detector (detector_asked). */
@@ -92,21 +94,21 @@ void handoff_look(struct handoff *handoff, struct env *env);
  *
  * If the hint still holds exactly the acknowledged set, it is deleted and the
  * number of hints in flight goes down by one. The node then sends the next
- * hint, if there is one. This is the first hint after the most recently sent
- * hint whose owner is not suspected. A reply never makes the node wrap around
- * to the first hint in the store. */
+ * hint, if there is one. The search for that hint starts after the most
+ * recently sent hint and skips hints whose owners are suspected. A reply never
+ * makes the node wrap around to the first hint in the store. */
 bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
                   const struct message *message);
 
 /* ---- Actor IDs ----
  *
  * For each key, a node counts the puts that it coordinates under its actor ID,
- * which is the node part of a dot (dvv.h). The identifiers below call an actor
- * ID a name. A node that has lost track of its counters must not use the same
- * actor ID again, or two versions would get the same dot. A node loses track in
- * two cases: when it loses its disk, and when it deletes a hint whose clock has
- * an entry for its current actor ID. The node then switches to a new actor ID,
- * made up of these fields:
+ * which is the node part of a dot (dvv.h). In the identifiers below, "name"
+ * means actor ID. A node that has lost track of its counters must not use the
+ * same actor ID again, or two versions would get the same dot. A node loses
+ * track in two cases: when it loses its disk, and when it deletes a hint whose
+ * clock has an entry for its current actor ID. The node then switches to a new
+ * actor ID, made up of these fields:
  *     disk - 1 (8 bits), forgotten (14 bits), node (10 bits)
  * `forgotten` is the number of actor IDs that the node has retired on its
  * current disk. It is stored under NAME_KEY (a 1-byte key) as 4 bytes,

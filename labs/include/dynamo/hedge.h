@@ -4,12 +4,13 @@
  * part D).
  *
  * A slow replica makes a read slow only if no other replica is queried, but
- * always querying two replicas doubles the load. Sending the second (hedged)
- * request only when the first has taken longer than the 95th percentile costs
- * just one extra request in twenty (Dean and Barroso, The Tail at Scale, 2013).
- * However, if all replicas are slow because they are overloaded, hedged
- * requests slow them down further, which triggers even more hedged requests.
- * Hedged requests therefore have a budget that is never exceeded.
+ * always querying two replicas doubles the load. A compromise is to send the
+ * second (hedged) request only when the first has taken longer than the 95th
+ * percentile, which costs just one extra request in twenty (Dean and Barroso,
+ * The Tail at Scale, 2013). However, if all replicas are slow because they are
+ * overloaded, hedged requests slow them down further, which triggers even more
+ * hedged requests. Hedged requests therefore have a budget that is never
+ * exceeded.
  *
  * A hedged read returns the first reply that it gets, so it is an R = 1 read
  * and can be stale. With N = 3 and W = 2, for example, it can miss an
@@ -50,9 +51,11 @@ struct hedge_config {
 enum {
     HEDGE_US_MAX = 60000000,
     HEDGE_REPLICAS_MAX = 64,
-    /* The number of first-request samples needed to use the percentile. */
+    /* The number of first requests that must be measured before the percentile
+     * is used as the hedging delay. */
     HEDGE_LEARNED = 100,
-    /* The maximum saved credit, in thousandths of a hedged request. */
+    /* The maximum credit that can accumulate, in thousandths of a hedged
+     * request. */
     HEDGE_CREDIT = 10000,
 };
 
@@ -72,9 +75,9 @@ void hedge_close(struct hedge *hedge);
  * later. Stores the read's number in *read. Reads are numbered from 0 in the
  * order in which they start.
  *
- * The read's hedging delay is fixed at this point. It is the result of
- * histogram_percentile on hedge_first for per_million, or first_us while
- * hedge_first holds fewer than HEDGE_LEARNED requests.
+ * The read's hedging delay is fixed at this point. The delay is the per_million
+ * percentile of hedge_first (histogram_percentile). While hedge_first holds
+ * fewer than HEDGE_LEARNED requests, the delay is first_us instead.
  *
  * Each read adds `budget` to the credit. The credit starts at 0 and is capped
  * at HEDGE_CREDIT.
@@ -85,8 +88,8 @@ int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
                 size_t count, uint64_t *read);
 
 /* Selects a read whose hedged request should be sent now, and the replica to
- * send it to. The request is treated as sent, and costs 1,000 of the credit. A
- * read is eligible if it has no reply yet, has a second replica that has not
+ * send it to. The request is treated as sent, and reduces the credit by 1,000.
+ * A read is eligible if it has no reply yet, has a second replica that has not
  * been queried, and has been running for at least its delay. Among eligible
  * reads, the read whose delay expired first is chosen, and ties go to the
  * lowest read number. The caller queries the replica immediately and calls this
@@ -105,34 +108,33 @@ int hedge_next(const struct hedge *hedge, uint64_t *at_us);
 
 /* Records a replica's reply to a read. The read uses the first reply. A later
  * reply is recorded only in hedge_first, and only if it comes from the first
- * replica. The read is finished when every queried replica has replied. It
- * therefore finishes with the first reply if no hedged request has been sent by
- * then.
+ * replica. The read is finished when every queried replica has replied. If no
+ * hedged request has been sent, the first reply therefore finishes the read.
  * DYN_ENOENT: no such read is in progress, the replica was not queried, or the
  * replica has already replied. */
 int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
                    uint64_t now_us);
 
 /* Abandons a read that the caller is no longer waiting for, whether or not it
- * has a reply. Anything still unanswered has taken at least until `now_us`, and
- * is recorded with the time elapsed so far. An unanswered read is recorded in
- * hedge_latency, and an unanswered first request in hedge_first.
+ * has a reply. If a reply is still missing, the time elapsed up to `now_us` is
+ * a lower bound on its latency and is recorded instead. An unanswered read is
+ * recorded in hedge_latency, and an unanswered first request in hedge_first.
  * DYN_ENOENT: no such read is in progress. */
 int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us);
 
 /* ---- Statistics ---- */
 
-/* Finds the replica that most recently was the first to reply to any read. If
- * several such replies arrived at the same time, the reply that was reported
- * last wins.
+/* Finds the fastest replica of the most recently answered read. A read counts
+ * as answered when its first reply arrives. If several reads were answered at
+ * the same time, the reply that was reported last wins.
  *
  * A write usually follows a read of the same key, and the replica that replied
  * first to that read should coordinate the write (section 5). That replica is
  * fast and has the value that was read, which improves the chance of
  * read-your-writes consistency. The caller therefore calls this function as
- * soon as a read gets its first reply, and saves the result in the context that
- * the read returns and the write passes back. A later call could reflect a read
- * of another key, which has different replicas.
+ * soon as a read gets its first reply, and saves the result in the read's
+ * context, which the client passes back with the write. A later call could
+ * reflect a read of another key, which has different replicas.
  * DYN_ENOENT: no read has received a reply. */
 int hedge_coordinator(const struct hedge *hedge, uint32_t *replica);
 
@@ -149,8 +151,8 @@ const struct histogram *hedge_latency(const struct hedge *hedge);
  * the read to the reply from its first replica, even if another replica replied
  * earlier. If the read was abandoned before that reply, the time until it was
  * abandoned is recorded. Hedging delays are computed from this histogram, not
- * from hedge_latency, because this histogram measures the replicas
- * independently of the hedging. */
+ * from hedge_latency, because these latencies describe the replicas and do not
+ * depend on hedging. */
 const struct histogram *hedge_first(const struct hedge *hedge);
 
 #endif

@@ -2,8 +2,8 @@
  * SLAs are stated at the 99.9th percentile (section 6). You implement these
  * functions in histogram.c (lab 5, part A).
  *
- * A list of all latencies grows with every request, and an average hides the
- * slowest request in a thousand. A histogram instead counts latencies in
+ * Storing every latency needs more memory with each request, while an average
+ * hides the slowest 0.1 % of requests. A histogram instead counts latencies in
  * buckets. The buckets are narrow for short latencies and wide for long ones,
  * so every result has the same small bound on its relative error.
  *
@@ -56,8 +56,8 @@ int histogram_open(struct histogram **histogram);
 /* Frees the histogram. NULL is allowed. */
 void histogram_close(struct histogram *histogram);
 
-/* Records `requests` requests that each took `us`. The running time must not
- * depend on either argument.
+/* Records the latency `us` for the given number of requests. The running time
+ * must not depend on either argument.
  * DYN_EINVAL: `requests` is 0.
  * DYN_ERANGE: the histogram would hold more than 2^64 - 1 requests. */
 int histogram_record(struct histogram *histogram, uint64_t us,
@@ -71,8 +71,8 @@ uint64_t histogram_count(const struct histogram *histogram);
 uint64_t histogram_over(const struct histogram *histogram, uint64_t us);
 
 /* Estimates a percentile to within 1 %. The exact percentile is the smallest
- * recorded latency such that at least the given fraction of all requests took
- * no longer. For a fraction of 0, it is the minimum recorded latency.
+ * recorded latency within which at least the given fraction of all requests
+ * completed. For a fraction of 0, it is the minimum recorded latency.
  *
  * The result *us differs from the exact percentile by at most 1 % of the exact
  * value, and is never below the minimum or above the maximum recorded latency.
@@ -90,10 +90,10 @@ int histogram_mean(const struct histogram *histogram, double *us);
 /* ---- Merging and encoding ----
  *
  * A percentile for the whole cluster lies somewhere between the smallest and
- * the largest value of that percentile on its nodes. It cannot be computed from
- * the per-node percentiles, by averaging or otherwise. Nodes therefore send
- * whole histograms, and the percentile is computed from the merged
- * histogram. */
+ * the largest value of that percentile on its nodes. The cluster-wide value
+ * cannot be computed from the per-node percentiles, by averaging or otherwise.
+ * Nodes therefore send whole histograms, and the percentile is computed from
+ * the merged histogram. */
 
 /* Adds everything recorded in `from` to `into`. The two arguments may be the
  * same histogram.
@@ -107,15 +107,16 @@ int histogram_merge(struct histogram *into, const struct histogram *from);
  *     then, for each non-empty bucket in ascending order:
  *     2         the bucket number
  *     8         the number of requests in the bucket
- * Two histograms of the same latencies therefore have the same encoding. Sets
- * *length to the length of the encoding in bytes, even on DYN_ERANGE.
+ * Two histograms that recorded the same latencies therefore have the same
+ * encoding. Sets *length to the length of the encoding in bytes, even on
+ * DYN_ERANGE.
  * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
 int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
                      size_t capacity, size_t *length);
 
-/* Creates a histogram from the output of histogram_encode. Stores it in
- * *histogram, and the caller must close it. The input comes from the network,
- * so every number in it must be validated.
+/* Creates a histogram from the output of histogram_encode. Stores the result in
+ * *histogram. The caller must close it. The input comes from the network, so
+ * every number in it must be validated.
  * DYN_ECORRUPT: the input is not the encoding of any histogram, for one of
  * these reasons:
  * - it is too short or too long;

@@ -53,10 +53,10 @@ void load_close(struct load *load);
 
 /* Selects the request to send now and the connection to send it on. The request
  * is the first unsent request, provided that it is due. Late requests are still
- * sent, and none is ever skipped. A connection carries one request at a time,
- * and the free connection with the lowest number is used. The caller sends the
- * request immediately and calls this function again until there is nothing left
- * to send.
+ * sent, never skipped. A connection carries one request at a time, and the free
+ * connection with the lowest number is used. The caller sends the request
+ * immediately and calls this function again until there is nothing left to
+ * send.
  * DYN_ENOENT: no request is due, or no connection is free. */
 int load_due(struct load *load, uint64_t now_us, uint64_t *request,
              uint32_t *connection);
@@ -88,9 +88,9 @@ uint64_t load_late(const struct load *load, uint64_t now_us);
  * reply. */
 const struct histogram *load_latency(const struct load *load);
 
-/* Returns the service times, from the sending of each request to its reply. The
- * service time is the store's own contribution to the latency, as far as the
- * generator can observe it. */
+/* Returns the service times, measured from when each request was sent to its
+ * reply. The service time is the store's own contribution to the latency, as
+ * far as the generator can observe it. */
 const struct histogram *load_service(const struct load *load);
 
 #endif

@@ -25,8 +25,9 @@
 
 /* Chooses the highest version that enough nodes vouch for. A (version, value)
  * pair is vouched for if at least f + 1 distinct nodes replied with exactly
- * that version and value. Stores in *chosen the index of any reply that
- * contains the vouched-for pair with the highest version.
+ * that version and value. Of the pairs that are vouched for, the function picks
+ * the pair with the highest version, and stores the index of any reply that
+ * contains it in *chosen.
  *
  * The replies may be in any order. If a node appears more than once, only its
  * first reply counts. If two vouched-for pairs have the same version, which
@@ -35,14 +36,14 @@
 int masking_choose(const struct register_reply *replies, size_t count,
                    uint32_t f, size_t *chosen);
 
-/* Stores in *counter the highest counter that at least f + 1 distinct nodes
- * have reached. A node has reached a counter if it replied with that counter or
- * a higher one. If a node appears more than once, only its first reply counts.
+/* Finds the highest counter that at least f + 1 distinct nodes have reached. A
+ * node has reached a counter if it replied with that counter or a higher one.
+ * If a node appears more than once, only its first reply counts.
  * DYN_EUNAVAILABLE: fewer than f + 1 distinct nodes replied. */
 int masking_counter(const struct register_reply *replies, size_t count,
                     uint32_t f, uint64_t *counter);
 
-/* Stores in *size the smallest R = W that is both safe and live (quorum.h).
+/* Finds the smallest quorum size R = W that is both safe and live (quorum.h).
  * DYN_EINVAL: no such size exists, because n < 4f + 1 (this includes n = 0). */
 int masking_size(uint32_t n, uint32_t f, uint32_t *size);
 
@@ -57,13 +58,14 @@ int masking_size(uint32_t n, uint32_t f, uint32_t *size);
  *
  * Once R replicas have replied, a get returns the value of the highest
  * vouched-for pair. If no pair is vouched for, the get queries all N replicas
- * again, including those that have replied, every retry_ms until give_up_ms
- * have passed. Only one reply per replica counts: either its latest reply or
- * its reply with the highest version.
+ * again, including those that have replied, every retry_ms until give_up_ms has
+ * elapsed. Only one reply per replica counts: either its latest reply or its
+ * reply with the highest version.
  *
  * A put chooses a version higher than that of every put that returned DYN_OK
  * before this put was issued, regardless of what Byzantine nodes reply.
- * Byzantine nodes must not be able to make counters grow faster than puts do.
+ * Byzantine nodes must not be able to make counters grow faster than they would
+ * through puts alone.
  *
  * The masking register is a *safe* register. A get that overlaps no put of its
  * key returns the value of the last put that returned DYN_OK, or no values if

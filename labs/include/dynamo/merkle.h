@@ -36,14 +36,13 @@ int merkle_open(struct merkle **tree);
 /* Frees the tree. NULL is allowed. */
 void merkle_close(struct merkle *tree);
 
-/* Records the value currently stored under a key. It replaces any value
- * recorded earlier.
+/* Records the value currently stored under a key, replacing any earlier value.
  * DYN_EINVAL: the size of the key is out of range. */
 int merkle_put(struct merkle *tree, struct slice key, struct slice stored);
 
 /* Removes a key from the tree.
- * DYN_ENOENT: the key is not in the tree. This includes any key whose size is
- * out of range. */
+ * DYN_ENOENT: the key is not in the tree. This error is also returned if the
+ * key's size is out of range. */
 int merkle_remove(struct merkle *tree, struct slice key);
 
 /* Returns the number of keys in the tree. */
@@ -114,8 +113,9 @@ struct merkle_difference {
     /* The subtrees to request next, in ascending order of path. */
     struct merkle_node nodes[16];
     size_t node_count;
-    /* The keys that differ, in ascending order of position. They are borrowed
-     * from the description and from the tree, until the tree is modified. */
+    /* The keys that differ, in ascending order of position. They point into the
+     * description and into the tree, and are valid until the tree is
+     * modified. */
     struct slice keys[2 * MERKLE_LEAF_MAX];
     size_t key_count;
 };
@@ -125,9 +125,9 @@ struct merkle_difference {
  *
  * If neither side has more than MERKLE_LEAF_MAX keys, `keys` receives the keys
  * that exist on only one side or have different values on the two sides, and
- * `nodes` is empty. Each key is listed once and may be borrowed from either
- * side. Otherwise, `nodes` receives the subtrees one hex digit deeper whose
- * hashes differ, and `keys` is empty.
+ * `nodes` is empty. Each key is listed once and may point into either the tree
+ * or the description. Otherwise, `nodes` receives the subtrees one hex digit
+ * deeper whose hashes differ, and `keys` is empty.
  *
  * The description comes from the network and must be treated as untrusted.
  * DYN_EINVAL: as for merkle_hash.

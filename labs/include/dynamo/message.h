@@ -1,9 +1,9 @@
 /* message.h: messages between nodes, and client requests and replies.
  *
  * A single struct represents every kind of message, and message.def lists the
- * fields that each kind uses. Slices in a received message are borrowed until
- * the handler returns. Slices in an outgoing message are copied. A message with
- * a size outside the limits below is dropped and never reaches a handler. */
+ * fields that each kind uses. Slices in a received message are valid until the
+ * handler returns. Slices in an outgoing message are copied. A message that
+ * violates the size limits below is dropped and never reaches a handler. */
 #ifndef DYNAMO_MESSAGE_H
 #define DYNAMO_MESSAGE_H
 

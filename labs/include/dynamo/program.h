@@ -34,8 +34,8 @@ struct config {
 #define CONFIG_VALUE(name, least, most, usual, text) uint32_t name;
 #include "dynamo/config.def"
     /* The disk number, used from lab 4 on. It is 1 for the node's first local
-     * store. If the node restarts without its store, it gets a higher number
-     * than any it has had before. */
+     * store. If the node restarts without its store, its new disk number is
+     * higher than all of its previous disk numbers. */
     uint32_t disk;
 };
 
@@ -50,8 +50,8 @@ struct program {
      *
      * Returns DYN_OK, DYN_EINVAL if the configuration is out of range,
      * DYN_ENOMEM, or DYN_ECORRUPT if this program could not have written the
-     * store. The program therefore marks its store so that it can recognise it
-     * later. */
+     * store. To detect that case, the program writes an identifying mark to its
+     * store. */
     int (*open)(struct node **node, const struct config *config,
                 struct env *env);
 

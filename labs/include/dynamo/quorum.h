@@ -30,7 +30,7 @@
 struct quorum; /* defined by your implementation */
 
 enum {
-    QUORUM_PENDING = 1, /* Undecided: neither reached nor impossible. */
+    QUORUM_PENDING = 1, /* The quorum is not reached yet, but still can be. */
     QUORUM_REACHED = 2, /* At least `needed` voters have voted yes. */
     /* So many voters have voted no that fewer than `needed` remain. No later
      * vote can change this outcome. */
@@ -63,9 +63,9 @@ int quorum_decision(const struct quorum *quorum);
  * false. */
 size_t quorum_count(const struct quorum *quorum, bool yes);
 
-/* Returns the number of voters that have not voted yet. Stores up to `capacity`
- * of them in nodes[], starting with the first, in the order of `voters`. These
- * are the nodes to retry. */
+/* Returns the number of voters that have not voted yet. Stores the first
+ * `capacity` of them (or all, if there are fewer) in nodes[], in the order of
+ * `voters`. These are the nodes to retry. */
 size_t quorum_silent(const struct quorum *quorum, node_id *nodes,
                      size_t capacity);
 
@@ -82,14 +82,16 @@ struct quorum_sizes {
 };
 
 struct quorum_facts {
-    /* The minimum overlap between two subsets of the N nodes: a set of R and a
-     * set of W, two sets of R, and two sets of W, respectively. 0 means that
-     * the sets can be disjoint. */
+    /* The minimum number of nodes shared by a read quorum and a write quorum,
+     * by two read quorums, and by two write quorums, respectively. A read
+     * quorum is any R of the N nodes, and a write quorum is any W. 0 means that
+     * the quorums can be disjoint. */
     uint32_t read_write_shared, read_read_shared, write_write_shared;
 
-    /* The number of the N nodes that can be down while, respectively, R nodes
-     * can still reply, W nodes can still reply, and a register (register.h) can
-     * still both read and write. */
+    /* The number of node failures that can be tolerated. The first field
+     * requires that R of the N nodes can still reply, the second that W can,
+     * and the third that a register (register.h) can still both read and
+     * write. */
     uint32_t read_survives, write_survives, register_survives;
 
     /* Properties of masking quorums (masking.h). The sizes are safe if any R
@@ -99,8 +101,8 @@ struct quorum_facts {
     bool masking_safe, masking_live;
 };
 
-/* Computes the guarantees that follow from the quorum sizes. Every value within
- * its range is valid, including values close to 2^32.
+/* Computes the guarantees that follow from the quorum sizes. Each size may take
+ * any value in its range, including values close to 2^32.
  * DYN_EINVAL: a size is out of range. */
 int quorum_facts(const struct quorum_sizes *sizes, struct quorum_facts *facts);
 

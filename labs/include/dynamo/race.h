@@ -9,18 +9,18 @@
  *
  * Clients are ranked by two metrics. The first is the 99.9th percentile of get
  * latency while the store is at half load. The second is the number of gets per
- * second that complete within 25 ms, while 100 users each send their next get
- * as soon as the previous get completes.
+ * second that complete within 25 ms. It is measured with 100 users. Each user
+ * sends a new get as soon as the previous get completes.
  *
  * A get completes with the first reply, so it is an R = 1 read. Unlike a quorum
  * read with R + W > N, it can return stale data and miss an acknowledged put.
  * The race measures only speed, not freshness.
  *
  * The caller provides the network and the clock, and reports events. After each
- * report, and at each time returned by race_next, it calls race_ask until no
- * node is returned, and then calls race_next. These functions work on in-memory
- * data only. Times are in microseconds, come from a single clock, and never
- * decrease from one call to the next.
+ * event, and whenever a time returned by race_next is reached, the caller calls
+ * race_ask until no node is returned, and then calls race_next. These functions
+ * work on in-memory data only. Times are in microseconds, come from a single
+ * clock, and never decrease from one call to the next.
  *
  * Ownership: the caller must close every client that it opens. Pointer
  * arguments are borrowed only for the duration of the call. They are never
@@ -48,9 +48,10 @@ int race_open(struct race **race, uint32_t nodes);
 /* Frees the client, including any gets in progress. */
 void race_close(struct race *race);
 
-/* Starts a get. `nodes` lists the `count` distinct replicas of the key,
- * 1 .. RACE_REPLICAS_MAX, in the order of the preference list. Any of them can
- * serve the get. Gets are numbered from 0 in the order in which they start. */
+/* Starts a get. `nodes` lists the distinct replicas of the key in the order of
+ * the preference list, and `count` is 1 .. RACE_REPLICAS_MAX. Any of these
+ * replicas can serve the get. Gets are numbered from 0 in the order in which
+ * they start. */
 int race_begin(struct race *race, uint64_t now_us, uint64_t get,
                const uint32_t *nodes, size_t count);
 
@@ -62,10 +63,10 @@ int race_begin(struct race *race, uint64_t now_us, uint64_t get,
  * DYN_ENOENT: no node should be queried now. */
 int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node);
 
-/* Finds when race_ask will next return a node, assuming that nothing happens
- * first. At that time race_ask must return a node: spurious wake-ups violate
- * this contract. The time must be at most one minute away. Every get must
- * eventually be sent to a node.
+/* Finds when race_ask will next return a node, assuming that no event is
+ * reported before then. At that time race_ask must return a node: spurious
+ * wake-ups violate this contract. The time must be at most one minute away.
+ * Every get must eventually be sent to a node.
  * DYN_ENOENT: race_ask will not return a node until another event is
  * reported. */
 int race_next(const struct race *race, uint64_t *at_us);

@@ -43,7 +43,8 @@
  * effect and all gets that returned DYN_OK can be arranged in one total order
  * with two properties:
  * - Each get returns the value of the last put before it.
- * - If one operation returned before another was issued, it comes first.
+ * - If one operation returned before another was issued, the earlier operation
+ *   comes first.
  * The write quorums of two puts need not intersect: 2W > N is not required.
  *
  * If R + W <= N, a get may miss puts that returned DYN_OK.
@@ -76,8 +77,9 @@
  *
  * A replica that receives a "store" with a higher version than its own must
  * store the value before it replies "stored". Versions are compared by counter
- * and then by writer. A node may send a "store" whose version names another
- * node as the writer only to propagate a value that the other node wrote.
+ * and then by writer. The version in a "store" may name a node other than the
+ * sender as its writer only if the sender is propagating a value which that
+ * node wrote.
  *
  * Timing. Each of the two phases of an operation starts sending requests
  * immediately. Every retry_ms, the coordinator sends the request to each of the
@@ -100,19 +102,19 @@
  * - How many operations run concurrently, and in which order.
  * - Which replies allow a get to skip the write-back.
  *
- * The nodes of a cluster may run different implementations. The meaning of the
- * messages is all that they have in common. */
+ * The nodes of a cluster may run different implementations. They can rely only
+ * on the documented meaning of the messages. */
 
 /* ---- What the two registers have in common ----
  *
  * A masking register (masking.h) differs from this register only in the three
  * functions of struct register_rules. If the node created by register_open
- * calls them through its rules, masking.c does not need its own coordinator.
- * The tests use only the two programs, so everything in this section except
- * struct register_reply is optional. */
+ * always calls these functions through its rules, masking.c does not need its
+ * own coordinator. The tests use only the two programs, so everything in this
+ * section except struct register_reply is optional. */
 
-/* The reply of one replica. The value is borrowed, and is empty in a reply to
- * "version?". */
+/* The reply of one replica. The struct does not own the value, which is empty
+ * in a reply to "version?". */
 struct register_reply {
     node_id from;
     struct version version;
@@ -126,18 +128,18 @@ struct register_reply {
 struct register_rules {
     const char *name; /* the name of the program */
 
-    /* Returns whether this register supports the configured N, R, W and f,
-     * which are already within the ranges in config.def. */
+    /* Returns whether this register supports the configured N, R, W and f. They
+     * have already been checked against the ranges in config.def. */
     bool (*suits)(const struct config *config);
 
-    /* Stores in *counter the highest counter that the put must exceed. */
+    /* Finds the highest counter that the put must exceed. */
     int (*counter)(const struct config *config,
                    const struct register_reply *replies, size_t count,
                    uint64_t *counter);
 
-    /* Stores in *chosen the index of the reply whose value the get returns.
-     * Stores in *needed the number of replicas that must hold that value before
-     * the get completes, or 0 if none is required to. */
+    /* Sets *chosen to the index of the reply whose value the get returns. Sets
+     * *needed to the number of replicas that must hold that value before the
+     * get completes, or to 0 if there is no such requirement. */
     int (*choose)(const struct config *config,
                   const struct register_reply *replies, size_t count,
                   size_t *chosen, uint32_t *needed);

@@ -29,7 +29,7 @@
 /* ---- Positions (section 4.2) ---- */
 
 /* A point on the circle, given by the number hi * 2^64 + lo. Positions increase
- * clockwise and wrap around to 0 after the largest. */
+ * clockwise and wrap around to 0 after the largest position. */
 struct position {
     uint64_t hi, lo;
 };
@@ -40,10 +40,10 @@ struct position ring_position(struct slice key);
 
 /* Returns the position of one of a node's tokens (virtual nodes). `index`
  * numbers the node's tokens from 0, and `seed` identifies the ring. The
- * position is the MD5 digest, read as for ring_position, of 16 bytes: the seed
- * (8 bytes), the node (4 bytes) and the index (4 bytes), each big-endian.
- * Tokens are therefore 'random' in the paper's sense, but every node in a
- * cluster computes the same tokens. */
+ * position is the MD5 digest of 16 bytes: the seed (8 bytes), the node (4
+ * bytes) and the index (4 bytes), each big-endian. The digest is converted to a
+ * position as in ring_position. Tokens are therefore 'random' in the paper's
+ * sense, but every node in a cluster computes the same tokens. */
 struct position ring_token(uint64_t seed, node_id node, uint32_t index);
 
 /* ---- The ring and its members ---- */
@@ -163,8 +163,8 @@ int ring_successors(const struct ring *ring, struct position position,
  * it. `make figures-lab1` checks it and plots its benefit. */
 
 /* Chooses n replicas for a key, spread across locations such as data centres.
- * The location of the i-th member in ascending order is places[i], and any
- * number is a valid location ID. Stores the chosen nodes in list[0..n-1].
+ * places[i] is the location of the i-th member in ascending order of ID, and
+ * any number is a valid location ID. Stores the chosen nodes in list[0..n-1].
  *
  * The nodes are chosen one at a time. Among the members not yet in the list,
  * choose the member whose location has the fewest nodes in the list. Break ties
@@ -188,9 +188,9 @@ int ring_list_across_places(const struct ring *ring, struct position position,
 int ring_partition(const struct ring *ring, struct position position,
                    uint32_t *partition);
 
-/* Finds the owner of a partition, the first node in the walk of every position
- * in it. Strategy 3 keeps a table of owners as its membership data. The table
- * must follow these rules:
+/* Finds the owner of a partition. The owner is the first node in the walk of
+ * every position in that partition. Strategy 3 keeps a table of owners as its
+ * membership data. The table must follow these rules:
  * - Each member owns floor(s) or ceil(s) partitions, where s = Q * weight / sum
  *   of all weights. (With equal weights, s is Q/S, so each member owns Q/S
  *   partitions, give or take one.)
@@ -202,9 +202,9 @@ int ring_partition(const struct ring *ring, struct position position,
  * - The partitions to move are chosen at random. As a result, each node's
  *   partitions are scattered around the circle, and the partitions of a leaving
  *   node are spread over the remaining nodes.
- * - The result of a join or leave depends only on the call and on the state
- *   that ring_encode writes. A decoded ring therefore behaves like the original
- *   from then on, and all nodes compute the same table.
+ * - The result of a join or leave depends only on its arguments and on the
+ *   state that ring_encode writes. A decoded ring therefore behaves like the
+ *   original from then on, and all nodes compute the same table.
  * DYN_EINVAL: the ring uses strategy 1, or partition >= Q.
  * DYN_ERANGE: the ring has no members. */
 int ring_owner(const struct ring *ring, uint32_t partition, node_id *node);
@@ -239,10 +239,10 @@ int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length);
 
 /* Computes each member's share of the circle with n replicas per position.
  * Every position is stored on the first n nodes of its walk. shares[i] is the
- * share of the i-th member in ascending order, and `capacity` is the length of
- * shares[]. The shares add up to n, and each must be within 1e-6 of its exact
- * value. (You may therefore treat partitions as equal in size, although they
- * differ slightly if Q is not a power of two.)
+ * share of the i-th member in ascending order of ID, and `capacity` is the
+ * length of shares[]. The shares add up to n, and each must be within 1e-6 of
+ * its exact value. (You may therefore treat partitions as equal in size,
+ * although they differ slightly if Q is not a power of two.)
  * DYN_EINVAL: n is 0.
  * DYN_ERANGE: there are fewer than n members, or more than `capacity`.
  * DYN_ENOMEM: out of memory. */

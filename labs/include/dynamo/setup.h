@@ -58,8 +58,8 @@ static inline int setup_ring(struct ring **ring, const struct config *config)
 
 /* Marks an empty store as belonging to the program `name`, or checks the
  * existing mark. The mark is stored under the key "f", which is therefore
- * reserved. A crash cannot lose the mark while keeping data that was stored
- * after it.
+ * reserved. If any data stored after the mark survives a crash, the mark
+ * survives too.
  * DYN_ECORRUPT: the store belongs to another program. */
 static inline int setup_store(struct env *env, const char *name)
 {

@@ -1,7 +1,7 @@
 /* siblings.h: the set of concurrent versions that a replica holds for one key
- * (section 4.4). The set contains the versions that no other version known to
- * the replica has superseded. You implement these functions in siblings.c
- * (lab 3, part B).
+ * (section 4.4). The set contains every version that the replica has received,
+ * except those that another received version supersedes. You implement these
+ * functions in siblings.c (lab 3, part B).
  *
  * Ownership: the caller must close every set that it opens or decodes. Pointer
  * arguments are borrowed only for the duration of the call. Clocks and values
@@ -70,18 +70,19 @@ int siblings_at(const struct siblings *set, size_t index,
 /* ---- Get and put ---- */
 
 /* Creates the context that a get returns, by merging the clocks of all
- * versions. Stores it in *context, and the caller must close it. A put that
- * carries this context descends from all of these versions. */
+ * versions. Stores the context in *context. The caller must close it. A put
+ * that carries this context descends from all of these versions. */
 int siblings_context(const struct siblings *set, struct vclock **context);
 
 /* Creates the version for a put, as its coordinator does, and adds it to the
  * set. The new version's clock is the context with one entry changed. The
- * counter of `node` becomes one more than its highest value in the context and
- * in all versions in the set, and the entry's timestamp is set to `time_ms`.
+ * counter of `node` becomes one more than the highest counter that this node
+ * has in the context or in any version in the set, and the entry's timestamp is
+ * set to `time_ms`.
  *
- * If `most` is not 0, the oldest entries are then removed, as by
+ * If `most` is not 0, the oldest entries are then removed, as in
  * vclock_truncate, until at most `most` remain. However, the new entry is
- * always kept, no matter how far behind the node's clock is. (Without that
+ * always kept, even if the node's physical clock is far behind. (Without that
  * entry, the version would look as old as the versions that it should
  * supersede, and would be lost.)
  * DYN_ERANGE: the node's highest counter is already UINT64_MAX.

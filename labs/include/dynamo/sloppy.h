@@ -17,10 +17,11 @@
  * whether list[i] is suspected.
  *
  * Sets targets[i] to the target for the owner list[i]. An owner that is not
- * suspected is its own target. A suspected owner is replaced by the first node
- * after the owners that is neither suspected nor already the fallback node for
- * an earlier owner. If no such node remains, the owner is its own target
- * anyway, because some node has to be contacted and the suspicion may be wrong.
+ * suspected is its own target. A suspected owner is replaced by the first
+ * available non-owner in the list. A node is available if it is neither
+ * suspected nor already the fallback node for an earlier owner. If no node is
+ * available, the owner remains its own target, because some node has to be
+ * contacted and the suspicion may be wrong.
  *
  * DYN_EINVAL: a pointer is NULL, or n is 0 or greater than `count`. Nothing is
  * written in that case. */

@@ -36,9 +36,9 @@
  * same with a get's request.
  *
  * The value reaches a replica after the `write` delay, and the acknowledgement
- * takes a further `ack` to return. The get's request reaches the replica `read`
- * after the get starts, and the reply takes a further `response` to return. No
- * messages are lost, there is no read repair, and no other put is in
+ * returns after a further `ack` delay. The get's request reaches the replica
+ * after the `read` delay, and the reply returns after a further `response`
+ * delay. No messages are lost, there is no read repair, and no other put is in
  * progress. */
 
 struct staleness_delays { /* the delays of one replica */
@@ -52,11 +52,11 @@ struct staleness_outcome {
     uint64_t put_us;
     /* The time from the start of a get until r replicas have replied. */
     uint64_t get_us;
-    /* The shortest delay between the put returning and the get starting for
-     * which the get is fresh, or 0 if it is fresh immediately. The get uses the
-     * first r replies, with ties broken by the order of the replicas. It is
-     * fresh if at least one of those replicas received the value no later than
-     * the get's request. */
+    /* How long after the put returns the get must start in order to be fresh,
+     * or 0 if the get is fresh immediately. The get uses the first r replies,
+     * with ties broken by the order of the replicas. The get is fresh if the
+     * value reached at least one of those replicas no later than the get's
+     * request did. */
     uint32_t fresh_after_us;
 };
 
@@ -80,10 +80,10 @@ struct staleness_legs {
     struct staleness_samples write, ack, read, response;
 };
 
-/* Simulates `count` trials of one put and one get each. Stores the outcomes in
- * outcomes[0 .. count-1]. Each trial needs 4n delays. Draw each delay from the
- * samples of its leg using *generator, independently of all other delays and in
- * any order you like. The generator keeps its state after the last draw, so a
+/* Simulates `count` trials, each consisting of one put and one get. Stores the
+ * outcomes in outcomes[0 .. count-1]. Each trial needs 4n delays. Draw each
+ * delay from the samples of its leg using *generator, independently of all
+ * other delays and in any order you like. The draws advance *generator, so a
  * second call simulates different delays.
  * DYN_EINVAL: the sizes are out of range, or a leg has no samples. Nothing is
  * drawn in that case. */
@@ -91,13 +91,13 @@ int staleness_many(const struct quorum_sizes *sizes,
                    const struct staleness_legs *legs, struct prng *generator,
                    struct staleness_outcome *outcomes, size_t count);
 
-/* Returns the fraction of outcomes in which a get that starts t_us after the
- * put returned is fresh. The result is in 0 .. 1, and is 0 if `count` is 0. The
+/* Returns the fraction of outcomes in which the get is fresh if it starts t_us
+ * after the put returns. The result is in 0 .. 1, and is 0 if `count` is 0. The
  * outcomes may be in any order. */
 double staleness_fresh(const struct staleness_outcome *outcomes, size_t count,
                        uint64_t t_us);
 
-/* Stores in *t_us the smallest time for which staleness_fresh is at least
+/* Finds the smallest time *t_us for which staleness_fresh returns at least
  * `share`. For example, a share of 0.999 gives the time after which 99.9 % of
  * gets are fresh.
  * DYN_EINVAL: `count` is 0, or `share` is not a number in 0 .. 1. */
@@ -113,9 +113,9 @@ struct staleness_availability {
     /* Probability that at least w replicas are up, so that a value can be
      * stored. */
     double w_up;
-    /* Probability that at least max(r, w) replicas are up. That many are needed
-     * by a put that queries versions first, and by a get that may have to write
-     * back (register.h). */
+    /* Probability that at least max(r, w) replicas are up. A put that queries
+     * versions first needs that many replicas, and so does a get that may have
+     * to write back (register.h). */
     double both_up;
 };
 

@@ -24,15 +24,15 @@ struct target {
 /* ---- Callbacks ---- */
 
 /* Callbacks into the rest of the node. `of` is passed as the first argument to
- * each callback. The coordinator does not call a callback that is NULL, as all
- * of them are in lab 3; the comments below describe what it does instead.
- * Callbacks that return an error code return DYN_OK, DYN_ENOMEM or an error
- * from env_put. */
+ * each callback. Any callback may be NULL, and in lab 3 they all are. The
+ * coordinator then skips the call and behaves as described below. Callbacks
+ * that return an error code return DYN_OK, DYN_ENOMEM or an error from
+ * env_put. */
 struct surroundings {
     void *of;
 
-    /* Stores in targets[0 .. N - 1] the distinct nodes that should currently be
-     * contacted for the N replicas of a key. If this callback is NULL, the
+    /* Fills targets[0 .. N - 1] with the distinct nodes that should currently
+     * be contacted for the N replicas of a key. If this callback is NULL, the
      * targets are the owners themselves. */
     int (*targets)(void *of, struct env *env, struct slice key,
                    struct target *targets);
@@ -40,7 +40,7 @@ struct surroundings {
     /* Called just before the coordinator sends a request to `node`. */
     void (*asked)(void *of, struct env *env, node_id node);
 
-    /* Returns this node's actor ID, which identifies it in clocks. If this
+    /* Returns the actor ID that identifies this node in clocks. If this
      * callback is NULL, the actor ID is the node ID. */
     node_id (*name)(void *of);
 
@@ -49,15 +49,15 @@ struct surroundings {
      * callback means that there are no hints. */
     int (*held)(void *of, struct env *env, struct slice key, struct slice *set);
 
-    /* Merges a set into the hint that this node keeps for `owner`, another
-     * node. */
+    /* Merges a set into the hint that this node keeps for `owner`. The owner is
+     * always another node. */
     int (*hold)(void *of, struct env *env, node_id owner, struct slice key,
                 struct slice set);
 
-    /* Called just before the coordinator replaces the set that this node holds
-     * as an owner with `set`, which is known to fit in the store. If the
-     * callback returns an error, the coordinator does not store the set. If the
-     * callback is NULL, every set is stored. */
+    /* Called just before the coordinator stores `set` in place of the set that
+     * this node holds as an owner of the key. The new set is known to fit in
+     * the store. If the callback returns an error, the coordinator does not
+     * store the set. If the callback is NULL, every set is stored. */
     int (*storing)(void *of, struct env *env, struct slice key,
                    struct slice set);
 
@@ -77,9 +77,10 @@ struct surroundings {
  * owners they represent. Once a node has replied, the coordinator does not
  * contact it again on behalf of another owner.
  *
- * A node that is one of a key's targets coordinates puts of that key itself, on
- * behalf of that target's owner. After replying to a put, the coordinator sends
- * no more retries, but late acknowledgements still count for `missed`.
+ * If a node is one of a key's targets, it does not forward puts of that key. It
+ * coordinates them on behalf of the owner that it represents. After replying to
+ * a put, the coordinator sends no more retries, but late acknowledgements still
+ * count for `missed`.
  *
  * Fallback nodes. A target that is not the owner receives different messages,
  * both of which carry the owner:
@@ -93,8 +94,9 @@ struct surroundings {
  * with its hints for the key, and applies a put to the same merged set. It
  * merges a "hint" into its hint for the owner, or into its own set if it is the
  * owner. On receiving "stand in", it coordinates the put on behalf of the
- * owner, even if it does not suspect that owner itself. It keeps its own copy
- * as a hint for the owner, and contacts the other targets as for any other put.
+ * owner, even if its own failure detector does not suspect that owner. It keeps
+ * its own copy as a hint for the owner, and contacts the other targets as for
+ * any other put.
  *
  * The coordinator's operation numbers are below 2^63. Higher numbers are
  * reserved for other parts of the node. */
@@ -122,8 +124,8 @@ const struct version_rules *coordinator_rules(const struct node *node);
  * applied on an earlier disk. In that case the node creates no version and
  * replies DYN_EUNAVAILABLE. */
 
-/* Finds the first key after `after` for which this node holds a set as an
- * owner. Keys are ordered as in env.h, and an empty `after` finds the first
+/* Finds the first key greater than `after` for which this node holds a set as
+ * an owner. Keys are ordered as in env.h, and an empty `after` finds the first
  * such key. The key and set are borrowed until the handler returns or modifies
  * the store.
  * DYN_ENOENT: there is no such key. */
@@ -131,7 +133,8 @@ int coordinator_next(struct node *node, struct env *env, struct slice after,
                      struct slice *key, struct slice *set);
 
 /* Merges a set into the set that this node holds as an owner, as "merge" does.
- * Stores the result in *held, which is borrowed as for coordinator_next.
+ * Stores the result in *held, which has the same lifetime as the set from
+ * coordinator_next.
  * DYN_ENOMEM: out of memory.
  * DYN_ECORRUPT: `set` is not a valid encoded set.
  * DYN_EINVAL: the result is too large. */

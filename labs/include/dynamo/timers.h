@@ -1,5 +1,5 @@
-/* timers.h: the timer kinds that the lab 4 node uses in addition to those of
- * its coordinator. The timers are set in labs/lab4-failure/dynamo_node.c.
+/* timers.h: the timer kinds that the lab 4 node uses in addition to the
+ * coordinator's timers. The timers are set in labs/lab4-failure/dynamo_node.c.
  * Failure reports and trace pages show them by name. */
 #ifndef DYNAMO_TIMERS_H
 #define DYNAMO_TIMERS_H

@@ -32,9 +32,9 @@ struct vclock; /* defined by your implementation */
 struct vclock_pair {
     node_id node;
     uint64_t counter; /* at least 1 */
-    /* The time of write number `counter`, according to the node's own clock. It
-     * is used only for truncation, and carries no information about
-     * causality. */
+    /* The time of the write with this counter, according to the node's physical
+     * clock. The timestamp is used only for truncation, and carries no
+     * information about causality. */
     uint64_t time_ms;
 };
 
@@ -126,13 +126,13 @@ enum { VCLOCK_PAIRS_MAX = 10 };
  * are removed. */
 int vclock_truncate(struct vclock *clock, size_t most);
 
-/* Write number i of a history, counting from 0. Its clock is built in three
+/* The i-th write in a history, counting from 0. Its clock is built in three
  * steps:
  * - Merge the clocks of the versions that the write has read.
- * - Raise its node's counter to one more than the highest counter assigned to
- *   any earlier write in the history through that node.
- * - Truncate the clock to `most` entries with vclock_truncate. (This can remove
- *   the new entry too, which siblings_put in siblings.h avoids.) */
+ * - Raise the counter of the write's node to one more than the highest counter
+ *   that this node assigned to any earlier write in the history.
+ * - Truncate the clock to `most` entries with vclock_truncate. (Unlike
+ *   siblings_put in siblings.h, this step can remove the new entry too.) */
 struct vclock_write {
     node_id node; /* the coordinator of the write */
     /* The time on the coordinator's clock, which need not agree with the clock
@@ -160,9 +160,9 @@ struct vclock_history {
 int vclock_false_conflict(struct vclock_history *history, size_t most);
 
 /* Builds a history in which truncation causes a lost write. Neither `first` nor
- * `second` descends from the other, and yet the clock of `first` is before the
- * clock of `second`. A replica that receives both therefore discards `first`.
- * Without truncation, the two clocks would be concurrent.
+ * `second` descends from the other, and yet the clock of `first` precedes the
+ * clock of `second`. A replica that receives both versions therefore discards
+ * `first`. Without truncation, the two clocks would be concurrent.
  * DYN_EINVAL: `most` is out of range. */
 int vclock_lost_write(struct vclock_history *history, size_t most);
 

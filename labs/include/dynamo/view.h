@@ -44,8 +44,8 @@ struct view_change {
 };
 
 /* Changes are ordered numerically by `stamp`, then by `by`, `node`, `kind` and
- * `weight`. Two changes that are equal in all five fields are the same change,
- * which a view contains only once. */
+ * `weight`. Two changes that are equal in all five fields are the same change.
+ * A view never contains duplicates. */
 
 struct view; /* defined by your implementation */
 
@@ -80,9 +80,9 @@ size_t view_changes(const struct view *view, struct view_change *changes,
  *
  * The members are computed by applying the changes in order to an empty
  * cluster. A join is skipped if the node is already a member, and a leave is
- * skipped if the node is not a member. If a node joins twice concurrently, the
- * join that sorts first therefore takes effect, with its weight, and the other
- * join is ignored. */
+ * skipped if the node is not a member. Therefore, if a node joins twice
+ * concurrently, the join that sorts first takes effect and determines the
+ * weight, and the other join is ignored. */
 
 /* Returns the number of members after all changes and lists them in ascending
  * order. If there are more than `capacity` members, only the first `capacity`
@@ -90,10 +90,10 @@ size_t view_changes(const struct view *view, struct view_change *changes,
 size_t view_members(const struct view *view, node_id *members, size_t capacity);
 
 /* Builds the ring for a view. Opens a ring and calls ring_join or ring_leave
- * for every change in order, including the changes that the view itself skips.
- * If one of those calls rejects a change, the error is ignored, except that
- * DYN_ENOMEM makes this function fail without a ring. The ring is stored in
- * *ring, and the caller must close it.
+ * for every change in order, including the changes that are skipped when
+ * computing the members. If one of those calls rejects a change, the error is
+ * ignored, except for DYN_ENOMEM, which makes this function fail and return no
+ * ring. The ring is stored in *ring, and the caller must close it.
  * DYN_EINVAL: as for ring_open. */
 int view_ring(const struct view *view, const struct ring_config *config,
               struct ring **ring);
