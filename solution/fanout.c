@@ -72,8 +72,8 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
         return DYN_EINVAL;
     if (histogram_count(call) == 0)
         return DYN_ENOENT;
-    /* Binary search for the first bucket whose upper bound is exceeded by no
-     * more than the allowed fraction of pages. */
+    /* Use binary search to find the first bucket such that at most the allowed
+     * fraction of pages take longer than its upper bound. */
     while (low < high) {
         const size_t bucket = low + (high - low) / 2;
         double share = 0;

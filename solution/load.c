@@ -177,7 +177,8 @@ int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
     if (!answered->busy)
         return DYN_ENOENT;
     answered->busy = false;
-    /* Recording cannot fail, because the count never approaches 2^64. */
+    /* Recording cannot fail, because a histogram's request count never
+     * approaches 2^64. */
     (void)histogram_record(load->latency, now_us - answered->meant_us, 1);
     (void)histogram_record(load->service, now_us - answered->left_us, 1);
     return DYN_OK;

@@ -76,7 +76,7 @@ int cart_merge(struct cart *into, const struct cart *from);
 int cart_reconcile(struct cart **cart, const struct slice *values,
                    size_t count);
 
-/* ---- Bytes ----
+/* ---- Encoding ----
  *
  * A cart is encoded as text, such as "book=2 pen=1". Each item consists of its
  * name, '=' and its count in decimal without leading zeros. Items are separated

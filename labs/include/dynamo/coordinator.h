@@ -28,7 +28,7 @@
 #define __FILE_NAME__ (strrchr("/" __FILE__, '/') + 1)
 #endif
 
-/* ---- What the store promises ----
+/* ---- Guarantees ----
  *
  * Replies to a get:
  *     DYN_OK            At least R replicas have replied. The reply holds
@@ -190,7 +190,7 @@ enum { FORWARDS_KEPT = 64 };
  *   node could use a second actor ID in clocks when the client of a put has not
  *   read the node's latest version. */
 
-/* ---- What the two programs have in common ----
+/* ---- Code shared by the two programs ----
  *
  * The two programs differ only in their kind of version set. If your
  * coordinator accesses sets only through the rules below, the same code works

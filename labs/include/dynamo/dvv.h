@@ -26,7 +26,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* ---- A set with dots ----
+/* ---- Dotted version vector sets ----
  *
  * The dot (node, counter) identifies version number `counter` among the
  * versions of this key that `node` has created. A set consists of a clock and
@@ -84,7 +84,7 @@ int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
  * Stores the context in *context. The caller must close it. */
 int dvv_context(const struct dvv *set, struct vclock **context);
 
-/* ---- Bytes ----
+/* ---- Encoding ----
  *
  * All numbers are big-endian. The encoding starts with the length of the
  * encoded clock (4 bytes), the encoded clock (vclock.h) and the number of

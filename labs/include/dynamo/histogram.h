@@ -45,7 +45,7 @@ size_t histogram_bucket(uint64_t us);
  * DYN_EINVAL: there is no such bucket. */
 int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us);
 
-/* ---- What was recorded ---- */
+/* ---- Recording and queries ---- */
 
 struct histogram; /* defined by your implementation */
 

@@ -78,7 +78,7 @@ int load_answered(struct load *load, uint32_t connection, uint64_t now_us);
  * on the result. */
 uint64_t load_late(const struct load *load, uint64_t now_us);
 
-/* ---- What was measured ----
+/* ---- Measurements ----
  *
  * These histograms cover the requests that have received a reply. They are
  * owned by the generator and stay valid until the next call that modifies it.

@@ -17,7 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* ---- Choosing among answers ----
+/* ---- Choosing among replies ----
  *
  * At most f of the replying nodes are Byzantine, but the caller does not know
  * which. If f + 1 distinct nodes send the same reply, at least one of them is

@@ -22,7 +22,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* ---- What is in a tree ----
+/* ---- Tree contents ----
  *
  * A tree holds keys of 1 .. KEY_SIZE_MAX bytes (message.h), each with the MD5
  * of the value stored under that key. A key's position is the MD5 of the key.

@@ -23,7 +23,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* ---- What the register promises ----
+/* ---- Guarantees ----
  *
  * Replies. A successful put returns DYN_OK and no values. A successful get
  * returns DYN_OK and a single value, or no values if the key has never been
@@ -105,7 +105,7 @@
  * The nodes of a cluster may run different implementations. They can rely only
  * on the documented meaning of the messages. */
 
-/* ---- What the two registers have in common ----
+/* ---- Code shared by the two registers ----
  *
  * A masking register (masking.h) differs from this register only in the three
  * functions of struct register_rules. If the node created by register_open

@@ -235,7 +235,7 @@ int ring_encode(const struct ring *ring, uint8_t *bytes, size_t capacity,
  * DYN_ENOMEM: out of memory. */
 int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length);
 
-/* ---- Measures (section 6.2, Figures 6 and 8) ---- */
+/* ---- Metrics (section 6.2, Figures 6 and 8) ---- */
 
 /* Computes each member's share of the circle with n replicas per position.
  * Every position is stored on the first n nodes of its walk. shares[i] is the

@@ -92,7 +92,7 @@ int siblings_put(struct siblings *set, const struct vclock *context,
                  node_id node, uint64_t time_ms, struct slice value,
                  size_t most);
 
-/* ---- Bytes ----
+/* ---- Encoding ----
  *
  * All numbers are big-endian. The encoding consists of the number of versions
  * (4 bytes), followed by the versions. Each version consists of the length of

@@ -11,7 +11,7 @@
 #include "dynamo/program.h"
 #include "dynamo/slice.h"
 
-/* ---- Which nodes to ask ---- */
+/* ---- Targets ---- */
 
 /* A node that the coordinator contacts for one replica of a key, and the owner
  * of that replica. The owner is one of the first N nodes of the preference

@@ -90,7 +90,7 @@ int vclock_compare(const struct vclock *a, const struct vclock *b);
  * the later timestamp wins. The two arguments may be the same clock. */
 int vclock_merge(struct vclock *into, const struct vclock *from);
 
-/* ---- Bytes ----
+/* ---- Encoding ----
  *
  * All numbers are big-endian. The encoding consists of the number of entries (4
  * bytes), followed by the entries in ascending order of node. Each entry

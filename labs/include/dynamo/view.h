@@ -98,7 +98,7 @@ size_t view_members(const struct view *view, node_id *members, size_t capacity);
 int view_ring(const struct view *view, const struct ring_config *config,
               struct ring **ring);
 
-/* ---- Bytes ----
+/* ---- Encoding ----
  *
  * All numbers are big-endian:
  *     4 bytes   the number of changes
