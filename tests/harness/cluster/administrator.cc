@@ -8,7 +8,8 @@
 namespace judge
 {
 
-// One more than N: what a node that has left handed over has somebody to stand in.
+// At least N + 1 members must remain, so that a fallback node is available for
+// the data that a departing node hands over.
 Administrator::Administrator(const RealSetup &setup) : least_(setup.n + 1)
 {
     const uint32_t count =

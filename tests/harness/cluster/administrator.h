@@ -1,4 +1,5 @@
-// administrator.h: tells lab 4's nodes that another joins the store, or leaves it.
+// administrator.h: sends join and leave commands to a real cluster of lab 4
+// nodes, and keeps track of the membership.
 #pragma once
 
 #include "harness/cluster/real_cluster.h"
@@ -15,12 +16,13 @@ class Administrator
   public:
     explicit Administrator(const RealSetup &setup);
 
-    // The nodes that belong to the store, ascending.
+    // Returns the current members in ascending order.
     const std::vector<node_id> &Members() const;
 
-    // Tells the node `told` that `who` leaves the store, or joins it if it is no member.
-    // `told` must be up and know of all earlier changes. False if too few members would be
-    // left: then nothing is said. Throws a Violation if the answer is not OK.
+    // Sends `contact` a command that removes `node` from the cluster, or adds
+    // `node` if it is not a member. `contact` must be up and must have seen all
+    // earlier membership changes. Returns false, without sending a command, if
+    // too few members would remain. Throws a Violation if the reply is not OK.
     bool Change(RealCluster &cluster, node_id told, node_id who);
 
   private:

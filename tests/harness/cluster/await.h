@@ -1,4 +1,4 @@
-// await.h: waiting for a condition, never for a time.
+// await.h: polls for a condition, so that callers need no fixed sleeps.
 #pragma once
 
 #include "harness/base/violation.h"
@@ -11,11 +11,11 @@
 namespace judge
 {
 
-// How long anything may take: far more than what a slow machine needs.
+// The default timeout, which is far longer than even a slow machine needs.
 constexpr std::chrono::seconds kPatience{60};
 
-// Looks again and again until `condition` holds. Throws an InfraError with
-// `what` after the limit.
+// Polls until `condition` returns true. After `limit`, throws an InfraError
+// whose message ends with "waiting until" and `what`.
 inline void Await(const std::string &what,
                   const std::function<bool()> &condition,
                   std::chrono::milliseconds limit = kPatience)

@@ -9,7 +9,8 @@
 namespace judge
 {
 
-// Returns nothing for an error that does not come from the program.
+// Returns the program's result code in a reply, or nullopt if the reply is an
+// error that the program did not produce.
 static std::optional<int> ProgramCodeOf(const RespAnswer &answer)
 {
     if (answer.kind != RespAnswer::Kind::Error)
@@ -38,7 +39,7 @@ RealClients::Connection RealClients::TakeConnection(node_id node)
     while (auto idle = idle_.extract(node)) {
         Connection &connection = idle.mapped();
 
-        connection.resp->Poll(); // notices if the node has closed it
+        connection.resp->Poll(); // detects a close by the node
         if (!connection.resp->Ended())
             return std::move(connection);
     }
@@ -66,7 +67,8 @@ int RealClients::Invoke(Operation operation, const std::string &context)
                          CallName(operation.node, connection.resp->LocalPort(),
                                   ++connection.commands),
                          op);
-    // DYN.GET and DYN.PUT also work without contexts, and unlike SET are a single request.
+    // DYN.GET and DYN.PUT also work with programs that have no contexts. Unlike
+    // SET, each of them maps to a single request.
     if (operation.is_put)
         connection.resp->Send({"DYN.PUT", operation.key,
                                operation.context_of

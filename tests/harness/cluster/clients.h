@@ -1,4 +1,5 @@
-// clients.h: gets and puts against a real cluster, and the history that they produce.
+// clients.h: runs gets and puts against a real cluster, and records their
+// history.
 #pragma once
 
 #include "check/history.h"
@@ -14,33 +15,37 @@
 namespace judge
 {
 
-// All methods run in the caller's thread, so positions in the history are in real-time order.
-// Each operation in flight has a connection to itself. Idle connections are reused.
+// All methods run in the caller's thread, so positions in the history are in
+// real-time order. Each operation in flight has its own connection. Idle
+// connections are reused.
 class RealClients
 {
   public:
     explicit RealClients(RealCluster *cluster);
 
-    // Sends an operation to `operation.node`, which must be up, and returns its ID. The caller
-    // fills in the client, the key, and for a put the value and the get whose context it
-    // carries. Without such a get, a put carries `context`.
+    // Sends an operation to `operation.node`, which must be up, and returns the
+    // operation's ID. The caller fills in the client, the key and, for a put,
+    // the value. A put carries the context of the get `operation.context_of` if
+    // that field is set, and `context` otherwise.
     int Invoke(Operation operation, const std::string &context = "");
 
-    // Waits up to `ms` for a reply, then records all replies that have arrived. An operation
-    // whose connection was closed is abandoned.
+    // Waits up to `ms` for a reply, then records all replies that have arrived.
+    // An operation whose connection was closed is abandoned.
     void Poll(int ms);
 
     bool IsPending(int op) const;
-    // The error reply, if the client port rejected the command before the program saw it.
+    // Returns the error reply if the client port rejected the command before it
+    // reached the program.
     std::optional<std::string> Rejection(int op) const;
-    // Stops waiting for the reply. The outcome of the operation stays unknown.
+    // Stops waiting for the reply. The outcome of the operation remains
+    // unknown.
     void Abandon(int op);
 
     const History &Operations() const
     {
         return history_;
     }
-    // The position of the next invocation or return.
+    // Returns the history position that the next invocation or return will get.
     uint64_t NextPosition() const
     {
         return position_ + 1;
@@ -58,14 +63,16 @@ class RealClients
     RealCluster *cluster_;
     History history_;
     uint64_t position_ = 0;
-    std::map<int, std::string> contexts_; // of successful gets, in hexadecimal
+    // The hex-encoded context of each successful get, by operation ID.
+    std::map<int, std::string> contexts_;
     std::map<int, std::string> rejections_;
     std::map<int, Connection> pending_;
     std::multimap<node_id, Connection> idle_;
 };
 
-// The error code in a node's reply, such as DYN_EUNAVAILABLE for "UNAVAILABLE ...". A command
-// that the client port itself rejects gives DYN_EINVAL.
+// Returns the error code in a node's reply, such as DYN_EUNAVAILABLE for
+// "UNAVAILABLE ...". Returns DYN_EINVAL if the client port rejected the
+// command.
 int ErrorCodeOf(const RespAnswer &answer);
 
 } // namespace judge

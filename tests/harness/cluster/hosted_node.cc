@@ -35,7 +35,8 @@ constexpr std::string_view kBudgetFlag = "--budget-mb=";
 constexpr int kCpuLimitS =
     10; // of a node in a test; the reference uses less than 0.1 s
 
-// The sender of messages that the runtime injects for DYN.HELD and DYN.STATUS.
+// The sender ID of the messages that the runtime injects for DYN.HELD and
+// DYN.STATUS.
 constexpr node_id kRuntimeSender = UINT32_MAX;
 
 Entries ReadEntries(env *env)
@@ -48,7 +49,8 @@ Entries ReadEntries(env *env)
     return entries;
 }
 
-// Forwards the runtime's events to the host, and replays the resulting effects.
+// Forwards the runtime's events to the host process, and applies the resulting
+// effects.
 class HostedProgram
 {
   public:
@@ -67,7 +69,8 @@ class HostedProgram
         setup_.disk = config.disk;
 #define CONFIG_VALUE(name, least, most, usual, text) setup_.name = config.name;
 #include "dynamo/config.def"
-        // Nodes whose state depends on uninitialized memory then disagree, as they would on
+        // Give each node a different memory fill byte. Nodes whose state
+        // depends on uninitialized memory will then disagree, as they would on
         // different machines.
         FillHostsWith((FillOfHosts() + config.self) % 256);
         host_ = MakeNode();
@@ -101,10 +104,11 @@ class HostedProgram
         Replay(host_->Timer(env_now_ms(env), timer, kind, arg), env);
     }
 
-    // Limits the total processor time of the handlers. The host's watchdog sees only one handler
-    // at a time, but a series of slow ones keeps the node from its sockets, which would count as
-    // an infrastructure error. Wall time only decides when to check, since a busy machine
-    // inflates it.
+    // Enforces a limit on the total CPU time of the handlers. The host's
+    // watchdog only limits individual handlers. A series of slow handlers would
+    // keep the node from serving its sockets, and that would be reported as an
+    // infrastructure error. Wall time is used only to decide when to check,
+    // because it is inflated on a busy machine.
     void ChargeTime(Clock::duration wall_time)
     {
         unchecked_time_ += wall_time;
@@ -131,7 +135,8 @@ class HostedProgram
                 "writing to its store, and was stopped"};
         size_t recorded = effects.count;
         for (const std::string &note : PrintedNotes(host_->TakePrinted())) {
-            if (recorded++ < EFFECTS_MAX) // the runtime would exit
+            // Stay within EFFECTS_MAX, or the runtime would exit.
+            if (recorded++ < EFFECTS_MAX)
                 env_note(env, "%s", note.c_str());
             if (budget_bytes == 0)
                 std::fprintf(stderr, "node %u %s\n", setup_.self, note.c_str());
@@ -141,8 +146,9 @@ class HostedProgram
                 env_replay(env, &effects.list[i]);
     }
 
-    // Applies the simulator's rules. The runtime would treat an invalid effect as its own
-    // failure, which would count as an infrastructure error.
+    // Checks an effect against the same rules as the simulator. The runtime
+    // would treat an invalid effect as an internal failure, which would be
+    // reported as an infrastructure error.
     bool IsValid(const effect &effect, node_id sender)
     {
         const std::vector<node_id> &members = setup_.members;
@@ -163,7 +169,7 @@ class HostedProgram
                             "the node sends a message to node " +
                                 std::to_string(effect.to) +
                                 ", which does not exist"};
-        // message.h specifies that a malformed message is lost.
+        // message.h specifies that malformed messages are dropped.
         return message_decode(&message, effect.bytes) == DYN_OK;
     }
 
@@ -174,10 +180,11 @@ class HostedProgram
     slice values_[REPLY_VALUES_MAX];
 };
 
-// Never destroyed: the host exits when the node does.
+// This object is never destroyed. The host process exits when the node does.
 HostedProgram *hosted = nullptr;
 
-// Exceptions must not unwind through the runtime, which is C.
+// Runs a handler and reports any exception as a node failure. Exceptions must
+// not unwind through the runtime, which is written in C.
 template <typename Handler>
 void Guard(Handler handler)
 {
@@ -187,7 +194,9 @@ void Guard(Handler handler)
         handler();
         hosted->ChargeTime(Clock::now() - start);
     } catch (const Violation &violation) {
-        node_flush_trace(); // so that the report shows the event that caused the failure
+        // Flush the trace, so that the report shows the event that caused the
+        // failure.
+        node_flush_trace();
         ReportFailureAndWait({violation, Fault::Student});
     } catch (const InfraError &error) {
         ReportFailureAndWait({{{}, "", error.what()}, error.fault});

@@ -103,7 +103,8 @@ void RandomLoad::Drain()
         setup_.patience + kPatience);
 }
 
-// Retries after DYN_EUNAVAILABLE, because a slow machine can exceed the nodes' timeout.
+// Reads a key through a node. Retries after DYN_EUNAVAILABLE, because requests
+// can time out on a slow machine.
 void RandomLoad::Read(node_id node, const std::string &key)
 {
     const std::string get =

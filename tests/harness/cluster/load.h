@@ -17,50 +17,54 @@ struct LoadSetup {
     std::vector<std::string> keys = {"x", "y", "z"};
     uint32_t puts_percent = 50;
     uint64_t seed = 1;
-    // Whether a put carries the context of its client's last successful get of that key.
+    // Whether a put carries the context of its client's last successful get of
+    // that key.
     bool contexts = false;
-    // A client abandons an operation after this timeout.
+    // A client abandons an operation that takes longer than this.
     std::chrono::milliseconds patience{10'000};
 };
 
-// Each client has one operation in flight at a time, at a random node. Clients make progress
-// only during Run and Drain.
+// Each client has one operation in flight at a time, and sends each operation
+// to a random node. Clients make progress only during Run and Drain.
 class RandomLoad
 {
   public:
     RandomLoad(RealCluster *cluster, const LoadSetup &setup);
 
-    // Runs until this many more operations have finished, or until the time is up.
+    // Runs until `operations` more operations have finished, or until
+    // `time_limit` has elapsed.
     void Run(size_t operations, std::chrono::milliseconds at_most);
-    // Waits for the operations in flight, and starts no new ones.
+    // Waits for the operations in flight to finish, without starting new ones.
     void Drain();
-    // Reads every key through every node, retrying until each get succeeds. No other operation
-    // may be in flight.
+    // Reads every key through every node, retrying until each get succeeds. No
+    // other operation may be in flight.
     void ReadAll();
 
-    // Replaces the keys that later operations use.
+    // Sets the keys for all subsequent operations.
     void Keys(std::vector<std::string> keys);
 
     const History &Operations() const
     {
         return connections_.Operations();
     }
-    // Later invocations have this position or a higher one.
+    // Returns a lower bound on the history positions of all future invocations.
     uint64_t NextPosition() const
     {
         return connections_.NextPosition();
     }
-    size_t Answered() const; // the number of operations that succeeded
+    // Returns the number of operations that have succeeded.
+    size_t Answered() const;
 
   private:
     struct Client {
-        int operation = -1; // in flight
+        int operation = -1; // ID of the operation in flight, or -1
         std::chrono::steady_clock::time_point began;
-        std::map<std::string, int> last_get; // by key
+        std::map<std::string, int> last_get; // operation ID by key
     };
 
     void Begin(size_t number);
-    bool Finish(Client *client); // true if its operation has just finished
+    // Returns true if the client's operation has just finished.
+    bool Finish(Client *client);
     void Read(node_id node, const std::string &key);
     uint64_t Draw(uint64_t bound);
 

@@ -24,18 +24,20 @@ namespace judge
 namespace
 {
 
-constexpr size_t kLogShown = 2000; // bytes
-constexpr int kControlFd = 3;      // in the node
+constexpr size_t kLogShown = 2000; // bytes of log in error messages
+constexpr int kControlFd = 3; // the control channel's descriptor in the node
 
-// Runs in the child, between fork and exec; other threads may have held locks,
-// so that only system calls are made. The control channel becomes 3.
+// Sets up the child process and execs the node, with the control channel as
+// file descriptor 3. Other threads may have held locks at the time of the fork,
+// so this function makes only system calls.
 [[noreturn]] void BecomeNode(pid_t parent, char *const *argv, int control,
                              int log)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent)
         _exit(125);
-    // Ctrl-C at the terminal is for the parent, which then stops the nodes.
+    // Use a separate process group, so that Ctrl-C reaches only the parent,
+    // which then stops the nodes.
     setpgid(0, 0);
     const int null = open("/dev/null", O_RDONLY);
     const int c = fcntl(control, F_DUPFD, 10), l = fcntl(log, F_DUPFD, 10),
@@ -74,7 +76,7 @@ void ReportFailureAndWait(const NodeFailure &failure)
         "\n";
     char ignored[256];
 
-    fcntl(kControlFd, F_SETFL, 0); // blocking
+    fcntl(kControlFd, F_SETFL, 0); // switch to blocking mode
     for (size_t sent = 0; sent < line.size();) {
         const ssize_t put = write(kControlFd, &line[sent], line.size() - sent);
 
@@ -260,8 +262,8 @@ void NodeProcess::Resume()
     });
 }
 
-// A wrapper's descendants are not ours to reap, but have to be gone: they hold
-// the ports and the store.
+// We cannot reap the descendants of a wrapper, but we must wait for them to
+// exit, because they hold the ports and the store.
 void NodeProcess::Kill()
 {
     if (pid_ > 0 && !Ended()) {

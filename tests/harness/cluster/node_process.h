@@ -1,4 +1,5 @@
-// node_process.h: one node process, and the control channel to it (labs/runtime/control.h).
+// node_process.h: a node process and its control channel
+// (labs/runtime/control.h).
 #pragma once
 
 #include "harness/base/contract.h"
@@ -13,36 +14,41 @@
 namespace judge
 {
 
-// Why a node stopped working by itself.
+// Describes a node failure that the harness did not inject.
 struct NodeFailure {
     Violation violation;
-    // For any other value than Student, only violation.seen is meaningful.
+    // Unless this is Fault::Student, `violation.seen` is the only meaningful
+    // field of the violation.
     Fault fault = Fault::Student;
 
     [[noreturn]] void Throw() const;
 };
 
-// For a hosted node: reports the failure to the parent, and waits to be killed. The node keeps
-// its ports until then, so that another cluster cannot take one while peers still connect to it.
+// Called in a hosted node. Reports the failure to the parent process and waits
+// to be killed. The node keeps its ports open until then, so that another
+// cluster cannot take over a port that peers are still connecting to.
 [[noreturn]] void ReportFailureAndWait(const NodeFailure &failure);
 
-// "was ended by SIGKILL" or "has ended with status 70", for a status from waitpid.
+// Describes a waitpid status, such as "was killed by SIGKILL" or "exited with
+// status 70".
 std::string DescribeExit(int status);
 
-// The kernel kills the process when the thread that created it exits.
+// The kernel kills the node process when the thread that created it exits.
 class NodeProcess
 {
   public:
-    // Starts `argv` with --control-fd=3 appended. The output is appended to the file `log`, or
-    // goes to standard error if `log` is empty. `wrapped` means that the node is a descendant
-    // of the process, so signals have to go to all descendants.
+    // Starts `argv` with --control-fd=3 appended. The node's output is appended
+    // to the file `log`, or goes to standard error if `log` is empty. `wrapped`
+    // means that `argv` runs the node under a wrapper, in which case signals
+    // are sent to the whole process tree.
     NodeProcess(std::vector<std::string> argv, std::filesystem::path log,
                 bool wrapped = true);
-    ~NodeProcess(); // kills and reaps it
+    ~NodeProcess(); // kills and reaps the process
     NodeProcess(const NodeProcess &) = delete;
     NodeProcess &operator=(const NodeProcess &) = delete;
 
-    // Waits until the node has reported its ports. Throws if it fails or exits first.
+    // Waits until the node has reported its ports. Throws if the node fails or
+    // exits first.
     void AwaitPorts();
     uint16_t PeerPort() const
     {
@@ -57,23 +63,24 @@ class NodeProcess
         return pid_;
     }
 
-    // These have no effect on a node that has exited.
+    // These methods have no effect if the node has exited.
     void TellPeer(node_id peer, uint16_t port);
     void TellClock(uint64_t now_ms);
 
-    // Each waits for the signal to take effect.
+    // These methods send a signal and wait for it to take effect.
     void Pause();
     void Resume();
     void Kill();
-    int Stop();    // a clean shutdown; returns the status from waitpid
-    void HangUp(); // closes the control channel, upon which the node exits
+    int Stop(); // Shuts the node down cleanly, and returns its waitpid status.
+    void HangUp(); // Closes the control channel, which makes the node exit.
 
-    // The status from waitpid, once the process has exited.
+    // Returns the waitpid status, or nullopt if the process is still running.
     std::optional<int> Ended();
-    // The failure that a hosted node has reported, if any.
+    // Returns the failure that a hosted node has reported, if any.
     const std::optional<NodeFailure> &Failure();
 
-    // "signal 11" or "status 70", and the end of the log.
+    // Returns the exit status, such as "signal 11" or "status 70", followed by
+    // the tail of the log.
     std::string Obituary();
 
   private:

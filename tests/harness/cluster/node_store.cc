@@ -10,7 +10,8 @@ namespace judge
 namespace
 {
 
-// The reference's, see coordinator.c.
+// The prefix of replica entries in the reference solution's store (see
+// coordinator.c).
 constexpr char kHeldPrefix = 'k';
 
 void Check(int error, const std::filesystem::path &folder)
@@ -45,8 +46,9 @@ void ReadAll(MDB_txn *txn, const std::filesystem::path &folder,
 
 } // namespace
 
-// Several processes may use an LMDB environment: a reader sees what was committed
-// last. (That a node's store is its own is the node's rule, not LMDB's.)
+// LMDB lets several processes open the same environment, and a reader sees the
+// last committed transaction. Only the node runtime insists on exclusive access
+// to a store.
 Content ReadStore(const std::filesystem::path &folder)
 {
     MDB_env *opened = nullptr;

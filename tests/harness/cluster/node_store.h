@@ -1,4 +1,5 @@
-// node_store.h: what a real node has stored, read from its disk and not asked of it.
+// node_store.h: reads a real node's store directly from disk, without involving
+// the node.
 #pragma once
 
 #include "check/convergence.h"
@@ -9,13 +10,15 @@
 namespace judge
 {
 
-// All that is in a node's LMDB folder, as of its last sync. The node may run or be
-// down; it does not notice. Nothing if it has not written yet. Throws an InfraError for
-// what is not LMDB's.
+// Returns all entries in a node's LMDB folder as of the last sync, or no
+// entries if the store has not been created yet. The node may be running or
+// down, and is not affected. Throws an InfraError if the data is not a valid
+// LMDB database.
 Content ReadStore(const std::filesystem::path &folder);
 
-// What a node of lab 4 holds in its own name: keys and their sets, encoded. Where a node keeps
-// these is its own choice (coordinator.h): this knows the reference's.
+// Returns the keys and encoded sibling sets that a lab 4 node stores as a
+// replica, excluding hints. The store layout is up to the implementation
+// (coordinator.h), so this function works only for the reference solution.
 Content HeldIn(const Content &store);
 
 } // namespace judge

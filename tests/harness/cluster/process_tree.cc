@@ -16,14 +16,15 @@ namespace
 struct Process {
     pid_t parent = 0;
     char state = 0;
-    unsigned long user = 0, system = 0; // clock ticks
+    unsigned long user = 0, system = 0; // CPU time in clock ticks
 };
 
 bool Read(pid_t pid, Process *process)
 {
     std::string line;
     std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), line);
-    const size_t end = line.rfind(')'); // the name may hold anything
+    // The command name may contain any character, including ')'.
+    const size_t end = line.rfind(')');
 
     return end != std::string::npos &&
            std::sscanf(line.c_str() + end + 1,

@@ -1,4 +1,4 @@
-// process_tree.h: a process and all its descendants.
+// process_tree.h: inspects a process and its descendants through /proc.
 #pragma once
 
 #include <sys/types.h>
@@ -7,13 +7,15 @@
 namespace judge
 {
 
-// Those that live now, the descendants first. A zombie does not live.
+// Returns `root` and its descendants, with children before their parents.
+// Zombies are omitted.
 std::vector<pid_t> Family(pid_t root);
 
-// The processor time that all of them have used.
+// Returns the total CPU time used by the processes in ProcessTree(root).
 double FamilyCpuSeconds(pid_t root);
 
-// The state letter of /proc/PID/stat, or 0 when there is no such process.
+// Returns the state letter from /proc/PID/stat, or 0 if there is no such
+// process.
 char ProcessState(pid_t pid);
 
 } // namespace judge

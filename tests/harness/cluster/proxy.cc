@@ -26,13 +26,13 @@ struct Proxy::State {
 
     LinkBoard board;
     std::map<node_id, std::unique_ptr<Listener>> listeners;
-    std::set<ProxyLink *> links; // each frees itself
+    std::set<ProxyLink *> links; // a link deletes itself when closed
     uv_async_t wake;
     std::mutex mutex;
     std::vector<std::function<void()>> work; // guarded by mutex
     std::thread thread;
 
-    // Runs `what` in the proxy's thread and waits for it.
+    // Runs `task` on the proxy's thread, and waits for it to finish.
     void Do(const std::function<void()> &what)
     {
         std::promise<void> done;
@@ -110,7 +110,7 @@ uint16_t Proxy::Open(node_id to)
                 &state->board, from->to, socket,
                 [state](ProxyLink *gone) { state->links.erase(gone); });
 
-            // In its constructor a link may already end.
+            // The link is already closing if its constructor failed.
             if (!link->Closing())
                 state->links.insert(link);
         };

@@ -1,8 +1,9 @@
-// proxy.h: what stands between real nodes, so that their network can fail.
+// proxy.h: a TCP proxy between real nodes that injects network faults.
 //
-// Every node is told the proxy's port instead of another node's. The proxy
-// knows from the greeting who sends, and takes the stream apart into frames
-// (labs/runtime/frame.h), so that faults are of messages, not of bytes.
+// Each node is given proxy ports in place of its peers' ports. The proxy
+// identifies the sender from the connection's greeting and splits the stream
+// into frames (labs/runtime/frame.h), so that faults apply to whole messages
+// rather than to bytes.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -16,45 +17,52 @@
 namespace judge
 {
 
-// It works in a thread of its own; every function returns when what it does is
-// done there.
+// The proxy runs on its own thread. Each method blocks until that thread has
+// carried out the call.
 class Proxy
 {
   public:
     Proxy();
-    ~Proxy(); // closes everything
+    ~Proxy(); // closes all ports and connections
     Proxy(const Proxy &) = delete;
     Proxy &operator=(const Proxy &) = delete;
 
-    // The port on 127.0.0.1 for all who send to `to`.
+    // Opens a port on 127.0.0.1 that forwards messages to node `to`, and
+    // returns the port number.
     uint16_t Open(node_id to);
 
-    // Where `to` listens itself; 0: nowhere, until the next call.
+    // Sets the port that node `to` listens on. A port of 0 means that the node
+    // is not listening.
     void Lead(node_id to, uint16_t port);
 
-    // What one node sends to another is lost from now on, also what is on its
-    // way; until Join. Connections stay.
+    // Drops all messages from `from` to `to`, including those in flight, until
+    // Join is called. Connections stay open.
     void Cut(node_id from, node_id to);
     void Join(node_id from, node_id to);
 
-    // Each message takes so much longer. The order stays.
+    // Delays every message on the link by `ms`, without reordering.
     void Delay(node_id from, node_id to, uint32_t ms);
 
-    // Befalls the k-th message from now on, 1 being the next.
+    // Applies a fault to the k-th message from now, where 1 is the next
+    // message.
     void Fault(node_id from, node_id to, FrameFault fault, uint64_t k = 1);
 
-    // Makes delays follow a stepped clock (real_cluster.h), and sets that clock.
+    // Sets the time of the stepped clock (real_cluster.h). After the first
+    // call, delays are measured on that clock.
     void SetClock(uint64_t now_ms);
 
-    // The links, as (from, to), whose connections are established at both ends.
+    // Returns the links, as (from, to) pairs, whose connections are established
+    // at both ends.
     std::set<std::pair<node_id, node_id>> Connections();
 
-    // A counter that changes whenever a message arrives, is delivered, or is lost.
+    // Returns a counter that increases whenever a message is received,
+    // delivered or dropped.
     uint64_t Activity();
 
     LinkCounts Counts(node_id from, node_id to);
 
-    // From now on events are kept; those so far, which are then forgotten.
+    // Record starts recording events. TakeEvents returns the recorded events
+    // and clears the list.
     void Record();
     std::vector<ProxyEvent> TakeEvents();
 

@@ -10,18 +10,20 @@ namespace judge
 {
 
 enum class FrameFault {
-    Drop,   // it is lost
-    Double, // it arrives twice
-    Swap,   // it comes after the next one, or a moment later if there is none
+    Drop,   // The message is dropped.
+    Double, // The message is delivered twice.
+    // The message is delivered after the next message, or after a short delay
+    // if no other message follows.
+    Swap,
 };
 
-// What happened to a message on its way, for the trace.
+// A network fault or a change to a link, recorded for the trace.
 struct ProxyEvent {
     enum class Kind { Cut, Join, LoseCut, LoseFault, LoseDown, Double };
     Kind kind;
-    uint64_t time_us; // of the monotonic clock
+    uint64_t time_us; // monotonic clock
     node_id from, to;
-    uint64_t number = 0; // the message's
+    uint64_t number = 0; // sequence number of the message
 };
 
 struct LinkCounts {

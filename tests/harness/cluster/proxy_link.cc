@@ -12,8 +12,8 @@ namespace judge
 namespace
 {
 
-constexpr size_t kQueuedMax = 4u << 20; // bytes between the two ends
-constexpr uint64_t kHeldMs = 50;        // for how long a swap waits
+constexpr size_t kQueuedMax = 4u << 20; // bytes buffered per link
+constexpr uint64_t kHeldMs = 50; // how long Swap waits for the next frame
 constexpr size_t kEventsMax = 1u << 22;
 
 } // namespace
@@ -59,7 +59,7 @@ std::optional<std::pair<node_id, node_id>> ProxyLink::Established() const
     return std::pair(*from_, to_);
 }
 
-// ---- The source ----
+// ---- Sender side ----
 
 void ProxyLink::Throttle()
 {
@@ -96,7 +96,7 @@ void ProxyLink::ReadSource(ssize_t size)
     if (closing_ || size == 0)
         return;
     if (size < 0) {
-        // What is on its way still arrives.
+        // The sender has disconnected, but queued frames are still delivered.
         source_ended_ = true;
         uv_read_stop(reinterpret_cast<uv_stream_t *>(&source_.tcp));
         if (!from_)
@@ -111,7 +111,8 @@ void ProxyLink::ReadSource(ssize_t size)
     Pump();
 }
 
-// Whether it is whole.
+// Parses the greeting and starts connecting to the target. Returns false if the
+// greeting is incomplete or the link had to be closed.
 bool ProxyLink::TakeGreeting()
 {
     node_id from = 0;
@@ -202,7 +203,7 @@ void ProxyLink::ReleaseHeld()
     Queue(frame.number, std::move(frame.bytes));
 }
 
-// ---- The target ----
+// ---- Receiver side ----
 
 void ProxyLink::Connect()
 {
@@ -242,7 +243,8 @@ void ProxyLink::Connect()
         Close();
 }
 
-// It has nothing to say; but its end is to be noticed.
+// The target never sends data. We read from it only to detect when it closes
+// the connection.
 void ProxyLink::WatchTarget()
 {
     uv_read_start(
@@ -326,7 +328,7 @@ void ProxyLink::Pump()
     Throttle();
 }
 
-// ---- The end ----
+// ---- Shutdown ----
 
 void ProxyLink::Close()
 {

@@ -1,6 +1,6 @@
 // proxy_link.h: one connection through the proxy, from a sender to a target,
-// and the rules for what it carries. For proxy.cc alone; all of it happens in
-// the proxy's thread.
+// and the fault rules that apply to it. This header is private to proxy.cc. All
+// of its code runs on the proxy's thread.
 #pragma once
 
 #include "harness/cluster/proxy_events.h"
@@ -16,22 +16,23 @@
 namespace judge
 {
 
-// What holds for all that one node sends to another.
+// The faults and counters for all messages from one node to another.
 struct LinkRules {
     bool cut = false;
     uint32_t delay_ms = 0;
-    std::map<uint64_t, FrameFault> faults; // by the number of the frame
+    // by position of the frame on the link
+    std::map<uint64_t, FrameFault> faults;
     LinkCounts counts;
 };
 
-// What the links of a proxy share.
+// State shared by all links of a proxy.
 struct LinkBoard {
     uv_loop_t loop;
-    std::map<std::pair<node_id, node_id>, LinkRules> rules; // from, to
+    std::map<std::pair<node_id, node_id>, LinkRules> rules; // by (from, to)
     std::map<node_id, uint16_t> targets;
     bool record = false;
     std::vector<ProxyEvent> events;
-    std::optional<uint64_t> stepped_ms; // replaces the loop's clock
+    std::optional<uint64_t> stepped_ms; // if set, overrides the loop's clock
 
     uint64_t NowMs() const;
     void Note(ProxyEvent::Kind kind, node_id from, node_id to,
@@ -41,8 +42,8 @@ struct LinkBoard {
 class ProxyLink
 {
   public:
-    // Takes a connection that was accepted. The link frees itself when it is closed;
-    // before that it calls `gone`.
+    // Takes ownership of an accepted socket. When the link is closed, it calls
+    // `on_close` and later deletes itself.
     ProxyLink(LinkBoard *board, node_id to, int socket,
               std::function<void(ProxyLink *)> gone);
 
@@ -51,7 +52,7 @@ class ProxyLink
     {
         return closing_;
     }
-    // The sender and the receiver, if both ends are connected.
+    // Returns the sender and the receiver if both ends are connected.
     std::optional<std::pair<node_id, node_id>> Established() const;
     void Pump(); // delivers the frames that are due
 
@@ -60,7 +61,7 @@ class ProxyLink
         uint64_t due_ms, number;
         std::string bytes;
     };
-    // libuv gives handles back; this finds the link.
+    // Lets libuv callbacks find the link from a TCP handle.
     struct End {
         uv_tcp_t tcp;
         ProxyLink *link;
@@ -80,7 +81,9 @@ class ProxyLink
     void ReleaseHeld();
     void Connect();
     void Deliver(std::string bytes);
-    void Throttle(); // reads only as fast as the target does
+    // Stops or resumes reading from the sender, so that the sender cannot
+    // outpace the target.
+    void Throttle();
     void Lose(ProxyEvent::Kind kind, uint64_t number);
     void WatchTarget();
     void HandleClosed();
@@ -97,8 +100,8 @@ class ProxyLink
     int handles_ = 0;
     std::string unread_;
     std::deque<Frame> queue_;
-    std::optional<Frame> held_; // by a swap
-    size_t queued_ = 0;         // bytes
+    std::optional<Frame> held_; // frame held back by a Swap fault
+    size_t queued_ = 0;         // total bytes in queue_
     char room_[64 << 10];
 };
 

@@ -26,7 +26,7 @@ constexpr uint64_t kClockStartMs =
 
 uint64_t MonotonicUs()
 {
-    // libstdc++'s steady clock is CLOCK_MONOTONIC, as is libuv's.
+    // Both libstdc++'s steady clock and libuv use CLOCK_MONOTONIC.
     return static_cast<uint64_t>(
         std::chrono::duration_cast<std::chrono::microseconds>(
             std::chrono::steady_clock::now().time_since_epoch())
@@ -50,8 +50,8 @@ std::string Option(std::string name, uint64_t value)
 
 struct RealCluster::State {
     struct Member {
-        std::unique_ptr<NodeProcess> process; // none: it is not up
-        std::unique_ptr<RespClient> client;   // for Ask
+        std::unique_ptr<NodeProcess> process; // null if the node is down
+        std::unique_ptr<RespClient> client;   // used by Ask
         uint16_t proxy_port = 0;
         bool paused = false;
         int starts = 0;
@@ -60,10 +60,10 @@ struct RealCluster::State {
 
     RealSetup setup;
     std::optional<Workspace> workspace;
-    uint64_t stepped_ms = 0; // the sum of all steps
+    uint64_t stepped_ms = 0; // total of all clock steps
     std::unique_ptr<Proxy> proxy;
     std::vector<node_id> nodes;
-    std::map<node_id, Member> members; // destroyed before the proxy
+    std::map<node_id, Member> members; // must be destroyed before the proxy
     std::set<std::pair<node_id, node_id>> cut, delayed;
     TraceParts trace;
 
@@ -187,7 +187,8 @@ void RealCluster::State::AwaitStarted(node_id node)
     }
 }
 
-// Kills the node. The proxy forgets the port first, since another cluster may take it next.
+// Kills the node. The proxy stops forwarding to the node's port first, because
+// another cluster may reuse that port.
 void RealCluster::State::Remove(node_id node)
 {
     Member &member = At(node);
@@ -198,7 +199,8 @@ void RealCluster::State::Remove(node_id node)
     member.process.reset();
     member.client.reset();
     member.paused = false;
-    // A node's trace contains only writes that are durable.
+    // No writes are reported as lost, because a node traces only durable
+    // writes.
     Own({{"e", "crash"}, {"n", node}, {"lost", 0}});
 }
 
@@ -210,7 +212,8 @@ uint16_t RealCluster::State::PortFor(node_id to)
                  : (member.process ? member.process->PeerPort() : 0);
 }
 
-// Tells it where the others are, and them where it is.
+// Exchanges peer addresses between a newly started node and the other nodes
+// that are up.
 void RealCluster::State::Introduce(node_id node)
 {
     if (proxy)
@@ -229,7 +232,7 @@ void RealCluster::State::Own(const nlohmann::ordered_json &event)
         trace.own.push_back({MonotonicUs(), event.dump()});
 }
 
-// ---- Its life ----
+// ---- Lifecycle ----
 
 RealCluster::RealCluster(const RealSetup &setup)
     : state_(std::make_unique<State>())
@@ -253,7 +256,8 @@ RealCluster::RealCluster(const RealSetup &setup)
             setup.proxied ? state.proxy->Open(node) : uint16_t{0};
     if (!setup.start)
         return;
-    // The first node starts alone, so that a program that cannot open fails only once.
+    // Wait for the first node before starting the others, so that a program
+    // that cannot open fails only once.
     for (const node_id node : state.nodes) {
         state.Start(node);
         if (node == 1)
@@ -402,7 +406,8 @@ std::optional<NodeFailure> RealCluster::Reap(node_id node)
     if (failure && failure->fault == Fault::Student)
         failure->violation.seen = "in " + name + ": " + failure->violation.seen;
     if (const auto status = process.Ended(); status && !failure) {
-        // A hosted node reports its program's failures, so it exits only for other reasons.
+        // A hosted node reports its program's failures without exiting, so if
+        // it does exit, the student is not at fault.
         failure = {{ViolationKind::Crash, "",
                     name + " " +
                         (Setup().data.empty()
@@ -422,7 +427,7 @@ void RealCluster::ExpectAlive()
             failure->Throw();
 }
 
-// ---- The network ----
+// ---- Network ----
 
 void RealCluster::Cut(node_id from, node_id to)
 {
@@ -473,7 +478,8 @@ void RealCluster::AwaitConnected()
     Await("all nodes are connected", [this] {
         std::vector<node_id> running;
 
-        // A reply also shows that the node has read the latest addresses of its peers.
+        // A reply also proves that the node has read the latest addresses of
+        // its peers.
         for (const node_id node : state_->nodes)
             if (Ask(node, {"PING"}))
                 running.push_back(node);
@@ -510,8 +516,9 @@ void RealCluster::AdvanceClock(uint32_t ms)
     state_->TheProxy().SetClock(state_->stepped_ms);
 }
 
-// A node, like the proxy, handles the messages that have arrived before it reports its
-// counters. So a message in flight changes some counter between two rounds.
+// The nodes and the proxy handle all messages that they have received before
+// they report their counters. If a message is in flight, at least one counter
+// therefore changes between two rounds.
 bool RealCluster::AwaitIdle(int rounds)
 {
     std::optional<uint64_t> previous;

@@ -1,13 +1,15 @@
-// real_cluster.h: starts real nodes on this machine, and injects faults. Each node is a
-// process with TCP connections and a store on disk. Tests and `make cluster` both use it.
+// real_cluster.h: starts real nodes on this machine and injects faults. Each
+// node is a process with TCP connections and an on-disk store. This class is
+// used by tests and by `make cluster`.
 //
-//     RealCluster cluster(setup);
-//     RespClient client(cluster.ClientPort(1));
-//     client.Ask({"SET", "x", "a"});
-//     cluster.Crash(2);
+//      RealCluster cluster(setup);
+//      RespClient client(cluster.ClientPort(1));
+//      client.Ask({"SET", "x", "a"});
+//      cluster.Crash(2);
 //
-// No process, port or temporary file outlives the cluster, even if this process is killed.
-// The thread that creates the cluster must live as long as the cluster does.
+// No process, port or temporary file outlives the cluster, even if this process
+// is killed. The thread that creates the cluster must live as long as the
+// cluster does.
 #pragma once
 
 #include "harness/base/config_values.h"
@@ -31,29 +33,31 @@ namespace judge
 {
 
 struct RealSetup : ConfigValues {
-    // The path of dynamo-node. If it is empty, the nodes run the code in this process's host
-    // (hosted_node.h).
+    // The path of dynamo-node. If the path is empty, the nodes run student code
+    // in host processes (hosted_node.h).
     std::string node;
     std::vector<std::string>
         wrap;               // a command prefix for `node`, such as a sandbox
-    uint32_t budget_mb = 0; // of a hosted node (hosted_node.h)
+    uint32_t budget_mb = 0; // effect budget of a hosted node (hosted_node.h)
     std::string program = "register";
-    uint32_t nodes = 3; // numbered from 1
+    uint32_t nodes = 3; // node IDs start at 1
     ring_config ring = {RING_TOKENS, 8, 64, 0};
-    bool on_disk = true; // LMDB; otherwise a crash loses the store
+    bool on_disk = true; // use LMDB; if false, a crash loses the store
     uint32_t store_mb = 256;
     bool proxied = true; // required for network faults
     bool traced = false;
-    uint32_t trace_mb = 0; // the limit for each node process; 0: none
-    // Whether the nodes' clocks advance only in AdvanceClock. Timeouts then do not depend on
-    // the speed of the machine.
+    uint32_t trace_mb = 0; // trace size limit per process; 0 means no limit
+    // If true, the nodes' clocks advance only when AdvanceClock is called, so
+    // that timeouts do not depend on the speed of the machine.
     bool stepped = false;
 
-    // A folder that keeps the stores after the cluster has ended. The nodes then also share
-    // this process's standard error. Empty: a temporary folder.
+    // If set, the stores are kept in this folder after the cluster has stopped,
+    // and the nodes write to this process's standard error. If empty, a
+    // temporary folder is used.
     std::filesystem::path data;
-    uint16_t first_port = 0; // the client port of node 1; 0: any free ports
-    bool start = true;       // false: the caller starts each node with Restart
+    // The client port of node 1. If 0, the nodes use any free ports.
+    uint16_t first_port = 0;
+    bool start = true; // If false, the caller starts each node with Restart.
 
     bool HasContexts() const
     {
@@ -65,12 +69,12 @@ struct RealSetup : ConfigValues {
     }
 };
 
-// Functions that start a node throw a Violation if its program fails, and an InfraError if
-// the machine is at fault.
+// Methods that start a node throw a Violation if the node's program fails, and
+// an InfraError if the machine is at fault.
 class RealCluster
 {
   public:
-    // Returns when all nodes are running and connected to each other.
+    // Returns once all nodes are running and connected to each other.
     explicit RealCluster(const RealSetup &setup);
     ~RealCluster();
     RealCluster(const RealCluster &) = delete;
@@ -79,36 +83,40 @@ class RealCluster
     const RealSetup &Setup() const;
     const std::vector<node_id> &Nodes() const;
     const std::filesystem::path &Folder() const; // for temporary files
-    uint16_t ClientPort(node_id node) const;     // may change in a restart
+    uint16_t ClientPort(node_id node) const;     // may change on restart
     uint16_t PeerPort(node_id node) const;
     pid_t Pid(node_id node) const;
-    std::filesystem::path StoreFolder(node_id node) const; // if on_disk
-    // The node's disk number (program.h). SetDisk takes effect at the next start.
+    std::filesystem::path StoreFolder(node_id node) const; // requires on_disk
+    // Get and set the node's disk number (program.h). A new number takes effect
+    // the next time that the node starts.
     uint32_t DiskOf(node_id node) const;
     void SetDisk(node_id node, uint32_t disk);
 
     // ---- Processes ----
 
-    // A node is up from its start until it is killed, stopped or reaped.
+    // A node is up from the time it starts until it is killed, stopped or
+    // reaped.
     bool IsUp(node_id node) const;
     bool IsPaused(node_id node) const;
-    void Crash(node_id node);   // SIGKILL
-    void Stop(node_id node);    // a clean shutdown; throws if that fails
-    void Restart(node_id node); // with the store that it left
-    // Kills the node if it is up, deletes its store, and increments its disk number.
+    void Crash(node_id node);   // sends SIGKILL
+    void Stop(node_id node);    // shuts down cleanly, or throws
+    void Restart(node_id node); // keeps the node's existing store
+    // Kills the node if it is up, deletes its store, and increments its disk
+    // number.
     void Wipe(node_id node);
     void RestartEmpty(node_id node); // Wipe, then Restart
-    void Pause(node_id node);        // SIGSTOP
+    void Pause(node_id node);        // sends SIGSTOP
     void Resume(node_id node);
 
-    // If the node has exited or failed by itself, marks it as down and returns the cause.
+    // If the node has exited or failed unexpectedly, marks it as down and
+    // returns the cause.
     std::optional<NodeFailure> Reap(node_id node);
-    // Reaps all nodes, and throws the first failure.
+    // Calls Reap on each node, and throws the first failure that it finds.
     void ExpectAlive();
 
-    // ---- The network, if it is proxied ----
+    // ---- Network faults (these require the proxy) ----
 
-    void Cut(node_id from, node_id to); // one direction
+    void Cut(node_id from, node_id to); // one direction only
     void Join(node_id from, node_id to);
     void Delay(node_id from, node_id to, uint32_t ms);
     void Fault(node_id from, node_id to, FrameFault fault, uint64_t k = 1);
@@ -122,31 +130,35 @@ class RealCluster
 
     // ---- Time ----
 
-    // The time since the cluster was created, on the nodes' clock.
+    // Returns the time since the cluster was created, measured on the nodes'
+    // clock.
     uint64_t NowUs() const;
-    void AdvanceClock(uint32_t ms); // if stepped
+    void AdvanceClock(uint32_t ms); // requires a stepped clock
 
-    // Waits until no deliverable message is in flight, for at most `rounds` rounds. In each
-    // round every running node handles its pending events. Returns whether the cluster became
-    // idle. Requires the proxy.
+    // Waits for at most `rounds` rounds until no deliverable message is in
+    // flight. In each round, every running node handles its pending events.
+    // Returns whether the cluster became idle. Requires the proxy.
     bool AwaitIdle(int rounds);
 
     // ---- Queries ----
 
-    // Sends a command and waits for the reply. Returns nothing if the node is down or stopped,
-    // or fails before it replies.
+    // Sends a command and waits for the reply. Returns nullopt if the node is
+    // down or paused, or fails before it replies.
     std::optional<RespAnswer> Ask(node_id node,
                                   const std::vector<std::string> &words);
-    // The fields of INFO, or none if Ask gets no reply.
+    // Returns the fields of the node's INFO reply, or an empty map if there is
+    // no reply.
     std::map<std::string, std::string> Info(node_id node);
 
-    // The whole run in the format of labs/trace/schema.md. `head` has further JSON members for
-    // the first line, each preceded by a comma.
+    // Returns the trace of the whole run in the format of labs/trace/schema.md.
+    // `head` contains extra JSON members for the first line, each preceded by a
+    // comma.
     std::string Trace(const std::string &head = "");
-    // Whether a node has reached trace_mb.
+    // Returns whether any node's trace has reached the trace_mb limit.
     bool IsTraceTruncated();
-    // Adds an event such as {"e":"invoke", ...} at the current time. If `call` is not empty
-    // (CallName), the node's events for that command belong to operation `op`.
+    // Adds an event such as {"e":"invoke", ...} to the trace at the current
+    // time. If `call` is not empty, it identifies a command (see CallName), and
+    // the node's events for that command are attributed to operation `op`.
     void TraceEvent(const std::string &json, const std::string &call = "",
                     int op = 0);
 
@@ -155,8 +167,9 @@ class RealCluster
     std::unique_ptr<State> state_;
 };
 
-// Identifies a command in traces: the node, the client's port, and the command's number on
-// that connection.
+// Returns the name that identifies a command in traces. The name consists of
+// the node, the client's port, and the command's sequence number on that
+// connection.
 std::string CallName(node_id node, uint16_t port, uint64_t number);
 
 } // namespace judge

@@ -34,7 +34,7 @@ uint64_t MemoryOf(pid_t pid)
     for (std::string line; std::getline(file, line);)
         if (line.compare(0, name.size(), name) == 0)
             return std::stoull(line.substr(name.size())) * 1024;
-    return 0; // it has just ended
+    return 0; // the process has just exited
 }
 
 NodeSize SizeOf(const RealCluster &cluster, node_id node)

@@ -1,5 +1,5 @@
-// resource_growth.h: what real nodes take of the machine while they run, and that it does not
-// grow.
+// resource_growth.h: measures the resource usage of real nodes, in order to
+// detect leaks.
 #pragma once
 
 #include "check/history.h"
@@ -12,41 +12,48 @@
 namespace judge
 {
 
-// Of one node.
+// The resource usage of one node.
 struct NodeSize {
     uint64_t descriptors = 0;
-    uint64_t memory = 0; // bytes of its own (RssAnon: LMDB's pages are not)
-    uint64_t store = 0;  // bytes of its LMDB file
+    uint64_t memory = 0; // RssAnon in bytes, which excludes LMDB's pages
+    uint64_t store = 0;  // size of the LMDB file in bytes
 };
 
 class Growth
 {
   public:
-    // `clients` connections to each node are ours.
+    // `clients` is the number of connections that the harness may have open to
+    // each node.
     explicit Growth(uint64_t clients) : clients_(clients)
     {
     }
 
-    // Looks at all nodes that are up.
+    // Updates the peak usage of every node that is up.
     void Sample(const RealCluster &cluster);
 
-    // At rest, when all nodes are up, connected and agree: each has at most
-    //   descriptors  24, one for each client, and two for each other node;
-    //   memory       4 MiB, and 16 bytes for each byte of its store's entries;
-    //   store        1 MiB, and 8 bytes for each byte of its entries,
-    // of which those count that were most at any rest: LMDB's file never shrinks, and a
-    // node that leaves the store hands all over. All three allow for what is kept; what is forgotten to be given back exceeds
-    // them in time, most of all on a node that never begins again.
+    // Checks each node against the limits below. The cluster must be idle, with
+    // all nodes up, connected and converged.
+    //
+    //    descriptors  24, plus one per client and two per peer
+    //    memory       4 MiB, plus 16 times the data size
+    //    store        1 MiB, plus 8 times the data size
+    //
+    // The data size is the total size of the node's keys and values. The limits
+    // use the largest data size seen by any call, because an LMDB file never
+    // shrinks, even if the node leaves the cluster and hands over all its data.
+    // A leak eventually exceeds these limits, especially on a node that is
+    // never restarted.
     Finding AtRest(const RealCluster &cluster);
 
-    // Node by node: at the first rest, the most ever, at the last rest.
+    // Returns a table of each node's usage at the first check, at its peak, and
+    // at the last check.
     std::string Show() const;
 
   private:
     struct Record {
         NodeSize first, most, last;
         uint64_t entries = 0,
-                 entries_most = 0; // bytes, at the last rest, at any
+                 entries_most = 0; // data size in bytes
         bool rested = false;
     };
 

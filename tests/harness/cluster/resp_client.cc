@@ -81,7 +81,8 @@ RespClient::RespClient(uint16_t port)
 {
     // hiredis writes without MSG_NOSIGNAL.
     std::signal(SIGPIPE, SIG_IGN);
-    // hiredis would call getaddrinfo, which a statically linked judge lacks.
+    // Connect the socket here, because hiredis would call getaddrinfo, which is
+    // not available in a statically linked judge.
     const int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC,
                           0),
               on = 1;
@@ -119,7 +120,7 @@ void RespClient::Write()
 
     if (ended_ || !unsent_)
         return;
-    // While it connects, a write would fail.
+    // A write would fail while the connection is still being established.
     pollfd descriptor = {redis_->fd, POLLOUT, 0};
     if (poll(&descriptor, 1, 0) == 0)
         return;

@@ -1,5 +1,5 @@
-// resp_client.h: a client of the Redis protocol, by hiredis, that never blocks
-// unless asked to.
+// resp_client.h: a Redis protocol (RESP) client built on hiredis. Only Wait and
+// Ask block.
 #pragma once
 
 #include <cstdint>
@@ -17,36 +17,43 @@ namespace judge
 struct RespAnswer {
     enum class Kind { Status, Error, Bulk, Nil, Number, Array };
     Kind kind = Kind::Nil;
-    std::string text; // of a status, error or bulk string
+    std::string text; // for Status, Error and Bulk replies
     long long number = 0;
     std::vector<RespAnswer> elements;
 
     bool operator==(const RespAnswer &other) const;
-    std::string Show() const; // as redis-cli would
+    std::string Show() const; // formats the reply like redis-cli
 };
 
 class RespClient
 {
   public:
-    explicit RespClient(uint16_t port); // on 127.0.0.1; connects in its time
+    // Starts connecting to `port` on 127.0.0.1, without waiting for the
+    // connection.
+    explicit RespClient(uint16_t port);
     ~RespClient();
     RespClient(const RespClient &) = delete;
     RespClient &operator=(const RespClient &) = delete;
 
-    // Queues a command, and sends what the connection takes now.
+    // Queues a command, and sends as much of it as possible without blocking.
     void Send(const std::vector<std::string> &words);
-    // Any bytes, for tests of the other side.
+    // Like Send, but for arbitrary bytes. Tests use it to exercise the server's
+    // parser.
     void SendRaw(const std::string &bytes);
 
-    // The next answer, if it is there.
+    // Returns the next reply if one has arrived.
     std::optional<RespAnswer> Poll();
-    // Waits for it; nothing when the connection has ended.
+    // Waits for the next reply. Returns nullopt if the connection is closed
+    // first.
     std::optional<RespAnswer> Wait();
-    // Send and Wait. Throws an InfraError when the connection ends.
+    // Sends a command and waits for the reply. Throws an InfraError if the
+    // connection is closed first.
     RespAnswer Ask(const std::vector<std::string> &words);
 
-    bool Ended() const;     // broken, or closed by the other side
-    pollfd Watched() const; // the events after which Poll can make progress
+    // Returns whether the connection has failed or the server has closed it.
+    bool Ended() const;
+    // Returns the socket and the events to wait for before calling Poll.
+    pollfd Watched() const;
     uint16_t LocalPort() const;
 
   private:

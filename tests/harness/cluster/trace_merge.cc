@@ -21,7 +21,8 @@ struct Timed {
     Json event;
 };
 
-// Replaces the `raw` bytes of a message or store entry by the fields that the simulator writes.
+// Replaces the `raw` bytes of a message or store entry with the decoded fields
+// that the simulator would write.
 void DecodeRaw(Json *event)
 {
     const std::string bytes = FromHexDigits(event->value("raw", ""));
@@ -98,8 +99,8 @@ Json Event(const ProxyEvent &event)
     return {{"e", "copy"}, {"of", MessageName(event.from, event.number)}};
 }
 
-// Gives messages numbers that are integers. A message that was doubled arrives
-// twice under its one name: the second time is the double's.
+// Maps message names to integer IDs. A duplicated message is received twice
+// under the same name, and its second delivery gets the ID of the duplicate.
 class Numbers
 {
   public:
@@ -141,8 +142,9 @@ class Numbers
     std::map<std::string, int> arrived_;
 };
 
-// Links the nodes' requests and replies to operations. For a client that did not announce its
-// operation, such as redis-cli, it adds the events `invoke` and `return`.
+// Links the nodes' requests and replies to client operations. Adds `invoke` and
+// `return` events for external clients such as redis-cli, whose operations the
+// harness has not recorded.
 class OperationLinker
 {
   public:
@@ -152,7 +154,7 @@ class OperationLinker
             next_op_ = std::max(next_op_, op + 1);
     }
 
-    // Returns the events that replace a node's `request` or `reply`.
+    // Returns the events that replace a node's `request` or `reply` event.
     std::vector<Json> Link(Json event)
     {
         const auto announced =
@@ -205,7 +207,8 @@ class OperationLinker
     {
         const auto op = outside_.extract({event["n"], event["request"]});
 
-        if (!op) // of a membership change, or of a command that is not traced
+        // The reply belongs to a membership change or to an untraced command.
+        if (!op)
             return {};
         Json returned = ClientEvent("return", op.mapped());
 
@@ -221,8 +224,9 @@ class OperationLinker
     int next_op_ = 0;
 };
 
-// False for an event that says nothing without one that a killed node could not
-// write any more.
+// Replaces the message names in an event with integer IDs. Returns false if the
+// event must be omitted because the message's `send` event is missing, which
+// happens if the sender was killed before it could write that event.
 bool Name(Numbers *numbers, Json *event)
 {
     const std::string kind = event->value("e", "");
@@ -255,8 +259,9 @@ std::string MergeTraces(const TraceParts &parts)
     OperationLinker operations(parts);
     uint64_t i = 0;
 
-    // Of events at the same microsecond: the client asks before a node is
-    // asked, and what nodes do comes before what befalls it on the way.
+    // The sort is stable, so this insertion order breaks ties: a client's
+    // invocation comes before the node's request event, and a node's send comes
+    // before the proxy's event for that message.
     for (const OwnEvent &own : parts.own)
         events.push_back({own.time_us, Json::parse(own.json)});
     for (const std::string &node : parts.nodes)

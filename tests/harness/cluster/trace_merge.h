@@ -1,4 +1,5 @@
-// trace_merge.h: the traces of many processes as one, by labs/trace/schema.md.
+// trace_merge.h: merges the traces of several processes into one trace in the
+// format of labs/trace/schema.md.
 #pragma once
 
 #include "harness/cluster/proxy.h"
@@ -11,26 +12,28 @@
 namespace judge
 {
 
-// An event that the cluster itself saw or brought about.
+// An event that the harness observed or caused.
 struct OwnEvent {
-    uint64_t time_us; // of the monotonic clock
-    std::string json; // {"e":...}, without i and t
+    uint64_t time_us; // monotonic clock
+    std::string json; // {"e":...}, without the fields "i" and "t"
 };
 
 struct TraceParts {
-    std::string header;             // the first line's JSON
-    uint64_t began_us = 0;          // when the run began
-    std::vector<std::string> nodes; // the text of each node's file
+    std::string header;             // JSON of the first line
+    uint64_t began_us = 0;          // start time of the run
+    std::vector<std::string> nodes; // contents of each node's trace file
     std::vector<ProxyEvent> proxy;
     std::vector<OwnEvent> own;
-    std::map<std::string, int> calls; // operations by CallName (real_cluster.h)
-    // For a stepped clock: maps the monotonic time of each step to the sum of all steps so far.
+    // Operation IDs by call name (see CallName in real_cluster.h).
+    std::map<std::string, int> calls;
+    // For a stepped clock, maps the monotonic time of each step to the total of
+    // all steps so far.
     std::map<uint64_t, uint64_t> steps_us;
 };
 
-// Orders events by time, numbers them, and gives every message a number that is
-// an integer. A last line that a killed node did not finish is left out. Throws
-// an InfraError for a line that no node writes.
+// Sorts the events by time, numbers them, and gives each message an integer ID.
+// Ignores an incomplete last line left by a killed node. Throws an InfraError
+// if any other line is malformed.
 std::string MergeTraces(const TraceParts &parts);
 
 } // namespace judge

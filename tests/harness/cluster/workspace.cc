@@ -23,7 +23,9 @@ namespace
 
 constexpr int kTries = 100;
 
-// Locks the folder. -1: another process has it, it is gone, or not ours.
+// Locks the folder, and returns the descriptor that holds the lock. Returns -1
+// if the folder is already locked, no longer exists, or belongs to another
+// user.
 int Lock(const fs::path &folder)
 {
     const int fd =
@@ -40,7 +42,7 @@ int Lock(const fs::path &folder)
     return -1;
 }
 
-// What nobody holds has lost its owner.
+// Removes stale workspaces. A workspace is stale if no process holds its lock.
 void Sweep()
 {
     const std::string prefix = Workspace::Prefix().filename();
@@ -71,7 +73,8 @@ fs::path Workspace::Prefix()
 Workspace::Workspace()
 {
     Sweep();
-    // Somebody else's sweep may come between making and locking it.
+    // Retry if another process's Sweep removes the folder before we can lock
+    // it.
     for (int i = 0; i < kTries && lock_ < 0; i++) {
         std::string name = Prefix().string() + "XXXXXX";
 
@@ -86,8 +89,10 @@ Workspace::Workspace()
     StartCleaner();
 }
 
-// The helper is optional: without it, the destructor and Sweep still remove the folder. It
-// retries once, because a node that is being killed may still create a file.
+// Starts the helper process that removes the folder if this process dies.
+// Errors are ignored, because the destructor and Sweep also remove the folder.
+// The helper retries once, because a node that is being killed may still create
+// a file.
 void Workspace::StartCleaner()
 {
     const char *const argv[] = {
@@ -104,7 +109,8 @@ void Workspace::StartCleaner()
     for (const int output : {STDOUT_FILENO, STDERR_FILENO})
         posix_spawn_file_actions_addopen(&actions, output, "/dev/null",
                                          O_WRONLY, 0);
-    // In its own session, it survives Ctrl-C and signals to our process group.
+    // Give the helper its own session, so that it survives Ctrl-C and signals
+    // sent to our process group.
     posix_spawnattr_init(&attributes);
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
     if (posix_spawn(&cleaner_, "/bin/sh", &actions, &attributes,

@@ -1,4 +1,4 @@
-// workspace.h: a folder of a run's own, which does not outlive it.
+// workspace.h: a private temporary folder that is removed at the end of a run.
 #pragma once
 
 #include <filesystem>
@@ -8,9 +8,11 @@
 namespace judge
 {
 
-// Created in the system's temporary folder. A small helper process removes it as soon as the
-// owner destroys it or dies. If the helper is killed too, the next Workspace removes it: the
-// owner holds a lock on the folder, which the kernel releases when the owner dies.
+// The folder is created in the system's temporary folder and removed by the
+// destructor. If the owning process dies first, a small helper process removes
+// the folder. If the helper is killed too, the next Workspace removes the
+// folder, which it recognizes as stale because the owner's lock has been
+// released.
 class Workspace
 {
   public:
@@ -24,7 +26,7 @@ class Workspace
         return path_;
     }
 
-    // What every such folder's name begins with.
+    // Returns the prefix that the paths of all workspaces share.
     static std::filesystem::path Prefix();
 
   private:
@@ -33,7 +35,7 @@ class Workspace
     std::filesystem::path path_;
     int lock_ = -1;
     pid_t cleaner_ = -1;
-    int cleaner_input_ = -1; // the helper waits for this pipe to close
+    int cleaner_input_ = -1; // the helper runs when this pipe is closed
 };
 
 } // namespace judge

@@ -1,4 +1,5 @@
-// break_nodes.cc: `make break-nodes`: random faults under load, on real nodes (cluster/chaos.h).
+// break_nodes.cc: implements `make break-nodes`, which injects random faults
+// into real nodes under load (scenario/random_fault_run.h).
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/report/failure_files.h"
@@ -15,7 +16,8 @@ namespace judge
 namespace
 {
 
-// Runs for this many minutes, and reports progress three times a minute.
+// Configures the run to last for `minutes`, and to report progress at most once
+// every 20 seconds.
 void RunFor(ChaosSetup *setup, uint64_t minutes)
 {
     using Clock = std::chrono::steady_clock;

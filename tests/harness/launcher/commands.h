@@ -1,4 +1,5 @@
-// commands.h: the modes of dynamo-cluster. Each returns the exit status.
+// commands.h: the modes of dynamo-cluster. Each function returns the process's
+// exit status.
 #pragma once
 
 #include "harness/launcher/data_folder.h"
@@ -7,19 +8,21 @@
 namespace judge
 {
 
-// `make cluster` without a terminal: restarts nodes that exit, until a signal arrives.
+// Runs `make cluster` without a terminal. Restarts any node that exits, until a
+// stop signal arrives.
 int Supervise(const LaunchOptions &options, const RealSetup &setup,
               DataFolder &folder);
 
-// `make cluster` on a terminal.
+// Runs `make cluster` on a terminal, with an interactive prompt.
 int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
               DataFolder &folder);
 
-// `make scenario`. Returns 1 if an expectation or a node fails.
+// Runs `make scenario`. Returns 1 if an expectation or a node fails.
 int RunScenario(LaunchOptions options);
 
-// `make break-nodes`. Returns 0 if no invariant was violated, 1 if one was, 3 if that could not
-// be determined, and 128 plus the signal's number after an interruption.
+// Runs `make break-nodes`. Returns 0 if all invariants held, 1 if an invariant
+// was violated, and 3 if the run was inconclusive. If the run is interrupted,
+// returns 128 plus the signal number.
 int BreakNodes(const LaunchOptions &options);
 
 } // namespace judge

@@ -60,7 +60,7 @@ void CatchStopSignals()
     sigaction(SIGINT, &action, nullptr);
     sigaction(SIGTERM, &action, nullptr);
     sigaction(SIGHUP, nullptr, &previous);
-    if (previous.sa_handler != SIG_IGN) // nohup
+    if (previous.sa_handler != SIG_IGN) // respect nohup
         sigaction(SIGHUP, &action, nullptr);
 }
 

@@ -1,4 +1,4 @@
-// console.h: the launcher's output, and the signals that ask it to stop.
+// console.h: the launcher's output and signal handling.
 #pragma once
 
 #include "harness/base/violation.h"
@@ -8,21 +8,21 @@
 namespace judge
 {
 
-// Writes to standard output, and flushes it.
+// Writes `text` to standard output and flushes the stream.
 void Print(const std::string &text);
 
-// A failure of the student's code as complete lines, with the next stub to write if that is the
-// cause.
+// Formats a failure of the student's code as newline-terminated lines. If a
+// stub caused the failure, the text names the function to implement next.
 std::string DescribeFailure(const Violation &violation);
 
 // Writes PATH.html and PATH.jsonl for a trace. Returns the page's URL.
 std::string WriteTracePage(const std::string &trace, const std::string &path,
                            const std::string &root);
 
-// From now on, SIGINT, SIGTERM and SIGHUP only set a flag, so that the nodes can be stopped
-// cleanly.
+// Installs handlers for SIGINT, SIGTERM and SIGHUP that only set a flag, so
+// that the nodes can be shut down cleanly.
 void CatchStopSignals();
-// The signal that has arrived, or 0.
+// Returns the stop signal that has been received, or 0 if there is none.
 int StopSignal();
 
 struct Interrupted {

@@ -68,7 +68,8 @@ DataFolder::DataFolder(const RealSetup &setup)
         if (entry.path().filename().string().rfind("node-", 0) == 0 &&
             fs::exists(entry.path() / "data.mdb"))
             was_empty_ = false;
-    // If no store exists, the saved settings are ignored, so any cluster may use the folder.
+    // If there are no stores, the saved settings are ignored, so that any
+    // cluster can use the folder.
     if (!was_empty_ && fs::exists(settings_file_))
         Load();
 }

@@ -1,8 +1,10 @@
-// data_folder.h: the folder in which `make cluster` keeps its stores from run to run.
+// data_folder.h: the folder in which `make cluster` keeps its stores between
+// runs.
 //
-//     lock           held by the running launcher
-//     cluster.json   the settings that must not change, and the disk numbers other than 1
-//     node-1/ ...    the LMDB store of each node
+//      lock           locked by the running launcher
+//      cluster.json   the settings that must not change, and any disk numbers
+//                     other than 1
+//      node-1/ ...    the LMDB store of each node
 #pragma once
 
 #include "harness/cluster/real_cluster.h"
@@ -13,35 +15,42 @@
 namespace judge
 {
 
-// All methods throw a UsageError.
+// Methods report errors by throwing a UsageError.
 class DataFolder
 {
   public:
-    // Locks setup.data, and checks that the stores in it belong to this kind of cluster.
+    // Locks setup.data, and checks that any existing stores were created with
+    // compatible settings.
     explicit DataFolder(const RealSetup &setup);
-    // If the first start never completed, removes the stores that it created.
+    // If the cluster never finished starting for the first time, removes the
+    // stores that were created in the attempt.
     ~DataFolder();
     DataFolder(const DataFolder &) = delete;
     DataFolder &operator=(const DataFolder &) = delete;
 
-    // Whether the folder held no store when it was opened, or has been erased since.
+    // Returns whether the folder contained no store when it was opened, or has
+    // been erased since.
     bool WasEmpty() const
     {
         return was_empty_;
     }
 
-    // Records that all nodes have started once. From then on, a missing store is a lost disk.
+    // Records that all nodes have started once. From then on, a missing store
+    // is treated as a lost disk.
     void MarkStarted();
 
-    // Returns the disk number with which the node must start. If its store is missing, a node of
-    // lab 4 gets a new number. Any other program is refused, because it would reuse version
-    // numbers and lose acknowledged writes.
+    // Returns the disk number that the node must start with. If the node's
+    // store is missing, a lab 4 node gets a new disk number. For any other
+    // program this method throws, because the node would reuse version numbers
+    // and lose acknowledged writes.
     uint32_t PrepareStart(node_id node);
 
-    // Lets any program start once without its store, because the user asked for a wipe.
+    // Allows the node to start once without its store, whatever its program is.
+    // Used when the user has requested a wipe.
     void AllowEmptyStart(node_id node);
 
-    // Deletes all stores, so that the next cluster starts empty. No node may be running.
+    // Deletes all stores, so that the next cluster starts empty. All nodes must
+    // be down.
     void Erase();
 
   private:

@@ -23,7 +23,7 @@ struct KnownProgram {
     const char *name, *lab;
 };
 
-// The first program of a lab is its default.
+// The first program listed for a lab is that lab's default.
 constexpr KnownProgram kPrograms[] = {{"ring", "lab1"},    {"register", "lab2"},
                                       {"masking", "lab2"}, {"vclock", "lab3"},
                                       {"dvv", "lab3"},     {"dynamo", "lab4"}};
@@ -42,7 +42,8 @@ const char kHelp[] =
   --again-after S  without a terminal: seconds until a node that exited is restarted (2)
 )";
 
-// The options that a scenario's `cluster` line may set too.
+// Returns the names of the options that a scenario's `cluster` line can also
+// set.
 std::vector<std::string> SettingNames()
 {
     std::vector<std::string> names = {"program", "nodes"};
@@ -145,7 +146,7 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
 
     names.insert(names.end(), {"port", "data", "again-after", "scenario",
                                "real", "seed", "cycles", "minutes", "trace"});
-    // The Makefile supplies these.
+    // The Makefile supplies these options.
     names.insert(names.end(),
                  {"node", "host", "lab", "root", "out", "wrap", "parent"});
     for (const std::string &name : names)

@@ -1,4 +1,4 @@
-// launch_options.h: the command line of dynamo-cluster.
+// launch_options.h: parses the command line of dynamo-cluster.
 #pragma once
 
 #include "harness/cluster/real_cluster.h"
@@ -12,49 +12,58 @@
 namespace judge
 {
 
-// A problem that the user can fix. The message names the fix, and has no final period.
+// A problem that the user can fix. The message explains the fix, and does not
+// end with a period.
 struct UsageError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
 struct LaunchOptions {
-    std::string command = "start"; // or "scenario", "break-nodes"
-    // The values by the names of their options, such as "nodes" and "give-up-ms".
+    std::string command = "start"; // or "scenario" or "break-nodes"
+    // Option values by option name, such as "nodes" and "give-up-ms".
     std::map<std::string, std::string> values;
-    std::map<std::string, std::string> hosts; // by lab, such as "lab3"
+    // The path of each lab's host program, by lab name, such as "lab3".
+    std::map<std::string, std::string> hosts;
     std::vector<std::string> wrap;
 
     bool Has(const std::string &name) const;
     std::string Text(const std::string &name,
                      const std::string &otherwise = "") const;
-    // Throws a UsageError unless the value is a number in this range.
+    // Returns the option's value, or `fallback` if the option is not set.
+    // Throws a UsageError unless the result is a number from `min` to `max`.
     uint64_t Number(const std::string &name, uint64_t otherwise, uint64_t min,
                     uint64_t max) const;
 
-    // Adds a setting from a scenario's `cluster` line. The command line takes precedence.
+    // Adds a setting from a scenario's `cluster` line. The command line takes
+    // precedence.
     void AddSetting(std::string name, const std::string &value);
 
-    // The root of the project or package.
+    // Returns the root folder of the project or package.
     std::filesystem::path Root() const;
 };
 
-// Prints the help text and exits if that is asked for. Throws a UsageError.
+// Parses the command line, and throws a UsageError if it is invalid. For
+// --help, prints the help text and exits.
 LaunchOptions ParseLaunchOptions(int argc, char **argv);
 
-// The program that the nodes run. `preferred` is the default if its lab is available.
+// Returns the program that the nodes should run. `preferred` is the default if
+// its lab is available.
 std::string ProgramOf(const LaunchOptions &options,
                       const std::string &preferred = "");
 
-// The cluster that the options describe. Throws a UsageError.
+// Returns the cluster setup that the options describe. Throws a UsageError if
+// they are invalid.
 RealSetup ClusterOf(const LaunchOptions &options);
 
-// The `cluster` line of a scenario that recreates this cluster.
+// Returns a scenario `cluster` line that recreates this cluster.
 std::string ClusterLine(const RealSetup &setup);
 
-// Makes the judge's code use the host of the program's lab (harness/base/options.h).
+// Sets the judge's options (harness/base/options.h) to use the host program of
+// the lab that `program` belongs to.
 void UseHostOf(const LaunchOptions &options, const std::string &program);
 
-// An option as the user types it: "NODES=5" after make, "--nodes 5" after dynamo-labs.
+// Formats an option the way the user would type it: "NODES=5" for make, or
+// "--nodes 5" for dynamo-labs.
 std::string Typed(const std::string &name, const std::string &value = "");
 
 } // namespace judge

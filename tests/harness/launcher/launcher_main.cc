@@ -1,5 +1,5 @@
-// launcher_main.cc: dynamo-cluster, the program behind `make cluster`, `make scenario` and
-// `make break-nodes`.
+// launcher_main.cc: dynamo-cluster, the program behind `make cluster`, `make
+// scenario` and `make break-nodes`.
 #include "harness/cluster/hosted_node.h"
 #include "harness/host/host_pool.h"
 #include "harness/launcher/commands.h"
@@ -20,9 +20,10 @@ namespace
 constexpr uint32_t kStoreMbMin = 256, kStoreMbMax = 65536;
 constexpr uint32_t kSessionTraceMb = 4;
 
-// The size limit of each node's store. LMDB maps the whole size at once, which normally takes
-// only address space. Under QEMU or `ulimit -v` a large mapping fails, so this probes with
-// twice the size, which leaves room for the rest of the node.
+// Returns the size limit for each node's store. LMDB maps the whole size at
+// once, which normally costs only address space. Large mappings fail under QEMU
+// or `ulimit -v`, so this function probes for a size that works. It maps twice
+// the size, to leave space for the node's other memory.
 uint32_t StoreSizeMb()
 {
     FILE *const file = std::tmpfile();
@@ -44,7 +45,8 @@ uint32_t StoreSizeMb()
     return size_mb;
 }
 
-// False in a background job, which would be stopped if it read from the terminal.
+// Returns whether standard input is a terminal that we can read from. A
+// background job would be stopped if it read from the terminal.
 bool IsInteractive()
 {
     const pid_t foreground = tcgetpgrp(STDIN_FILENO);
@@ -79,7 +81,8 @@ int Launch(int argc, char **argv)
     try {
         options = ParseLaunchOptions(argc, argv);
         CatchStopSignals();
-        // The Makefile passes this option, so that killing make also stops the cluster.
+        // The Makefile passes this option, so that killing make also stops the
+        // cluster.
         if (options.Has("parent"))
             prctl(PR_SET_PDEATHSIG, SIGTERM);
         if (options.command == "scenario")

@@ -29,7 +29,7 @@ LineEditor::LineEditor(std::string history_file, std::function<void()> idle)
 {
     HistEvent event;
 
-    // A statically linked program cannot load locales, but this one is built in.
+    // A statically linked program cannot load locales, but C.UTF-8 is built in.
     std::setlocale(LC_CTYPE, "C.UTF-8");
     editor_ = el_init("dynamo-cluster", stdin, stdout, stderr);
     history_ = history_init();
@@ -57,7 +57,8 @@ LineEditor::~LineEditor()
     history_end(history_);
 }
 
-// Replaces libedit's blocking read, so that the cluster is looked after while the user types.
+// Replaces libedit's blocking read, so that the cluster keeps being serviced
+// while the user types.
 int LineEditor::ReadCharacter(EditLine *editor, wchar_t *character)
 {
     LineEditor *self = nullptr;
@@ -77,7 +78,7 @@ int LineEditor::ReadCharacter(EditLine *editor, wchar_t *character)
         const size_t used = std::mbrtowc(character, &byte, 1, &state);
         if (used <= 1)
             return 1;
-        if (used == static_cast<size_t>(-1)) // not UTF-8: skipped
+        if (used == static_cast<size_t>(-1)) // skip invalid UTF-8
             state = {};
     }
     return 0;

@@ -1,4 +1,5 @@
-// line_editor.h: reads lines from the terminal with libedit, which provides editing and history.
+// line_editor.h: reads lines from the terminal with libedit, which provides
+// editing and history.
 #pragma once
 
 #include <functional>
@@ -12,17 +13,20 @@ namespace judge
 class LineEditor
 {
   public:
-    // The history is kept in `history_file`. While no input is available, `idle` is called
-    // repeatedly. It should take a few milliseconds, and must not throw.
+    // The history is kept in `history_file`. While no input is available,
+    // `idle` is called repeatedly. Each call should take a few milliseconds,
+    // and must not throw.
     LineEditor(std::string history_file, std::function<void()> idle);
     ~LineEditor();
     LineEditor(const LineEditor &) = delete;
     LineEditor &operator=(const LineEditor &) = delete;
 
-    // Returns nothing at the end of the input, or when a stop signal has arrived (console.h).
+    // Returns nullopt at the end of the input, or when a stop signal has been
+    // received (console.h).
     std::optional<std::string> ReadLine();
 
-    // Prints complete lines. During ReadLine, they appear above the line being edited.
+    // Prints newline-terminated lines. During ReadLine, they appear above the
+    // line being edited.
     void PrintAbove(const std::string &lines);
 
   private:

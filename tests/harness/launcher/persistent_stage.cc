@@ -19,7 +19,7 @@ RealSetup NotStarted(RealSetup setup)
     return setup;
 }
 
-// Returns 0, or the errno of the attempt to bind the port.
+// Tries to bind the port. Returns 0 on success, and errno on failure.
 int ProbePort(uint16_t port)
 {
     const int probe = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1;
@@ -81,7 +81,8 @@ PersistentStage::~PersistentStage()
             if (Cluster().Ask(node, {"PING"}))
                 Cluster().Stop(node);
         } catch (const InfraError &) {
-            // The cluster's destructor kills it. Acknowledged writes are durable either way.
+            // The cluster's destructor will kill the node. Acknowledged writes
+            // are durable either way.
         }
     }
 }

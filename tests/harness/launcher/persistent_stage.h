@@ -1,5 +1,6 @@
-// persistent_stage.h: the cluster of `make cluster`: real nodes on a data folder, of which any
-// may fail while the others keep running.
+// persistent_stage.h: the stage behind `make cluster`. Its real nodes keep
+// their stores in a data folder, and any node may fail while the others keep
+// running.
 #pragma once
 
 #include "harness/launcher/data_folder.h"
@@ -13,30 +14,32 @@ namespace judge
 class PersistentStage : public RealStage
 {
   public:
-    // Receives complete lines about a node that has failed, or could not start.
+    // Receives a newline-terminated message about a node that has failed or
+    // could not start.
     using Reporter =
         std::function<void(node_id node, const std::string &lines)>;
 
-    // Starts all nodes. Throws a UsageError if a new cluster cannot start completely, or if no
-    // node of an existing one can.
+    // Starts all nodes. Throws a UsageError if any node of a new cluster fails
+    // to start, or if all nodes of an existing cluster fail to start.
     PersistentStage(const RealSetup &setup, DataFolder &folder,
                     Reporter report);
-    ~PersistentStage() override; // stops the nodes cleanly
+    ~PersistentStage() override; // shuts the nodes down cleanly
 
-    // If the node cannot start, reports why and leaves it down.
+    // If the node cannot start, reports the reason and leaves the node down.
     void Restart(node_id node) override;
     void Wipe(node_id node) override;
 
   private:
     void OnFailure(node_id node, const NodeFailure &failure) override;
-    // Returns the lines that explain why the node did not start, or nothing.
+    // Starts the node. Returns an empty string on success, and an error message
+    // otherwise.
     std::string TryStart(node_id node);
 
     DataFolder &folder_;
     const Reporter report_;
 };
 
-// Throws a UsageError if one of the cluster's Redis ports is taken.
+// Throws a UsageError if one of the cluster's Redis ports is in use.
 void CheckPortsAreFree(const RealSetup &setup);
 
 } // namespace judge

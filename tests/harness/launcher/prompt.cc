@@ -1,5 +1,5 @@
-// prompt.cc: `make cluster` on a terminal. It adds help, save, page, reset and quit to the
-// commands of scenario/interpreter.h.
+// prompt.cc: the interactive prompt of `make cluster`. It adds help, save,
+// page, reset and quit to the commands of scenario/interpreter.h.
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/launcher/line_editor.h"
@@ -16,7 +16,8 @@ namespace judge
 namespace
 {
 
-// A saved scenario waits wherever the user paused between commands, but no longer than this.
+// A saved scenario has a `wait` wherever the user paused between commands. Each
+// wait is capped at this length.
 constexpr uint64_t kSavedWaitMaxMs = 3000;
 
 const char kPromptHelp[] =
@@ -69,7 +70,8 @@ class Prompt
             if (*line == "quit" || *line == "exit")
                 return;
             if (*line == "reset")
-                Reset(); // if the nodes cannot start, the error ends the session
+                // If the nodes cannot start, the error ends the session.
+                Reset();
             else
                 Guarded([&] { Handle(*line); });
             if (StopSignal() != 0)
@@ -115,13 +117,14 @@ class Prompt
         Start();
     }
 
-    // Prints the error if a command fails. The session continues.
+    // Runs `action`. If it fails, prints the error and lets the session
+    // continue.
     void Guarded(const std::function<void()> &action)
     {
         try {
             action();
         } catch (const Interrupted &) {
-            // Run notices the signal.
+            // Run() checks for the signal and ends the session.
         } catch (const Violation &violation) {
             editor_.PrintAbove(DescribeFailure(violation));
         } catch (const std::runtime_error &error) {
@@ -166,7 +169,8 @@ class Prompt
 
         interpreter_->Run(line);
         SuggestShowNode(line.step);
-        // Only background work and scheduled commands depend on the time between commands.
+        // The time between commands matters only if there is background work or
+        // a scheduled command.
         if ((setup_.HasHints() || has_scheduled_) && !saved_.empty() &&
             idle_ms >= 100)
             saved_ +=
@@ -193,7 +197,8 @@ class Prompt
                       ". To see the node, type: show node " + step.key + "\n");
     }
 
-    // The extension also keeps a slip such as "save starter/ring.c" from destroying work.
+    // Forcing the extension also prevents a mistake such as "save
+    // starter/ring.c" from overwriting the user's work.
     void Save(std::string path)
     {
         if (std::filesystem::path(path).extension() != ".scenario")

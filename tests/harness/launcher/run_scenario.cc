@@ -1,4 +1,5 @@
-// run_scenario.cc: `make scenario`: runs a file in the simulator or on real nodes.
+// run_scenario.cc: implements `make scenario`, which runs a scenario file in
+// the simulator or on real nodes.
 #include "harness/base/printable.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
@@ -14,7 +15,8 @@ namespace
 
 constexpr uint32_t kSimulatedSettleMs = 20; // a message takes 1 ms
 
-// "save mine" at the prompt writes mine.scenario, so the extension is optional here too.
+// "save mine" at the prompt writes mine.scenario, so the extension is optional
+// here too.
 std::string ScenarioPath(const std::string &name)
 {
     std::error_code ignored;
@@ -61,7 +63,8 @@ void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated)
     }
 }
 
-// Prints each line before its result. A successful `expect` prints nothing.
+// Runs the script, and echoes each line before its result. A successful
+// `expect` prints nothing.
 void RunLines(Interpreter &interpreter, const Nemesis &script)
 {
     for (const NemesisLine &line : script.lines) {

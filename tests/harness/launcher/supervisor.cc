@@ -1,4 +1,4 @@
-// supervisor.cc: `make cluster` without a terminal.
+// supervisor.cc: runs `make cluster` when there is no terminal.
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/launcher/persistent_stage.h"
@@ -66,7 +66,7 @@ int Supervise(const LaunchOptions &options, const RealSetup &setup,
     struct Outage {
         uint64_t delay_us = 0;
         std::optional<uint64_t> restart_us;
-        std::string reason; // to be printed
+        std::string reason; // printed when the restart is scheduled
     };
     const uint64_t delay_us = RestartDelayUs(options);
     std::map<node_id, Outage> outages;

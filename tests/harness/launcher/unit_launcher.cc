@@ -1,4 +1,4 @@
-// unit_launcher.cc: dynamo-cluster, compiled as one.
+// unit_launcher.cc: unity build of dynamo-cluster.
 #include "break_nodes.cc"
 #include "console.cc"
 #include "data_folder.cc"

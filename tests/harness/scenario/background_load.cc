@@ -8,8 +8,11 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kLoadKeys = 17; // a prime, so that each key meets every node
-constexpr size_t kLoadPendingMax = 200; // each takes a connection
+// The number of keys is prime, so that the round-robin sends each key through
+// every node.
+constexpr uint64_t kLoadKeys = 17;
+// Each pending operation uses a connection.
+constexpr size_t kLoadPendingMax = 200;
 constexpr uint64_t kUsPerSecond = 1'000'000;
 
 } // namespace

@@ -1,4 +1,5 @@
-// background_load.h: the `load` command: a steady stream of gets and puts on its own keys.
+// background_load.h: implements the `load` command, which runs a steady stream
+// of gets and puts on a separate set of keys.
 #pragma once
 
 #include "harness/scenario/stage.h"
@@ -10,8 +11,10 @@
 namespace judge
 {
 
-// An open loop: operations start on schedule, whether or not earlier ones have finished. Each
-// key is read and then written with the context of that read. The nodes that are up take turns.
+// An open-loop load generator: operations start on schedule, whether or not
+// earlier operations have finished. Each key is read and then written with the
+// context of that read. Operations are sent round-robin to the nodes that are
+// up.
 class BackgroundLoad
 {
   public:
@@ -20,7 +23,7 @@ class BackgroundLoad
     // Starts the operations that are due, and counts those that have finished.
     void Tick();
 
-    // One line with the counts and latencies so far.
+    // Returns a one-line summary of the counts and latencies so far.
     std::string Summary() const;
 
   private:
@@ -31,8 +34,9 @@ class BackgroundLoad
     const uint64_t interval_us_;
     uint64_t next_us_, started_ = 0, failed_ = 0, unanswered_ = 0;
     std::vector<int> pending_;
-    std::map<std::string, int> unused_get_; // by key
-    std::vector<uint64_t> latencies_us_;    // of successful operations
+    // For each key, the successful get whose context the next put will carry.
+    std::map<std::string, int> unused_get_;
+    std::vector<uint64_t> latencies_us_; // successful operations only
 };
 
 } // namespace judge

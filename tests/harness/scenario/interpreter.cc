@@ -1,4 +1,5 @@
-// interpreter.cc: scheduling, and the commands that are neither faults nor operations.
+// interpreter.cc: scheduling, and the commands that are neither faults nor
+// operations.
 #include "harness/scenario/interpreter.h"
 
 #include "harness/scenario/replicas.h"
@@ -14,11 +15,11 @@ namespace
 {
 
 constexpr uint64_t kUsPerMs = 1000;
-constexpr uint64_t kConvergeMs = 30'000; // how long `settle` waits
+constexpr uint64_t kConvergeMs = 30'000; // timeout of `settle`
 constexpr uint64_t kConvergeStepMs = 100;
 
-// Describes a node that suspects a peer, or has not finished a membership change. Empty if there
-// is none.
+// Describes a node that suspects a peer or has not finished a membership
+// change. Returns an empty string if there is no such node.
 std::string UnsettledNode(Stage &stage)
 {
     for (const node_id node : stage.Nodes()) {
@@ -56,7 +57,8 @@ void Interpreter::Run(const NemesisLine &given)
 
     if (NeedsSimulator(line)) {
         stage_.Follow(line);
-        // Keeps Finish waiting until the fault is over.
+        // Schedule an empty action, so that Finish waits until the fault is
+        // over.
         At(now_us + std::max(line.at_us, line.until_us) +
                line.for_us.value_or(0),
            [] {});

@@ -1,4 +1,5 @@
-// interpreter.h: runs the lines of a script (fault_script.h) on a stage, and prints the results.
+// interpreter.h: runs the lines of a script (fault_script.h) on a stage, and
+// prints the results.
 #pragma once
 
 #include "harness/scenario/background_load.h"
@@ -14,12 +15,14 @@
 namespace judge
 {
 
-// A line that cannot run, such as a put at a node that is down. The message names the fix.
+// Thrown for a line that cannot run, such as a put at a node that is down. The
+// message explains how to fix the problem.
 struct CommandError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-// Throws a CommandError if no cluster with this configuration could run the line.
+// Throws a CommandError if a cluster with this configuration can never run the
+// line.
 void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated);
 
 class Interpreter
@@ -30,35 +33,36 @@ class Interpreter
         std::function<void()> on_tick; // may throw to interrupt a command
     };
 
-    // `seed` decides which node `any` is.
+    // `seed` determines which nodes `any` selects.
     Interpreter(Stage &stage, Hooks hooks, uint64_t seed);
 
-    // Runs a line, or schedules it. Its times count from now. Throws a CommandError.
+    // Runs or schedules a line. Times in the line are relative to the current
+    // time. Throws a CommandError if the line cannot run.
     void Run(const NemesisLine &line);
 
-    // Lets up to one tick pass, and runs what is due.
+    // Advances time by up to one tick, and runs the actions that are due.
     void Tick();
     // Runs until nothing is scheduled and every operation has been reported.
     void Finish();
 
-    // The words after `expect` that match the latest operation.
+    // Returns the outcome of the latest operation in the syntax of `expect`.
     std::string LastOutcome() const;
     size_t FailedExpectations() const
     {
         return failed_expectations_;
     }
 
-    // The stage's trace, with the names of the clients.
+    // Returns the stage's trace, with client names added.
     std::string Trace();
 
   private:
     struct Client {
         int number = 0;
-        node_id node = 0;                    // the node that it used last
-        std::map<std::string, int> last_get; // by key
+        node_id node = 0;                    // the last coordinator used
+        std::map<std::string, int> last_get; // operation ID by key
     };
 
-    // interpreter.cc
+    // Defined in interpreter.cc.
     void At(uint64_t time_us, std::function<void()> action);
     void Execute(const NemesisLine &line, uint64_t round);
     void Step(const NemesisLine &line);
@@ -66,7 +70,7 @@ class Interpreter
     void Converge();
     void SetLoad(std::optional<uint32_t> rate);
 
-    // interpreter_clients.cc
+    // Defined in interpreter_clients.cc.
     Client &ClientNamed(const std::string &name);
     node_id CoordinatorFor(const ScenarioStep &step);
     void StartOperation(const NemesisLine &line);
@@ -75,7 +79,7 @@ class Interpreter
     std::string Describe(const Operation &operation);
     void Expect(const NemesisLine &line);
 
-    // interpreter_faults.cc
+    // Defined in interpreter_faults.cc.
     std::vector<node_id> Select(const NemesisNodes &nodes, uint64_t round,
                                 const std::vector<node_id> &first_side = {});
     void Fault(const NemesisLine &line, uint64_t round);
@@ -87,10 +91,10 @@ class Interpreter
     Stage &stage_;
     const Hooks hooks_;
     std::mt19937_64 random_;
-    std::deque<NemesisLine> lines_; // scheduled actions point into it
+    std::deque<NemesisLine> lines_; // scheduled actions point into this deque
     std::multimap<uint64_t, std::function<void()>> schedule_; // by time
     std::map<std::string, Client> clients_;
-    std::set<std::string> keys_; // that clients have used
+    std::set<std::string> keys_; // the keys used so far
     std::map<int, const NemesisLine *>
         unreported_; // operations, with their lines
     std::optional<int> last_op_;
@@ -99,7 +103,7 @@ class Interpreter
     size_t failed_expectations_ = 0;
 };
 
-// Whether the line needs a feature that only the simulator has.
+// Returns whether the line needs a feature that only the simulator has.
 bool NeedsSimulator(const NemesisLine &line);
 
 } // namespace judge

@@ -10,7 +10,7 @@ namespace judge
 namespace
 {
 
-// How much longer than the node's own timeout a client waits for a reply.
+// A client waits this much longer for a reply than the node's own timeout.
 constexpr uint64_t kClientMarginMs = 1000;
 
 std::string DescribeValues(std::vector<std::string> values)
@@ -51,7 +51,8 @@ Interpreter::Client &Interpreter::ClientNamed(const std::string &name)
         .first->second;
 }
 
-// Without `at`, a client stays with the node that it used last, as long as that node is running.
+// Chooses the coordinator for an operation. Without `at`, a client keeps using
+// its previous coordinator for as long as that node is running.
 node_id Interpreter::CoordinatorFor(const ScenarioStep &step)
 {
     const node_id previous = ClientNamed(step.client).node;
@@ -106,7 +107,7 @@ void Interpreter::ReportFinished()
                 timeout_us)
             continue;
         unreported_.erase(op);
-        // Lets the remaining replicas reply, and read repair finish.
+        // Let the remaining replicas reply, and let read repair finish.
         if (!line->scheduled)
             stage_.Settle();
         const Operation operation = stage_.Operations()[size_t(op)];

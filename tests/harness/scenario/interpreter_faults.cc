@@ -1,4 +1,5 @@
-// interpreter_faults.cc: faults and membership changes, and which lines a cluster can run.
+// interpreter_faults.cc: applies faults and membership changes, and checks
+// whether a cluster can run a line.
 #include "harness/scenario/interpreter.h"
 
 extern "C" {
@@ -118,7 +119,8 @@ void Interpreter::SetCuts(const std::vector<node_id> &from,
         SetCuts(to, from, true, cut);
 }
 
-// A fault that does not apply, such as a crash of a node that is down, has no effect.
+// A fault that does not apply, such as crashing a node that is already down,
+// has no effect.
 void Interpreter::FaultOfNode(const NemesisLine &line, node_id node)
 {
     const std::string verb = line.verb->name;
@@ -165,7 +167,8 @@ void Interpreter::FaultOfNode(const NemesisLine &line, node_id node)
         At(stage_.NowUs() + *line.for_us, undo);
 }
 
-// The request goes to the node itself or, if that is not running, to the next one.
+// Sends the request to the affected node or, if that node is not running, to
+// the next running node.
 void Interpreter::ChangeMembership(node_id who, bool joins)
 {
     const size_t count = stage_.Nodes().size();

@@ -38,8 +38,9 @@ std::string Agreement::Show() const
 namespace
 {
 
-// The sets that a node holds as an owner. Only the reference's layout of the store is known, so
-// a hosted node is asked about each of `keys` instead.
+// Returns the sibling sets that a node stores as a replica. The store layout is
+// known only for the reference solution, so for a hosted node, each of `keys`
+// is looked up through the student's code.
 Content SetsOf(const RealCluster &cluster, node_id node, const Content &store,
                const std::vector<std::string> &keys)
 {
@@ -81,7 +82,8 @@ Agreement Look(const RealCluster &cluster, const std::vector<node_id> &members,
     return agreement;
 }
 
-// A replica on a node that does not own its key; nothing if there is none.
+// Describes a replica that is stored on a node that does not own the key.
+// Returns an empty string if there is no such replica.
 std::string Misplaced(const Agreement &agreement, const Placement &placement,
                       size_t n)
 {

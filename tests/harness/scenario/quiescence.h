@@ -1,6 +1,7 @@
-// quiescence.h: whether a real cluster of lab 4's nodes has come to rest: every hint is
-// home, all replicas of each key hold the same, and all have the same view of who
-// belongs to the store. It is read from the disks.
+// quiescence.h: checks whether a real cluster of lab 4 nodes has converged, by
+// reading the nodes' disks. A cluster has converged when all hints are
+// delivered, the replicas of each key are identical, and all nodes have the
+// same membership view.
 #pragma once
 
 #include "check/convergence.h"
@@ -14,20 +15,21 @@ namespace judge
 {
 
 struct Agreement {
-    size_t hints = 0;                   // that all nodes keep
-    size_t views = 1;                   // different ones, of membership
-    size_t keys = 0;                    // that any node holds in its own name
-    std::map<uint32_t, Content> stores; // what each holds so
-    Finding finding;                    // of those keys (Converged)
+    size_t hints = 0;                   // undelivered hints on all nodes
+    size_t views = 1;                   // distinct membership views
+    size_t keys = 0;                    // distinct keys in `stores`
+    std::map<uint32_t, Content> stores; // each node's replicas
+    Finding finding;                    // the result of Converged
 
     bool Reached() const;
     std::string Show() const;
 };
 
-// For a cluster of dynamo-node, in which all nodes are members. Nodes may be down.
+// Checks a cluster of dynamo-node processes in which every node is a member.
+// Nodes may be down.
 Agreement LookAtAgreement(const RealCluster &cluster);
-// For any cluster with these members. Also checks that only the owners of a key hold it. If
-// the nodes are hosted, only `keys` are compared.
+// Checks any cluster with the given members, and also checks that each key is
+// stored only on its owners. If the nodes are hosted, only `keys` are compared.
 Agreement LookAtAgreement(const RealCluster &cluster,
                           const std::vector<node_id> &members,
                           const std::vector<std::string> &keys);

@@ -27,12 +27,14 @@ constexpr int kEpoch = 10;                                        // cycles
 constexpr size_t kKeys = 4;                                       // an epoch
 constexpr auto kCycleTime = std::chrono::milliseconds(200);       // at most
 constexpr auto kClientPatience = std::chrono::milliseconds(4000); // a client's
-// Until all replicas agree: far more than what a slow machine needs.
+// How long to wait for the replicas to converge. This is far longer than even a
+// slow machine needs.
 constexpr auto kAgreed = std::chrono::seconds(300);
-// Until every node has had an answer of all others: likewise.
+// How long to keep rereading the keys while nodes may still suspect their
+// peers. This timeout is also generous.
 constexpr auto kFound = std::chrono::seconds(30);
 
-constexpr node_id kNobody = 0; // nodes are numbered from 1
+constexpr node_id kNobody = 0; // node IDs start at 1
 
 class Chaos
 {
@@ -95,7 +97,8 @@ class Chaos
         return result_.finding.verdict == Finding::Verdict::Holds;
     }
 
-    // The process of a hosted node does not contain the program's memory.
+    // Resource usage is not measured for hosted nodes, because the program's
+    // memory is in the host process rather than in the node process.
     bool MeasuresGrowth() const
     {
         return setup_.cluster.HasHints() && !setup_.cluster.node.empty();
@@ -122,8 +125,9 @@ class Chaos
         return which;
     }
 
-    // Nodes that are down or stand still may be so many that a quorum is left; where
-    // others stand in, so many that most nodes are.
+    // Returns whether another node may be crashed or paused. With strict
+    // quorums, a quorum must remain available. With sloppy quorums, a majority
+    // of all nodes must keep running.
     bool MayHurtOneMore()
     {
         const size_t nodes = cluster_.Nodes().size();
@@ -204,9 +208,11 @@ class Chaos
         }
     }
 
-    // One node joins or leaves. The next change waits until all nodes know of this one and
-    // all moved keys have arrived, so that the owners of a key change one at a time. A node
-    // that has just lost its disk is not told, as it knows no earlier changes yet.
+    // Makes one node join or leave. There is at most one change per epoch, so
+    // that a change has propagated and its keys have moved before the next
+    // change starts. The command is never sent to a node that lost its disk in
+    // this epoch, because that node may not have learned about earlier changes
+    // yet.
     void ChangeMembers()
     {
         std::vector<node_id> nodes = Which(true, false);
@@ -222,7 +228,8 @@ class Chaos
         result_.changes++;
     }
 
-    // The power fails: only what is on the disks is left.
+    // Simulates a power failure, in which only the data on disk survives. The
+    // spared node keeps running.
     void CrashAll()
     {
         for (const node_id node : cluster_.Nodes())
@@ -235,9 +242,11 @@ class Chaos
                 BeginAgain(node);
     }
 
-    // All replicas agree, and nobody has been told anything since: all that the node
-    // holds is held by others, and what is acknowledged while it is down does not
-    // count on it.
+    // Crashes a node, which will later restart with an empty disk. This is safe
+    // only at the start of an epoch, when the replicas have converged and no
+    // write has been acknowledged since. All of the node's data then exists on
+    // other nodes, and writes that are acknowledged while the node is down do
+    // not depend on it.
     void LoseADisk()
     {
         std::vector<node_id> nodes;
@@ -319,7 +328,7 @@ class Chaos
         result_.faults++;
     }
 
-    // Keys of its own, so that the history of each stays short.
+    // Each epoch uses new keys, so that the history of each key stays short.
     void BeginEpoch(int epoch)
     {
         std::vector<std::string> keys;
@@ -376,10 +385,15 @@ class Chaos
                 load_.Operations().end()};
     }
 
-    // A get asks the nodes that its coordinator takes to be alive. A node that was cut off or
-    // slow is taken to be down until it has answered a probe, a second later at the most.
-    // Until then a get can miss values, as with all sloppy quorums (section 4.6), even if
-    // the replicas agree again. So only values that no get finds any more are lost.
+    // Reads all keys repeatedly until no value is missing, or until the timeout
+    // expires.
+    //
+    // A coordinator sends a get only to the nodes that it believes to be alive.
+    // A node that was partitioned or slow remains suspected until it replies to
+    // a probe, which can take up to a second. Until then, a get can miss values
+    // even though the replicas have converged, as with any sloppy quorum
+    // (section 4.6 of the paper). A value therefore counts as lost only if the
+    // retries do not find it either.
     void ReadUntilAllIsFound(size_t since)
     {
         const auto began = std::chrono::steady_clock::now();
@@ -396,15 +410,17 @@ class Chaos
         }
     }
 
-    // Waits until every hint is home and all replicas hold the same, and then looks
-    // what that took of the machine. False: they do not, or there is no time.
+    // Waits until all hints are delivered and the replicas have converged, then
+    // checks the nodes' resource usage. Returns false if the wait times out, a
+    // node uses too many resources, or the run is interrupted.
     bool Agree()
     {
         const auto began = std::chrono::steady_clock::now();
         Agreement agreement;
         long ms = 0;
 
-        // One look takes a while, and a put may be in its midst: two in a row count.
+        // Reading all the stores is not atomic, and a put may arrive in the
+        // middle. Require two successful checks in a row.
         for (int reached = 0; reached < 2;) {
             poll(nullptr, 0, 100);
             cluster_.ExpectAlive();
@@ -445,7 +461,8 @@ class Chaos
         return text.str();
     }
 
-    // What later epochs did to the keys of earlier ones shows in the end.
+    // Checks the whole history at the end of the run, in case a later epoch
+    // damaged the keys of an earlier epoch.
     void EndAll()
     {
         result_.sizes = growth_.Show();
@@ -469,11 +486,11 @@ class Chaos
     RandomLoad load_;
     Growth growth_;
     Administrator administrator_;
-    const node_id spared_; // never killed
+    const node_id spared_; // this node is never killed
     node_id without_disk_ = kNobody, knows_little_ = kNobody;
     bool may_change_ = false;
     ChaosResult result_;
-    std::vector<std::string> keys_; // of all epochs
+    std::vector<std::string> keys_; // the keys of all epochs so far
     std::string agreed_;
     size_t begin_ = 0;
 };

@@ -10,8 +10,9 @@ namespace judge
 namespace
 {
 
-// Every round of AwaitIdle moves each message at least half a hop, however slow the machine is.
-// The limit only matters for nodes that never stop sending.
+// Each round of AwaitIdle moves every message at least half a hop, however slow
+// the machine is. This limit therefore matters only for nodes that never stop
+// sending.
 constexpr int kIdleRoundsMax = 50;
 
 } // namespace
@@ -79,7 +80,8 @@ bool RealStage::IsPaused(node_id node) const
 
 void RealStage::Crash(node_id node)
 {
-    // A failure that has not been noticed yet must not be mistaken for this fault.
+    // If the node has already failed unnoticed, report that failure instead of
+    // hiding it behind the injected crash.
     if (const auto failure = cluster_.Reap(node))
         OnFailure(node, *failure);
     else
@@ -185,7 +187,8 @@ void RealStage::Advance(uint32_t ms)
 
 void RealStage::Settle()
 {
-    Collect(0); // sends requests whose connections were still being established
+    // Send any requests whose connections were still being established.
+    Collect(0);
     cluster_.AwaitIdle(kIdleRoundsMax);
     Collect(0);
 }

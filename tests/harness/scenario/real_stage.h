@@ -1,4 +1,4 @@
-// real_stage.h: a stage of real processes.
+// real_stage.h: implements Stage (stage.h) with real processes.
 #pragma once
 
 #include "harness/cluster/clients.h"
@@ -13,7 +13,8 @@ namespace judge
 class RealStage : public Stage
 {
   public:
-    // `setup` must be proxied and on disk. `trace_head` is passed to RealCluster::Trace.
+    // `setup` must have `proxied` and `on_disk` set. `trace_head` is passed to
+    // RealCluster::Trace.
     explicit RealStage(const RealSetup &setup, std::string trace_head = "");
 
     RealCluster &Cluster()
@@ -48,7 +49,8 @@ class RealStage : public Stage
     std::string Trace() override;
 
   protected:
-    // Called when a node has failed by itself and is down. By default, throws the failure.
+    // Called when a node has failed unexpectedly and is down. The default
+    // implementation throws the failure.
     virtual void OnFailure(node_id node, const NodeFailure &failure);
 
   private:
@@ -60,7 +62,7 @@ class RealStage : public Stage
     std::map<node_id, uint32_t> delay_ms_;
 };
 
-// The configuration with which a node of the cluster opens.
+// Returns the configuration that a node of the cluster is opened with.
 NodeSetup SetupOfNode(const RealCluster &cluster, node_id node);
 
 } // namespace judge

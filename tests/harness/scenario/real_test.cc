@@ -17,7 +17,8 @@ namespace
 const char kMustSucceed[] =
     "an operation succeeds if enough of the key's replicas are reachable";
 
-// Replaces the positions in the history by the numbers of the trace's events, which findings cite.
+// Replaces the positions in the history with trace event numbers, so that
+// findings can refer to events in the trace.
 History Renumbered(History history, const std::string &trace)
 {
     for (const TraceEvent &event : ReadTrace(trace).events)
@@ -50,7 +51,8 @@ RealSetup RealTestSetup(const std::string &program, uint32_t nodes)
     setup.sloppy = setup.sync_ms = 0;
     setup.handoff_ms = UINT32_MAX;
     setup.stepped = setup.traced = true;
-    // The reference uses less than a twentieth of this budget. It keeps the store from filling up.
+    // The reference solution uses less than a twentieth of this budget. The
+    // budget keeps a faulty node from filling up its store.
     setup.budget_mb = 32;
     setup.trace_mb = 1;
     return setup;
@@ -68,7 +70,7 @@ RealTest::~RealTest()
     try {
         t_.KeepRun(Trace(), "", 0, t_.NextMoment());
     } catch (const std::exception &) {
-        // The verdict stands without a trace.
+        // The verdict is still valid without a trace.
     }
 }
 
@@ -105,7 +107,7 @@ int RealTest::BeginGet(node_id node, const std::string &key)
 
 Operation RealTest::Await(int op)
 {
-    // A forwarded put may wait for give_up_ms at two nodes.
+    // A forwarded put may wait for give_up_ms at each of two nodes.
     const uint32_t limit_ms = 4 * Cluster().Setup().give_up_ms;
 
     Settle();
@@ -226,7 +228,8 @@ void RealTest::Expect(const std::function<Finding(const History &)> &checker)
 void RealTest::ExpectWithin(uint32_t ms, const std::string &rule,
                             const std::function<std::string()> &problem)
 {
-    constexpr uint32_t kIntervalMs = 10 * kTickMs; // `problem` may be expensive
+    // Check only every few ticks, because `problem` may be expensive.
+    constexpr uint32_t kIntervalMs = 10 * kTickMs;
     std::string remaining;
 
     Settle();

@@ -18,7 +18,7 @@ namespace judge
 namespace
 {
 
-constexpr size_t kHintHeaderSize = 5; // HINT_PREFIX and the owner
+constexpr size_t kHintHeaderSize = 5; // HINT_PREFIX and the owner's ID
 
 bool IsHint(const NodeSetup &setup, const std::string &store_key)
 {
@@ -31,7 +31,8 @@ KeyCopy OfSet(const std::string &set)
 {
     const std::vector<std::string> values = SetValues(set);
 
-    // A replica may represent "no versions" as no bytes or as an empty set.
+    // A replica may represent "no versions" either as an empty string or as an
+    // empty set.
     return values.empty() ? KeyCopy{}
                           : KeyCopy{set, SetText(Slice(set)), values};
 }
@@ -75,7 +76,9 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
              RepliesOfCopy(setup, stored, keys, MESSAGE_READ, MESSAGE_VALUE))
             replicas.push_back(OfRegister(reply));
     } else {
-        // Otherwise the copy would add its hints, or ask former owners before it replies.
+        // Remove the hints and disable background work. Otherwise the temporary
+        // instance would include its hints in the reply, or would query former
+        // owners first.
         for (auto entry = stored.begin(); entry != stored.end();)
             entry = IsHint(setup, entry->first) ? stored.erase(entry)
                                                 : std::next(entry);

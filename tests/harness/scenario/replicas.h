@@ -1,4 +1,5 @@
-// replicas.h: what the nodes of a stage hold, independently of how a solution lays out its store.
+// replicas.h: inspects the data on the nodes of a stage, regardless of how a
+// solution lays out its store.
 #pragma once
 
 #include "harness/scenario/stage.h"
@@ -11,8 +12,9 @@ namespace judge
 
 // One node's copy of a key.
 struct KeyCopy {
-    std::string encoded; // equal for equal copies; empty if the node has none
-    std::string text;    // the versions, in the notation of traces
+    // A representation for comparing copies. Empty if the node has no copy.
+    std::string encoded;
+    std::string text; // the versions, in trace notation
     std::vector<std::string> values;
 };
 
@@ -22,8 +24,9 @@ struct StoredHint {
     KeyCopy replica;
 };
 
-// The copies of `keys` in a node's store, without its hints. From lab 2 on, a second instance of
-// the node is opened on `stored` and queried, so the node itself is not disturbed.
+// Returns the copies of `keys` in a node's store, excluding hints. From lab 2
+// on, this opens a temporary instance of the node on `stored` and queries that
+// instance, so the running node is not disturbed.
 std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
                                 const std::vector<std::string> &keys);
 std::vector<KeyCopy> ReplicasAt(Stage &stage, node_id node,
@@ -31,23 +34,25 @@ std::vector<KeyCopy> ReplicasAt(Stage &stage, node_id node,
 
 std::vector<StoredHint> HintsAt(Stage &stage, node_id node);
 
-// A list of nodes from a running node's status, such as "suspects"
-// (labs/lab4-failure/failure.h).
+// Returns a list of nodes, such as "suspects", from a running node's status
+// (labs/lab4-failure/node_status.h).
 std::vector<node_id> StatusList(Stage &stage, node_id node,
                                 const std::string &name);
 
-// The first N nodes of the key's preference list, by the rule of ring.h. If membership can
-// change, the first running node supplies the members.
+// Returns the first N nodes of the key's preference list, as specified in
+// ring.h. If the membership can change, the view of the first running node is
+// used.
 std::vector<node_id> OwnersOf(Stage &stage, const std::string &key);
 
-// Describes an undelivered hint, or two owners that disagree on one of the keys. Empty if there
-// is neither.
+// Describes an undelivered hint, or two owners that disagree on one of the
+// keys. Returns an empty string if there is neither.
 std::string Divergence(Stage &stage, const std::vector<std::string> &keys);
 
-// Throws a Violation if a running node of lab 4 has the unextended coordinator.c of lab 3.
+// Throws a Violation if a running lab 4 node uses a coordinator.c that supports
+// only lab 3.
 void CheckCoordinator(Stage &stage, node_id node);
 
-// "2 3 4"
+// Formats a list of nodes, such as "2 3 4".
 std::string NodeList(const std::vector<node_id> &nodes);
 
 } // namespace judge

@@ -1,4 +1,5 @@
-// show.h: the output of `show`. Each function returns complete lines.
+// show.h: formats the output of the `show` command. Every line ends with a
+// newline, except in ShowPutLocations.
 #pragma once
 
 #include "harness/scenario/stage.h"
@@ -10,18 +11,21 @@
 namespace judge
 {
 
-// The key's preference list, and every copy and hint of it.
+// Lists the key's preference list, and every copy of the key and hint for it.
 std::string ShowKey(Stage &stage, const std::string &key);
 
-// The node's state, its copies of `keys`, its hints, and the peers that it suspects.
+// Lists the node's state, its copies of `keys`, its hints, and the peers that
+// it suspects.
 std::string ShowNode(Stage &stage, node_id node,
                      const std::vector<std::string> &keys);
 
-// The state of each node, and the links that are cut, as (from, to).
+// Lists the state of each node and the links that are cut. `cuts` contains
+// (from, to) pairs.
 std::string ShowCluster(Stage &stage,
                         const std::set<std::pair<node_id, node_id>> &cuts);
 
-// Where a put's value is stored, such as "stored on nodes 2 3; node 5 holds a hint for node 4".
+// Describes where a put's value is stored, such as "stored on nodes 2 3; node 5
+// holds a hint for node 4".
 std::string ShowPlacesOf(Stage &stage, const Operation &put);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// simulated_stage.h: a stage in the simulator.
+// simulated_stage.h: implements Stage (stage.h) with a simulated cluster.
 #pragma once
 
 #include "harness/scenario/stage.h"
@@ -10,7 +10,8 @@ namespace judge
 class SimulatedStage : public Stage
 {
   public:
-    // Settle advances virtual time by `settle_ms`. The trial must outlive the stage.
+    // Settle advances virtual time by `settle_ms`. The trial must outlive the
+    // stage.
     SimulatedStage(Trial &t, const Setup &setup, uint32_t settle_ms)
         : setup_(setup), settle_ms_(settle_ms), world_(t, setup)
     {

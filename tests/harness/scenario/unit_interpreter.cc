@@ -1,4 +1,4 @@
-// unit_interpreter.cc: the interpreter of scenarios, compiled as one.
+// unit_interpreter.cc: unity build of the scenario interpreter.
 #include "background_load.cc"
 #include "interpreter.cc"
 #include "interpreter_clients.cc"

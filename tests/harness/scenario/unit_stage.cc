@@ -1,3 +1,4 @@
-// unit_stage.cc: the code that graded tests of real clusters use, compiled as one.
+// unit_stage.cc: unity build of the support code for graded tests on real
+// clusters.
 #include "real_stage.cc"
 #include "real_test.cc"

@@ -14,7 +14,7 @@ namespace
 {
 
 constexpr size_t kBytesMost = 1 << 20;
-constexpr size_t kActsMost = 100 * 1000; // repetitions included
+constexpr size_t kActsMost = 100 * 1000; // including repetitions
 
 const char *const kStrikeNames[] = {"crash", "cut",  "one-way",
                                     "pause", "slow", "skew"};
@@ -178,7 +178,8 @@ class Parser
         script_.lines.push_back(std::move(line));
     }
 
-    // "from 100 to 300 pause 2": at 100, for 200.
+    // Parses a fault with an interval. "from 100 to 300 pause 2" is equivalent
+    // to "at 100 pause 2 for 200".
     void Lasting(LineReader &in, NemesisLine line)
     {
         line.for_us = line.until_us - line.at_us;
@@ -243,7 +244,8 @@ class Parser
                       verb.example + "'");
     }
 
-    // Two lines that say different chances of the same message.
+    // Rejects a line whose interval overlaps that of an earlier line of the
+    // same kind, because their probabilities would conflict.
     void MustBeAlone(LineReader &in, const NemesisLine &line)
     {
         for (const NemesisLine &other : script_.lines)

@@ -1,4 +1,5 @@
-// line_parser.h: splits one line of a script (fault_script.h) into words, and parses numbers.
+// line_parser.h: splits one line of a script (fault_script.h) into words, and
+// parses numbers.
 #pragma once
 
 #include "harness/base/bytes.h"
@@ -21,7 +22,8 @@ inline bool IsDigit(char c)
     return c >= '0' && c <= '9';
 }
 
-// Quotes a word for an error message: truncated, and without control characters.
+// Quotes a word for an error message. Truncates a long word, and replaces
+// spaces and unprintable characters with '?'.
 inline std::string Said(const std::string &word)
 {
     std::string text;
@@ -63,8 +65,8 @@ class LineReader
     {
         return Ended() ? "the end of the line" : Said(words_[at_]);
     }
-    // Whether the next word, or the one `ahead` words later, is this keyword. A word in
-    // quotes is never a keyword.
+    // Returns whether the next word, or the word `ahead` positions after it, is
+    // the given keyword. A quoted word is never a keyword.
     bool Is(const std::string &word, size_t ahead = 0) const
     {
         const size_t at = at_ + ahead;
@@ -87,7 +89,8 @@ class LineReader
         return at_ + ahead < words_.size() && IsDigit(words_[at_ + ahead][0]);
     }
 
-    // Parses an integer in the given range. Errors name `before`, the preceding keyword.
+    // Parses an integer in the given range. `before` is the preceding keyword,
+    // for use in error messages.
     uint64_t Number(const std::string &before, uint64_t least, uint64_t most)
     {
         const auto number = Ended() ? std::nullopt : Whole(words_[at_]);
@@ -104,7 +107,8 @@ class LineReader
         const bool minus = !Ended() && words_[at_][0] == '-';
         const auto number =
             Ended() ? std::nullopt : Whole(words_[at_].substr(minus ? 1 : 0));
-        // Clamps huge magnitudes to avoid overflow. The range check then rejects them.
+        // Clamp huge magnitudes to avoid overflow. The range check then rejects
+        // them.
         const int64_t value =
             (minus ? -1 : 1) * static_cast<int64_t>(std::min<uint64_t>(
                                    number.value_or(0), 1ull << 62));
@@ -116,8 +120,9 @@ class LineReader
         at_++;
         return value;
     }
-    // Parses a time in milliseconds, and returns it in microseconds. If `things` is not null, the
-    // time may have a suffix such as "+3", whose number is stored there.
+    // Parses a time in milliseconds, and returns it in microseconds. If
+    // `events` is not null, the time may have a suffix such as "+3", whose
+    // number is stored in `*events`.
     uint64_t Time(const std::string &before, uint64_t *things = nullptr)
     {
         const std::string word = Ended() ? "" : words_[at_];
@@ -165,7 +170,8 @@ class LineReader
         return std::isspace(static_cast<unsigned char>(c)) != 0;
     }
 
-    // A word in double quotes may contain spaces, '#', and the escapes \", \\ and \xNN.
+    // Reads one word. A word in double quotes may contain spaces, '#', and
+    // escape sequences for a quote, a backslash or a hexadecimal byte.
     void ReadWord(const std::string &text, size_t *at)
     {
         const bool quoted = text[*at] == '"';
@@ -198,7 +204,8 @@ class LineReader
         return FromHexDigits(rest.substr(1))[0];
     }
 
-    // Parses a decimal integer. Returns nothing on overflow, or if there are other characters.
+    // Parses a decimal integer. Returns nullopt on overflow, or if the word
+    // contains anything other than digits.
     static std::optional<uint64_t> Whole(const std::string &word)
     {
         uint64_t value = 0;
@@ -214,8 +221,8 @@ class LineReader
     }
 };
 
-// Parses a client operation, `expect`, `show`, `wait`, `settle` or `load`. Returns nothing,
-// and consumes no word, if the line has none of these.
+// Parses a client operation, `expect`, `show`, `wait`, `settle` or `load`. For
+// any other command, returns nullopt without consuming a word.
 std::optional<ScenarioStep> ParseStep(LineReader &in);
 
 } // namespace judge

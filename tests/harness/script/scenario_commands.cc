@@ -12,7 +12,7 @@ namespace
 constexpr uint32_t kDefaultLoadRate = 20,
                    kLoadRateMax = 500; // operations per second
 
-// The words after `expect` that name an outcome rather than a value.
+// The arguments of `expect` that name an outcome rather than a value.
 const char *const kOutcomes[] = {"ok", "nothing", "unavailable", "refused",
                                  "unanswered"};
 

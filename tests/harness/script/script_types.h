@@ -10,7 +10,8 @@
 namespace judge
 {
 
-// The file, the line, what is wrong, what would be right: one sentence.
+// An invalid script. The message gives the file and line, describes the
+// problem, and suggests a fix.
 struct NemesisError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
@@ -31,9 +32,10 @@ struct ScenarioStep {
 
     Kind kind = Kind::Get;
     std::string client, key, value;
-    uint32_t node = 0;    // 0: none is named
-    std::string expected; // of Expect, as ExpectedValues or a keyword
-    uint64_t wait_us = 0; // of Wait
+    uint32_t node = 0; // 0 if the command names no node
+    // For Expect: the output of ExpectedValues, or an outcome keyword.
+    std::string expected;
+    uint64_t wait_us = 0; // for Wait
     std::optional<uint32_t>
         rate; // of Load, in operations per second; none: only report
 };
