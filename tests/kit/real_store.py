@@ -14,7 +14,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 NODE = ROOT / "build/dynamo-node"
-PATIENCE_S = 120.0
+TIMEOUT_S = 120.0
 
 
 class StoreError(Exception):
@@ -53,30 +53,30 @@ class Store:
             self.process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT
             )
-        self.wait("the cluster is running", lambda: "Ctrl-C" in self.said())
+        self.wait("the cluster is running", lambda: "Ctrl-C" in self.output())
 
-    def said(self) -> str:
+    def output(self) -> str:
         return self.log.read_text("utf-8")
 
     def wait(self, what: str, condition: Callable[[], bool]) -> None:
-        deadline = time.monotonic() + PATIENCE_S
+        deadline = time.monotonic() + TIMEOUT_S
         while not condition():
             if self.process.poll() is not None or time.monotonic() > deadline:
                 raise StoreError(
-                    f"timed out or exited while waiting until {what}\n{self.said()}"
+                    f"timed out or exited while waiting until {what}\n{self.output()}"
                 )
             time.sleep(0.02)
 
     def kill(self, node: int) -> None:
         """Kills a running node. Wait for the log to report its restart before killing
         the same node again."""
-        found = re.findall(rf"node {node} .*process (\d+)", self.said())
+        found = re.findall(rf"node {node} .*process (\d+)", self.output())
         os.kill(int(found[-1]), signal.SIGKILL)
 
-    def end(self) -> None:
+    def stop(self) -> None:
         if self.process.poll() is None:
             self.process.send_signal(signal.SIGINT)
         try:
-            self.process.wait(PATIENCE_S)
+            self.process.wait(TIMEOUT_S)
         finally:
             self.process.kill()  # this also kills the nodes

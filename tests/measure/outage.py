@@ -113,7 +113,7 @@ def experiment(options: argparse.Namespace) -> Results:
             killed_s = time.monotonic() - start
             back = f"node {VICTIM} is up again"
             time.sleep(options.down)
-            store.wait(back, lambda: back in store.said())
+            store.wait(back, lambda: back in store.output())
             back_s = time.monotonic() - start
             _, stderr = load.communicate()
             if load.returncode != 0:
@@ -132,7 +132,7 @@ def experiment(options: argparse.Namespace) -> Results:
             if load is not None and load.poll() is None:
                 load.kill()
                 load.wait()
-            store.end()
+            store.stop()
     rows = json.loads(result.read_text("utf-8"))["seconds"][: options.seconds]
     return Results(
         rows, killed_s, back_s, len(writer.acknowledged), writer.refused, lost

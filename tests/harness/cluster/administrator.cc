@@ -10,7 +10,7 @@ namespace judge
 
 // At least N + 1 members must remain, so that a fallback node is available for
 // the data that a departing node hands over.
-Administrator::Administrator(const RealSetup &setup) : least_(setup.n + 1)
+Administrator::Administrator(const RealSetup &setup) : min_members_(setup.n + 1)
 {
     const uint32_t count =
         setup.gossip_ms > 0 && setup.first > 0 ? setup.first : setup.nodes;
@@ -24,28 +24,32 @@ const std::vector<node_id> &Administrator::Members() const
     return members_;
 }
 
-bool Administrator::Change(RealCluster &cluster, node_id told, node_id who)
+bool Administrator::Change(RealCluster &cluster, node_id contact, node_id node)
 {
-    const auto at = std::lower_bound(members_.begin(), members_.end(), who);
-    const bool belongs = at != members_.end() && *at == who;
-    const std::string command = belongs ? "DYN.LEAVE" : "DYN.JOIN";
+    const auto position =
+        std::lower_bound(members_.begin(), members_.end(), node);
+    const bool is_member = position != members_.end() && *position == node;
+    const std::string command = is_member ? "DYN.LEAVE" : "DYN.JOIN";
 
-    if (belongs && members_.size() <= least_)
+    if (is_member && members_.size() <= min_members_)
         return false;
-    const std::string answer = cluster.Ask(told, {command, std::to_string(who)})
-                                   .value_or(RespAnswer())
-                                   .Show();
+    const std::string reply =
+        cluster.Ask(contact, {command, std::to_string(node)})
+            .value_or(RespAnswer())
+            .Show();
 
     cluster.ExpectAlive();
-    if (answer != "OK")
+    if (reply != "OK")
         throw Violation{ViolationKind::Expectation,
-                        "a node that knows all changes so far takes " +
-                            command + " " + std::to_string(who),
-                        "node " + std::to_string(told) + " answers " + answer};
-    if (belongs)
-        members_.erase(at);
+                        "a node that has seen all earlier membership changes "
+                        "accepts " +
+                            command + " " + std::to_string(node),
+                        "node " + std::to_string(contact) + " replied " +
+                            reply};
+    if (is_member)
+        members_.erase(position);
     else
-        members_.insert(at, who);
+        members_.insert(position, node);
     return true;
 }
 

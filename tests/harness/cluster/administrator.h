@@ -23,10 +23,10 @@ class Administrator
     // `node` if it is not a member. `contact` must be up and must have seen all
     // earlier membership changes. Returns false, without sending a command, if
     // too few members would remain. Throws a Violation if the reply is not OK.
-    bool Change(RealCluster &cluster, node_id told, node_id who);
+    bool Change(RealCluster &cluster, node_id contact, node_id node);
 
   private:
-    const size_t least_;
+    const size_t min_members_;
     std::vector<node_id> members_;
 };
 

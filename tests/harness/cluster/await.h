@@ -20,12 +20,13 @@ inline void Await(const std::string &what,
                   const std::function<bool()> &condition,
                   std::chrono::milliseconds limit = kPatience)
 {
-    const auto end = std::chrono::steady_clock::now() + limit;
+    const auto deadline = std::chrono::steady_clock::now() + limit;
 
     while (!condition()) {
-        if (std::chrono::steady_clock::now() > end)
-            throw InfraError("waited " + std::to_string(limit.count()) +
-                             " ms in vain: " + what);
+        if (std::chrono::steady_clock::now() > deadline)
+            throw InfraError("timed out after " +
+                             std::to_string(limit.count()) +
+                             " ms while waiting until " + what);
         poll(nullptr, 0, 1);
     }
 }

@@ -11,12 +11,12 @@ namespace judge
 
 // Returns the program's result code in a reply, or nullopt if the reply is an
 // error that the program did not produce.
-static std::optional<int> ProgramCodeOf(const RespAnswer &answer)
+static std::optional<int> ProgramCodeOf(const RespAnswer &reply)
 {
-    if (answer.kind != RespAnswer::Kind::Error)
+    if (reply.kind != RespAnswer::Kind::Error)
         return DYN_OK;
     const std::string name =
-        "DYN_E" + answer.text.substr(0, answer.text.find(' '));
+        "DYN_E" + reply.text.substr(0, reply.text.find(' '));
 #define MATCH_ERROR(constant, number, sentence)                                \
     if (name == #constant)                                                     \
         return constant;
@@ -25,9 +25,9 @@ static std::optional<int> ProgramCodeOf(const RespAnswer &answer)
     return std::nullopt;
 }
 
-int ErrorCodeOf(const RespAnswer &answer)
+int ErrorCodeOf(const RespAnswer &reply)
 {
-    return ProgramCodeOf(answer).value_or(DYN_EINVAL);
+    return ProgramCodeOf(reply).value_or(DYN_EINVAL);
 }
 
 RealClients::RealClients(RealCluster *cluster) : cluster_(cluster)
@@ -82,19 +82,19 @@ int RealClients::Invoke(Operation operation, const std::string &context)
     return op;
 }
 
-void RealClients::Return(int op, const RespAnswer &answer)
+void RealClients::Return(int op, const RespAnswer &reply)
 {
     Operation &operation = history_[static_cast<size_t>(op)];
     std::vector<std::string> shown;
 
-    if (!ProgramCodeOf(answer))
-        rejections_[op] = answer.text;
-    operation.code = ErrorCodeOf(answer);
+    if (!ProgramCodeOf(reply))
+        rejections_[op] = reply.text;
+    operation.code = ErrorCodeOf(reply);
     operation.returned = ++position_;
     operation.returned_us = cluster_->NowUs();
-    if (answer.elements.size() == 2) {
-        contexts_[op] = answer.elements[0].text;
-        for (const RespAnswer &value : answer.elements[1].elements) {
+    if (reply.elements.size() == 2) {
+        contexts_[op] = reply.elements[0].text;
+        for (const RespAnswer &value : reply.elements[1].elements) {
             operation.values.push_back(value.text);
             shown.push_back(TraceBytes(value.text));
         }
@@ -136,15 +136,15 @@ void RealClients::Poll(int ms)
     std::vector<int> ops;
 
     for (const auto &[op, connection] : pending_) {
-        descriptors.push_back(connection.resp->Watched());
+        descriptors.push_back(connection.resp->PollFd());
         ops.push_back(op);
     }
     poll(descriptors.data(), descriptors.size(), ms);
     for (const int op : ops) {
         RespClient &resp = *pending_.at(op).resp;
 
-        if (const auto answer = resp.Poll())
-            Return(op, *answer);
+        if (const auto reply = resp.Poll())
+            Return(op, *reply);
         else if (resp.Ended())
             Abandon(op);
     }

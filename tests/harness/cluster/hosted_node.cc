@@ -32,8 +32,9 @@ using Clock = std::chrono::steady_clock;
 constexpr std::string_view kHostedFlag = "--hosted-node";
 constexpr std::string_view kBudgetFlag = "--budget-mb=";
 
-constexpr int kCpuLimitS =
-    10; // of a node in a test; the reference uses less than 0.1 s
+// The CPU time limit for a node in a test. The reference solution uses less
+// than 0.1 s.
+constexpr int kCpuLimitS = 10;
 
 // The sender ID of the messages that the runtime injects for DYN.HELD and
 // DYN.STATUS.
@@ -78,13 +79,14 @@ class HostedProgram
             host_->Open(setup_, env_now_ms(env), env_random(env, UINT64_MAX),
                         ReadEntries(env), &effects);
         if (code != DYN_OK)
-            throw OpenViolation("open gives DYN_OK (0)", setup_, code, effects);
+            throw OpenViolation("open returns DYN_OK (0)", setup_, code,
+                                effects);
         Replay(effects, env);
     }
 
-    void Request(env *env, request_id id, const request &asked)
+    void Request(env *env, request_id id, const request &req)
     {
-        Replay(host_->Request(env_now_ms(env), id, Slice(RequestBytes(asked))),
+        Replay(host_->Request(env_now_ms(env), id, Slice(RequestBytes(req))),
                env);
     }
 
@@ -115,12 +117,12 @@ class HostedProgram
         if (budget_bytes == 0 || unchecked_time_ < std::chrono::seconds(1))
             return;
         unchecked_time_ = {};
-        if (FamilyCpuSeconds(getpid()) > kCpuLimitS)
+        if (ProcessTreeCpuSeconds(getpid()) > kCpuLimitS)
             throw Violation{
                 ViolationKind::Hang, "",
                 "the node's handlers used more than " +
                     std::to_string(kCpuLimitS) +
-                    " seconds of processor time, and the node was stopped"};
+                    " seconds of CPU time, so the node was stopped"};
     }
 
   private:
@@ -130,9 +132,9 @@ class HostedProgram
         if (budget_bytes > 0 && spent_bytes_ > budget_bytes)
             throw Violation{
                 ViolationKind::Expectation,
-                "a few operations end after a few thousand events",
-                "the node keeps sending messages, setting timers or "
-                "writing to its store, and was stopped"};
+                "a few operations finish within a few thousand events",
+                "the node was stopped because it kept sending messages, "
+                "setting timers or writing to its store"};
         size_t recorded = effects.count;
         for (const std::string &note : PrintedNotes(host_->TakePrinted())) {
             // Stay within EFFECTS_MAX, or the runtime would exit.
@@ -158,15 +160,15 @@ class HostedProgram
         if (effect.kind == EFFECT_REPLY &&
             reply_decode(&reply, values_, effect.bytes) != DYN_OK)
             throw Violation{ViolationKind::Expectation,
-                            "a reply is one of the contract",
-                            "the node sent a reply that cannot be read"};
+                            "every reply is well formed",
+                            "the node sent a reply that cannot be decoded"};
         if (effect.kind != EFFECT_SEND)
             return true;
         if (!(effect.to == kRuntimeSender && sender == kRuntimeSender) &&
             std::count(members.begin(), members.end(), effect.to) == 0)
             throw Violation{ViolationKind::Expectation,
-                            "messages go to members of the cluster",
-                            "the node sends a message to node " +
+                            "messages are sent only to members of the cluster",
+                            "the node sent a message to node " +
                                 std::to_string(effect.to) +
                                 ", which does not exist"};
         // message.h specifies that malformed messages are dropped.
@@ -205,14 +207,14 @@ void Guard(Handler handler)
     }
 }
 
-void ServeFromOwnStore(node *, env *env, request_id id, const request *asked)
+void ServeFromOwnStore(node *, env *env, request_id id, const request *req)
 {
     slice value = {nullptr, 0};
     reply reply = {DYN_OK, &value, 0, {nullptr, 0}};
 
-    if (asked->kind == REQUEST_PUT)
-        reply.code = env_put(env, asked->key, asked->value);
-    else if (env_get(env, asked->key, &value) == DYN_OK)
+    if (req->kind == REQUEST_PUT)
+        reply.code = env_put(env, req->key, req->value);
+    else if (env_get(env, req->key, &value) == DYN_OK)
         reply.count = 1;
     env_reply(env, id, &reply);
 }
@@ -238,8 +240,8 @@ const program *HostedLookup(const char *name)
             *state = reinterpret_cast<node *>(hosted);
             return DYN_OK;
         },
-        [](node *, env *env, request_id id, const request *asked) {
-            Guard([&] { hosted->Request(env, id, *asked); });
+        [](node *, env *env, request_id id, const request *req) {
+            Guard([&] { hosted->Request(env, id, *req); });
         },
         [](node *, env *env, node_id from, const message *message) {
             Guard([&] { hosted->Message(env, from, *message); });

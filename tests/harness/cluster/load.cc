@@ -15,7 +15,7 @@ RandomLoad::RandomLoad(RealCluster *cluster, const LoadSetup &setup)
 {
 }
 
-uint64_t RandomLoad::Draw(uint64_t bound)
+uint64_t RandomLoad::Random(uint64_t bound)
 {
     return random_() % bound;
 }
@@ -37,9 +37,9 @@ void RandomLoad::Begin(size_t number)
     Operation operation;
 
     operation.client = static_cast<int>(number);
-    operation.node = cluster_->Nodes()[Draw(cluster_->Nodes().size())];
-    operation.is_put = Draw(100) < setup_.puts_percent;
-    operation.key = setup_.keys[Draw(setup_.keys.size())];
+    operation.node = cluster_->Nodes()[Random(cluster_->Nodes().size())];
+    operation.is_put = Random(100) < setup_.puts_percent;
+    operation.key = setup_.keys[Random(setup_.keys.size())];
     if (!cluster_->IsUp(operation.node))
         return;
     if (operation.is_put)
@@ -47,14 +47,14 @@ void RandomLoad::Begin(size_t number)
     if (operation.is_put && client.last_get.count(operation.key) > 0)
         operation.context_of = client.last_get[operation.key];
     client.operation = connections_.Invoke(operation);
-    client.began = std::chrono::steady_clock::now();
+    client.start_time = std::chrono::steady_clock::now();
 }
 
 bool RandomLoad::Finish(Client *client)
 {
     if (client->operation < 0)
         return false;
-    if (std::chrono::steady_clock::now() - client->began > setup_.patience)
+    if (std::chrono::steady_clock::now() - client->start_time > setup_.timeout)
         connections_.Abandon(client->operation);
     if (connections_.IsPending(client->operation))
         return false;
@@ -62,19 +62,21 @@ bool RandomLoad::Finish(Client *client)
 
     if (const auto error = connections_.Rejection(operation.id))
         throw Violation{ViolationKind::Expectation, "",
-                        "a node answered a get or put with: " + *error};
+                        "a node rejected a get or put with the error: " +
+                            *error};
     if (setup_.contexts && !operation.is_put && Succeeded(operation))
         client->last_get[operation.key] = operation.id;
     client->operation = -1;
     return true;
 }
 
-void RandomLoad::Run(size_t operations, std::chrono::milliseconds at_most)
+void RandomLoad::Run(size_t operations, std::chrono::milliseconds time_limit)
 {
-    const auto end = std::chrono::steady_clock::now() + at_most;
+    const auto deadline = std::chrono::steady_clock::now() + time_limit;
     size_t finished = 0;
 
-    while (finished < operations && std::chrono::steady_clock::now() < end) {
+    while (finished < operations &&
+           std::chrono::steady_clock::now() < deadline) {
         for (size_t i = 0; i < clients_.size(); i++)
             if (clients_[i].operation < 0)
                 Begin(i);
@@ -88,7 +90,7 @@ void RandomLoad::Run(size_t operations, std::chrono::milliseconds at_most)
 void RandomLoad::Drain()
 {
     Await(
-        "all operations end",
+        "all operations finish",
         [this] {
             bool idle = true;
 
@@ -100,7 +102,7 @@ void RandomLoad::Drain()
             }
             return idle;
         },
-        setup_.patience + kPatience);
+        setup_.timeout + kPatience);
 }
 
 // Reads a key through a node. Retries after DYN_EUNAVAILABLE, because requests
@@ -117,7 +119,7 @@ void RandomLoad::Read(node_id node, const std::string &key)
     Await(get + " succeeds", [&] {
         const int op = connections_.Invoke(request);
 
-        Await(get + " is answered", [&] {
+        Await(get + " receives a reply", [&] {
             connections_.Poll(20);
             cluster_->ExpectAlive();
             return !connections_.IsPending(op);

@@ -21,7 +21,7 @@ struct LoadSetup {
     // that key.
     bool contexts = false;
     // A client abandons an operation that takes longer than this.
-    std::chrono::milliseconds patience{10'000};
+    std::chrono::milliseconds timeout{10'000};
 };
 
 // Each client has one operation in flight at a time, and sends each operation
@@ -33,7 +33,7 @@ class RandomLoad
 
     // Runs until `operations` more operations have finished, or until
     // `time_limit` has elapsed.
-    void Run(size_t operations, std::chrono::milliseconds at_most);
+    void Run(size_t operations, std::chrono::milliseconds time_limit);
     // Waits for the operations in flight to finish, without starting new ones.
     void Drain();
     // Reads every key through every node, retrying until each get succeeds. No
@@ -58,7 +58,7 @@ class RandomLoad
   private:
     struct Client {
         int operation = -1; // ID of the operation in flight, or -1
-        std::chrono::steady_clock::time_point began;
+        std::chrono::steady_clock::time_point start_time;
         std::map<std::string, int> last_get; // operation ID by key
     };
 
@@ -66,7 +66,7 @@ class RandomLoad
     // Returns true if the client's operation has just finished.
     bool Finish(Client *client);
     void Read(node_id node, const std::string &key);
-    uint64_t Draw(uint64_t bound);
+    uint64_t Random(uint64_t bound);
 
     RealCluster *cluster_;
     LoadSetup setup_;

@@ -24,14 +24,14 @@ namespace judge
 namespace
 {
 
-constexpr size_t kLogShown = 2000; // bytes of log in error messages
+constexpr size_t kLogTailBytes = 2000; // bytes of log in error messages
 constexpr int kControlFd = 3; // the control channel's descriptor in the node
 
 // Sets up the child process and execs the node, with the control channel as
 // file descriptor 3. Other threads may have held locks at the time of the fork,
 // so this function makes only system calls.
-[[noreturn]] void BecomeNode(pid_t parent, char *const *argv, int control,
-                             int log)
+[[noreturn]] void ExecNode(pid_t parent, char *const *argv, int control,
+                           int log)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent)
@@ -48,7 +48,7 @@ constexpr int kControlFd = 3; // the control channel's descriptor in the node
         syscall(SYS_close_range, 4u, ~0u, 0u);
         execvp(argv[0], argv);
     }
-    const char text[] = "the program cannot be started\n";
+    const char text[] = "cannot execute the node's program\n";
     const ssize_t written = write(2, text, sizeof text - 1);
     (void)written;
     _exit(127);
@@ -78,24 +78,26 @@ void ReportFailureAndWait(const NodeFailure &failure)
 
     fcntl(kControlFd, F_SETFL, 0); // switch to blocking mode
     for (size_t sent = 0; sent < line.size();) {
-        const ssize_t put = write(kControlFd, &line[sent], line.size() - sent);
+        const ssize_t written =
+            write(kControlFd, &line[sent], line.size() - sent);
 
-        if (put < 0 && errno != EINTR)
+        if (written < 0 && errno != EINTR)
             break;
-        sent += static_cast<size_t>(std::max<ssize_t>(put, 0));
+        sent += static_cast<size_t>(std::max<ssize_t>(written, 0));
     }
-    for (ssize_t got = 1; got > 0 || (got < 0 && errno == EINTR);)
-        got = read(kControlFd, ignored, sizeof ignored);
+    for (ssize_t received = 1;
+         received > 0 || (received < 0 && errno == EINTR);)
+        received = read(kControlFd, ignored, sizeof ignored);
     _exit(1);
 }
 
 std::string DescribeExit(int status)
 {
     if (!WIFSIGNALED(status))
-        return "has ended with status " + std::to_string(WEXITSTATUS(status));
+        return "exited with status " + std::to_string(WEXITSTATUS(status));
     const char *const name = sigabbrev_np(WTERMSIG(status));
 
-    return "was ended by " +
+    return "was killed by " +
            (name != nullptr ? std::string("SIG") + name
                             : "signal " + std::to_string(WTERMSIG(status)));
 }
@@ -105,7 +107,7 @@ NodeProcess::NodeProcess(std::vector<std::string> argv,
     : log_(std::move(log)), wrapped_(wrapped)
 {
     std::vector<char *> pointers;
-    int ends[2];
+    int fds[2];
 
     argv.push_back("--control-fd=3");
     for (std::string &word : argv)
@@ -117,23 +119,24 @@ NodeProcess::NodeProcess(std::vector<std::string> argv,
                         : open(log_.c_str(),
                                O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (out < 0)
-        throw InfraError("no log " + log_.string() + ": " +
+        throw InfraError("cannot open the log file " + log_.string() + ": " +
                          std::strerror(errno));
-    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) != 0) {
         close(out);
-        throw InfraError(std::string("no channel to a node: ") +
-                         std::strerror(errno));
+        throw InfraError(
+            std::string("cannot create a control channel for a node: ") +
+            std::strerror(errno));
     }
     const pid_t parent = getpid();
     pid_ = fork();
     if (pid_ == 0)
-        BecomeNode(parent, pointers.data(), ends[1], out);
-    close(ends[1]);
+        ExecNode(parent, pointers.data(), fds[1], out);
+    close(fds[1]);
     close(out);
-    control_ = ends[0];
+    control_ = fds[0];
     if (pid_ < 0) {
         HangUp();
-        throw InfraError(std::string("no process for a node: ") +
+        throw InfraError(std::string("cannot fork a node process: ") +
                          std::strerror(errno));
     }
     RegisterChild(pid_);
@@ -157,7 +160,7 @@ void NodeProcess::HangUp()
     control_ = -1;
 }
 
-void NodeProcess::TakeLine(const std::string &line)
+void NodeProcess::HandleLine(const std::string &line)
 {
     const auto report = nlohmann::json::parse(line, nullptr, false);
     unsigned id, peer, client;
@@ -180,15 +183,15 @@ void NodeProcess::TakeLine(const std::string &line)
 void NodeProcess::ReadControl()
 {
     char buffer[4096];
-    ssize_t got;
+    ssize_t received;
 
-    while ((got = recv(control_, buffer, sizeof buffer, MSG_DONTWAIT)) > 0)
-        unread_.append(buffer, static_cast<size_t>(got));
+    while ((received = recv(control_, buffer, sizeof buffer, MSG_DONTWAIT)) > 0)
+        unread_.append(buffer, static_cast<size_t>(received));
     for (size_t end; (end = unread_.find('\n')) != std::string::npos;) {
         const std::string line = unread_.substr(0, end);
 
         unread_.erase(0, end + 1);
-        TakeLine(line);
+        HandleLine(line);
     }
 }
 
@@ -205,37 +208,38 @@ void NodeProcess::AwaitPorts()
             failure_->Throw();
         if (client_port_ == 0 && Ended())
             throw InfraError(log_.empty()
-                                 ? "it " + DescribeExit(*status_) +
-                                       "; the reason is above"
+                                 ? "the process " + DescribeExit(*status_) +
+                                       "; see the error message above"
                                  : "a node did not start: " + Obituary());
         return client_port_ != 0;
     });
 }
 
-void NodeProcess::Say(const std::string &line)
+void NodeProcess::SendLine(const std::string &line)
 {
     if (control_ >= 0 &&
         send(control_, line.data(), line.size(), MSG_NOSIGNAL | MSG_DONTWAIT) <
             0 &&
         errno != EPIPE && errno != ECONNRESET)
-        throw InfraError(std::string("a node does not take a line: ") +
-                         std::strerror(errno));
+        throw InfraError(
+            std::string("cannot write to a node's control channel: ") +
+            std::strerror(errno));
 }
 
-void NodeProcess::TellPeer(node_id peer, uint16_t port)
+void NodeProcess::SendPeerAddress(node_id peer, uint16_t port)
 {
-    Say("peer " + std::to_string(peer) + " 127.0.0.1 " + std::to_string(port) +
-        "\n");
+    SendLine("peer " + std::to_string(peer) + " 127.0.0.1 " +
+             std::to_string(port) + "\n");
 }
 
-void NodeProcess::TellClock(uint64_t now_ms)
+void NodeProcess::SendClock(uint64_t now_ms)
 {
-    Say("clock " + std::to_string(now_ms) + "\n");
+    SendLine("clock " + std::to_string(now_ms) + "\n");
 }
 
 std::vector<pid_t> NodeProcess::Processes() const
 {
-    return wrapped_ ? Family(pid_) : std::vector<pid_t>{pid_};
+    return wrapped_ ? ProcessTree(pid_) : std::vector<pid_t>{pid_};
 }
 
 void NodeProcess::Pause()
@@ -254,7 +258,7 @@ void NodeProcess::Resume()
 {
     for (const pid_t pid : Processes())
         kill(pid, SIGCONT);
-    Await("a node continues", [&] {
+    Await("a node resumes", [&] {
         for (const pid_t pid : Processes())
             if (ProcessState(pid) == 'T')
                 return false;
@@ -267,16 +271,16 @@ void NodeProcess::Resume()
 void NodeProcess::Kill()
 {
     if (pid_ > 0 && !Ended()) {
-        const std::vector<pid_t> family = Processes();
+        const std::vector<pid_t> tree = Processes();
 
-        for (const pid_t pid : family)
+        for (const pid_t pid : tree)
             kill(pid, SIGKILL);
         int status = 0;
         while (waitpid(pid_, &status, 0) < 0 && errno == EINTR)
             continue;
         status_ = status;
-        Await("a killed node is gone", [&] {
-            for (const pid_t pid : family) {
+        Await("a killed node exits", [&] {
+            for (const pid_t pid : tree) {
                 const char state = pid == pid_ ? char{0} : ProcessState(pid);
 
                 if (state != 0 && state != 'Z' && state != 'X')
@@ -290,7 +294,7 @@ void NodeProcess::Kill()
 
 int NodeProcess::Stop()
 {
-    Say("stop\n");
+    SendLine("stop\n");
     Await("a node stops", [&] { return Ended().has_value(); });
     HangUp();
     return *status_;
@@ -312,16 +316,16 @@ std::string NodeProcess::Obituary()
     const auto status = Ended();
 
     if (!status)
-        text << "it lives";
+        text << "still running";
     else if (WIFSIGNALED(*status))
         text << "signal " << WTERMSIG(*status);
     else
         text << "status " << WEXITSTATUS(*status);
     std::string log((std::istreambuf_iterator<char>(file)), {});
-    if (log.size() > kLogShown)
-        log.erase(0, log.size() - kLogShown);
+    if (log.size() > kLogTailBytes)
+        log.erase(0, log.size() - kLogTailBytes);
     if (!log.empty())
-        text << "; it printed: " << log;
+        text << "; output: " << log;
     return text.str();
 }
 

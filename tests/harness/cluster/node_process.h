@@ -64,8 +64,8 @@ class NodeProcess
     }
 
     // These methods have no effect if the node has exited.
-    void TellPeer(node_id peer, uint16_t port);
-    void TellClock(uint64_t now_ms);
+    void SendPeerAddress(node_id peer, uint16_t port);
+    void SendClock(uint64_t now_ms);
 
     // These methods send a signal and wait for it to take effect.
     void Pause();
@@ -84,9 +84,9 @@ class NodeProcess
     std::string Obituary();
 
   private:
-    void Say(const std::string &line);
+    void SendLine(const std::string &line);
     void ReadControl();
-    void TakeLine(const std::string &line);
+    void HandleLine(const std::string &line);
     std::vector<pid_t> Processes() const;
 
     std::filesystem::path log_;

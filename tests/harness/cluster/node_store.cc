@@ -12,13 +12,13 @@ namespace
 
 // The prefix of replica entries in the reference solution's store (see
 // coordinator.c).
-constexpr char kHeldPrefix = 'k';
+constexpr char kReplicaPrefix = 'k';
 
 void Check(int error, const std::filesystem::path &folder)
 {
     if (error != 0)
-        throw InfraError("the store in " + folder.string() +
-                         " cannot be read: " + mdb_strerror(error));
+        throw InfraError("cannot read the store in " + folder.string() + ": " +
+                         mdb_strerror(error));
 }
 
 std::string Bytes(const MDB_val &value)
@@ -52,7 +52,7 @@ void ReadAll(MDB_txn *txn, const std::filesystem::path &folder,
 Content ReadStore(const std::filesystem::path &folder)
 {
     MDB_env *opened = nullptr;
-    MDB_txn *begun = nullptr;
+    MDB_txn *raw_txn = nullptr;
     Content content;
 
     if (!std::filesystem::exists(folder / "data.mdb"))
@@ -62,21 +62,21 @@ Content ReadStore(const std::filesystem::path &folder)
                                                             mdb_env_close);
     Check(mdb_env_open(opened, folder.c_str(), MDB_RDONLY | MDB_NOTLS, 0),
           folder);
-    Check(mdb_txn_begin(opened, nullptr, MDB_RDONLY, &begun), folder);
-    const std::unique_ptr<MDB_txn, void (*)(MDB_txn *)> txn(begun,
+    Check(mdb_txn_begin(opened, nullptr, MDB_RDONLY, &raw_txn), folder);
+    const std::unique_ptr<MDB_txn, void (*)(MDB_txn *)> txn(raw_txn,
                                                             mdb_txn_abort);
-    ReadAll(begun, folder, &content);
+    ReadAll(raw_txn, folder, &content);
     return content;
 }
 
 Content HeldIn(const Content &store)
 {
-    Content held;
+    Content replicas;
 
-    for (const auto &[place, set] : store)
-        if (place[0] == kHeldPrefix)
-            held.emplace(place.substr(1), set);
-    return held;
+    for (const auto &[store_key, set] : store)
+        if (store_key[0] == kReplicaPrefix)
+            replicas.emplace(store_key.substr(1), set);
+    return replicas;
 }
 
 } // namespace judge

@@ -33,7 +33,7 @@ bool Read(pid_t pid, Process *process)
                        &process->system) == 4;
 }
 
-bool Lives(const Process &process)
+bool IsAlive(const Process &process)
 {
     return process.state != 'Z' && process.state != 'X';
 }
@@ -47,10 +47,10 @@ char ProcessState(pid_t pid)
     return Read(pid, &process) ? process.state : 0;
 }
 
-std::vector<pid_t> Family(pid_t root)
+std::vector<pid_t> ProcessTree(pid_t root)
 {
     std::multimap<pid_t, pid_t> children;
-    std::vector<pid_t> family;
+    std::vector<pid_t> tree;
     std::error_code ignored;
     Process process;
 
@@ -58,27 +58,27 @@ std::vector<pid_t> Family(pid_t root)
          std::filesystem::directory_iterator("/proc", ignored)) {
         const pid_t pid = std::atoi(entry.path().filename().c_str());
 
-        if (pid > 0 && Read(pid, &process) && Lives(process))
+        if (pid > 0 && Read(pid, &process) && IsAlive(process))
             children.emplace(process.parent, pid);
     }
-    if (Read(root, &process) && Lives(process))
-        family.push_back(root);
-    for (size_t i = 0; i < family.size(); i++) {
-        const auto [first, last] = children.equal_range(family[i]);
+    if (Read(root, &process) && IsAlive(process))
+        tree.push_back(root);
+    for (size_t i = 0; i < tree.size(); i++) {
+        const auto [first, last] = children.equal_range(tree[i]);
 
         for (auto at = first; at != last; ++at)
-            family.push_back(at->second);
+            tree.push_back(at->second);
     }
-    std::reverse(family.begin(), family.end());
-    return family;
+    std::reverse(tree.begin(), tree.end());
+    return tree;
 }
 
-double FamilyCpuSeconds(pid_t root)
+double ProcessTreeCpuSeconds(pid_t root)
 {
     unsigned long ticks = 0;
     Process process;
 
-    for (const pid_t pid : Family(root))
+    for (const pid_t pid : ProcessTree(root))
         if (Read(pid, &process))
             ticks += process.user + process.system;
     return static_cast<double>(ticks) /

@@ -9,10 +9,10 @@ namespace judge
 
 // Returns `root` and its descendants, with children before their parents.
 // Zombies are omitted.
-std::vector<pid_t> Family(pid_t root);
+std::vector<pid_t> ProcessTree(pid_t root);
 
 // Returns the total CPU time used by the processes in ProcessTree(root).
-double FamilyCpuSeconds(pid_t root);
+double ProcessTreeCpuSeconds(pid_t root);
 
 // Returns the state letter from /proc/PID/stat, or 0 if there is no such
 // process.

@@ -24,23 +24,23 @@ struct Proxy::State {
         node_id to;
     };
 
-    LinkBoard board;
+    ProxyContext context;
     std::map<node_id, std::unique_ptr<Listener>> listeners;
     std::set<ProxyLink *> links; // a link deletes itself when closed
     uv_async_t wake;
     std::mutex mutex;
-    std::vector<std::function<void()>> work; // guarded by mutex
+    std::vector<std::function<void()>> tasks; // guarded by mutex
     std::thread thread;
 
     // Runs `task` on the proxy's thread, and waits for it to finish.
-    void Do(const std::function<void()> &what)
+    void RunInLoop(const std::function<void()> &task)
     {
         std::promise<void> done;
 
         {
             const std::lock_guard<std::mutex> guard(mutex);
-            work.push_back([&] {
-                what();
+            tasks.push_back([&] {
+                task();
                 done.set_value();
             });
         }
@@ -48,15 +48,15 @@ struct Proxy::State {
         done.get_future().wait();
     }
 
-    void Work()
+    void RunTasks()
     {
-        std::vector<std::function<void()>> now;
+        std::vector<std::function<void()>> batch;
         {
             const std::lock_guard<std::mutex> guard(mutex);
-            now.swap(work);
+            batch.swap(tasks);
         }
-        for (const auto &one : now)
-            one();
+        for (const auto &task : batch)
+            task();
     }
 
     void Close()
@@ -73,21 +73,21 @@ Proxy::Proxy() : state_(std::make_unique<State>())
 {
     State *state = state_.get();
 
-    if (uv_loop_init(&state->board.loop) != 0)
-        throw InfraError("no event loop for the proxy");
-    uv_async_init(&state->board.loop, &state->wake, [](uv_async_t *wake) {
-        static_cast<State *>(wake->data)->Work();
+    if (uv_loop_init(&state->context.loop) != 0)
+        throw InfraError("cannot create the proxy's event loop");
+    uv_async_init(&state->context.loop, &state->wake, [](uv_async_t *wake) {
+        static_cast<State *>(wake->data)->RunTasks();
     });
     state->wake.data = state;
     state->thread =
-        std::thread([state] { uv_run(&state->board.loop, UV_RUN_DEFAULT); });
+        std::thread([state] { uv_run(&state->context.loop, UV_RUN_DEFAULT); });
 }
 
 Proxy::~Proxy()
 {
-    state_->Do([this] { state_->Close(); });
+    state_->RunInLoop([this] { state_->Close(); });
     state_->thread.join();
-    uv_loop_close(&state_->board.loop);
+    uv_loop_close(&state_->context.loop);
 }
 
 uint16_t Proxy::Open(node_id to)
@@ -95,20 +95,20 @@ uint16_t Proxy::Open(node_id to)
     uint16_t port = 0;
     int error = 0;
 
-    state_->Do([&] {
+    state_->RunInLoop([&] {
         auto listener = std::make_unique<State::Listener>();
 
         listener->state = state_.get();
         listener->to = to;
         listener_setup setup = {};
-        setup.loop = &state_->board.loop;
+        setup.loop = &state_->context.loop;
         setup.owner = listener.get();
         setup.connected = [](void *owner, int socket) {
             const auto *from = static_cast<State::Listener *>(owner);
             State *state = from->state;
             auto *link = new ProxyLink(
-                &state->board, from->to, socket,
-                [state](ProxyLink *gone) { state->links.erase(gone); });
+                &state->context, from->to, socket,
+                [state](ProxyLink *closed) { state->links.erase(closed); });
 
             // The link is already closing if its constructor failed.
             if (!link->Closing())
@@ -119,44 +119,44 @@ uint16_t Proxy::Open(node_id to)
             state_->listeners[to] = std::move(listener);
     });
     if (error != 0)
-        throw InfraError(std::string("no port for the proxy: ") +
+        throw InfraError(std::string("cannot open a port for the proxy: ") +
                          uv_strerror(error));
     return port;
 }
 
 void Proxy::Lead(node_id to, uint16_t port)
 {
-    state_->Do([=] { state_->board.targets[to] = port; });
+    state_->RunInLoop([=] { state_->context.targets[to] = port; });
 }
 
 void Proxy::Cut(node_id from, node_id to)
 {
-    state_->Do([=] {
-        state_->board.rules[{from, to}].cut = true;
-        state_->board.Note(ProxyEvent::Kind::Cut, from, to);
+    state_->RunInLoop([=] {
+        state_->context.rules[{from, to}].cut = true;
+        state_->context.RecordEvent(ProxyEvent::Kind::Cut, from, to);
     });
 }
 
 void Proxy::Join(node_id from, node_id to)
 {
-    state_->Do([=] {
-        bool *cut = &state_->board.rules[{from, to}].cut;
+    state_->RunInLoop([=] {
+        bool *cut = &state_->context.rules[{from, to}].cut;
 
         if (*cut)
-            state_->board.Note(ProxyEvent::Kind::Join, from, to);
+            state_->context.RecordEvent(ProxyEvent::Kind::Join, from, to);
         *cut = false;
     });
 }
 
 void Proxy::Delay(node_id from, node_id to, uint32_t ms)
 {
-    state_->Do([=] { state_->board.rules[{from, to}].delay_ms = ms; });
+    state_->RunInLoop([=] { state_->context.rules[{from, to}].delay_ms = ms; });
 }
 
 void Proxy::Fault(node_id from, node_id to, FrameFault fault, uint64_t k)
 {
-    state_->Do([=] {
-        LinkRules &rules = state_->board.rules[{from, to}];
+    state_->RunInLoop([=] {
+        LinkRules &rules = state_->context.rules[{from, to}];
 
         rules.faults[rules.counts.arrived + k] = fault;
     });
@@ -164,8 +164,8 @@ void Proxy::Fault(node_id from, node_id to, FrameFault fault, uint64_t k)
 
 void Proxy::SetClock(uint64_t now_ms)
 {
-    state_->Do([&] {
-        state_->board.stepped_ms = now_ms;
+    state_->RunInLoop([&] {
+        state_->context.stepped_ms = now_ms;
         for (ProxyLink *link : std::set<ProxyLink *>(state_->links))
             link->Pump();
     });
@@ -175,7 +175,7 @@ std::set<std::pair<node_id, node_id>> Proxy::Connections()
 {
     std::set<std::pair<node_id, node_id>> established;
 
-    state_->Do([&] {
+    state_->RunInLoop([&] {
         for (const ProxyLink *link : state_->links)
             if (const auto ends = link->Established())
                 established.insert(*ends);
@@ -187,8 +187,8 @@ uint64_t Proxy::Activity()
 {
     uint64_t sum = 0;
 
-    state_->Do([&] {
-        for (const auto &[link, rules] : state_->board.rules)
+    state_->RunInLoop([&] {
+        for (const auto &[link, rules] : state_->context.rules)
             sum += rules.counts.arrived + rules.counts.delivered +
                    rules.counts.lost;
     });
@@ -199,20 +199,22 @@ LinkCounts Proxy::Counts(node_id from, node_id to)
 {
     LinkCounts counts;
 
-    state_->Do([&] { counts = state_->board.rules[{from, to}].counts; });
+    state_->RunInLoop([&] {
+        counts = state_->context.rules[{from, to}].counts;
+    });
     return counts;
 }
 
 void Proxy::Record()
 {
-    state_->Do([this] { state_->board.record = true; });
+    state_->RunInLoop([this] { state_->context.record = true; });
 }
 
 std::vector<ProxyEvent> Proxy::TakeEvents()
 {
     std::vector<ProxyEvent> events;
 
-    state_->Do([&] { events.swap(state_->board.events); });
+    state_->RunInLoop([&] { events.swap(state_->context.events); });
     return events;
 }
 

@@ -18,25 +18,25 @@ constexpr size_t kEventsMax = 1u << 22;
 
 } // namespace
 
-uint64_t LinkBoard::NowMs() const
+uint64_t ProxyContext::NowMs() const
 {
     return stepped_ms.value_or(uv_now(&loop));
 }
 
-void LinkBoard::Note(ProxyEvent::Kind kind, node_id from, node_id to,
-                     uint64_t number)
+void ProxyContext::RecordEvent(ProxyEvent::Kind kind, node_id from, node_id to,
+                               uint64_t number)
 {
     if (record && events.size() < kEventsMax)
         events.push_back({kind, uv_hrtime() / 1000, from, to, number});
 }
 
-ProxyLink::ProxyLink(LinkBoard *board, node_id to, int socket,
-                     std::function<void(ProxyLink *)> gone)
-    : board_(board), to_(to), gone_(std::move(gone))
+ProxyLink::ProxyLink(ProxyContext *context, node_id to, int socket,
+                     std::function<void(ProxyLink *)> on_close)
+    : context_(context), to_(to), on_close_(std::move(on_close))
 {
     source_.link = target_.link = this;
-    uv_tcp_init(&board_->loop, &source_.tcp);
-    uv_timer_init(&board_->loop, &timer_);
+    uv_tcp_init(&context_->loop, &source_.tcp);
+    uv_timer_init(&context_->loop, &timer_);
     timer_.data = this;
     handles_ = 2;
     if (uv_tcp_open(&source_.tcp, socket) != 0) {
@@ -49,7 +49,7 @@ ProxyLink::ProxyLink(LinkBoard *board, node_id to, int socket,
 
 LinkRules &ProxyLink::Rules()
 {
-    return board_->rules[{*from_, to_}];
+    return context_->rules[{*from_, to_}];
 }
 
 std::optional<std::pair<node_id, node_id>> ProxyLink::Established() const
@@ -64,14 +64,14 @@ std::optional<std::pair<node_id, node_id>> ProxyLink::Established() const
 void ProxyLink::Throttle()
 {
     auto *stream = reinterpret_cast<uv_stream_t *>(&source_.tcp);
-    size_t ahead = queued_;
+    size_t buffered = queued_;
 
     if (closing_ || source_ended_)
         return;
     if (connected_)
-        ahead += uv_stream_get_write_queue_size(
+        buffered += uv_stream_get_write_queue_size(
             reinterpret_cast<uv_stream_t *>(&target_.tcp));
-    const bool wanted = ahead < kQueuedMax;
+    const bool wanted = buffered < kQueuedMax;
     if (wanted == reading_)
         return;
     reading_ = wanted;
@@ -81,13 +81,14 @@ void ProxyLink::Throttle()
     }
     uv_read_start(
         stream,
-        [](uv_handle_t *handle, size_t, uv_buf_t *room) {
-            ProxyLink *link = reinterpret_cast<End *>(handle)->link;
+        [](uv_handle_t *handle, size_t, uv_buf_t *buffer) {
+            ProxyLink *link = reinterpret_cast<Endpoint *>(handle)->link;
 
-            *room = uv_buf_init(link->room_, sizeof link->room_);
+            *buffer =
+                uv_buf_init(link->read_buffer_, sizeof link->read_buffer_);
         },
         [](uv_stream_t *from, ssize_t size, const uv_buf_t *) {
-            reinterpret_cast<End *>(from)->link->ReadSource(size);
+            reinterpret_cast<Endpoint *>(from)->link->ReadSource(size);
         });
 }
 
@@ -105,15 +106,15 @@ void ProxyLink::ReadSource(ssize_t size)
             Pump();
         return;
     }
-    unread_.append(room_, static_cast<size_t>(size));
-    if (from_ || TakeGreeting())
-        TakeFrames();
+    unread_.append(read_buffer_, static_cast<size_t>(size));
+    if (from_ || ParseGreeting())
+        ParseFrames();
     Pump();
 }
 
 // Parses the greeting and starts connecting to the target. Returns false if the
 // greeting is incomplete or the link had to be closed.
-bool ProxyLink::TakeGreeting()
+bool ProxyLink::ParseGreeting()
 {
     node_id from = 0;
     size_t used = 0;
@@ -132,7 +133,7 @@ bool ProxyLink::TakeGreeting()
     return !closing_;
 }
 
-void ProxyLink::TakeFrames()
+void ProxyLink::ParseFrames()
 {
     size_t at = 0;
 
@@ -149,35 +150,35 @@ void ProxyLink::TakeFrames()
         }
         if (used == 0)
             break;
-        Arrive(frame.number, unread_.substr(at, used));
+        HandleFrame(frame.number, unread_.substr(at, used));
         at += used;
     }
     unread_.erase(0, at);
 }
 
-void ProxyLink::Lose(ProxyEvent::Kind kind, uint64_t number)
+void ProxyLink::DropFrame(ProxyEvent::Kind kind, uint64_t number)
 {
     Rules().counts.lost++;
-    board_->Note(kind, *from_, to_, number);
+    context_->RecordEvent(kind, *from_, to_, number);
 }
 
-void ProxyLink::Arrive(uint64_t number, std::string bytes)
+void ProxyLink::HandleFrame(uint64_t number, std::string bytes)
 {
     LinkRules &rules = Rules();
     const auto fault = rules.faults.find(++rules.counts.arrived);
-    std::optional<FrameFault> what;
+    std::optional<FrameFault> action;
 
     if (fault != rules.faults.end()) {
-        what = fault->second;
+        action = fault->second;
         rules.faults.erase(fault);
     }
-    if (what == FrameFault::Drop) {
-        Lose(ProxyEvent::Kind::LoseFault, number);
-    } else if (what == FrameFault::Swap && !held_) {
-        held_ = Frame{board_->NowMs() + kHeldMs, number, std::move(bytes)};
+    if (action == FrameFault::Drop) {
+        DropFrame(ProxyEvent::Kind::LoseFault, number);
+    } else if (action == FrameFault::Swap && !held_) {
+        held_ = Frame{context_->NowMs() + kHeldMs, number, std::move(bytes)};
         return;
-    } else if (what == FrameFault::Double) {
-        board_->Note(ProxyEvent::Kind::Double, *from_, to_, number);
+    } else if (action == FrameFault::Double) {
+        context_->RecordEvent(ProxyEvent::Kind::Double, *from_, to_, number);
         Queue(number, bytes);
         Queue(number, std::move(bytes));
     } else {
@@ -190,7 +191,7 @@ void ProxyLink::Queue(uint64_t number, std::string bytes)
 {
     queued_ += bytes.size();
     queue_.push_back(
-        {board_->NowMs() + Rules().delay_ms, number, std::move(bytes)});
+        {context_->NowMs() + Rules().delay_ms, number, std::move(bytes)});
 }
 
 void ProxyLink::ReleaseHeld()
@@ -207,14 +208,14 @@ void ProxyLink::ReleaseHeld()
 
 void ProxyLink::Connect()
 {
-    const auto at = board_->targets.find(to_);
+    const auto at = context_->targets.find(to_);
     sockaddr_in address;
 
-    if (at == board_->targets.end() || at->second == 0) {
+    if (at == context_->targets.end() || at->second == 0) {
         Close();
         return;
     }
-    uv_tcp_init(&board_->loop, &target_.tcp);
+    uv_tcp_init(&context_->loop, &target_.tcp);
     target_opened_ = true;
     handles_++;
     connect_.data = this;
@@ -249,14 +250,15 @@ void ProxyLink::WatchTarget()
 {
     uv_read_start(
         reinterpret_cast<uv_stream_t *>(&target_.tcp),
-        [](uv_handle_t *handle, size_t, uv_buf_t *room) {
-            ProxyLink *link = reinterpret_cast<End *>(handle)->link;
+        [](uv_handle_t *handle, size_t, uv_buf_t *buffer) {
+            ProxyLink *link = reinterpret_cast<Endpoint *>(handle)->link;
 
-            *room = uv_buf_init(link->room_, sizeof link->room_);
+            *buffer =
+                uv_buf_init(link->read_buffer_, sizeof link->read_buffer_);
         },
         [](uv_stream_t *stream, ssize_t size, const uv_buf_t *) {
             if (size < 0)
-                reinterpret_cast<End *>(stream)->link->Close();
+                reinterpret_cast<Endpoint *>(stream)->link->Close();
         });
 }
 
@@ -270,7 +272,7 @@ void ProxyLink::Deliver(std::string bytes)
     if (uv_write(&write->request, reinterpret_cast<uv_stream_t *>(&target_.tcp),
                  &buffer, 1, [](uv_write_t *request, int status) {
                      ProxyLink *link =
-                         reinterpret_cast<End *>(request->handle)->link;
+                         reinterpret_cast<Endpoint *>(request->handle)->link;
 
                      delete static_cast<Write *>(request->data);
                      if (status != 0)
@@ -285,7 +287,7 @@ void ProxyLink::Deliver(std::string bytes)
 
 void ProxyLink::Pump()
 {
-    const uint64_t now = board_->NowMs();
+    const uint64_t now = context_->NowMs();
     auto *target = reinterpret_cast<uv_stream_t *>(&target_.tcp);
     uint64_t next = UINT64_MAX;
 
@@ -301,7 +303,7 @@ void ProxyLink::Pump()
         queue_.pop_front();
         queued_ -= frame.bytes.size();
         if (Rules().cut) {
-            Lose(ProxyEvent::Kind::LoseCut, frame.number);
+            DropFrame(ProxyEvent::Kind::LoseCut, frame.number);
             continue;
         }
         Rules().counts.delivered++;
@@ -318,7 +320,7 @@ void ProxyLink::Pump()
         next = held_->due_ms;
     if (!queue_.empty() && queue_.front().due_ms < next)
         next = queue_.front().due_ms;
-    if (next != UINT64_MAX && next > now && !board_->stepped_ms)
+    if (next != UINT64_MAX && next > now && !context_->stepped_ms)
         uv_timer_start(
             &timer_,
             [](uv_timer_t *timer) {
@@ -333,7 +335,7 @@ void ProxyLink::Pump()
 void ProxyLink::Close()
 {
     const auto closed = [](uv_handle_t *handle) {
-        reinterpret_cast<End *>(handle)->link->HandleClosed();
+        reinterpret_cast<Endpoint *>(handle)->link->HandleClosed();
     };
 
     if (closing_)
@@ -342,8 +344,8 @@ void ProxyLink::Close()
     if (held_)
         ReleaseHeld();
     for (const Frame &frame : queue_)
-        Lose(ProxyEvent::Kind::LoseDown, frame.number);
-    gone_(this);
+        DropFrame(ProxyEvent::Kind::LoseDown, frame.number);
+    on_close_(this);
     uv_close(reinterpret_cast<uv_handle_t *>(&source_.tcp), closed);
     if (target_opened_)
         uv_close(reinterpret_cast<uv_handle_t *>(&target_.tcp), closed);

@@ -26,7 +26,7 @@ struct LinkRules {
 };
 
 // State shared by all links of a proxy.
-struct LinkBoard {
+struct ProxyContext {
     uv_loop_t loop;
     std::map<std::pair<node_id, node_id>, LinkRules> rules; // by (from, to)
     std::map<node_id, uint16_t> targets;
@@ -35,8 +35,8 @@ struct LinkBoard {
     std::optional<uint64_t> stepped_ms; // if set, overrides the loop's clock
 
     uint64_t NowMs() const;
-    void Note(ProxyEvent::Kind kind, node_id from, node_id to,
-              uint64_t number = 0);
+    void RecordEvent(ProxyEvent::Kind kind, node_id from, node_id to,
+                     uint64_t number = 0);
 };
 
 class ProxyLink
@@ -44,8 +44,8 @@ class ProxyLink
   public:
     // Takes ownership of an accepted socket. When the link is closed, it calls
     // `on_close` and later deletes itself.
-    ProxyLink(LinkBoard *board, node_id to, int socket,
-              std::function<void(ProxyLink *)> gone);
+    ProxyLink(ProxyContext *context, node_id to, int socket,
+              std::function<void(ProxyLink *)> on_close);
 
     void Close();
     bool Closing() const
@@ -62,7 +62,7 @@ class ProxyLink
         std::string bytes;
     };
     // Lets libuv callbacks find the link from a TCP handle.
-    struct End {
+    struct Endpoint {
         uv_tcp_t tcp;
         ProxyLink *link;
     };
@@ -74,9 +74,9 @@ class ProxyLink
     ~ProxyLink() = default;
     LinkRules &Rules();
     void ReadSource(ssize_t size);
-    bool TakeGreeting();
-    void TakeFrames();
-    void Arrive(uint64_t number, std::string bytes);
+    bool ParseGreeting();
+    void ParseFrames();
+    void HandleFrame(uint64_t number, std::string bytes);
     void Queue(uint64_t number, std::string bytes);
     void ReleaseHeld();
     void Connect();
@@ -84,15 +84,15 @@ class ProxyLink
     // Stops or resumes reading from the sender, so that the sender cannot
     // outpace the target.
     void Throttle();
-    void Lose(ProxyEvent::Kind kind, uint64_t number);
+    void DropFrame(ProxyEvent::Kind kind, uint64_t number);
     void WatchTarget();
     void HandleClosed();
 
-    LinkBoard *board_;
+    ProxyContext *context_;
     const node_id to_;
-    std::function<void(ProxyLink *)> gone_;
+    std::function<void(ProxyLink *)> on_close_;
     std::optional<node_id> from_;
-    End source_, target_;
+    Endpoint source_, target_;
     uv_timer_t timer_;
     uv_connect_t connect_;
     bool connected_ = false, source_ended_ = false, closing_ = false;
@@ -102,7 +102,7 @@ class ProxyLink
     std::deque<Frame> queue_;
     std::optional<Frame> held_; // frame held back by a Swap fault
     size_t queued_ = 0;         // total bytes in queue_
-    char room_[64 << 10];
+    char read_buffer_[64 << 10];
 };
 
 } // namespace judge

@@ -21,8 +21,8 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kClockStartMs =
-    1000; // of a stepped clock, as in the simulator
+// The initial time of a stepped clock, which matches the simulator's.
+constexpr uint64_t kClockStartMs = 1000;
 
 uint64_t MonotonicUs()
 {
@@ -85,17 +85,18 @@ struct RealCluster::State {
         return *member.process;
     }
 
-    Proxy &TheProxy()
+    Proxy &RequireProxy()
     {
         if (!proxy)
-            throw InfraError("this cluster's network has no proxy");
+            throw InfraError(
+                "cannot inject network faults into a cluster without a proxy");
         return *proxy;
     }
 
-    fs::path File(node_id node, const std::string &what)
+    fs::path File(node_id node, const std::string &suffix)
     {
         return workspace.value().Path() /
-               ("node-" + std::to_string(node) + what);
+               ("node-" + std::to_string(node) + suffix);
     }
 
     fs::path TraceFile(node_id node, int start)
@@ -119,9 +120,9 @@ struct RealCluster::State {
     void Start(node_id node);
     void AwaitStarted(node_id node);
     void Remove(node_id node);
-    void Introduce(node_id node);
+    void ExchangeAddresses(node_id node);
     uint16_t PortFor(node_id to);
-    void Own(const nlohmann::ordered_json &event);
+    void RecordEvent(const nlohmann::ordered_json &event);
 };
 
 std::vector<std::string> RealCluster::State::CommandLine(node_id node,
@@ -201,7 +202,7 @@ void RealCluster::State::Remove(node_id node)
     member.paused = false;
     // No writes are reported as lost, because a node traces only durable
     // writes.
-    Own({{"e", "crash"}, {"n", node}, {"lost", 0}});
+    RecordEvent({{"e", "crash"}, {"n", node}, {"lost", 0}});
 }
 
 uint16_t RealCluster::State::PortFor(node_id to)
@@ -214,22 +215,22 @@ uint16_t RealCluster::State::PortFor(node_id to)
 
 // Exchanges peer addresses between a newly started node and the other nodes
 // that are up.
-void RealCluster::State::Introduce(node_id node)
+void RealCluster::State::ExchangeAddresses(node_id node)
 {
     if (proxy)
         proxy->Lead(node, Process(node).PeerPort());
     for (auto &[other, member] : members) {
         if (other == node || !member.process)
             continue;
-        Process(node).TellPeer(other, PortFor(other));
-        member.process->TellPeer(node, PortFor(node));
+        Process(node).SendPeerAddress(other, PortFor(other));
+        member.process->SendPeerAddress(node, PortFor(node));
     }
 }
 
-void RealCluster::State::Own(const nlohmann::ordered_json &event)
+void RealCluster::State::RecordEvent(const nlohmann::ordered_json &event)
 {
     if (setup.traced)
-        trace.own.push_back({MonotonicUs(), event.dump()});
+        trace.harness.push_back({MonotonicUs(), event.dump()});
 }
 
 // ---- Lifecycle ----
@@ -240,7 +241,7 @@ RealCluster::RealCluster(const RealSetup &setup)
     State &state = *state_;
 
     state.setup = setup;
-    state.trace.began_us = MonotonicUs();
+    state.trace.start_us = MonotonicUs();
     if (setup.data.empty() || setup.traced)
         state.workspace.emplace();
     if (setup.proxied)
@@ -271,7 +272,8 @@ RealCluster::RealCluster(const RealSetup &setup)
     for (const node_id node : state.nodes)
         for (const node_id other : state.nodes)
             if (node != other)
-                state.Process(node).TellPeer(other, state.PortFor(other));
+                state.Process(node).SendPeerAddress(other,
+                                                    state.PortFor(other));
     AwaitConnected();
 }
 
@@ -351,17 +353,17 @@ void RealCluster::Stop(node_id node)
     const int status = process.Stop();
     if (status != 0)
         throw InfraError("node " + std::to_string(node) +
-                         " did not stop in good order: " + process.Obituary());
+                         " did not shut down cleanly: " + process.Obituary());
     state_->Remove(node);
 }
 
 void RealCluster::Restart(node_id node)
 {
     if (IsUp(node))
-        throw InfraError("node " + std::to_string(node) + " is up already");
+        throw InfraError("node " + std::to_string(node) + " is already up");
     state_->Start(node);
     state_->AwaitStarted(node);
-    state_->Introduce(node);
+    state_->ExchangeAddresses(node);
 }
 
 void RealCluster::Wipe(node_id node)
@@ -370,7 +372,7 @@ void RealCluster::Wipe(node_id node)
         Crash(node);
     fs::remove_all(StoreFolder(node));
     state_->At(node).disk++;
-    state_->Own({{"e", "wipe"}, {"n", node}});
+    state_->RecordEvent({{"e", "wipe"}, {"n", node}});
 }
 
 void RealCluster::RestartEmpty(node_id node)
@@ -383,15 +385,15 @@ void RealCluster::Pause(node_id node)
 {
     state_->Process(node).Pause();
     state_->At(node).paused = true;
-    state_->Own({{"e", "pause"}, {"n", node}});
+    state_->RecordEvent({{"e", "pause"}, {"n", node}});
 }
 
 void RealCluster::Resume(node_id node)
 {
-    state_->Own({{"e", "resume"}, {"n", node}});
+    state_->RecordEvent({{"e", "resume"}, {"n", node}});
     state_->At(node).paused = false;
     if (Setup().stepped)
-        state_->Process(node).TellClock(kClockStartMs + state_->stepped_ms);
+        state_->Process(node).SendClock(kClockStartMs + state_->stepped_ms);
     state_->Process(node).Resume();
 }
 
@@ -411,7 +413,7 @@ std::optional<NodeFailure> RealCluster::Reap(node_id node)
         failure = {{ViolationKind::Crash, "",
                     name + " " +
                         (Setup().data.empty()
-                             ? "ended by itself: " + process.Obituary()
+                             ? "exited unexpectedly: " + process.Obituary()
                              : DescribeExit(*status))},
                    Setup().node.empty() ? Fault::Kit : Fault::Student};
     }
@@ -431,30 +433,30 @@ void RealCluster::ExpectAlive()
 
 void RealCluster::Cut(node_id from, node_id to)
 {
-    state_->TheProxy().Cut(from, to);
+    state_->RequireProxy().Cut(from, to);
     state_->cut.insert({from, to});
 }
 
 void RealCluster::Join(node_id from, node_id to)
 {
-    state_->TheProxy().Join(from, to);
+    state_->RequireProxy().Join(from, to);
     state_->cut.erase({from, to});
 }
 
 void RealCluster::Delay(node_id from, node_id to, uint32_t ms)
 {
-    state_->TheProxy().Delay(from, to, ms);
+    state_->RequireProxy().Delay(from, to, ms);
     state_->delayed.insert({from, to});
 }
 
 void RealCluster::Fault(node_id from, node_id to, FrameFault fault, uint64_t k)
 {
-    state_->TheProxy().Fault(from, to, fault, k);
+    state_->RequireProxy().Fault(from, to, fault, k);
 }
 
 LinkCounts RealCluster::Counts(node_id from, node_id to)
 {
-    return state_->TheProxy().Counts(from, to);
+    return state_->RequireProxy().Counts(from, to);
 }
 
 void RealCluster::Heal()
@@ -462,7 +464,7 @@ void RealCluster::Heal()
     for (const auto &[from, to] : std::set(state_->cut))
         Join(from, to);
     for (const auto &[from, to] : state_->delayed)
-        state_->TheProxy().Delay(from, to, 0);
+        state_->RequireProxy().Delay(from, to, 0);
     state_->delayed.clear();
     for (const node_id node : state_->nodes) {
         if (!IsUp(node))
@@ -503,7 +505,7 @@ void RealCluster::AwaitConnected()
 uint64_t RealCluster::NowUs() const
 {
     return Setup().stepped ? state_->stepped_ms * 1000
-                           : MonotonicUs() - state_->trace.began_us;
+                           : MonotonicUs() - state_->trace.start_us;
 }
 
 void RealCluster::AdvanceClock(uint32_t ms)
@@ -512,8 +514,8 @@ void RealCluster::AdvanceClock(uint32_t ms)
     state_->trace.steps_us[MonotonicUs()] = state_->stepped_ms * 1000;
     for (const node_id node : state_->nodes)
         if (state_->IsRunning(node))
-            state_->Process(node).TellClock(kClockStartMs + state_->stepped_ms);
-    state_->TheProxy().SetClock(state_->stepped_ms);
+            state_->Process(node).SendClock(kClockStartMs + state_->stepped_ms);
+    state_->RequireProxy().SetClock(state_->stepped_ms);
 }
 
 // The nodes and the proxy handle all messages that they have received before
@@ -524,7 +526,7 @@ bool RealCluster::AwaitIdle(int rounds)
     std::optional<uint64_t> previous;
 
     for (int round = 0; round < rounds; round++) {
-        uint64_t activity = state_->TheProxy().Activity();
+        uint64_t activity = state_->RequireProxy().Activity();
 
         for (const node_id node : state_->nodes) {
             auto info = Info(node);
@@ -555,11 +557,11 @@ RealCluster::Ask(node_id node, const std::vector<std::string> &words)
         client = std::make_unique<RespClient>(process.ClientPort());
     client->Send(words);
     while (!client->Ended()) {
-        pollfd descriptor = client->Watched();
+        pollfd descriptor = client->PollFd();
 
         if (poll(&descriptor, 1, 5) > 0) {
-            if (auto answer = client->Poll())
-                return answer;
+            if (auto reply = client->Poll())
+                return reply;
         } else if (process.Failure() || ProcessState(process.Pid()) == 'T') {
             break;
         } else if (std::chrono::steady_clock::now() > deadline) {
@@ -614,7 +616,7 @@ std::string RealCluster::Trace(const std::string &head)
 #define CONFIG_VALUE_LAB4(name, least, most, usual, text)
 #include "dynamo/config.def"
     if (!setup.traced)
-        throw InfraError("this cluster writes no trace");
+        throw InfraError("tracing is not enabled for this cluster");
     TraceParts &parts = state_->trace;
     parts.header = header.dump();
     parts.header.insert(parts.header.size() - 1, head);
@@ -633,7 +635,7 @@ void RealCluster::TraceEvent(const std::string &json, const std::string &call,
 {
     if (!state_->setup.traced)
         return;
-    state_->trace.own.push_back({MonotonicUs(), json});
+    state_->trace.harness.push_back({MonotonicUs(), json});
     if (!call.empty())
         state_->trace.calls[call] = op;
 }

@@ -36,8 +36,8 @@ struct RealSetup : ConfigValues {
     // The path of dynamo-node. If the path is empty, the nodes run student code
     // in host processes (hosted_node.h).
     std::string node;
-    std::vector<std::string>
-        wrap;               // a command prefix for `node`, such as a sandbox
+    // A command prefix for `node`, such as a sandbox.
+    std::vector<std::string> wrap;
     uint32_t budget_mb = 0; // effect budget of a hosted node (hosted_node.h)
     std::string program = "register";
     uint32_t nodes = 3; // node IDs start at 1

@@ -21,10 +21,10 @@ constexpr uint64_t kMemory = 4 * kMiB, kMemoryPerByte = 16;
 constexpr uint64_t kStore = kMiB, kStorePerByte = 8;
 
 const char kRule[] =
-    "what a node takes of the machine does not grow: at rest no more than 24 "
-    "descriptors, one a client and two a peer; 4 MiB of memory and 16 bytes "
-    "for each byte of its store's entries, when they were most; 1 MiB of disk "
-    "and 8 bytes for each such byte";
+    "a node's resource usage stays bounded: an idle node uses at most 24 "
+    "file descriptors plus one per client and two per peer, 4 MiB of memory "
+    "plus 16 times its peak data size, and 1 MiB of disk plus 8 times its "
+    "peak data size";
 
 uint64_t MemoryOf(pid_t pid)
 {
@@ -37,21 +37,22 @@ uint64_t MemoryOf(pid_t pid)
     return 0; // the process has just exited
 }
 
-NodeSize SizeOf(const RealCluster &cluster, node_id node)
+ResourceUsage UsageOf(const RealCluster &cluster, node_id node)
 {
     const fs::path descriptors =
         "/proc/" + std::to_string(cluster.Pid(node)) + "/fd";
-    std::error_code gone;
-    NodeSize size;
+    std::error_code ignored;
+    ResourceUsage size;
 
-    size.descriptors = static_cast<uint64_t>(std::distance(
-        fs::directory_iterator(descriptors, gone), fs::directory_iterator()));
+    size.descriptors = static_cast<uint64_t>(
+        std::distance(fs::directory_iterator(descriptors, ignored),
+                      fs::directory_iterator()));
     size.memory = MemoryOf(cluster.Pid(node));
-    size.store = fs::file_size(cluster.StoreFolder(node) / "data.mdb", gone);
+    size.store = fs::file_size(cluster.StoreFolder(node) / "data.mdb", ignored);
     return size;
 }
 
-uint64_t EntriesOf(const RealCluster &cluster, node_id node)
+uint64_t DataSizeOf(const RealCluster &cluster, node_id node)
 {
     uint64_t bytes = 0;
 
@@ -60,69 +61,69 @@ uint64_t EntriesOf(const RealCluster &cluster, node_id node)
     return bytes;
 }
 
-std::string Excess(const char *what, uint64_t seen, uint64_t most)
+std::string Excess(const char *what, uint64_t used, uint64_t limit)
 {
-    return seen <= most
+    return used <= limit
                ? ""
-               : std::to_string(seen) + " " + what + " where at most " +
-                     std::to_string(most) + " are allowed; ";
+               : std::to_string(used) + " " + what + " (the limit is " +
+                     std::to_string(limit) + "); ";
 }
 
 } // namespace
 
-void Growth::Note(node_id node, const NodeSize &size)
+void ResourceMonitor::UpdatePeak(node_id node, const ResourceUsage &size)
 {
-    NodeSize &most = records_[node].most;
+    ResourceUsage &peak = records_[node].peak;
 
-    most.descriptors = std::max(most.descriptors, size.descriptors);
-    most.memory = std::max(most.memory, size.memory);
-    most.store = std::max(most.store, size.store);
+    peak.descriptors = std::max(peak.descriptors, size.descriptors);
+    peak.memory = std::max(peak.memory, size.memory);
+    peak.store = std::max(peak.store, size.store);
 }
 
-void Growth::Sample(const RealCluster &cluster)
+void ResourceMonitor::Sample(const RealCluster &cluster)
 {
     for (const node_id node : cluster.Nodes())
         if (cluster.IsUp(node))
-            Note(node, SizeOf(cluster, node));
+            UpdatePeak(node, UsageOf(cluster, node));
 }
 
-Finding Growth::AtRest(const RealCluster &cluster)
+Finding ResourceMonitor::CheckIdle(const RealCluster &cluster)
 {
     const uint64_t peers = cluster.Nodes().size() - 1;
     Finding finding = {Finding::Verdict::Holds, kRule, "", {}, {}, ""};
 
     for (const node_id node : cluster.Nodes()) {
-        const NodeSize size = SizeOf(cluster, node);
+        const ResourceUsage size = UsageOf(cluster, node);
         Record &record = records_[node];
 
-        Note(node, size);
-        record.entries = EntriesOf(cluster, node);
-        record.entries_most = std::max(record.entries_most, record.entries);
+        UpdatePeak(node, size);
+        record.entries = DataSizeOf(cluster, node);
+        record.entries_peak = std::max(record.entries_peak, record.entries);
         record.last = size;
-        if (!record.rested)
+        if (!record.checked)
             record.first = size;
-        record.rested = true;
+        record.checked = true;
         const std::string excess =
-            Excess("descriptors", size.descriptors,
+            Excess("file descriptors", size.descriptors,
                    kDescriptors + clients_ + 2 * peers) +
             Excess("bytes of memory", size.memory,
-                   kMemory + kMemoryPerByte * record.entries_most) +
+                   kMemory + kMemoryPerByte * record.entries_peak) +
             Excess("bytes of disk", size.store,
-                   kStore + kStorePerByte * record.entries_most);
+                   kStore + kStorePerByte * record.entries_peak);
         if (excess.empty())
             continue;
         finding.verdict = Finding::Verdict::Broken;
         finding.text += "node " + std::to_string(node) + " has " + excess +
-                        "its entries are " + std::to_string(record.entries) +
-                        " bytes, and were " +
-                        std::to_string(record.entries_most) + " at most. ";
+                        "its data size is " + std::to_string(record.entries) +
+                        " bytes, with a peak of " +
+                        std::to_string(record.entries_peak) + ". ";
     }
     if (finding.verdict == Finding::Verdict::Broken)
         finding.text += "\n" + Show();
     return finding;
 }
 
-std::string Growth::Show() const
+std::string ResourceMonitor::Show() const
 {
     std::ostringstream text;
 
@@ -130,16 +131,19 @@ std::string Growth::Show() const
         << "        descriptors       KiB of memory        KiB of disk         "
            " "
            "bytes of\n"
-           "node  first most last    first   most   last  first   most   last  "
+           "node  first peak last    first   peak   last  first   peak   last  "
            "entries\n";
     for (const auto &[node, record] : records_) {
         text << std::setw(4) << node << ' ';
-        for (const NodeSize *size : {&record.first, &record.most, &record.last})
+        for (const ResourceUsage *size :
+             {&record.first, &record.peak, &record.last})
             text << std::setw(5) << size->descriptors;
         text << "  ";
-        for (const NodeSize *size : {&record.first, &record.most, &record.last})
+        for (const ResourceUsage *size :
+             {&record.first, &record.peak, &record.last})
             text << std::setw(7) << size->memory / 1024;
-        for (const NodeSize *size : {&record.first, &record.most, &record.last})
+        for (const ResourceUsage *size :
+             {&record.first, &record.peak, &record.last})
             text << std::setw(7) << size->store / 1024;
         text << std::setw(9) << record.entries << "\n";
     }

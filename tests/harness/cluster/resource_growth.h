@@ -13,18 +13,18 @@ namespace judge
 {
 
 // The resource usage of one node.
-struct NodeSize {
+struct ResourceUsage {
     uint64_t descriptors = 0;
     uint64_t memory = 0; // RssAnon in bytes, which excludes LMDB's pages
     uint64_t store = 0;  // size of the LMDB file in bytes
 };
 
-class Growth
+class ResourceMonitor
 {
   public:
     // `clients` is the number of connections that the harness may have open to
     // each node.
-    explicit Growth(uint64_t clients) : clients_(clients)
+    explicit ResourceMonitor(uint64_t clients) : clients_(clients)
     {
     }
 
@@ -43,7 +43,7 @@ class Growth
     // shrinks, even if the node leaves the cluster and hands over all its data.
     // A leak eventually exceeds these limits, especially on a node that is
     // never restarted.
-    Finding AtRest(const RealCluster &cluster);
+    Finding CheckIdle(const RealCluster &cluster);
 
     // Returns a table of each node's usage at the first check, at its peak, and
     // at the last check.
@@ -51,13 +51,12 @@ class Growth
 
   private:
     struct Record {
-        NodeSize first, most, last;
-        uint64_t entries = 0,
-                 entries_most = 0; // data size in bytes
-        bool rested = false;
+        ResourceUsage first, peak, last;
+        uint64_t entries = 0, entries_peak = 0; // data size in bytes
+        bool checked = false;
     };
 
-    void Note(node_id node, const NodeSize &size);
+    void UpdatePeak(node_id node, const ResourceUsage &size);
 
     const uint64_t clients_;
     std::map<node_id, Record> records_;

@@ -16,7 +16,7 @@ namespace judge
 namespace
 {
 
-RespAnswer Taken(const redisReply &reply)
+RespAnswer ConvertReply(const redisReply &reply)
 {
     RespAnswer answer;
 
@@ -37,7 +37,7 @@ RespAnswer Taken(const redisReply &reply)
     case REDIS_REPLY_ARRAY:
         answer.kind = RespAnswer::Kind::Array;
         for (size_t i = 0; i < reply.elements; i++)
-            answer.elements.push_back(Taken(*reply.element[i]));
+            answer.elements.push_back(ConvertReply(*reply.element[i]));
         return answer;
     default:
         return answer;
@@ -105,7 +105,7 @@ RespClient::RespClient(uint16_t port)
     }
     redis_ = redisConnectFd(fd);
     if (redis_ == nullptr)
-        throw InfraError("no memory for a client");
+        throw InfraError("out of memory while creating a Redis client");
     redis_->flags &= ~REDIS_BLOCK;
 }
 
@@ -140,7 +140,7 @@ void RespClient::Send(const std::vector<std::string> &words)
     }
     if (redisAppendCommandArgv(redis_, static_cast<int>(words.size()),
                                starts.data(), sizes.data()) != REDIS_OK)
-        throw InfraError("no memory for a command");
+        throw InfraError("out of memory while queuing a Redis command");
     unsent_ = true;
     Write();
 }
@@ -149,7 +149,7 @@ void RespClient::SendRaw(const std::string &bytes)
 {
     if (redisAppendFormattedCommand(redis_, bytes.data(), bytes.size()) !=
         REDIS_OK)
-        throw InfraError("no memory for a command");
+        throw InfraError("out of memory while queuing a Redis command");
     unsent_ = true;
     Write();
 }
@@ -168,7 +168,7 @@ std::optional<RespAnswer> RespClient::Poll()
             ended_ = true;
     if (reply == nullptr)
         return std::nullopt;
-    const RespAnswer answer = Taken(*static_cast<redisReply *>(reply));
+    const RespAnswer answer = ConvertReply(*static_cast<redisReply *>(reply));
     freeReplyObject(reply);
     return answer;
 }
@@ -177,10 +177,10 @@ std::optional<RespAnswer> RespClient::Wait()
 {
     std::optional<RespAnswer> answer;
 
-    Await("a node answers a client", [&] {
+    Await("a node replies to a client", [&] {
         answer = Poll();
         if (!answer && !ended_) {
-            pollfd descriptor = Watched();
+            pollfd descriptor = PollFd();
 
             poll(&descriptor, 1, 100);
             answer = Poll();
@@ -196,8 +196,9 @@ RespAnswer RespClient::Ask(const std::vector<std::string> &words)
     const auto answer = Wait();
 
     if (!answer)
-        throw InfraError("a node ended the connection instead of answering " +
-                         words.at(0));
+        throw InfraError(
+            "a node closed the connection instead of replying to " +
+            words.at(0));
     return *answer;
 }
 
@@ -206,7 +207,7 @@ bool RespClient::Ended() const
     return ended_;
 }
 
-pollfd RespClient::Watched() const
+pollfd RespClient::PollFd() const
 {
     return {redis_->fd, static_cast<short>(unsent_ ? POLLIN | POLLOUT : POLLIN),
             0};

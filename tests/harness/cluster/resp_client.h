@@ -53,7 +53,7 @@ class RespClient
     // Returns whether the connection has failed or the server has closed it.
     bool Ended() const;
     // Returns the socket and the events to wait for before calling Poll.
-    pollfd Watched() const;
+    pollfd PollFd() const;
     uint16_t LocalPort() const;
 
   private:

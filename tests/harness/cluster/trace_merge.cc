@@ -16,7 +16,7 @@ namespace
 
 using Json = nlohmann::ordered_json;
 
-struct Timed {
+struct TimedEvent {
     uint64_t time_us;
     Json event;
 };
@@ -44,7 +44,7 @@ void DecodeRaw(Json *event)
     *event = std::move(decoded);
 }
 
-void AddNode(const std::string &text, std::vector<Timed> *events)
+void AddNode(const std::string &text, std::vector<TimedEvent> *events)
 {
     size_t at = 0;
 
@@ -55,12 +55,14 @@ void AddNode(const std::string &text, std::vector<Timed> *events)
                         text.begin() + static_cast<long>(end), nullptr, false);
 
         if (event.is_discarded() || !event.is_object())
-            throw InfraError("a node's trace has a line that is no JSON: " +
-                             text.substr(at, std::min<size_t>(end - at, 200)));
+            throw InfraError(
+                "a node's trace contains a line that is not a JSON object: " +
+                text.substr(at, std::min<size_t>(end - at, 200)));
         if (event.contains("trace"))
             continue;
         if (!event.contains("t") || !event["t"].is_number_unsigned())
-            throw InfraError("a node's trace has a line without a time");
+            throw InfraError(
+                "a node's trace contains an event without a timestamp");
         const uint64_t time = event["t"];
         if (event.contains("raw"))
             DecodeRaw(&event);
@@ -101,7 +103,7 @@ Json Event(const ProxyEvent &event)
 
 // Maps message names to integer IDs. A duplicated message is received twice
 // under the same name, and its second delivery gets the ID of the duplicate.
-class Numbers
+class MessageIds
 {
   public:
     uint64_t Of(const std::string &name)
@@ -112,21 +114,21 @@ class Numbers
         return at->second;
     }
 
-    uint64_t Double(const std::string &name)
+    uint64_t AddDuplicate(const std::string &name)
     {
-        doubles_[name].push_back(next_);
+        duplicates_[name].push_back(next_);
         return next_++;
     }
 
     uint64_t Arrived(const std::string &name)
     {
-        auto doubles = doubles_.find(name);
+        auto duplicates = duplicates_.find(name);
 
-        if (!arrived_[name]++ || doubles == doubles_.end() ||
-            doubles->second.empty())
+        if (!arrived_[name]++ || duplicates == duplicates_.end() ||
+            duplicates->second.empty())
             return Of(name);
-        const uint64_t number = doubles->second.front();
-        doubles->second.erase(doubles->second.begin());
+        const uint64_t number = duplicates->second.front();
+        duplicates->second.erase(duplicates->second.begin());
         return number;
     }
 
@@ -138,7 +140,7 @@ class Numbers
   private:
     uint64_t next_ = 1;
     std::map<std::string, uint64_t> numbers_;
-    std::map<std::string, std::vector<uint64_t>> doubles_;
+    std::map<std::string, std::vector<uint64_t>> duplicates_;
     std::map<std::string, int> arrived_;
 };
 
@@ -164,25 +166,26 @@ class OperationLinker
         for (const char *name : {"call", "key", "value"})
             event.erase(name);
         if (announced == announced_.end())
-            return event["e"] == "request" ? OutsideRequest(event, details)
-                                           : OutsideReply(event);
+            return event["e"] == "request" ? ExternalRequest(event, details)
+                                           : ExternalReply(event);
         event["op"] = announced->second;
         return {event};
     }
 
   private:
-    static constexpr int kOutsideClient =
-        1000; // above the numbers of our own clients
+    // The client ID for external clients. It is higher than the ID of any
+    // client of the harness.
+    static constexpr int kExternalClient = 1000;
 
     static Json ClientEvent(const char *kind, int op)
     {
         return {{"e", kind},
                 {"op", op},
-                {"client", kOutsideClient},
+                {"client", kExternalClient},
                 {"name", "redis"}};
     }
 
-    std::vector<Json> OutsideRequest(Json event, const Json &details)
+    std::vector<Json> ExternalRequest(Json event, const Json &details)
     {
         if (!details.contains("key")) {
             const bool joins = details.contains("joins");
@@ -199,13 +202,13 @@ class OperationLinker
         for (const char *name : {"key", "value"})
             if (details.contains(name))
                 invoke[name] = details[name];
-        event["op"] = outside_[{event["n"], event["request"]}] = next_op_++;
+        event["op"] = external_[{event["n"], event["request"]}] = next_op_++;
         return {invoke, event};
     }
 
-    std::vector<Json> OutsideReply(Json event)
+    std::vector<Json> ExternalReply(Json event)
     {
-        const auto op = outside_.extract({event["n"], event["request"]});
+        const auto op = external_.extract({event["n"], event["request"]});
 
         // The reply belongs to a membership change or to an untraced command.
         if (!op)
@@ -219,15 +222,15 @@ class OperationLinker
     }
 
     const std::map<std::string, int> &announced_;
-    std::map<std::pair<node_id, uint64_t>, int>
-        outside_; // by node and request ID
+    // The operation IDs of external requests, by node and request ID.
+    std::map<std::pair<node_id, uint64_t>, int> external_;
     int next_op_ = 0;
 };
 
 // Replaces the message names in an event with integer IDs. Returns false if the
 // event must be omitted because the message's `send` event is missing, which
 // happens if the sender was killed before it could write that event.
-bool Name(Numbers *numbers, Json *event)
+bool AssignMessageIds(MessageIds *numbers, Json *event)
 {
     const std::string kind = event->value("e", "");
 
@@ -236,7 +239,7 @@ bool Name(Numbers *numbers, Json *event)
 
         if (!numbers->Known(of))
             return false;
-        (*event)["m"] = numbers->Double(of);
+        (*event)["m"] = numbers->AddDuplicate(of);
         (*event)["of"] = numbers->Of(of);
     } else if (event->contains("m")) {
         const std::string name = (*event)["m"];
@@ -253,32 +256,33 @@ bool Name(Numbers *numbers, Json *event)
 
 std::string MergeTraces(const TraceParts &parts)
 {
-    std::vector<Timed> events;
+    std::vector<TimedEvent> events;
     std::ostringstream text;
-    Numbers numbers;
+    MessageIds numbers;
     OperationLinker operations(parts);
     uint64_t i = 0;
 
     // The sort is stable, so this insertion order breaks ties: a client's
     // invocation comes before the node's request event, and a node's send comes
     // before the proxy's event for that message.
-    for (const OwnEvent &own : parts.own)
-        events.push_back({own.time_us, Json::parse(own.json)});
+    for (const HarnessEvent &event : parts.harness)
+        events.push_back({event.time_us, Json::parse(event.json)});
     for (const std::string &node : parts.nodes)
         AddNode(node, &events);
     for (const ProxyEvent &event : parts.proxy)
         events.push_back({event.time_us, Event(event)});
-    std::stable_sort(
-        events.begin(), events.end(),
-        [](const Timed &a, const Timed &b) { return a.time_us < b.time_us; });
+    std::stable_sort(events.begin(), events.end(),
+                     [](const TimedEvent &a, const TimedEvent &b) {
+                         return a.time_us < b.time_us;
+                     });
     text << parts.header << "\n";
-    for (Timed &timed : events) {
-        if (!Name(&numbers, &timed.event))
+    for (TimedEvent &timed : events) {
+        if (!AssignMessageIds(&numbers, &timed.event))
             continue;
         const auto step = parts.steps_us.upper_bound(timed.time_us);
 
         const uint64_t time_us =
-            timed.time_us - std::min(timed.time_us, parts.began_us) +
+            timed.time_us - std::min(timed.time_us, parts.start_us) +
             (step == parts.steps_us.begin() ? 0 : std::prev(step)->second);
 
         for (const Json &event : timed.event.contains("call")

@@ -13,17 +13,17 @@ namespace judge
 {
 
 // An event that the harness observed or caused.
-struct OwnEvent {
+struct HarnessEvent {
     uint64_t time_us; // monotonic clock
     std::string json; // {"e":...}, without the fields "i" and "t"
 };
 
 struct TraceParts {
     std::string header;             // JSON of the first line
-    uint64_t began_us = 0;          // start time of the run
+    uint64_t start_us = 0;          // start time of the run
     std::vector<std::string> nodes; // contents of each node's trace file
     std::vector<ProxyEvent> proxy;
-    std::vector<OwnEvent> own;
+    std::vector<HarnessEvent> harness;
     // Operation IDs by call name (see CallName in real_cluster.h).
     std::map<std::string, int> calls;
     // For a stepped clock, maps the monotonic time of each step to the total of

@@ -21,7 +21,7 @@ namespace judge
 namespace
 {
 
-constexpr int kTries = 100;
+constexpr int kMaxAttempts = 100;
 
 // Locks the folder, and returns the descriptor that holds the lock. Returns -1
 // if the folder is already locked, no longer exists, or belongs to another
@@ -75,17 +75,17 @@ Workspace::Workspace()
     Sweep();
     // Retry if another process's Sweep removes the folder before we can lock
     // it.
-    for (int i = 0; i < kTries && lock_ < 0; i++) {
+    for (int i = 0; i < kMaxAttempts && lock_ < 0; i++) {
         std::string name = Prefix().string() + "XXXXXX";
 
         if (mkdtemp(name.data()) == nullptr)
-            throw InfraError("no folder " + name +
-                             " can be made: " + std::strerror(errno));
+            throw InfraError("cannot create the folder " + name + ": " +
+                             std::strerror(errno));
         path_ = name;
         lock_ = Lock(path_);
     }
     if (lock_ < 0)
-        throw InfraError("no folder for the cluster could be locked");
+        throw InfraError("cannot lock a temporary folder for the cluster");
     StartCleaner();
 }
 
@@ -100,12 +100,12 @@ void Workspace::StartCleaner()
         path_.c_str(), nullptr};
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
-    int ends[2];
+    int fds[2];
 
-    if (pipe2(ends, O_CLOEXEC) != 0)
+    if (pipe2(fds, O_CLOEXEC) != 0)
         return;
     posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, ends[0], STDIN_FILENO);
+    posix_spawn_file_actions_adddup2(&actions, fds[0], STDIN_FILENO);
     for (const int output : {STDOUT_FILENO, STDERR_FILENO})
         posix_spawn_file_actions_addopen(&actions, output, "/dev/null",
                                          O_WRONLY, 0);
@@ -119,8 +119,8 @@ void Workspace::StartCleaner()
     RegisterChild(cleaner_);
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);
-    close(ends[0]);
-    cleaner_input_ = ends[1];
+    close(fds[0]);
+    cleaner_input_ = fds[1];
 }
 
 Workspace::~Workspace()

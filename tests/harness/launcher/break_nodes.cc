@@ -21,22 +21,22 @@ namespace
 void RunFor(ChaosSetup *setup, uint64_t minutes)
 {
     using Clock = std::chrono::steady_clock;
-    const auto began = Clock::now();
+    const auto start = Clock::now();
 
     setup->cycles = INT_MAX;
-    setup->enough = [=] {
-        return Clock::now() - began >= std::chrono::minutes(minutes);
+    setup->should_finish = [=] {
+        return Clock::now() - start >= std::chrono::minutes(minutes);
     };
-    setup->tell = [began, report = setup->tell,
-                   reported = began](const std::string &text) mutable {
-        const std::chrono::duration<double, std::ratio<60>> passed =
-            Clock::now() - began;
+    setup->on_progress = [start, report = setup->on_progress,
+                          reported = start](const std::string &text) mutable {
+        const std::chrono::duration<double, std::ratio<60>> elapsed =
+            Clock::now() - start;
         char when[32];
 
         if (Clock::now() - reported < std::chrono::seconds(20))
             return;
         reported = Clock::now();
-        std::snprintf(when, sizeof when, "%6.1f min: ", passed.count());
+        std::snprintf(when, sizeof when, "%6.1f min: ", elapsed.count());
         report(when + text);
     };
 }
@@ -52,8 +52,9 @@ RealSetup ChaosCluster(const LaunchOptions &options)
     if (setup.program == "masking" || setup.program == "vclock")
         throw UsageError(
             setup.program +
-            " does not guarantee what random clients check; use " +
-            Typed("program", setup.program == "vclock" ? "dvv" : "register"));
+            " does not provide the guarantees that break-nodes checks; use " +
+            FormatOption("program",
+                         setup.program == "vclock" ? "dvv" : "register"));
     setup.node = options.Text("node");
     setup.wrap = options.wrap;
     setup.retry_ms = 50;
@@ -73,7 +74,7 @@ int Report(const ChaosResult &result, const std::string &trace_file)
 {
     if (StopSignal() != 0) {
         Print("interrupted after " + std::to_string(result.cycles) +
-              " cycles\n" + result.sizes);
+              " cycles\n" + result.resource_table);
         return 128 + StopSignal();
     }
     Print(result.Show() + "\n");
@@ -100,8 +101,10 @@ int BreakNodes(const LaunchOptions &options)
         UseHostOf(options, setup.cluster.program);
     setup.cycles = static_cast<int>(options.Number("cycles", 200, 0, INT_MAX));
     setup.seed = options.Number("seed", std::random_device()(), 0, UINT64_MAX);
-    setup.tell = [](const std::string &text) { Print("  " + text + "\n"); };
-    setup.stop = [] { return StopSignal() != 0; };
+    setup.on_progress = [](const std::string &text) {
+        Print("  " + text + "\n");
+    };
+    setup.should_abort = [] { return StopSignal() != 0; };
     Print("make break-nodes PROGRAM=" + setup.cluster.program +
           " SEED=" + std::to_string(setup.seed) +
           (minutes != 0 ? " MINUTES=" + std::to_string(minutes)

@@ -37,7 +37,7 @@ std::string DescribeFailure(const Violation &violation)
         return text;
     return text + stub.function +
            (stub.file.empty() ? "" : " in " + stub.file) +
-           " is still a stub. Write it first.\n";
+           " is still a stub. Implement it first.\n";
 }
 
 std::string WriteTracePage(const std::string &trace, const std::string &path,

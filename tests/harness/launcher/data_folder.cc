@@ -27,7 +27,7 @@ nlohmann::json FixedSettings(const RealSetup &setup)
 
 std::string OtherFolder()
 {
-    return Typed("data", "another folder");
+    return FormatOption("data", "another folder");
 }
 
 [[noreturn]] void CannotUse(const fs::path &path, const std::string &reason)
@@ -96,8 +96,9 @@ void DataFolder::Lock()
     if (lock_ >= 0 && flock(lock_, LOCK_EX | LOCK_NB) == 0)
         return;
     if (errno == EWOULDBLOCK)
-        throw UsageError("a cluster already runs on " + setup_.data.string() +
-                         "; stop it, or use " + OtherFolder());
+        throw UsageError("a cluster is already running on " +
+                         setup_.data.string() + "; stop it, or use " +
+                         OtherFolder());
     CannotUse(setup_.data, std::strerror(errno));
 }
 
@@ -112,19 +113,19 @@ void DataFolder::Load()
             found["program"] = "dynamo";
         disks_ = found.value("disks", disks_);
         found.erase("disks");
-        options = Typed("nodes", found.at("nodes").dump()) + " " +
-                  Typed("n", found.at("n").dump()) + " " +
-                  Typed("program", found.at("program"));
+        options = FormatOption("nodes", found.at("nodes").dump()) + " " +
+                  FormatOption("n", found.at("n").dump()) + " " +
+                  FormatOption("program", found.at("program"));
         if (found.contains("first"))
-            options += " " + Typed("first", found["first"].dump());
+            options += " " + FormatOption("first", found["first"].dump());
     } catch (const nlohmann::json::exception &) {
         throw UsageError(settings_file_.string() +
                          " is damaged; restore it, or use " + OtherFolder());
     }
     if (found != FixedSettings(setup_))
         throw UsageError(setup_.data.string() +
-                         " holds the stores of a cluster of " + options +
-                         "; use these options, or " + OtherFolder());
+                         " contains the data of a cluster with " + options +
+                         "; use the same options, or " + OtherFolder());
     started_ = true;
 }
 

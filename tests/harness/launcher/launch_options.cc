@@ -17,7 +17,7 @@ namespace judge
 namespace
 {
 
-constexpr uint32_t kNodesMax = 99, kGossipMs = 1000;
+constexpr uint32_t kMaxClusterNodes = 99, kGossipMs = 1000;
 
 struct KnownProgram {
     const char *name, *lab;
@@ -29,17 +29,21 @@ constexpr KnownProgram kPrograms[] = {{"ring", "lab1"},    {"register", "lab2"},
                                       {"dvv", "lab3"},     {"dynamo", "lab4"}};
 
 const char kHelp[] =
-    R"(A store on this machine, for any Redis client. On a terminal it opens a prompt.
+    R"(Runs a cluster on this machine that any Redis client can connect to.
+When run on a terminal, it also opens an interactive prompt.
 
-  --nodes COUNT    the number of nodes (5)
+  --nodes COUNT    number of nodes (default: 5)
   --program NAME   ring, register, masking, vclock, dvv or dynamo
-  -n COUNT         replicas of each key (3, or all nodes)
-  -r COUNT         replies that a get waits for (a majority of the replicas)
-  -w COUNT         replies that a put waits for (likewise)
-  --first COUNT    the initial members, if nodes are to join and leave (dynamo only)
-  --port PORT      the Redis port of node 1; the others follow (7001)
-  --data FOLDER    where the stores are kept
-  --again-after S  without a terminal: seconds until a node that exited is restarted (2)
+  -n COUNT         replicas per key (default: 3, or all nodes if fewer)
+  -r COUNT         replies that a get waits for (default: majority of replicas)
+  -w COUNT         replies that a put waits for (default: majority of replicas)
+  --first COUNT    number of initial members; lets nodes join and leave
+                   (dynamo only)
+  --port PORT      Redis port of node 1; the other nodes use the following
+                   ports (default: 7001)
+  --data FOLDER    folder for the nodes' stores
+  --again-after S  seconds to wait before restarting a node that has exited,
+                   when not run on a terminal (default: 2)
 )";
 
 // Returns the names of the options that a scenario's `cluster` line can also
@@ -74,16 +78,16 @@ void Store(LaunchOptions *options, const std::string &name,
 }
 
 uint32_t ConfigValue(const LaunchOptions &options, std::string name,
-                     uint32_t otherwise, uint32_t min, uint32_t max)
+                     uint32_t fallback, uint32_t min, uint32_t max)
 {
     std::replace(name.begin(), name.end(), '_', '-');
     return static_cast<uint32_t>(
-        options.Number(name, std::min(otherwise, max), min, max));
+        options.Number(name, std::min(fallback, max), min, max));
 }
 
 } // namespace
 
-std::string Typed(const std::string &name, const std::string &value)
+std::string FormatOption(const std::string &name, const std::string &value)
 {
     std::string option = name;
 
@@ -102,19 +106,20 @@ bool LaunchOptions::Has(const std::string &name) const
 }
 
 std::string LaunchOptions::Text(const std::string &name,
-                                const std::string &otherwise) const
+                                const std::string &fallback) const
 {
-    return Has(name) ? values.at(name) : otherwise;
+    return Has(name) ? values.at(name) : fallback;
 }
 
-uint64_t LaunchOptions::Number(const std::string &name, uint64_t otherwise,
+uint64_t LaunchOptions::Number(const std::string &name, uint64_t fallback,
                                uint64_t min, uint64_t max) const
 {
-    const auto number = Has(name) ? ReadNumber(Text(name)) : otherwise;
+    const auto number = Has(name) ? ReadNumber(Text(name)) : fallback;
 
     if (!number || *number < min || *number > max)
-        throw UsageError(Typed(name) + " is " + std::to_string(min) + " to " +
-                         std::to_string(max) + ", not " + Said(Text(name)));
+        throw UsageError(FormatOption(name) + " must be between " +
+                         std::to_string(min) + " and " + std::to_string(max) +
+                         ", not " + QuoteWord(Text(name)));
     return *number;
 }
 
@@ -126,9 +131,9 @@ void LaunchOptions::AddSetting(std::string name, const std::string &value)
         c = c == '_' ? '-' : static_cast<char>(std::tolower(c));
     if (std::count(known.begin(), known.end(), name) == 0)
         throw UsageError(
-            Said(name) +
-            " is not a setting; the 'cluster' line takes program, "
-            "nodes, and the values of labs/include/dynamo/config.def");
+            QuoteWord(name) +
+            " is not a setting; the 'cluster' line accepts program, nodes, "
+            "and the settings in labs/include/dynamo/config.def");
     values.emplace(name, value);
 }
 
@@ -163,8 +168,8 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
         }
         if (found == '?')
             throw UsageError(
-                Said(argv[optind - 1]) +
-                " is not an option, or lacks its value; see --help");
+                QuoteWord(argv[optind - 1]) +
+                " is not a valid option, or is missing its value; see --help");
         if (found == 0)
             Store(&options, names[size_t(index)], optarg);
         else
@@ -175,7 +180,8 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
                           argv[optind] == std::string("break-nodes")))
         options.command = argv[optind++];
     if (optind < argc)
-        throw UsageError(Said(argv[optind]) + " is not an option; see --help");
+        throw UsageError(QuoteWord(argv[optind]) +
+                         " is not a valid option; see --help");
     return options;
 }
 
@@ -189,8 +195,8 @@ std::string ProgramOf(const LaunchOptions &options,
         if (options.Has("node") || options.hosts.count(program.lab) > 0)
             available.push_back(program.name);
     if (available.empty())
-        throw UsageError("there is no complete lab to run; check that SRC has "
-                         "all files of a lab");
+        throw UsageError("there is no complete lab to run; check that SRC "
+                         "contains all the files of a lab");
     const auto has = [&](const std::string &name) {
         return std::count(available.begin(), available.end(), name) > 0;
     };
@@ -202,8 +208,8 @@ std::string ProgramOf(const LaunchOptions &options,
     if (program_is_dynamo(wanted.c_str()))
         wanted = "dynamo";
     if (!has(wanted))
-        throw UsageError("there is no program " + Said(wanted) +
-                         " here, only " + Listed(available));
+        throw UsageError("there is no program " + QuoteWord(wanted) +
+                         "; the available programs are " + Listed(available));
     return wanted;
 }
 
@@ -215,15 +221,16 @@ RealSetup ClusterOf(const LaunchOptions &options)
     setup.node = options.Text("node");
     setup.wrap = options.wrap;
     const uint32_t member_count = setup.nodes =
-        ConfigValue(options, "nodes", 5, 1, kNodesMax);
+        ConfigValue(options, "nodes", 5, 1, kMaxClusterNodes);
 
     if (options.Has("first") && !setup.HasHints())
-        throw UsageError(Typed("first") + " is for " +
-                         Typed("program", "dynamo") +
-                         ": the other programs have fixed members");
+        throw UsageError(FormatOption("first") + " requires " +
+                         FormatOption("program", "dynamo") +
+                         ", because the other programs have a fixed "
+                         "membership");
     if (setup.program == "ring" && options.Text("n", "1") != "1")
-        throw UsageError("lab 1's store does not replicate, so " + Typed("n") +
-                         " is 1");
+        throw UsageError("lab 1's store does not replicate, so " +
+                         FormatOption("n") + " must be 1");
     LaunchOptions completed = options;
     if (setup.program == "ring")
         completed.values["n"] = "1";
@@ -234,9 +241,10 @@ RealSetup ClusterOf(const LaunchOptions &options)
         ConfigValue(completed, #name, usual, least, most);
 #include "dynamo/config.def"
     if (options.Has("first") && first < n)
-        throw UsageError(Typed("first") + " is " + Typed("n") + " to " +
-                         Typed("nodes") + ", " + std::to_string(n) + " to " +
-                         std::to_string(member_count));
+        throw UsageError(FormatOption("first") + " must be between " +
+                         FormatOption("n") + " (" + std::to_string(n) +
+                         ") and " + FormatOption("nodes") + " (" +
+                         std::to_string(member_count) + ")");
     return setup;
 }
 
@@ -263,7 +271,7 @@ void UseHostOf(const LaunchOptions &options, const std::string &program)
             ->lab;
 
     if (options.hosts.count(lab) == 0)
-        throw UsageError("the host of " + lab +
+        throw UsageError("the host program for " + lab +
                          " is missing; run this command through make");
     std::vector<std::string> words = {"", "--host=" + options.hosts.at(lab),
                                       "--lab=" + options.Text("lab")};

@@ -28,10 +28,10 @@ struct LaunchOptions {
 
     bool Has(const std::string &name) const;
     std::string Text(const std::string &name,
-                     const std::string &otherwise = "") const;
+                     const std::string &fallback = "") const;
     // Returns the option's value, or `fallback` if the option is not set.
     // Throws a UsageError unless the result is a number from `min` to `max`.
-    uint64_t Number(const std::string &name, uint64_t otherwise, uint64_t min,
+    uint64_t Number(const std::string &name, uint64_t fallback, uint64_t min,
                     uint64_t max) const;
 
     // Adds a setting from a scenario's `cluster` line. The command line takes
@@ -64,6 +64,7 @@ void UseHostOf(const LaunchOptions &options, const std::string &program);
 
 // Formats an option the way the user would type it: "NODES=5" for make, or
 // "--nodes 5" for dynamo-labs.
-std::string Typed(const std::string &name, const std::string &value = "");
+std::string FormatOption(const std::string &name,
+                         const std::string &value = "");
 
 } // namespace judge

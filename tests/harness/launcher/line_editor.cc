@@ -34,7 +34,7 @@ LineEditor::LineEditor(std::string history_file, std::function<void()> idle)
     editor_ = el_init("dynamo-cluster", stdin, stdout, stderr);
     history_ = history_init();
     if (editor_ == nullptr || history_ == nullptr)
-        throw InfraError("there is not enough memory for the prompt");
+        throw InfraError("out of memory while creating the prompt");
     history(history_, &event, H_SETSIZE, kHistoryLines);
     history(history_, &event, H_SETUNIQUE, 1);
     history(history_, &event, H_LOAD, history_file_.c_str());

@@ -45,9 +45,9 @@ void CheckPortsAreFree(const RealSetup &setup)
         if (const int error =
                 ProbePort(static_cast<uint16_t>(setup.first_port + i)))
             throw UsageError("port " + std::to_string(setup.first_port + i) +
-                             ", node " + std::to_string(i + 1) +
-                             "'s, is not available: " + std::strerror(error) +
-                             "; use " + Typed("port", "another one"));
+                             " for node " + std::to_string(i + 1) +
+                             " is not available: " + std::strerror(error) +
+                             "; use " + FormatOption("port", "another port"));
 }
 
 PersistentStage::PersistentStage(const RealSetup &setup, DataFolder &folder,

@@ -20,36 +20,41 @@ namespace
 // wait is capped at this length.
 constexpr uint64_t kSavedWaitMaxMs = 3000;
 
-const char kPromptHelp[] =
-    R"(Clients. Any word names a client; its put carries the context of its last get of that key.
-  alice put cart milk at 2   put through node 2; the name and "at 2" are optional
+const char kPromptHelp[] = R"(Clients. Any word names a client.
+A client's put carries the context from its last get of that key.
+  alice put cart milk at 2   put through node 2; name and "at 2" are optional
   alice get cart at 3        get through node 3
-  expect milk eggs           check the last result: values, ok, nothing or unavailable
-  load on | load off | load  start or stop background traffic, or show its statistics
+  expect milk eggs           check the last result: values, ok, nothing or
+                             unavailable
+  load on | load off | load  start or stop background traffic, or show its
+                             statistics
 Inspect
   show cart                  the key's preference list, and every copy of it
-  show node 3                the node's copies, its hints, and the peers that it suspects
+  show node 3                the node's copies, hints and suspected peers
   show                       which nodes are up, and which links are cut
-Faults. Append "for 500" to undo one after 500 ms.
-  crash 3 | restart 3        kill the process; start it again from its disk
-  pause 3 | resume 3         stop the process; let it continue
-  wipe 3                     restart it with an empty disk
-  cut 1 2 from 3 4 5         partition the network; "cut 1 to 2" cuts one direction
-  slow 3 by 200              its messages take 200 ms
-  heal                       end all faults
-  wait 500                   let 500 ms pass
+Faults. Append "for 500" to undo a fault after 500 ms.
+  crash 3 | restart 3        kill the process; restart it from its disk
+  pause 3 | resume 3         suspend the process; resume it
+  wipe 3                     restart the node with an empty disk
+  cut 1 2 from 3 4 5         partition the network
+  cut 1 to 2                 drop messages in one direction
+  slow 3 by 200              make the node's messages take 200 ms
+  heal                       clear all faults
+  wait 500                   wait for 500 ms
 )";
 
 const char kLab4Help[] =
-    R"(  settle                     wait until all hints are delivered and the replicas agree
-  join 5 | leave 2           change the members, in a cluster started with FIRST=4
-)";
+    "  settle                     wait until all hints are delivered and the\n"
+    "                             replicas agree\n"
+    "  join 5 | leave 2           add or remove a member, in a cluster that\n"
+    "                             was started with FIRST=4\n";
 
 const char kSessionHelp[] = R"(Session
-  save FILE                  write the commands so far as a scenario, for make scenario
-  page                       draw the session as a web page
-  reset                      delete all data and start again
-  quit                       stop the nodes and keep their data; also Ctrl-C or Ctrl-D
+  save FILE                  save the commands so far, for make scenario
+  page                       render the session as a web page
+  reset                      delete all data and restart the nodes
+  quit                       stop the nodes and keep their data (or press
+                             Ctrl-C or Ctrl-D)
 )";
 
 class Prompt
@@ -149,9 +154,9 @@ class Prompt
     }
 
     static std::string FileName(LineReader &in, const std::string &command,
-                                const std::string &otherwise)
+                                const std::string &fallback)
     {
-        const std::string name = in.Ended() ? otherwise : in.Next();
+        const std::string name = in.Ended() ? fallback : in.Next();
 
         if (name.empty() || !in.Ended())
             throw CommandError("'" + command +
@@ -234,8 +239,8 @@ class Prompt
     LineEditor editor_;
     std::unique_ptr<PersistentStage> stage_;
     std::unique_ptr<Interpreter> interpreter_;
-    std::string saved_,
-        last_saved_; // the lines of the scenario so far, and its file
+    std::string saved_;      // the session so far, as a scenario
+    std::string last_saved_; // the file that it was last saved to
     uint64_t idle_since_us_ = 0;
     bool has_scheduled_ = false;
 };

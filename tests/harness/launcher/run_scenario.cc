@@ -36,12 +36,13 @@ Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
     setup.program = real.program;
     setup.nodes = real.nodes;
     setup.ring = real.ring;
-    setup.faults.script = std::make_shared<const Nemesis>(
-        script); // for faults of single messages
+    // The simulator needs the script for faults that target individual
+    // messages.
+    setup.faults.script = std::make_shared<const Nemesis>(script);
     return setup;
 }
 
-[[noreturn]] void RefuseLine(const Nemesis &script, const NemesisLine &line,
+[[noreturn]] void RejectLine(const Nemesis &script, const NemesisLine &line,
                              const CommandError &error)
 {
     throw UsageError(script.file + ":" + std::to_string(line.number) + ": " +
@@ -52,13 +53,13 @@ void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated)
 {
     if (!simulated && !script.messages.empty())
         throw UsageError(script.file +
-                         ": faults of single messages exist only in the "
-                         "simulator; run it without REAL=1");
+                         ": faults for individual messages exist only in the "
+                         "simulator; run the file without REAL=1");
     for (const NemesisLine &line : script.lines) {
         try {
             CheckLine(line, setup, simulated);
         } catch (const CommandError &error) {
-            RefuseLine(script, line, error);
+            RejectLine(script, line, error);
         }
     }
 }
@@ -74,7 +75,7 @@ void RunLines(Interpreter &interpreter, const Nemesis &script)
         try {
             interpreter.Run(line);
         } catch (const CommandError &error) {
-            RefuseLine(script, line, error);
+            RejectLine(script, line, error);
         }
     }
     interpreter.Finish();
@@ -86,7 +87,7 @@ int RunScenario(LaunchOptions options)
 {
     if (!options.Has("scenario"))
         throw UsageError(
-            "name a file, as in: make scenario SCENARIO=mine.scenario");
+            "specify a file, as in: make scenario SCENARIO=mine.scenario");
     const Nemesis script = ReadNemesis(ScenarioPath(options.Text("scenario")));
     const bool real = options.Text("real", "0") != "0";
     const uint64_t seed = options.Number("seed", 1, 0, UINT64_MAX);

@@ -12,8 +12,8 @@ namespace
 {
 
 constexpr uint32_t kWatchIntervalMs = 100;
-constexpr uint64_t kRetryMaxUs =
-    60'000'000; // for a node that fails to start again and again
+// The maximum backoff for a node that repeatedly fails to start.
+constexpr uint64_t kRetryMaxUs = 60'000'000;
 
 std::string Banner(RealCluster &cluster)
 {
@@ -22,7 +22,7 @@ std::string Banner(RealCluster &cluster)
         return "redis-cli -p " + std::to_string(setup.first_port + node - 1);
     };
     const std::string indent(25, ' ');
-    std::string text = std::to_string(setup.nodes) + " nodes of " +
+    std::string text = std::to_string(setup.nodes) + " nodes running " +
                        setup.program + ", N=" + std::to_string(setup.n) +
                        " R=" + std::to_string(setup.r) +
                        " W=" + std::to_string(setup.w) + ", stores in " +
@@ -40,10 +40,11 @@ std::string Banner(RealCluster &cluster)
         text += "All versions:            " + client(1) + " DYN.GET tea\n";
     if (setup.first > 0)
         text += "The first " + std::to_string(setup.first) +
-                " are members at first. Another one joins by\n" + indent +
-                client(1) + " DYN.JOIN " + std::to_string(setup.nodes) + "\n";
-    return text + "A node that is killed begins again. Ctrl-C ends all; what "
-                  "is stored stays.\n";
+                " nodes are the initial members. To add another node, run:\n" +
+                indent + client(1) + " DYN.JOIN " +
+                std::to_string(setup.nodes) + "\n";
+    return text + "Killed nodes are restarted. Ctrl-C stops the cluster and "
+                  "keeps its data.\n";
 }
 
 uint64_t RestartDelayUs(const LaunchOptions &options)
@@ -88,7 +89,7 @@ int Supervise(const LaunchOptions &options, const RealSetup &setup,
             Outage &outage = outages[node];
 
             if (!outage.restart_us) {
-                Print(outage.reason + "; it begins again in " +
+                Print(outage.reason + "; restarting it in " +
                       NemesisMs(outage.delay_us / 1000) + " s\n");
                 outage.restart_us = stage.NowUs() + outage.delay_us;
             } else if (stage.NowUs() >= *outage.restart_us) {
@@ -103,7 +104,7 @@ int Supervise(const LaunchOptions &options, const RealSetup &setup,
         }
         stage.Advance(kWatchIntervalMs);
     }
-    Print("\nended; the stores are kept\n");
+    Print("\nStopped. The data has been kept.\n");
     return 0;
 }
 

@@ -12,7 +12,7 @@ namespace
 // every node.
 constexpr uint64_t kLoadKeys = 17;
 // Each pending operation uses a connection.
-constexpr size_t kLoadPendingMax = 200;
+constexpr size_t kMaxPendingLoad = 200;
 constexpr uint64_t kUsPerSecond = 1'000'000;
 
 } // namespace
@@ -59,7 +59,7 @@ void BackgroundLoad::Tick()
         if (stage_.IsUp(node))
             up.push_back(node);
     for (; next_us_ <= stage_.NowUs(); next_us_ += interval_us_)
-        if (up.empty() || pending_.size() >= kLoadPendingMax)
+        if (up.empty() || pending_.size() >= kMaxPendingLoad)
             unanswered_++;
         else
             StartNext(up[started_ % up.size()]);

@@ -49,10 +49,10 @@ void Interpreter::At(uint64_t time_us, std::function<void()> action)
     schedule_.emplace(time_us, std::move(action));
 }
 
-void Interpreter::Run(const NemesisLine &given)
+void Interpreter::Run(const NemesisLine &source_line)
 {
-    CheckLine(given, stage_.SetupOf(1), stage_.IsSimulated());
-    const NemesisLine &line = lines_.emplace_back(given);
+    CheckLine(source_line, stage_.SetupOf(1), stage_.IsSimulated());
+    const NemesisLine &line = lines_.emplace_back(source_line);
     const uint64_t now_us = stage_.NowUs();
 
     if (NeedsSimulator(line)) {

@@ -83,7 +83,7 @@ class Interpreter
     std::vector<node_id> Select(const NemesisNodes &nodes, uint64_t round,
                                 const std::vector<node_id> &first_side = {});
     void Fault(const NemesisLine &line, uint64_t round);
-    void FaultOfNode(const NemesisLine &line, node_id node);
+    void ApplyNodeFault(const NemesisLine &line, node_id node);
     void SetCuts(const std::vector<node_id> &from,
                  const std::vector<node_id> &to, bool one_way, bool cut);
     void ChangeMembership(node_id who, bool joins);
@@ -95,8 +95,8 @@ class Interpreter
     std::multimap<uint64_t, std::function<void()>> schedule_; // by time
     std::map<std::string, Client> clients_;
     std::set<std::string> keys_; // the keys used so far
-    std::map<int, const NemesisLine *>
-        unreported_; // operations, with their lines
+    // Maps each operation whose result has not been printed yet to its line.
+    std::map<int, const NemesisLine *> unreported_;
     std::optional<int> last_op_;
     std::set<std::pair<node_id, node_id>> cuts_;
     std::unique_ptr<BackgroundLoad> load_;

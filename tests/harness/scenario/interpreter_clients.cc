@@ -129,7 +129,7 @@ std::string Interpreter::Describe(const Operation &operation)
                                                 : ": " + node + " is down");
     if (operation.code != DYN_OK)
         return DescribeError(operation.code);
-    return operation.is_put ? "OK, " + ShowPlacesOf(stage_, operation)
+    return operation.is_put ? "OK, " + ShowPutLocations(stage_, operation)
                             : DescribeValues(operation.values);
 }
 

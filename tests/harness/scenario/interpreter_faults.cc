@@ -28,8 +28,8 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
     std::vector<uint32_t> nodes = line.nodes.listed;
 
     if ((verb == "join" || verb == "leave") && !is_dynamo)
-        throw CommandError("the members of this store are fixed; nodes join "
-                           "and leave in lab 4");
+        throw CommandError(
+            "this store has a fixed membership; nodes join and leave in lab 4");
     nodes.insert(nodes.end(), line.others.listed.begin(),
                  line.others.listed.end());
     nodes.push_back(line.step.node);
@@ -40,16 +40,15 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
                                std::to_string(setup.members.size()));
     if (!simulated && NeedsSimulator(line))
         throw CommandError("this fault exists only in the simulator; put it in "
-                           "a scenario file, "
-                           "and run that without REAL=1");
+                           "a scenario file and run the file without REAL=1");
     if ((verb == "join" || verb == "leave") && setup.gossip_ms == 0)
         throw CommandError(
-            "the members of this cluster are fixed; start it with an option "
-            "such as FIRST=4, the number of initial members");
+            "this cluster has a fixed membership; start it with an option "
+            "such as FIRST=4, which sets the number of initial members");
     if (line.kind == NemesisLine::Kind::Step &&
         line.step.kind == ScenarioStep::Kind::Settle && !is_dynamo)
-        throw CommandError("this store repairs nothing in the background; "
-                           "'settle' is for lab 4");
+        throw CommandError(
+            "this store has no background repair; 'settle' is for lab 4");
 }
 
 std::vector<node_id> Interpreter::Select(const NemesisNodes &nodes,
@@ -95,7 +94,7 @@ void Interpreter::Fault(const NemesisLine &line, uint64_t round)
             });
     } else {
         for (const node_id node : nodes)
-            FaultOfNode(line, node);
+            ApplyNodeFault(line, node);
     }
     if (!line.scheduled)
         stage_.Settle();
@@ -121,7 +120,7 @@ void Interpreter::SetCuts(const std::vector<node_id> &from,
 
 // A fault that does not apply, such as crashing a node that is already down,
 // has no effect.
-void Interpreter::FaultOfNode(const NemesisLine &line, node_id node)
+void Interpreter::ApplyNodeFault(const NemesisLine &line, node_id node)
 {
     const std::string verb = line.verb->name;
     const auto restart = [this, node] {
@@ -188,7 +187,7 @@ void Interpreter::ChangeMembership(node_id who, bool joins)
         throw CommandError(
             name + " cannot leave, because fewer than N members would remain");
     if (code != DYN_OK)
-        throw CommandError(std::string("the node refused the change with ") +
+        throw CommandError(std::string("the node rejected the change with ") +
                            dyn_error_name(*code));
 }
 

@@ -24,14 +24,14 @@ bool Agreement::Reached() const
 
 std::string Agreement::Show() const
 {
-    std::string text = Count(hints, "hint") + " not yet home; of " +
-                       Count(keys, "key") + " all replicas agree";
+    std::string text = Count(hints, "hint") + " not yet delivered; " +
+                       Count(keys, "key") + " compared";
 
     if (views > 1)
-        text += "; there are " + std::to_string(views) +
-                " different views of membership";
+        text += "; the nodes have " + std::to_string(views) +
+                " different membership views";
     if (finding.verdict != Finding::Verdict::Holds)
-        text += " but: " + finding.text;
+        text += "; " + finding.text;
     return text;
 }
 
@@ -56,8 +56,9 @@ Content SetsOf(const RealCluster &cluster, node_id node, const Content &store,
     return sets;
 }
 
-Agreement Look(const RealCluster &cluster, const std::vector<node_id> &members,
-               const std::vector<std::string> &keys)
+Agreement CompareStores(const RealCluster &cluster,
+                        const std::vector<node_id> &members,
+                        const std::vector<std::string> &keys)
 {
     const Placement placement(cluster.Setup().ring, members);
     const std::string view_key(1, static_cast<char>(GOSSIP_VIEW_KEY));
@@ -84,8 +85,8 @@ Agreement Look(const RealCluster &cluster, const std::vector<node_id> &members,
 
 // Describes a replica that is stored on a node that does not own the key.
 // Returns an empty string if there is no such replica.
-std::string Misplaced(const Agreement &agreement, const Placement &placement,
-                      size_t n)
+std::string FindMisplacedReplica(const Agreement &agreement,
+                                 const Placement &placement, size_t n)
 {
     for (const auto &[node, store] : agreement.stores)
         for (const auto &[key, set] : store) {
@@ -93,7 +94,7 @@ std::string Misplaced(const Agreement &agreement, const Placement &placement,
 
             if (std::count(owners.begin(), owners.end(), node) == 0)
                 return "node " + std::to_string(node) + " holds \"" + key +
-                       "\", of which it is no owner";
+                       "\" but is not one of its owners";
         }
     return "";
 }
@@ -102,23 +103,23 @@ std::string Misplaced(const Agreement &agreement, const Placement &placement,
 
 Agreement LookAtAgreement(const RealCluster &cluster)
 {
-    return Look(cluster, cluster.Nodes(), {});
+    return CompareStores(cluster, cluster.Nodes(), {});
 }
 
 Agreement LookAtAgreement(const RealCluster &cluster,
                           const std::vector<node_id> &members,
                           const std::vector<std::string> &keys)
 {
-    Agreement agreement = Look(cluster, members, keys);
-    const std::string misplaced = Misplaced(
+    Agreement agreement = CompareStores(cluster, members, keys);
+    const std::string misplaced = FindMisplacedReplica(
         agreement, {cluster.Setup().ring, members}, cluster.Setup().n);
 
     if (agreement.finding.verdict == Finding::Verdict::Holds &&
         !misplaced.empty())
-        agreement.finding = Broken(
-            "what a node holds of keys that are not its own any more goes to "
-            "their owners",
-            misplaced);
+        agreement.finding =
+            Broken("a node hands over the keys that it no longer owns to their "
+                   "owners",
+                   misplaced);
     return agreement;
 }
 

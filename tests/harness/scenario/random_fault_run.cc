@@ -23,28 +23,28 @@ namespace judge
 namespace
 {
 
-constexpr int kEpoch = 10;                                        // cycles
-constexpr size_t kKeys = 4;                                       // an epoch
-constexpr auto kCycleTime = std::chrono::milliseconds(200);       // at most
-constexpr auto kClientPatience = std::chrono::milliseconds(4000); // a client's
+constexpr int kCyclesPerEpoch = 10;
+constexpr size_t kKeysPerEpoch = 4;
+constexpr auto kMaxCycleTime = std::chrono::milliseconds(200);
+constexpr auto kClientTimeout = std::chrono::milliseconds(4000);
 // How long to wait for the replicas to converge. This is far longer than even a
 // slow machine needs.
-constexpr auto kAgreed = std::chrono::seconds(300);
+constexpr auto kConvergenceTimeout = std::chrono::seconds(300);
 // How long to keep rereading the keys while nodes may still suspect their
 // peers. This timeout is also generous.
-constexpr auto kFound = std::chrono::seconds(30);
+constexpr auto kRereadTimeout = std::chrono::seconds(30);
 
-constexpr node_id kNobody = 0; // node IDs start at 1
+constexpr node_id kNoNode = 0; // node IDs start at 1
 
 class Chaos
 {
   public:
     explicit Chaos(const ChaosSetup &setup)
         : setup_(setup), random_(setup.seed), cluster_(setup.cluster),
-          load_(&cluster_, TheLoad(setup)),
-          growth_(static_cast<uint64_t>(setup.clients)),
+          load_(&cluster_, MakeLoadSetup(setup)),
+          resources_(static_cast<uint64_t>(setup.clients)),
           administrator_(setup.cluster),
-          spared_(setup.cluster.HasHints() ? cluster_.Nodes().front() : kNobody)
+          spared_(setup.cluster.HasHints() ? cluster_.Nodes().front() : kNoNode)
     {
     }
 
@@ -52,23 +52,24 @@ class Chaos
     {
         for (int cycle = 0; cycle < setup_.cycles && Holds() && !Stopped();
              cycle++) {
-            if (cycle % kEpoch == 0)
-                BeginEpoch(cycle / kEpoch);
+            if (cycle % kCyclesPerEpoch == 0)
+                BeginEpoch(cycle / kCyclesPerEpoch);
             result_.cycles++;
-            Strike();
-            if (Draw(2) == 0)
-                Strike();
-            load_.Run(setup_.operations, kCycleTime);
-            if (MeasuresGrowth())
-                growth_.Sample(cluster_);
-            if (cycle % kEpoch != kEpoch - 1 && cycle != setup_.cycles - 1)
+            InjectFault();
+            if (Random(2) == 0)
+                InjectFault();
+            load_.Run(setup_.operations, kMaxCycleTime);
+            if (MeasuresResources())
+                resources_.Sample(cluster_);
+            if (cycle % kCyclesPerEpoch != kCyclesPerEpoch - 1 &&
+                cycle != setup_.cycles - 1)
                 continue;
             EndEpoch();
-            if (setup_.enough && setup_.enough())
+            if (setup_.should_finish && setup_.should_finish())
                 break;
         }
         if (setup_.cluster.HasHints())
-            EndAll();
+            CheckWholeRun();
         Count();
         if (!Holds() && setup_.cluster.traced)
             result_.trace = cluster_.Trace();
@@ -76,18 +77,18 @@ class Chaos
     }
 
   private:
-    static LoadSetup TheLoad(const ChaosSetup &setup)
+    static LoadSetup MakeLoadSetup(const ChaosSetup &setup)
     {
         LoadSetup load;
 
         load.clients = setup.clients;
         load.seed = setup.seed + 1;
-        load.patience = kClientPatience;
+        load.timeout = kClientTimeout;
         load.contexts = setup.cluster.HasContexts();
         return load;
     }
 
-    uint64_t Draw(uint64_t bound)
+    uint64_t Random(uint64_t bound)
     {
         return random_() % bound;
     }
@@ -99,73 +100,73 @@ class Chaos
 
     // Resource usage is not measured for hosted nodes, because the program's
     // memory is in the host process rather than in the node process.
-    bool MeasuresGrowth() const
+    bool MeasuresResources() const
     {
         return setup_.cluster.HasHints() && !setup_.cluster.node.empty();
     }
 
     bool Stopped() const
     {
-        return setup_.stop && setup_.stop();
+        return setup_.should_abort && setup_.should_abort();
     }
 
-    void Tell(const std::string &text)
+    void ReportProgress(const std::string &text)
     {
-        if (setup_.tell)
-            setup_.tell(text);
+        if (setup_.on_progress)
+            setup_.on_progress(text);
     }
 
-    std::vector<node_id> Which(bool up, bool paused)
+    std::vector<node_id> NodesInState(bool up, bool paused)
     {
-        std::vector<node_id> which;
+        std::vector<node_id> nodes;
 
         for (const node_id node : cluster_.Nodes())
             if (cluster_.IsUp(node) == up && cluster_.IsPaused(node) == paused)
-                which.push_back(node);
-        return which;
+                nodes.push_back(node);
+        return nodes;
     }
 
     // Returns whether another node may be crashed or paused. With strict
     // quorums, a quorum must remain available. With sloppy quorums, a majority
     // of all nodes must keep running.
-    bool MayHurtOneMore()
+    bool CanFailAnotherNode()
     {
         const size_t nodes = cluster_.Nodes().size();
-        const size_t hurt = nodes - Which(true, false).size();
+        const size_t failed = nodes - NodesInState(true, false).size();
 
         if (setup_.cluster.HasHints())
-            return hurt < (nodes - 1) / 2;
-        return hurt <
+            return failed < (nodes - 1) / 2;
+        return failed <
                setup_.cluster.n - std::max(setup_.cluster.r, setup_.cluster.w);
     }
 
-    std::vector<node_id> MayBeKilled()
+    std::vector<node_id> KillableNodes()
     {
-        std::vector<node_id> nodes = Which(true, false);
+        std::vector<node_id> nodes = NodesInState(true, false);
 
         nodes.erase(std::remove(nodes.begin(), nodes.end(), spared_),
                     nodes.end());
         return nodes;
     }
 
-    void BeginAgain(node_id node)
+    void RestartNode(node_id node)
     {
         if (node != without_disk_) {
             cluster_.Restart(node);
             return;
         }
         cluster_.RestartEmpty(node);
-        without_disk_ = kNobody;
+        without_disk_ = kNoNode;
     }
 
     node_id AnyOf(const std::vector<node_id> &nodes)
     {
-        return nodes[Draw(nodes.size())];
+        return nodes[Random(nodes.size())];
     }
 
-    void Strike()
+    void InjectFault()
     {
-        switch (Draw(10)) {
+        switch (Random(10)) {
         case 0:
         case 1:
         case 2:
@@ -181,13 +182,13 @@ class Chaos
             CutOne();
             break;
         case 6:
-            JoinAll();
+            RestoreAllLinks();
             break;
         case 7:
             CrashAll();
             break;
         case 8:
-            Befall();
+            InjectMessageFaults();
             break;
         default:
             ChangeMembers();
@@ -197,12 +198,12 @@ class Chaos
 
     void CrashOrRestart()
     {
-        const auto down = Which(false, false);
+        const auto down = NodesInState(false, false);
 
-        if (!down.empty() && (!MayHurtOneMore() || Draw(2) == 0)) {
-            BeginAgain(AnyOf(down));
-        } else if (const auto nodes = MayBeKilled();
-                   MayHurtOneMore() && !nodes.empty()) {
+        if (!down.empty() && (!CanFailAnotherNode() || Random(2) == 0)) {
+            RestartNode(AnyOf(down));
+        } else if (const auto nodes = KillableNodes();
+                   CanFailAnotherNode() && !nodes.empty()) {
             cluster_.Crash(AnyOf(nodes));
             result_.crashes++;
         }
@@ -215,14 +216,14 @@ class Chaos
     // yet.
     void ChangeMembers()
     {
-        std::vector<node_id> nodes = Which(true, false);
+        std::vector<node_id> nodes = NodesInState(true, false);
 
-        nodes.erase(std::remove(nodes.begin(), nodes.end(), knows_little_),
+        nodes.erase(std::remove(nodes.begin(), nodes.end(), recently_wiped_),
                     nodes.end());
         if (!may_change_ || nodes.empty())
             return;
-        const node_id told = AnyOf(nodes), who = AnyOf(cluster_.Nodes());
-        if (!administrator_.Change(cluster_, told, who))
+        const node_id contact = AnyOf(nodes), node = AnyOf(cluster_.Nodes());
+        if (!administrator_.Change(cluster_, contact, node))
             return;
         may_change_ = false;
         result_.changes++;
@@ -239,7 +240,7 @@ class Chaos
             }
         for (const node_id node : cluster_.Nodes())
             if (!cluster_.IsUp(node))
-                BeginAgain(node);
+                RestartNode(node);
     }
 
     // Crashes a node, which will later restart with an empty disk. This is safe
@@ -247,7 +248,7 @@ class Chaos
     // write has been acknowledged since. All of the node's data then exists on
     // other nodes, and writes that are acknowledged while the node is down do
     // not depend on it.
-    void LoseADisk()
+    void LoseDisk()
     {
         std::vector<node_id> nodes;
 
@@ -256,7 +257,7 @@ class Chaos
                 nodes.push_back(node);
         if (nodes.empty())
             return;
-        without_disk_ = knows_little_ = AnyOf(nodes);
+        without_disk_ = recently_wiped_ = AnyOf(nodes);
         cluster_.Crash(without_disk_);
         result_.crashes++;
         result_.wipes++;
@@ -264,12 +265,12 @@ class Chaos
 
     void PauseOrResume()
     {
-        const auto paused = Which(true, true);
+        const auto paused = NodesInState(true, true);
 
         if (!paused.empty()) {
             cluster_.Resume(AnyOf(paused));
-        } else if (MayHurtOneMore()) {
-            cluster_.Pause(AnyOf(Which(true, false)));
+        } else if (CanFailAnotherNode()) {
+            cluster_.Pause(AnyOf(NodesInState(true, false)));
             result_.pauses++;
         }
     }
@@ -277,7 +278,7 @@ class Chaos
     void Partition()
     {
         std::vector<node_id> nodes = cluster_.Nodes();
-        const size_t left = 1 + Draw(nodes.size() - 1);
+        const size_t left = 1 + Random(nodes.size() - 1);
 
         std::shuffle(nodes.begin(), nodes.end(), random_);
         for (size_t i = 0; i < left; i++)
@@ -306,7 +307,7 @@ class Chaos
         result_.cuts++;
     }
 
-    void JoinAll()
+    void RestoreAllLinks()
     {
         for (const node_id from : cluster_.Nodes())
             for (const node_id to : cluster_.Nodes())
@@ -314,17 +315,17 @@ class Chaos
                     cluster_.Join(from, to);
     }
 
-    void Befall()
+    void InjectMessageFaults()
     {
         for (int i = 0; i < 20; i++) {
             const auto [from, to] = AnyLink();
 
-            cluster_.Fault(from, to, static_cast<FrameFault>(Draw(3)),
-                           1 + Draw(20));
+            cluster_.Fault(from, to, static_cast<FrameFault>(Random(3)),
+                           1 + Random(20));
         }
         const auto [from, to] = AnyLink();
 
-        cluster_.Delay(from, to, static_cast<uint32_t>(Draw(60)));
+        cluster_.Delay(from, to, static_cast<uint32_t>(Random(60)));
         result_.faults++;
     }
 
@@ -333,22 +334,22 @@ class Chaos
     {
         std::vector<std::string> keys;
 
-        for (size_t i = 0; i < kKeys; i++)
+        for (size_t i = 0; i < kKeysPerEpoch; i++)
             keys.push_back("e" + std::to_string(epoch) + "." +
                            std::to_string(i));
         keys_.insert(keys_.end(), keys.begin(), keys.end());
         load_.Keys(keys);
-        begin_ = load_.Operations().size();
+        epoch_start_ = load_.Operations().size();
         may_change_ = setup_.cluster.gossip_ms > 0;
-        knows_little_ = kNobody;
-        if (setup_.cluster.HasHints() && epoch > 0 && Draw(3) > 0)
-            LoseADisk();
+        recently_wiped_ = kNoNode;
+        if (setup_.cluster.HasHints() && epoch > 0 && Random(3) > 0)
+            LoseDisk();
     }
 
     void Heal()
     {
-        if (without_disk_ != kNobody)
-            BeginAgain(without_disk_);
+        if (without_disk_ != kNoNode)
+            RestartNode(without_disk_);
         cluster_.Heal();
         load_.Drain();
     }
@@ -356,13 +357,13 @@ class Chaos
     void EndEpoch()
     {
         Heal();
-        if (setup_.cluster.HasHints() && !Agree())
+        if (setup_.cluster.HasHints() && !AwaitConvergence())
             return;
         if (setup_.cluster.HasHints()) {
-            ReadUntilAllIsFound(begin_);
+            ReadUntilNothingIsMissing(epoch_start_);
         } else {
             load_.ReadAll();
-            const History epoch = Since(begin_);
+            const History epoch = Since(epoch_start_);
 
             result_.finding = setup_.cluster.HasContexts()
                                   ? NothingIsLost(epoch, {})
@@ -375,8 +376,8 @@ class Chaos
              << load_.Operations().size() << " operations";
         if (setup_.cluster.HasHints())
             text << ", " << result_.wipes << " disks lost, " << result_.changes
-                 << " joins and leaves; " << agreed_;
-        Tell(text.str());
+                 << " joins and leaves; " << convergence_text_;
+        ReportProgress(text.str());
     }
 
     History Since(size_t operation) const
@@ -394,9 +395,9 @@ class Chaos
     // even though the replicas have converged, as with any sloppy quorum
     // (section 4.6 of the paper). A value therefore counts as lost only if the
     // retries do not find it either.
-    void ReadUntilAllIsFound(size_t since)
+    void ReadUntilNothingIsMissing(size_t since)
     {
-        const auto began = std::chrono::steady_clock::now();
+        const auto start = std::chrono::steady_clock::now();
 
         while (true) {
             const CausalRules rules = {load_.NextPosition()};
@@ -404,18 +405,18 @@ class Chaos
             load_.ReadAll();
             result_.finding = NothingIsLost(Since(since), rules);
             if (Holds() || Stopped() ||
-                std::chrono::steady_clock::now() - began > kFound)
+                std::chrono::steady_clock::now() - start > kRereadTimeout)
                 return;
-            result_.read_again++;
+            result_.rereads++;
         }
     }
 
     // Waits until all hints are delivered and the replicas have converged, then
     // checks the nodes' resource usage. Returns false if the wait times out, a
     // node uses too many resources, or the run is interrupted.
-    bool Agree()
+    bool AwaitConvergence()
     {
-        const auto began = std::chrono::steady_clock::now();
+        const auto start = std::chrono::steady_clock::now();
         Agreement agreement;
         long ms = 0;
 
@@ -427,28 +428,28 @@ class Chaos
             agreement =
                 LookAtAgreement(cluster_, administrator_.Members(), keys_);
             reached = agreement.Reached() ? reached + 1 : 0;
-            const auto took = std::chrono::steady_clock::now() - began;
-            ms = std::chrono::duration_cast<std::chrono::milliseconds>(took)
+            const auto elapsed = std::chrono::steady_clock::now() - start;
+            ms = std::chrono::duration_cast<std::chrono::milliseconds>(elapsed)
                      .count();
             if (Stopped())
                 return false;
-            if (took > kAgreed) {
+            if (elapsed > kConvergenceTimeout) {
                 result_.finding = {
                     Finding::Verdict::Broken,
-                    "when nothing fails any more, every hint comes home and "
-                    "all replicas of a key come to hold the same",
+                    "once all faults are healed, every hint is delivered and "
+                    "the replicas of each key converge",
                     std::to_string(ms / 1000) +
-                        " s after all was healed: " + agreement.Show(),
+                        " s after all faults were healed: " + agreement.Show(),
                     {},
                     {},
                     ""};
                 return false;
             }
         }
-        agreed_ = Show(agreement, ms);
-        result_.agreed_ms_most = std::max(result_.agreed_ms_most, ms);
-        if (MeasuresGrowth())
-            result_.finding = growth_.AtRest(cluster_);
+        convergence_text_ = Show(agreement, ms);
+        result_.max_convergence_ms = std::max(result_.max_convergence_ms, ms);
+        if (MeasuresResources())
+            result_.finding = resources_.CheckIdle(cluster_);
         return Holds();
     }
 
@@ -456,20 +457,20 @@ class Chaos
     {
         std::ostringstream text;
 
-        text << "all replicas of " << agreement.keys << " keys agreed after "
+        text << "all replicas of " << agreement.keys << " keys converged after "
              << ms << " ms";
         return text.str();
     }
 
     // Checks the whole history at the end of the run, in case a later epoch
     // damaged the keys of an earlier epoch.
-    void EndAll()
+    void CheckWholeRun()
     {
-        result_.sizes = growth_.Show();
+        result_.resource_table = resources_.Show();
         if (!Holds() || Stopped())
             return;
         load_.Keys(keys_);
-        ReadUntilAllIsFound(0);
+        ReadUntilNothingIsMissing(0);
     }
 
     void Count()
@@ -484,15 +485,15 @@ class Chaos
     std::mt19937_64 random_;
     RealCluster cluster_;
     RandomLoad load_;
-    Growth growth_;
+    ResourceMonitor resources_;
     Administrator administrator_;
     const node_id spared_; // this node is never killed
-    node_id without_disk_ = kNobody, knows_little_ = kNobody;
+    node_id without_disk_ = kNoNode, recently_wiped_ = kNoNode;
     bool may_change_ = false;
     ChaosResult result_;
     std::vector<std::string> keys_; // the keys of all epochs so far
-    std::string agreed_;
-    size_t begin_ = 0;
+    std::string convergence_text_;
+    size_t epoch_start_ = 0;
 };
 
 } // namespace
@@ -505,16 +506,18 @@ std::string ChaosResult::Show() const
          << " cuts, " << pauses << " pauses, " << faults
          << " bursts of lost, duplicated and swapped messages; " << operations
          << " operations, of which " << succeeded << " succeeded and "
-         << unknown << " had no answer";
-    if (!sizes.empty())
+         << unknown << " got no reply";
+    if (!resource_table.empty())
         text << "; " << wipes << " disks lost, " << changes
-             << " joins and leaves; all healed, all replicas agreed within "
-             << agreed_ms_most << " ms";
-    if (read_again > 0)
-        text << "; gets asked again, for a node took others to be down: "
-             << read_again;
-    if (!sizes.empty())
-        text << "\n" << sizes;
+             << " joins and leaves; after healing, the replicas always "
+                "converged within "
+             << max_convergence_ms << " ms";
+    if (rereads > 0)
+        text << "; read passes repeated because a node still suspected its "
+                "peers: "
+             << rereads;
+    if (!resource_table.empty())
+        text << "\n" << resource_table;
     if (finding.verdict == Finding::Verdict::Broken)
         text << "\nBROKEN: " << finding.rule << "\n" << finding.text;
     if (finding.verdict == Finding::Verdict::Undecided)
@@ -538,8 +541,8 @@ ChaosResult RunChaos(const ChaosSetup &setup)
 {
     if (setup.cluster.r + setup.cluster.w <= setup.cluster.n ||
         !setup.cluster.on_disk || setup.cluster.nodes < 2)
-        throw InfraError("chaos is for clusters of which nothing may be lost: "
-                         "R + W > N, on disk, two nodes or more");
+        throw InfraError("a random fault run requires R + W > N, on-disk "
+                         "stores and at least two nodes");
     return Chaos(setup).Run();
 }
 

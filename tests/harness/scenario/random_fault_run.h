@@ -19,13 +19,13 @@ struct ChaosSetup {
     int clients = 8;
     size_t operations = 25; // operations to finish per cycle
     // Optional. Receives progress messages.
-    std::function<void(const std::string &)> tell;
+    std::function<void(const std::string &)> on_progress;
     // Optional. Called before each cycle and while waiting. If it returns true,
     // the run stops without checking the most recent cycles.
-    std::function<bool()> stop;
+    std::function<bool()> should_abort;
     // Optional. Called after every tenth cycle. If it returns true, the run
     // finishes normally.
-    std::function<bool()> enough;
+    std::function<bool()> should_finish;
 };
 
 // Returns `setup` adapted for lab 4: seven nodes with hinted handoff,
@@ -38,11 +38,12 @@ struct ChaosResult {
     size_t operations = 0, succeeded = 0, unknown = 0;
     Finding finding; // the first violation, if any
     // Lab 4 only: the longest time that the replicas took to converge.
-    long agreed_ms_most = 0;
+    long max_convergence_ms = 0;
     // The number of times that all keys were reread because a value was
     // missing.
-    int read_again = 0;
-    std::string sizes;
+    int rereads = 0;
+    // Lab 4 only: each node's resource usage (resource_growth.h).
+    std::string resource_table;
     std::string trace; // set only if a traced run failed
 
     std::string Show() const;

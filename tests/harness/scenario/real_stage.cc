@@ -13,7 +13,7 @@ namespace
 // Each round of AwaitIdle moves every message at least half a hop, however slow
 // the machine is. This limit therefore matters only for nodes that never stop
 // sending.
-constexpr int kIdleRoundsMax = 50;
+constexpr int kMaxIdleRounds = 50;
 
 } // namespace
 
@@ -60,10 +60,10 @@ const History &RealStage::Operations() const
 std::optional<int> RealStage::ChangeMembership(node_id node, node_id who,
                                                bool joins)
 {
-    const auto answer = cluster_.Ask(
+    const auto reply = cluster_.Ask(
         node, {joins ? "DYN.JOIN" : "DYN.LEAVE", std::to_string(who)});
 
-    return answer ? std::optional(ErrorCodeOf(*answer)) : std::nullopt;
+    return reply ? std::optional(ErrorCodeOf(*reply)) : std::nullopt;
 }
 
 // ---- Faults ----
@@ -189,7 +189,7 @@ void RealStage::Settle()
 {
     // Send any requests whose connections were still being established.
     Collect(0);
-    cluster_.AwaitIdle(kIdleRoundsMax);
+    cluster_.AwaitIdle(kMaxIdleRounds);
     Collect(0);
 }
 

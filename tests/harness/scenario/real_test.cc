@@ -113,8 +113,8 @@ Operation RealTest::Await(int op)
     Settle();
     for (uint32_t ms = 0; IsPending(op); ms += kTickMs) {
         if (ms >= limit_ms)
-            Break("every request is answered within give_up_ms",
-                  Told(Operations()[size_t(op)]) + " has no answer after " +
+            Break("every request gets a reply within give_up_ms",
+                  Told(Operations()[size_t(op)]) + " got no reply within " +
                       std::to_string(ms) + " ms",
                   {op});
         Advance(kTickMs);
@@ -122,8 +122,8 @@ Operation RealTest::Await(int op)
     const Operation operation = Operations()[size_t(op)];
     if (operation.code == DYN_ETODO) {
         t_.SawUnimplemented();
-        Break("every handler is written",
-              Told(operation) + " is answered DYN_ETODO", {op});
+        Break("every handler is implemented",
+              Told(operation) + " returned DYN_ETODO", {op});
     }
     return operation;
 }
@@ -138,9 +138,8 @@ int RealTest::ExpectCode(int op, int code, const std::string &rule)
                          " was lost, although the node is running");
     if (operation.code != code)
         Break(rule,
-              Told(operation) + " is answered " +
-                  dyn_error_name(operation.code) + " instead of " +
-                  dyn_error_name(code),
+              Told(operation) + " returned " + dyn_error_name(operation.code) +
+                  " instead of " + dyn_error_name(code),
               {op});
     return op;
 }
@@ -210,7 +209,7 @@ void RealTest::Expect(const std::function<Finding(const History &)> &checker)
     Finding finding = checker(Operations());
 
     if (finding.verdict == Finding::Verdict::Undecided)
-        throw std::runtime_error("the checker could not decide: " +
+        throw std::runtime_error("the checker could not reach a verdict: " +
                                  finding.text);
     if (finding.verdict == Finding::Verdict::Holds)
         return;
@@ -233,11 +232,11 @@ void RealTest::ExpectWithin(uint32_t ms, const std::string &rule,
     std::string remaining;
 
     Settle();
-    for (uint32_t passed = 0; !(remaining = problem()).empty();
-         passed += kIntervalMs) {
-        if (passed >= ms)
+    for (uint32_t elapsed = 0; !(remaining = problem()).empty();
+         elapsed += kIntervalMs) {
+        if (elapsed >= ms)
             Break(rule,
-                  "after " + std::to_string(passed) + " ms, " + remaining);
+                  "after " + std::to_string(elapsed) + " ms, " + remaining);
         Advance(kIntervalMs);
     }
 }

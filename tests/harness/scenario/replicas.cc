@@ -27,7 +27,7 @@ bool IsHint(const NodeSetup &setup, const std::string &store_key)
            static_cast<uint8_t>(store_key[0]) == HINT_PREFIX;
 }
 
-KeyCopy OfSet(const std::string &set)
+KeyCopy CopyFromSet(const std::string &set)
 {
     const std::vector<std::string> values = SetValues(set);
 
@@ -37,7 +37,7 @@ KeyCopy OfSet(const std::string &set)
                           : KeyCopy{set, SetText(Slice(set)), values};
 }
 
-KeyCopy OfRegister(const OwnedMessage &reply)
+KeyCopy CopyFromRegister(const OwnedMessage &reply)
 {
     const std::string version = std::to_string(reply.version.counter) + "." +
                                 std::to_string(reply.version.writer);
@@ -74,7 +74,7 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
     } else if (!program_has_contexts(setup.program.c_str())) {
         for (const OwnedMessage &reply :
              RepliesOfCopy(setup, stored, keys, MESSAGE_READ, MESSAGE_VALUE))
-            replicas.push_back(OfRegister(reply));
+            replicas.push_back(CopyFromRegister(reply));
     } else {
         // Remove the hints and disable background work. Otherwise the temporary
         // instance would include its hints in the reply, or would query former
@@ -84,7 +84,7 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
                                                 : std::next(entry);
         setup.gossip_ms = setup.sync_ms = 0;
         for (const std::string &set : HeldOf(setup, stored, keys))
-            replicas.push_back(OfSet(set));
+            replicas.push_back(CopyFromSet(set));
     }
     return replicas;
 }
@@ -104,7 +104,7 @@ std::vector<StoredHint> HintsAt(Stage &stage, node_id node)
         if (IsHint(setup, store_key))
             hints.push_back(
                 {static_cast<node_id>(FromBigEndian(store_key.substr(1, 4))),
-                 store_key.substr(kHintHeaderSize), OfSet(set)});
+                 store_key.substr(kHintHeaderSize), CopyFromSet(set)});
     return hints;
 }
 
@@ -144,8 +144,9 @@ std::string Divergence(Stage &stage, const std::vector<std::string> &keys)
 
     for (const node_id node : stage.Nodes())
         for (const StoredHint &hint : HintsAt(stage, node))
-            return "node " + std::to_string(node) + " still holds a hint of " +
-                   Quoted(hint.key) + " for node " + std::to_string(hint.owner);
+            return "node " + std::to_string(node) +
+                   " still holds a hint with the key " + Quoted(hint.key) +
+                   " for node " + std::to_string(hint.owner);
     for (size_t i = 0; i < keys.size(); i++) {
         const std::vector<node_id> owners = OwnersOf(stage, keys[i]);
 
@@ -170,10 +171,10 @@ void CheckCoordinator(Stage &stage, node_id node)
         !StatusList(stage, node, "lab3-coordinator").empty())
         throw Violation{
             ViolationKind::Expectation, "",
-            "your coordinator.c does not support lab 4 yet: coordinator_rules "
-            "returns NULL. Extend the file as surroundings.h describes, or "
-            "remove "
-            "it to use the reference's."};
+            "your coordinator.c does not support lab 4 yet: "
+            "coordinator_rules returns NULL. Extend the file as described in "
+            "surroundings.h, or remove it to use the reference "
+            "implementation."};
 }
 
 std::string NodeList(const std::vector<node_id> &nodes)

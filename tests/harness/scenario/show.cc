@@ -112,7 +112,7 @@ std::string ShowCluster(Stage &stage,
     return text;
 }
 
-std::string ShowPlacesOf(Stage &stage, const Operation &put)
+std::string ShowPutLocations(Stage &stage, const Operation &put)
 {
     std::vector<node_id> holders;
     std::string hints;

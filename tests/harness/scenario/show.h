@@ -26,6 +26,6 @@ std::string ShowCluster(Stage &stage,
 
 // Describes where a put's value is stored, such as "stored on nodes 2 3; node 5
 // holds a hint for node 4".
-std::string ShowPlacesOf(Stage &stage, const Operation &put);
+std::string ShowPutLocations(Stage &stage, const Operation &put);
 
 } // namespace judge

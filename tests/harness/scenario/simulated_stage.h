@@ -79,8 +79,9 @@ class SimulatedStage : public Stage
     }
     void Slow(node_id node, uint32_t ms) override
     {
-        world_.Slow(node - 1,
-                    ms); // a factor, and a message normally takes 1 ms
+        // World::Slow takes a factor. A message normally takes 1 ms, so the
+        // factor equals the latency in milliseconds.
+        world_.Slow(node - 1, ms);
     }
     void Heal() override
     {

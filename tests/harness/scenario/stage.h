@@ -55,8 +55,8 @@ class Stage
     virtual void Wipe(node_id node) = 0;
     virtual void Pause(node_id node) = 0;
     virtual void Resume(node_id node) = 0;
-    virtual void SetCut(node_id from, node_id to,
-                        bool cut) = 0; // one direction
+    // Cuts or restores a link in one direction.
+    virtual void SetCut(node_id from, node_id to, bool cut) = 0;
     // Makes messages to and from the node take `ms` milliseconds. A value of 1
     // restores the normal speed.
     virtual void Slow(node_id node, uint32_t ms) = 0;

@@ -13,8 +13,8 @@ namespace judge
 namespace
 {
 
-constexpr size_t kBytesMost = 1 << 20;
-constexpr size_t kActsMost = 100 * 1000; // including repetitions
+constexpr size_t kMaxScriptBytes = 1 << 20;
+constexpr size_t kMaxScriptActions = 100 * 1000; // including repetitions
 
 const char *const kStrikeNames[] = {"crash", "cut",  "one-way",
                                     "pause", "slow", "skew"};
@@ -55,11 +55,13 @@ class Parser
             Act(in, line);
         } else if (in.Take("every")) {
             line.every_us = in.Time("every");
-            if (line.every_us < kMsOfUs)
-                in.Refuse("'every' takes 1 ms or more");
+            if (line.every_us < kMicrosPerMs)
+                in.Reject("the interval of 'every' must be at least 1 ms");
             if (!in.Take("from"))
-                in.Refuse("after 'every' and its time comes 'from', not " +
-                          in.Here() + ", for instance '" + kEvery + "'");
+                in.Reject(
+                    "expected 'from' after the interval of 'every', not " +
+                    in.DescribeNext() + "; for example: '" + kEveryExample +
+                    "'");
             Window(in, line);
             Act(in, line);
         } else if (in.Take("from")) {
@@ -70,7 +72,7 @@ class Parser
             else if (in.Take("strike"))
                 Strikes(in, line);
             else
-                Lasting(in, line);
+                TimedFault(in, line);
         } else if (in.Is("lose") || in.Is("copy") || in.Is("delay")) {
             Message(in);
         } else {
@@ -85,25 +87,26 @@ class Parser
     }
 
   private:
-    static constexpr const char *kEvery =
+    static constexpr const char *kEveryExample =
         "every 400 from 0 to 4000 crash each for 200";
-    static constexpr const char *kChances =
+    static constexpr const char *kMessageFaultsExample =
         "from 0 to 900 lose 30 copy 10 delay 50 by 200 jitter 10";
 
     Nemesis script_;
-    size_t acts_ = 0;
+    size_t actions_ = 0;
 
     static void Window(LineReader &in, NemesisLine &line)
     {
         line.at_us = in.Time("from");
         if (!in.Take("to"))
-            in.Refuse("after 'from' and its time comes 'to', not " + in.Here() +
-                      ", for instance 'from 0 to 900'");
+            in.Reject("expected 'to' after the start time, not " +
+                      in.DescribeNext() + "; for example: 'from 0 to 900'");
         line.until_us = in.Time("to");
         if (line.until_us <= line.at_us)
-            in.Refuse("'from " + NemesisMs(line.at_us) + " to " +
+            in.Reject("'from " + NemesisMs(line.at_us) + " to " +
                       NemesisMs(line.until_us) +
-                      "' ends before it has begun; the later time comes last");
+                      "' is an empty interval; the end time must be later "
+                      "than the start time");
     }
 
     static NemesisNodes Nodes(LineReader &in, const std::string &before,
@@ -120,17 +123,16 @@ class Parser
         else if (other_side && in.Take("others"))
             nodes.who = NemesisNodes::Who::Others;
         else if (in.Is("each"))
-            in.Refuse("'each' is one node after the other, which only a line "
-                      "with 'every' can mean; for every node at once write "
-                      "'all'");
+            in.Reject("'each' selects the nodes in turn, so it requires "
+                      "'every'; use 'all' to select all nodes at once");
         else if (!in.AtNumber())
-            in.Refuse("after '" + before +
-                      "' come nodes, by their numbers, or 'any' or 'all'" +
-                      (other_side ? " or 'others'" : "") + ", not " +
-                      in.Here());
+            in.Reject(
+                std::string("expected node numbers, ") +
+                (other_side ? "'any', 'all' or 'others'" : "'any' or 'all'") +
+                " after '" + before + "', not " + in.DescribeNext());
         while (nodes.who == NemesisNodes::Who::Listed && in.AtNumber())
             nodes.listed.push_back(
-                static_cast<uint32_t>(in.Number(before, 1, kNodeMost)));
+                static_cast<uint32_t>(in.Number(before, 1, kMaxNodeId)));
         return nodes;
     }
 
@@ -146,41 +148,42 @@ class Parser
             line.verb = &*verb;
             if (line.verb->name != std::string("heal"))
                 line.nodes = Nodes(in, verb->name, line, false);
-            if (verb->of_links)
+            if (verb->affects_links)
                 OtherSide(in, line);
             Clauses(in, line);
         } else if (const auto step = ParseStep(in)) {
             line.kind = NemesisLine::Kind::Step;
             line.step = *step;
         } else if (in.AtPrompt()) {
-            in.Refuse("expected a command, not " + in.Here() +
+            in.Reject("expected a command, not " + in.DescribeNext() +
                       "; type help for the list. A client's name must be "
                       "followed by put or get");
         } else {
-            in.Refuse("expected a command, not " + in.Here() +
-                      "; there are put, get, "
-                      "expect, show, " +
+            in.Reject("expected a command, not " + in.DescribeNext() +
+                      "; the commands are put, get, expect, show, " +
                       VerbNames() + "wait, settle and load");
         }
         if (line.for_us && (line.verb == nullptr || line.verb->repairs))
-            in.Refuse("only a fault has a duration; use 'at' and one time");
+            in.Reject("only a fault can have a duration; use 'at' with a "
+                      "single time");
         if (line.scheduled && line.kind == NemesisLine::Kind::Step &&
             (line.step.kind == ScenarioStep::Kind::Wait ||
              line.step.kind == ScenarioStep::Kind::Settle))
-            in.Refuse(
+            in.Reject(
                 "'wait' and 'settle' cannot be scheduled; remove the time");
-        acts_ += line.every_us == 0
-                     ? 1
-                     : 1 + (line.until_us - line.at_us) / line.every_us;
-        if (acts_ > kActsMost)
-            in.Refuse("the script does more than " + std::to_string(kActsMost) +
-                      " things, which no run needs");
+        actions_ += line.every_us == 0
+                        ? 1
+                        : 1 + (line.until_us - line.at_us) / line.every_us;
+        if (actions_ > kMaxScriptActions)
+            in.Reject("the script has more than " +
+                      std::to_string(kMaxScriptActions) +
+                      " actions, including repetitions");
         script_.lines.push_back(std::move(line));
     }
 
     // Parses a fault with an interval. "from 100 to 300 pause 2" is equivalent
     // to "at 100 pause 2 for 200".
-    void Lasting(LineReader &in, NemesisLine line)
+    void TimedFault(LineReader &in, NemesisLine line)
     {
         line.for_us = line.until_us - line.at_us;
         line.until_us = 0;
@@ -193,28 +196,27 @@ class Parser
 
         line.one_way = in.Is("to");
         if (!in.Take("from") && !in.Take("to"))
-            in.Refuse("after '" + verb +
-                      "' and its nodes comes 'from' (both ways) or 'to' (one "
-                      "way), not " +
-                      in.Here() + ", for instance '" + line.verb->example +
-                      "'");
+            in.Reject("expected 'from' (both ways) or 'to' (one way) after the "
+                      "nodes of '" +
+                      verb + "', not " + in.DescribeNext() +
+                      "; for example: '" + line.verb->example + "'");
         line.others = Nodes(in, line.one_way ? "to" : "from", line, true);
         for (const uint32_t node : line.nodes.listed)
             if (std::count(line.others.listed.begin(), line.others.listed.end(),
                            node) > 0)
-                in.Refuse("node " + std::to_string(node) +
-                          " stands on both sides; write each node on one");
+                in.Reject("node " + std::to_string(node) +
+                          " is on both sides of the cut; remove it from one "
+                          "side");
     }
 
     static void Clauses(LineReader &in, NemesisLine &line)
     {
         const NemesisVerb &verb = *line.verb;
-        const bool takes_by = verb.by_least != 0 || verb.by_most != 0;
+        const bool takes_by = verb.by_min != 0 || verb.by_max != 0;
         bool by = false, keep = false;
-        const auto once = [&in](bool there, const char *word) {
-            if (there)
-                in.Refuse("how long, or how much? '" + std::string(word) +
-                          "' is said twice");
+        const auto once = [&in](bool seen, const char *word) {
+            if (seen)
+                in.Reject("'" + std::string(word) + "' appears more than once");
         };
 
         for (;;) {
@@ -224,11 +226,11 @@ class Parser
             } else if (takes_by && in.Take("by")) {
                 once(by, "by");
                 by = true;
-                line.by = in.Signed("by", verb.by_least, verb.by_most);
-            } else if (verb.in_handlers && in.Take("after")) {
+                line.by = in.Signed("by", verb.by_min, verb.by_max);
+            } else if (verb.can_interrupt_handler && in.Take("after")) {
                 once(line.after.has_value(), "after");
                 line.after = in.Number("after", 0, 1000 * 1000);
-            } else if (verb.in_handlers && in.Take("keep")) {
+            } else if (verb.can_interrupt_handler && in.Take("keep")) {
                 once(keep, "keep");
                 keep = true;
                 line.keep = in.Number("keep", 0, 1000 * 1000);
@@ -236,30 +238,30 @@ class Parser
                 break;
             }
         }
-        in.MustEnd("A line with '" + std::string(verb.name) + "' is written '" +
-                   verb.example + "'");
+        in.ExpectEnd("An example of '" + std::string(verb.name) + "' is '" +
+                     verb.example + "'");
         if (takes_by && !by)
-            in.Refuse("'" + std::string(verb.name) +
-                      "' needs 'by' and a number, for instance '" +
+            in.Reject("'" + std::string(verb.name) +
+                      "' needs 'by' and a number; for example: '" +
                       verb.example + "'");
     }
 
     // Rejects a line whose interval overlaps that of an earlier line of the
     // same kind, because their probabilities would conflict.
-    void MustBeAlone(LineReader &in, const NemesisLine &line)
+    void RejectOverlap(LineReader &in, const NemesisLine &line)
     {
         for (const NemesisLine &other : script_.lines)
             if (other.kind == line.kind && other.at_us < line.until_us &&
                 line.at_us < other.until_us)
-                in.Refuse("its time overlaps that of line " +
+                in.Reject("this interval overlaps that of line " +
                           std::to_string(other.number) +
-                          ", which says the like; let one begin where the "
-                          "other ends");
+                          ", which sets the same kind of faults; make one "
+                          "interval start where the other ends");
     }
 
     void Chances(LineReader &in, NemesisLine line)
     {
-        std::map<std::string, bool> said;
+        std::map<std::string, bool> seen;
 
         line.kind = NemesisLine::Kind::Chances;
         while (!in.Ended()) {
@@ -267,12 +269,12 @@ class Parser
 
             if (word != "lose" && word != "copy" && word != "delay" &&
                 word != "jitter")
-                in.Refuse(Said(word) +
-                          " is no fault of messages; there are lose, copy, "
-                          "delay and jitter, for instance '" +
-                          kChances + "'");
-            if (std::exchange(said[word], true))
-                in.Refuse("'" + word + "' is said twice");
+                in.Reject(QuoteWord(word) +
+                          " is not a message fault; use lose, copy, delay or "
+                          "jitter, as in '" +
+                          kMessageFaultsExample + "'");
+            if (std::exchange(seen[word], true))
+                in.Reject("'" + word + "' appears more than once");
             if (word == "jitter") {
                 line.jitter_us = in.Time("jitter");
                 continue;
@@ -285,10 +287,10 @@ class Parser
                 line.delay_by_ms = in.Number("by", 1, kFaultsMs);
         }
         if (line.lose + line.copy + line.delay > 1000)
-            in.Refuse("lose, copy and delay are of 1,000 messages, and " +
-                      std::to_string(line.lose + line.copy + line.delay) +
-                      " are more");
-        MustBeAlone(in, line);
+            in.Reject("lose, copy and delay are counts per 1,000 messages, but "
+                      "they add up to " +
+                      std::to_string(line.lose + line.copy + line.delay));
+        RejectOverlap(in, line);
         script_.lines.push_back(std::move(line));
     }
 
@@ -302,13 +304,13 @@ class Parser
             while (i < std::size(kStrikeNames) && !in.Is(kStrikeNames[i]))
                 i++;
             if (i == std::size(kStrikeNames))
-                in.Refuse("after 'strike' and its chance comes the fault: "
-                          "crash, cut, one-way, pause, slow or skew, not " +
-                          in.Here());
+                in.Reject("expected crash, cut, one-way, pause, slow or skew "
+                          "after the probability of 'strike', not " +
+                          in.DescribeNext());
             in.Next();
             line.strikes.push_back(static_cast<NemesisStrike>(i));
         } while (!in.Ended());
-        MustBeAlone(in, line);
+        RejectOverlap(in, line);
         script_.lines.push_back(std::move(line));
     }
 
@@ -317,19 +319,21 @@ class Parser
         const std::string verb = in.Next();
 
         if (!in.Take("message"))
-            in.Refuse("after '" + verb +
-                      "' at the beginning of a line comes 'message' and its "
-                      "number on the trace; chances of messages are written '" +
-                      kChances + "'");
-        const uint64_t which = in.Number("message", 1, UINT32_MAX);
-        MessageFaults &message = script_.messages[which];
+            in.Reject("expected 'message' and a message number from the trace "
+                      "after '" +
+                      verb +
+                      "'; for random message faults, write a line such as '" +
+                      kMessageFaultsExample + "'");
+        const uint64_t number = in.Number("message", 1, UINT32_MAX);
+        MessageFaults &message = script_.messages[number];
         if (verb == "lose") {
             message.lost = true;
         } else {
             if (!in.Take("by"))
-                in.Refuse("'" + verb +
-                          "' needs 'by' and milliseconds, for instance '" +
-                          verb + " message " + std::to_string(which) +
+                in.Reject("'" + verb +
+                          "' needs 'by' and a time in milliseconds; for "
+                          "example: '" +
+                          verb + " message " + std::to_string(number) +
                           " by 30'");
             const uint64_t us = in.Time("by");
             if (verb == "copy")
@@ -337,18 +341,18 @@ class Parser
             else
                 message.late_us = us;
         }
-        in.MustEnd("One message is one line");
+        in.ExpectEnd("Use a separate line for each message fault");
     }
 
     void Cluster(LineReader &in)
     {
         if (!script_.lines.empty())
-            in.Refuse("the 'cluster' line must come before all commands");
+            in.Reject("the 'cluster' line must come before all commands");
         do {
             const std::string name = in.Ended() ? "" : in.Next();
 
             if (in.Ended())
-                in.Refuse("'cluster' takes names and values, for instance "
+                in.Reject("'cluster' takes names and values; for example: "
                           "'cluster program register nodes 3 r 1'");
             script_.cluster.emplace_back(name, in.Next());
         } while (!in.Ended());
@@ -357,18 +361,18 @@ class Parser
     void Drawn(LineReader &in)
     {
         if (in.Ended() || in.AtNumber())
-            in.Refuse("after 'drawn' comes the test that drew, such as "
-                      "Store.LosesNothingWhileNodesCrash, then numbers");
+            in.Reject("'drawn' needs a test name, such as "
+                      "Store.LosesNothingWhileNodesCrash, followed by numbers");
         std::vector<uint64_t> &numbers = script_.drawn[in.Next()];
         while (!in.Ended()) {
             numbers.push_back(in.Number("drawn", 0, UINT64_MAX));
-            if (numbers.size() > kActsMost)
-                in.Refuse("that is more than any test draws");
+            if (numbers.size() > kMaxScriptActions)
+                in.Reject("'drawn' lists too many numbers for one test");
         }
     }
 };
 
-std::shared_ptr<const Nemesis> the_nemesis;
+std::shared_ptr<const Nemesis> loaded_script;
 
 // Removes a byte order mark, and converts CR LF and CR to LF.
 std::string WithUnixLines(const std::string &text)
@@ -411,11 +415,12 @@ Nemesis ParseNemesis(const std::string &text, const std::string &file)
     std::istringstream in(WithUnixLines(text));
     std::string line;
 
-    if (text.size() > kBytesMost)
-        throw NemesisError(file + ": is longer than a megabyte, which no "
-                                  "script needs to be");
+    if (text.size() > kMaxScriptBytes)
+        throw NemesisError(file +
+                           ": the file is too large; the limit is 1 MiB");
     if (text.find('\0') != text.npos)
-        throw NemesisError(file + ": is not plain text; save it as UTF-8");
+        throw NemesisError(file +
+                           ": the file is not plain text; save it as UTF-8");
     for (size_t number = 1; std::getline(in, line); number++)
         parser.Line(number, line);
     return parser.Done();
@@ -428,8 +433,8 @@ Nemesis ReadNemesis(const std::string &path)
 
     if (!file || !(text << file.rdbuf()))
         throw NemesisError(path +
-                           ": cannot be read, or is empty; name a file of "
-                           "lines such as 'at 120 crash 3 for 200'");
+                           ": the file cannot be read or is empty; it should "
+                           "contain lines such as 'at 120 crash 3 for 200'");
     return ParseNemesis(text.str(), path);
 }
 
@@ -446,29 +451,33 @@ void LoadNemesis(const std::string &path)
                                "as 'at 120 crash 3 for 200'" +
                                fix);
     if (!script.cluster.empty())
-        throw NemesisError(path + ": a test chooses its own cluster" + fix);
-    the_nemesis = std::make_shared<const Nemesis>(std::move(script));
+        throw NemesisError(path +
+                           ": a test sets up its own cluster, so it does not "
+                           "accept a 'cluster' line" +
+                           fix);
+    loaded_script = std::make_shared<const Nemesis>(std::move(script));
 }
 
 std::shared_ptr<const Nemesis> TheNemesis()
 {
-    return the_nemesis;
+    return loaded_script;
 }
 
 const std::vector<uint64_t> *DrawnInScript(const std::string &test)
 {
-    if (the_nemesis == nullptr || the_nemesis->drawn.count(test) == 0)
+    if (loaded_script == nullptr || loaded_script->drawn.count(test) == 0)
         return nullptr;
-    return &the_nemesis->drawn.at(test);
+    return &loaded_script->drawn.at(test);
 }
 
 std::string NemesisMs(uint64_t us)
 {
-    std::string text = std::to_string(us / kMsOfUs);
+    std::string text = std::to_string(us / kMicrosPerMs);
 
-    if (us % kMsOfUs == 0)
+    if (us % kMicrosPerMs == 0)
         return text;
-    std::string part = std::to_string(kMsOfUs + us % kMsOfUs).substr(1);
+    std::string part =
+        std::to_string(kMicrosPerMs + us % kMicrosPerMs).substr(1);
     part.resize(part.find_last_not_of('0') + 1);
     return text + "." + part;
 }

@@ -1,15 +1,18 @@
-// fault_script.h: the language of fault scripts, scenario files and the cluster's prompt.
+// fault_script.h: the language of fault scripts, scenario files and the
+// cluster's prompt.
 //
-// tests/nemesis/README.md is the reference. A line without a time runs after the line before
-// it has finished. A line with a time, in milliseconds, is scheduled:
+// The language is documented in tests/nemesis/README.md. A line without a time
+// runs after the previous line has finished. A line with a time, in
+// milliseconds, is scheduled:
 //
-//     alice put cart milk at 2
-//     cut 1 2 from 3 4 5
-//     at 120 crash 3 for 200
-//     from 0 to 900 lose 30 copy 10 delay 50 by 200   # of 1,000 messages
+//      alice put cart milk at 2
+//      cut 1 2 from 3 4 5
+//      at 120 crash 3 for 200
+//      from 0 to 900 lose 30 copy 10 delay 50 by 200   # per 1,000 messages
 //
-// This file parses scripts. scenario/interpreter.h runs any script. A graded test accepts only
-// scheduled faults (world/world_nemesis.cc), since it has its own clients.
+// This module only parses scripts. The interpreter (scenario/interpreter.h) can
+// run any script. A graded test has its own clients, so it accepts only
+// scheduled faults (world/world_nemesis.cc).
 #pragma once
 
 #include "harness/script/script_types.h"
@@ -24,64 +27,78 @@
 namespace judge
 {
 
-// A fault, or the repair of one. tests/README.md describes how to add a verb.
+// A command that injects or repairs a fault. tests/README.md describes how to
+// add a verb.
 struct NemesisVerb {
     const char *name;
-    bool of_links; // "A B from C" or "A to B C"; else "A B"
-    // What `by` takes; both 0: it takes none.
-    int64_t by_least, by_most;
-    bool in_handlers; // takes `after` and `keep`
+    // If true, the verb takes two groups of nodes, as in "1 2 from 3" or "1 to
+    // 2 3". Otherwise it takes one group.
+    bool affects_links;
+    // The range of the `by` argument. Both are 0 if the verb does not take
+    // `by`.
+    int64_t by_min, by_max;
+    bool can_interrupt_handler; // the verb accepts `after` and `keep`
     const char *example;
-    bool repairs = false; // it ends faults, and takes no `for`
+    bool repairs = false; // the verb ends a fault, and does not accept `for`
 };
 const std::vector<NemesisVerb> &NemesisVerbs();
 
-// What `strike` draws from, as Faults names them.
+// The faults that `strike` can inject (see Faults in world/world.h).
 enum class NemesisStrike { Crash, Cut, OneWay, Pause, Slow, Skew };
 
 struct NemesisNodes {
-    // Each: one after the other, in an `every`; Any: drawn.
+    // Any picks a random node. Each picks the next node on every repetition of
+    // an `every` line.
     enum class Who { Listed, All, Any, Each, Others } who = Who::Listed;
-    std::vector<uint32_t> listed; // by number
+    std::vector<uint32_t> listed; // node IDs, for Who::Listed
 };
 
-// A key or value as a script writes it: in quotes if it is a keyword or has special characters.
+// Formats a key or value for a script, with quotes if it is a keyword or
+// contains special characters.
 std::string ScriptWord(const std::string &bytes);
-// The words after `expect` for a get that returns these values, in any order.
+// Returns the arguments of `expect` that match a get that returns these values,
+// in any order.
 std::string ExpectedValues(std::vector<std::string> values);
 
 struct NemesisLine {
     enum class Kind { Act, Chances, Strikes, Step } kind = Kind::Act;
-    size_t number = 0;     // in the file
-    std::string text;      // as written
-    bool scheduled = true; // it starts with at, every or from
+    size_t number = 0;     // line number in the file
+    std::string text;      // source text of the line
+    bool scheduled = true; // the line starts with at, every or from
     ScenarioStep step;
     uint64_t at_us = 0;
-    // At at_us, after so many of the events of that moment.
+    // The number of simulator events at time at_us that run before this line
+    // does.
     uint64_t after_things = 0;
-    // A repeated act: how often, and until when. Chances and strikes: their end.
+    // every_us is the interval of a repeated action. until_us is the end time
+    // of a repeated action or of a period of random faults.
     uint64_t every_us = 0, until_us = 0;
 
     const NemesisVerb *verb = nullptr;
     NemesisNodes nodes, others;
     bool one_way = false;
-    std::optional<uint64_t> for_us; // none: until all is healed
+    // The duration of the fault. If not set, the fault lasts until the cluster
+    // is healed.
+    std::optional<uint64_t> for_us;
     int64_t by = 0;
-    // The node crashes after so many more effects of its next handlers (none: at once), and
-    // `keep` of its unsynced writes survive.
+    // The node crashes after its handlers have produced `after` more effects,
+    // or immediately if `after` is not set. `keep` is the number of unsynced
+    // writes that survive.
     std::optional<uint64_t> after;
     uint64_t keep = 0;
 
-    // Chances in 1,000: of each message, and of a strike at each fault tick.
+    // Probabilities out of 1,000. `lose`, `copy` and `delay` apply to each
+    // message, and `strike` applies to each fault tick.
     uint32_t lose = 0, copy = 0, delay = 0, strike = 0;
     uint64_t delay_by_ms = 200, jitter_us = 0;
     std::vector<NemesisStrike> strikes;
 };
 
-// The faults of one message.
+// The faults that apply to one specific message.
 struct MessageFaults {
     bool lost = false;
-    std::optional<uint64_t> copied_us; // a copy comes, so much later
+    // If set, a duplicate is delivered after this delay.
+    std::optional<uint64_t> copied_us;
     uint64_t late_us = 0;
 };
 
@@ -90,26 +107,32 @@ struct Nemesis {
     // The settings of the `cluster` line, such as {"nodes", "3"}.
     std::vector<std::pair<std::string, std::string>> cluster;
     std::vector<NemesisLine> lines;
-    std::map<uint64_t, MessageFaults> messages; // by their numbers on the trace
-    // By test: the choices before its run began, in place of those of a seed.
+    // Faults for individual messages, by the message's number in the trace.
+    std::map<uint64_t, MessageFaults> messages;
+    // For each test name, the random choices that the test made before its run
+    // started. They replace the choices that the seed would produce.
     std::map<std::string, std::vector<uint64_t>> drawn;
 };
 
-// The most of virtual time that faults last, in a script as in any run.
+// The maximum length of the fault phase in virtual time, with or without a
+// script.
 constexpr uint64_t kFaultsMs = 20 * 1000;
 
-// Error messages start with `file` and the line number, unless `file` is empty. Both throw
-// NemesisError.
+// Both functions throw a NemesisError for an invalid script. The error message
+// starts with the file name and the line number, unless `file` is empty.
 Nemesis ParseNemesis(const std::string &text, const std::string &file);
 Nemesis ReadNemesis(const std::string &path);
 
-// The script that this process follows; none: NULL. LoadNemesis throws NemesisError.
+// LoadNemesis sets the fault script for this process, and throws a NemesisError
+// if the script is invalid. TheNemesis returns that script, or null if none has
+// been loaded.
 void LoadNemesis(const std::string &path);
 std::shared_ptr<const Nemesis> TheNemesis();
-// What that script says that a test drew. NULL: nothing, or there is no script.
+// Returns the random choices that the loaded script records for a test. Returns
+// null if there are none, or if no script is loaded.
 const std::vector<uint64_t> *DrawnInScript(const std::string &test);
 
-// "120.5": milliseconds as scripts write them.
+// Formats a time in milliseconds as in a script, such as "120.5".
 std::string NemesisMs(uint64_t us);
 
 } // namespace judge

@@ -14,8 +14,8 @@
 namespace judge
 {
 
-constexpr uint64_t kMsOfUs = 1000;
-constexpr uint32_t kNodeMost = 1000;
+constexpr uint64_t kMicrosPerMs = 1000;
+constexpr uint32_t kMaxNodeId = 1000;
 
 inline bool IsDigit(char c)
 {
@@ -24,7 +24,7 @@ inline bool IsDigit(char c)
 
 // Quotes a word for an error message. Truncates a long word, and replaces
 // spaces and unprintable characters with '?'.
-inline std::string Said(const std::string &word)
+inline std::string QuoteWord(const std::string &word)
 {
     std::string text;
 
@@ -47,11 +47,11 @@ class LineReader
                 ReadWord(text, &at);
     }
 
-    [[noreturn]] void Refuse(const std::string &sentence) const
+    [[noreturn]] void Reject(const std::string &message) const
     {
-        throw NemesisError(AtPrompt() ? sentence
+        throw NemesisError(AtPrompt() ? message
                                       : file_ + ":" + std::to_string(number_) +
-                                            ": " + sentence);
+                                            ": " + message);
     }
     bool AtPrompt() const
     {
@@ -61,9 +61,9 @@ class LineReader
     {
         return at_ == words_.size();
     }
-    std::string Here() const
+    std::string DescribeNext() const
     {
-        return Ended() ? "the end of the line" : Said(words_[at_]);
+        return Ended() ? "the end of the line" : QuoteWord(words_[at_]);
     }
     // Returns whether the next word, or the word `ahead` positions after it, is
     // the given keyword. A quoted word is never a keyword.
@@ -91,71 +91,72 @@ class LineReader
 
     // Parses an integer in the given range. `before` is the preceding keyword,
     // for use in error messages.
-    uint64_t Number(const std::string &before, uint64_t least, uint64_t most)
+    uint64_t Number(const std::string &before, uint64_t min, uint64_t max)
     {
-        const auto number = Ended() ? std::nullopt : Whole(words_[at_]);
+        const auto number = Ended() ? std::nullopt : ParseUnsigned(words_[at_]);
 
-        if (!number || *number < least || *number > most)
-            Refuse("after '" + before + "' comes a number from " +
-                   std::to_string(least) + " to " + std::to_string(most) +
-                   ", not " + Here());
+        if (!number || *number < min || *number > max)
+            Reject("expected a number from " + std::to_string(min) + " to " +
+                   std::to_string(max) + " after '" + before + "', not " +
+                   DescribeNext());
         at_++;
         return *number;
     }
-    int64_t Signed(const std::string &before, int64_t least, int64_t most)
+    int64_t Signed(const std::string &before, int64_t min, int64_t max)
     {
         const bool minus = !Ended() && words_[at_][0] == '-';
         const auto number =
-            Ended() ? std::nullopt : Whole(words_[at_].substr(minus ? 1 : 0));
+            Ended() ? std::nullopt
+                    : ParseUnsigned(words_[at_].substr(minus ? 1 : 0));
         // Clamp huge magnitudes to avoid overflow. The range check then rejects
         // them.
         const int64_t value =
             (minus ? -1 : 1) * static_cast<int64_t>(std::min<uint64_t>(
                                    number.value_or(0), 1ull << 62));
 
-        if (!number || value < least || value > most)
-            Refuse("after '" + before + "' comes a number from " +
-                   std::to_string(least) + " to " + std::to_string(most) +
-                   ", not " + Here());
+        if (!number || value < min || value > max)
+            Reject("expected a number from " + std::to_string(min) + " to " +
+                   std::to_string(max) + " after '" + before + "', not " +
+                   DescribeNext());
         at_++;
         return value;
     }
     // Parses a time in milliseconds, and returns it in microseconds. If
     // `events` is not null, the time may have a suffix such as "+3", whose
     // number is stored in `*events`.
-    uint64_t Time(const std::string &before, uint64_t *things = nullptr)
+    uint64_t Time(const std::string &before, uint64_t *events = nullptr)
     {
         const std::string word = Ended() ? "" : words_[at_];
-        const size_t plus = things != nullptr ? word.find('+') : word.npos;
+        const size_t plus = events != nullptr ? word.find('+') : word.npos;
         const std::string ms = word.substr(0, plus);
         const size_t dot = ms.find('.');
-        const auto whole = Whole(ms.substr(0, dot));
+        const auto whole = ParseUnsigned(ms.substr(0, dot));
         std::string part = dot == ms.npos ? "0" : ms.substr(dot + 1);
-        const auto after = plus == word.npos ? std::optional<uint64_t>{0}
-                                             : Whole(word.substr(plus + 1));
+        const auto after = plus == word.npos
+                               ? std::optional<uint64_t>{0}
+                               : ParseUnsigned(word.substr(plus + 1));
 
         part.resize(part.empty() || part.size() > 3 ? 0 : 3, '0');
-        const auto rest = Whole(part);
+        const auto rest = ParseUnsigned(part);
         if (!whole || !rest || !after)
-            Refuse("after '" + before +
-                   "' comes a time in milliseconds, such as 120 or 120.5, "
-                   "not " +
-                   Here());
+            Reject("expected a time in milliseconds, such as 120 or 120.5, "
+                   "after '" +
+                   before + "', not " + DescribeNext());
         if (*whole > kFaultsMs ||
-            *whole * kMsOfUs + *rest > kFaultsMs * kMsOfUs)
-            Refuse("the time " + Here() + " is too long: faults end " +
-                   std::to_string(kFaultsMs) +
-                   " ms after the run begins, at the latest");
+            *whole * kMicrosPerMs + *rest > kFaultsMs * kMicrosPerMs)
+            Reject("the time " + DescribeNext() +
+                   " is too large; the maximum is " +
+                   std::to_string(kFaultsMs) + " ms");
         at_++;
-        if (things != nullptr)
-            *things = *after;
-        return *whole * kMsOfUs + *rest;
+        if (events != nullptr)
+            *events = *after;
+        return *whole * kMicrosPerMs + *rest;
     }
 
-    void MustEnd(const std::string &what)
+    void ExpectEnd(const std::string &advice)
     {
         if (!Ended())
-            Refuse("what does " + Here() + " mean here? " + what);
+            Reject("unexpected word " + DescribeNext() + ". " + advice);
     }
 
   private:
@@ -184,7 +185,7 @@ class LineReader
             word += quoted && text[i] == '\\' ? ReadEscape(text, &i) : text[i];
         }
         if (quoted && i == text.size())
-            Refuse("the closing quotation mark is missing");
+            Reject("the closing quotation mark is missing");
         words_.push_back(word);
         quoted_.push_back(quoted);
         *at = i + (quoted ? 1 : 0);
@@ -198,7 +199,7 @@ class LineReader
             return text[++*at];
         if (rest.size() < 3 || rest[0] != 'x' ||
             rest.find_first_not_of("0123456789abcdef", 1) != rest.npos)
-            Refuse("in quotes, a backslash starts \\\", \\\\ or a byte such as "
+            Reject("invalid escape sequence; use \\\", \\\\ or a byte such as "
                    "\\x0a");
         *at += 3;
         return FromHexDigits(rest.substr(1))[0];
@@ -206,7 +207,7 @@ class LineReader
 
     // Parses a decimal integer. Returns nullopt on overflow, or if the word
     // contains anything other than digits.
-    static std::optional<uint64_t> Whole(const std::string &word)
+    static std::optional<uint64_t> ParseUnsigned(const std::string &word)
     {
         uint64_t value = 0;
 

@@ -9,8 +9,8 @@ namespace judge
 namespace
 {
 
-constexpr uint32_t kDefaultLoadRate = 20,
-                   kLoadRateMax = 500; // operations per second
+// Load rates, in operations per second.
+constexpr uint32_t kDefaultLoadRate = 20, kLoadRateMax = 500;
 
 // The arguments of `expect` that name an outcome rather than a value.
 const char *const kOutcomes[] = {"ok", "nothing", "unavailable", "refused",
@@ -19,11 +19,12 @@ const char *const kOutcomes[] = {"ok", "nothing", "unavailable", "refused",
 std::string TakeKey(LineReader &in, const std::string &example)
 {
     if (in.Ended())
-        in.Refuse("the key is missing, as in '" + example + "'");
+        in.Reject("the key is missing, as in '" + example + "'");
     const std::string key = in.Next();
 
     if (key.empty() || key.size() > KEY_SIZE_MAX)
-        in.Refuse("a key has 1 to " + std::to_string(KEY_SIZE_MAX) + " bytes");
+        in.Reject("a key must have 1 to " + std::to_string(KEY_SIZE_MAX) +
+                  " bytes");
     return key;
 }
 
@@ -38,13 +39,13 @@ ScenarioStep ParseOperation(LineReader &in, const std::string &client)
     step.client = client;
     step.key = TakeKey(in, example);
     if (is_put && (in.Ended() || (in.Is("at") && in.AtNumber(1))))
-        in.Refuse("the value is missing, as in '" + example + "'");
+        in.Reject("the value is missing, as in '" + example + "'");
     if (is_put)
         step.value = in.Next();
     if (in.Take("at"))
-        step.node = static_cast<uint32_t>(in.Number("at", 1, kNodeMost));
-    in.MustEnd("Write '" + example +
-               "', with quotes around words that contain spaces");
+        step.node = static_cast<uint32_t>(in.Number("at", 1, kMaxNodeId));
+    in.ExpectEnd("Write '" + example +
+                 "', with quotes around words that contain spaces");
     return step;
 }
 
@@ -53,8 +54,8 @@ std::string ParseExpected(LineReader &in)
     std::vector<std::string> values;
 
     if (in.Ended())
-        in.Refuse("after 'expect' come the values of a get, or one of ok, "
-                  "nothing, unavailable, refused and unanswered");
+        in.Reject("'expect' needs the values of a get, or one of ok, nothing, "
+                  "unavailable, refused and unanswered");
     for (const char *outcome : kOutcomes)
         if (in.Take(outcome))
             return outcome;
@@ -69,7 +70,7 @@ void ParseShow(LineReader &in, ScenarioStep *step)
         step->kind = ScenarioStep::Kind::ShowCluster;
     } else if (in.AtNumber(1) && in.Take("node")) {
         step->kind = ScenarioStep::Kind::ShowNode;
-        step->node = static_cast<uint32_t>(in.Number("node", 1, kNodeMost));
+        step->node = static_cast<uint32_t>(in.Number("node", 1, kMaxNodeId));
     } else {
         step->kind = ScenarioStep::Kind::ShowKey;
         step->key = TakeKey(in, "show cart");
@@ -85,9 +86,9 @@ std::optional<uint32_t> ParseRate(LineReader &in)
     if (in.Take("off"))
         return 0;
     if (!in.AtNumber())
-        in.Refuse("after 'load' comes on, off, or a number of operations per "
-                  "second, not " +
-                  in.Here());
+        in.Reject("expected on, off or a number of operations per second after "
+                  "'load', not " +
+                  in.DescribeNext());
     return static_cast<uint32_t>(in.Number("load", 0, kLoadRateMax));
 }
 
@@ -117,7 +118,7 @@ std::optional<ScenarioStep> ParseStep(LineReader &in)
     } else {
         return std::nullopt;
     }
-    in.MustEnd("Put quotes around words that contain spaces");
+    in.ExpectEnd("Put quotes around words that contain spaces");
     return step;
 }
 

@@ -36,8 +36,8 @@ struct ScenarioStep {
     // For Expect: the output of ExpectedValues, or an outcome keyword.
     std::string expected;
     uint64_t wait_us = 0; // for Wait
-    std::optional<uint32_t>
-        rate; // of Load, in operations per second; none: only report
+    // For Load: operations per second, or nullopt to only print statistics.
+    std::optional<uint32_t> rate;
 };
 
 } // namespace judge

@@ -151,7 +151,7 @@ TEST(Process, RefusesAStoreThatIsInUse)
     NodeProcess second(argv, workspace.Path() / "two");
     EXPECT_THROW(second.AwaitPorts(), InfraError);
     EXPECT_THAT(second.Obituary(),
-                HasSubstr("status 70; it printed: dynamo-node 1: cannot open "
+                HasSubstr("status 70; output: dynamo-node 1: cannot open "
                           "the store: another process"));
 }
 

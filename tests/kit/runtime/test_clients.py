@@ -20,7 +20,7 @@ pytestmark = pytest.mark.xdist_group("clients")
 def port(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     store = Store(tmp_path_factory.mktemp("clients"), nodes=3)
     yield str(store.port)
-    store.end()
+    store.stop()
 
 
 def run(*command: str, stdin: bytes = b"") -> str:

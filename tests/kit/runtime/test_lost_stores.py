@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.real_store import PATIENCE_S, Store, free_ports
+from tests.kit.real_store import TIMEOUT_S, Store, free_ports
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -30,7 +30,7 @@ def launch(folder, *flags):
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
-        timeout=PATIENCE_S,
+        timeout=TIMEOUT_S,
     )
     assert done.returncode == 1, done.stdout
     return done.stderr
@@ -67,7 +67,7 @@ def test_lab_4_rejoins_with_a_new_disk_each_time(tmp_path):
                 "node 2 has all values", lambda: versions(store, 2, "key") == values
             )
         finally:
-            store.end()
+            store.stop()
 
 
 @pytest.mark.parametrize("program", ["ring", "register", "vclock", "dvv"])
@@ -77,14 +77,14 @@ def test_other_programs_stay_down_until_the_store_is_back(program, tmp_path):
     try:
         folder.rename(backup)
         store.kill(1)
-        store.wait("the restart is refused", lambda: "is gone" in store.said())
-        assert "Put the store back" in store.said()
+        store.wait("the restart is refused", lambda: "is gone" in store.output())
+        assert "Put the store back" in store.output()
         assert not folder.exists()
         assert redis.Redis(port=store.ports[1]).ping()
         backup.rename(folder)
-        store.wait("node 1 restarts", lambda: "node 1 is up again" in store.said())
+        store.wait("node 1 restarts", lambda: "node 1 is up again" in store.output())
     finally:
-        store.end()
+        store.stop()
 
 
 def test_stores_fit_into_a_small_address_space(tmp_path):
@@ -94,7 +94,7 @@ def test_stores_fit_into_a_small_address_space(tmp_path):
         put(store, 1, "key", "kept")
         assert versions(store, 2, "key") == [b"kept"]
     finally:
-        store.end()
+        store.stop()
 
 
 def test_one_damaged_store_does_not_stop_the_others(tmp_path):
@@ -105,17 +105,17 @@ def test_one_damaged_store_does_not_stop_the_others(tmp_path):
             file.write(bytes(8192))
         store.kill(3)
         store.wait(
-            "node 3 fails to start", lambda: "node 3 did not start" in store.said()
+            "node 3 fails to start", lambda: "node 3 did not start" in store.output()
         )
-        assert "damaged" in store.said()
+        assert "damaged" in store.output()
         assert versions(store, 1, "key") == [b"kept"]
     finally:
-        store.end()
+        store.stop()
     again = Store(tmp_path)
     try:
         assert versions(again, 1, "key") == [b"kept"]
     finally:
-        again.end()
+        again.stop()
 
 
 @pytest.mark.parametrize("size", [8192, 12288, 100_000])
@@ -125,7 +125,7 @@ def test_a_truncated_store_is_reported(size, tmp_path):
         for number in range(60):
             put(store, 1, f"key{number}", "x" * 3000)
     finally:
-        store.end()
+        store.stop()
     os.truncate(tmp_path / "stores/node-1/data.mdb", size)
     errors = launch(tmp_path, "--nodes=1")
     assert re.search("dynamo-node 1: (cannot open )?the store", errors)
@@ -138,7 +138,7 @@ def test_a_failed_first_start_does_not_claim_the_folder(tmp_path):
         assert "not available" in launch(tmp_path, f"--port={taken.getsockname()[1]}")
     # These quorums cannot mask a Byzantine node, so the program refuses to open.
     assert "did not start" in launch(tmp_path, "--program=masking", "--f=1")
-    Store(tmp_path, "--program=register", nodes=3).end()
+    Store(tmp_path, "--program=register", nodes=3).stop()
 
 
 def test_two_makes_can_run_at_once():

@@ -19,6 +19,6 @@ def test_a_node_is_killed_and_returns(tmp_path: Path) -> None:
         check=False,
     )
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "lost in the end, over all nodes: 0" in done.stdout
+    assert "acknowledged writes lost, summed over all nodes: 0" in done.stdout
     assert len(json.loads((tmp_path / "load.json").read_text())["seconds"]) >= 9
     assert "One of 5 nodes is down" in (tmp_path / "sla.svg").read_text("utf-8")

@@ -41,4 +41,4 @@ def test_a_released_store_is_opened(program: str, tmp_path: Path) -> None:
             client.execute_command("DYN.PUT", "cart", context, "milk tea")
             assert client.get("cart") == b"milk tea"
     finally:
-        store.end()
+        store.stop()

@@ -186,7 +186,7 @@ def test_the_command_line_overrides_the_cluster_line(tmp_path):
             "s.scenario:2: there is no node 6; the nodes are 1 to 5",
         ),
         ("cluster colour red\n", "'colour' is not a setting"),
-        ("cluster nodes many\n", "NODES is 1 to 99, not 'many'"),
+        ("cluster nodes many\n", "NODES must be between 1 and 99, not 'many'"),
         ("settle\n", "'settle' is for lab 4"),
         ("cluster program dynamo\njoin 5\n", "FIRST=4"),
         ("get x\n".encode("utf-16"), "save it as UTF-8"),

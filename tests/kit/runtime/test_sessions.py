@@ -17,7 +17,7 @@ from typing import Any
 
 import pytest
 
-from tests.kit.real_store import NODE, PATIENCE_S, Store, free_ports
+from tests.kit.real_store import NODE, TIMEOUT_S, Store, free_ports
 
 ROOT = Path(__file__).resolve().parents[3]
 NODES = 5
@@ -37,10 +37,10 @@ def block(language: str) -> str:
 
 
 def kill_one(store: Store) -> None:
-    restarts = store.said().count("is up again")
+    restarts = store.output().count("is up again")
     store.kill(random.randint(1, NODES))
     store.wait(
-        "the node has restarted", lambda: store.said().count("is up again") > restarts
+        "the node has restarted", lambda: store.output().count("is up again") > restarts
     )
 
 
@@ -61,8 +61,8 @@ def store(tmp_path: Path) -> Iterator[Store]:
         pytest.fail(f"{NODE} is missing: run 'make ready' first")
     cluster = Store(tmp_path)
     yield cluster
-    cluster.end()
-    assert cluster.process.returncode == 0, cluster.said()
+    cluster.stop()
+    assert cluster.process.returncode == 0, cluster.output()
 
 
 def commands(session: str) -> list[tuple[str, str]]:
@@ -82,7 +82,7 @@ def test_the_session_of_redis_cli(store: Store) -> None:
         script += command + "\n"
         expected += output
     done = subprocess.run(
-        ["bash", "-c", script], capture_output=True, text=True, timeout=PATIENCE_S
+        ["bash", "-c", script], capture_output=True, text=True, timeout=TIMEOUT_S
     )
 
     def lines(text: str) -> list[str]:
@@ -129,7 +129,7 @@ def test_the_cart_in_python_loses_nothing_while_nodes_are_killed(
         )
         assert context
         found = set().union(*(value.split() for value in values))
-        assert set(added) - found == set(), f"node {node + 1}: {store.said()}"
+        assert set(added) - found == set(), f"node {node + 1}: {store.output()}"
 
 
 def ask(port: int, *words: str) -> str:
@@ -141,10 +141,10 @@ def ask(port: int, *words: str) -> str:
 
 def test_data_survives_a_cluster_restart(store: Store, tmp_path: Path) -> None:
     assert ask(store.port, "SET", "tea", "green") == "OK"
-    store.end()
+    store.stop()
     again = Store(tmp_path)
     assert ask(again.port + 3, "GET", "tea") == "green"
-    again.end()
+    again.stop()
     assert again.process.returncode == 0
 
 
@@ -154,9 +154,9 @@ def test_nodes_can_join_the_initial_members(tmp_path: Path) -> None:
     assert ask(store.port, "DYN.JOIN", "4") == "OK"
     assert ask(store.port, "DYN.JOIN", "4").startswith("EXIST")
     assert ask(store.port + 4, "GET", "tea") == "green"
-    store.end()
+    store.stop()
     assert store.process.returncode == 0
-    assert "DYN.JOIN 5" in store.said()
+    assert "DYN.JOIN 5" in store.output()
 
 
 def launch_error(*flags: str) -> str:
@@ -166,7 +166,7 @@ def launch_error(*flags: str) -> str:
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
-        timeout=PATIENCE_S,
+        timeout=TIMEOUT_S,
     )
     assert done.returncode == 1
     assert done.stderr.count("\n") == 1, done.stderr
@@ -176,17 +176,19 @@ def launch_error(*flags: str) -> str:
 def test_launch_errors_name_their_cause(store: Store, tmp_path: Path) -> None:
     free = free_ports(NODES)
     data = f"--data={tmp_path / 'stores'}"
-    assert "runs on" in launch_error(data, f"--port={free}")
-    assert f"port {store.port}, node 1's" in launch_error(
+    assert "already running on" in launch_error(data, f"--port={free}")
+    assert f"port {store.port} for node 1" in launch_error(
         f"--data={tmp_path / 'other'}", f"--port={store.port}"
     )
-    store.end()
-    assert "holds the stores of a cluster of NODES=5 N=3" in launch_error(
+    store.stop()
+    assert "contains the data of a cluster with NODES=5 N=3" in launch_error(
         data, "--nodes=4", f"--port={free}"
     )
-    assert "N is 1 to 5" in launch_error("-n=6", f"--data={tmp_path / 'new'}")
-    assert "NODES is 1 to 99" in launch_error("--nodes=0")
-    assert "FIRST is for PROGRAM=dynamo" in launch_error("--first=3")
-    assert "FIRST is N to NODES, 3 to 5" in launch_error(
+    assert "N must be between 1 and 5" in launch_error(
+        "-n=6", f"--data={tmp_path / 'new'}"
+    )
+    assert "NODES must be between 1 and 99" in launch_error("--nodes=0")
+    assert "FIRST requires PROGRAM=dynamo" in launch_error("--first=3")
+    assert "FIRST must be between N (3) and NODES (5)" in launch_error(
         "--program=dynamo", "--first=2"
     )
