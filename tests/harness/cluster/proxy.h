@@ -35,8 +35,8 @@ class Proxy
     // is not listening.
     void Lead(node_id to, uint16_t port);
 
-    // Drops all messages from `from` to `to`, including those in flight, until
-    // Join is called. Connections stay open.
+    // Drops all messages in one direction of a link, including those in flight,
+    // until Join is called. Connections stay open.
     void Cut(node_id from, node_id to);
     void Join(node_id from, node_id to);
 
