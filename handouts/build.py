@@ -86,8 +86,10 @@ def build_common_guide(lab: Lab, out: Path) -> Path:
 
 
 def package_guide(lab: Lab, page: Path) -> bytes:
-    """Returns the HTML guide for the lab's package, after checking the links to it from
-    the handout `page`."""
+    """Returns the HTML guide for the lab's package.
+
+    Also checks the links that point from the handout `page` into the guide.
+    """
     with tempfile.TemporaryDirectory() as folder:
         guide = to_html(expand_guide(lab), Path(folder, GUIDE), lab)
         check_links(lab, page, guide)
@@ -102,7 +104,7 @@ def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
     run(
         [
             pandoc,
-            *("+RTS", "-A64m", "-RTS"),  # fewer garbage collections
+            *("+RTS", "-A64m", "-RTS"),  # reduces garbage collection time
             "--from=markdown",
             "--to=html5",
             "--standalone",
@@ -143,8 +145,8 @@ def data_url(image: str, lab: Lab | None) -> str:
 
 
 def check_links(lab: Lab, page: Path, guide: Path) -> None:
-    """Fails if a link within either page, a link from the handout to the guide, or an
-    anchor in lab.toml has no target."""
+    """Fails if any of these has no target: a link within either page, a link from the
+    handout to the guide, or an anchor in lab.toml."""
     handout, common = (path.read_text(encoding="utf-8") for path in (page, guide))
     parts = {part.anchor for part in lab.parts}
     missing = {

@@ -13,7 +13,8 @@ from handouts.diagrams.svg import BLACK, GREY, WHITE, Point
 
 
 class Stop(NamedTuple):
-    """A point where a walk meets a node: a token, or the middle of a partition."""
+    """A point where a walk around the ring reaches a node: either a token or the middle
+    of a partition."""
 
     position: float
     node: int
@@ -41,7 +42,8 @@ class Circle:
     radius: float
 
     def point(self, position: float, offset: float = 0) -> Point:
-        """Returns the point of a position, `offset` pixels outside the circle."""
+        """Returns the coordinates of a ring position, `offset` pixels outside the
+        circle."""
         angle = 2 * math.pi * position / RING_SIZE
         (x, y), radius = self.centre, self.radius + offset
         return x + radius * math.sin(angle), y - radius * math.cos(angle)
@@ -53,7 +55,8 @@ class Circle:
         return svg.path(data, colour, **style)
 
     def arrow(self, start: float, end: float, colour: str, width: float) -> list[str]:
-        # The direction of the head is that of a chord as long as the head.
+        # Align the arrowhead with the chord that ends at its tip and has the same
+        # length as the arrowhead.
         length = 5 + 3 * width
         span = length * RING_SIZE / (2 * math.pi * self.radius)
         return [
@@ -62,7 +65,7 @@ class Circle:
         ]
 
     def token_ranges(self, width: float) -> list[str]:
-        """Draws each range in the colour of the node whose token ends it."""
+        """Draws each range in the colour of the node whose token ends the range."""
         starts = [TOKENS[-1].position - RING_SIZE, *(t.position for t in TOKENS)]
         return [
             self.arc(start, token.position, COLOURS[token.node], stroke_width=width)
@@ -78,7 +81,8 @@ class Circle:
         ]
 
     def boundaries(self, inner: float, outer: float, colour: str) -> list[str]:
-        """Draws a radial line between two offsets at the start of each partition."""
+        """Draws a radial line at the start of each partition, between the two given
+        offsets."""
         return [
             svg.line(self.point(start, inner), self.point(start, outer), colour)
             for start in range(0, RING_SIZE, PARTITION_SIZE)
@@ -129,7 +133,8 @@ def example_ring() -> str:
 
 
 def walk(stops: list[Stop], start: float) -> list[Stop]:
-    """Returns the first stop of each of the first N nodes clockwise from `start`."""
+    """Walks clockwise from `start` and returns the first stop at each of the first N
+    distinct nodes."""
     found: dict[int, Stop] = {}
     for stop in [stop for stop in stops if stop.position >= start] + stops:
         if len(found) < N:

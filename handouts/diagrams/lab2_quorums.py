@@ -57,7 +57,7 @@ class Operation:
     request: str  # from the client
     query: str  # to the replicas
     replies: tuple[str, str]
-    choice: str  # made by the coordinator after R replies
+    choice: str  # what the coordinator chooses after R replies
     response: str  # to the client
 
 

@@ -37,10 +37,10 @@ COLOURS = {
 class Excerpt:
     """The part of a trace to draw."""
 
-    name: str  # of both the trace and the figure
+    name: str  # names both the trace and the figure
     title: str
     spans: list[tuple[int, int]]  # inclusive ranges of event numbers
-    remarks: dict[int, str]  # text to print after an operation's result, by its number
+    remarks: dict[int, str]  # text to print after a result, keyed by operation number
 
 
 EXCERPTS = [
@@ -115,8 +115,11 @@ class TraceDiagram(Diagram):
         return self.render(self.bottom + 8)
 
     def lay_out_rows(self) -> None:
-        """Assigns a row to each visible event. Draws a rule wherever the time
-        advances, and an ellipsis wherever events are omitted."""
+        """Assigns a row to each visible event.
+
+        Draws a horizontal line wherever the time advances, and an ellipsis wherever
+        events are omitted.
+        """
         self.draw_time(16, "ms")
         self.labels.append(svg.text(BAR_X + BAR_WIDTH / 2, 16, "clients"))
         time = None
@@ -191,7 +194,8 @@ class TraceDiagram(Diagram):
         offset, anchor = (8, "start") if rightwards else (-8, "end")
         visible = 0.6
         if lost := self.row_of("lose", m=send["m"]):
-            # Extend the line so that its visible part ends in the row of the loss.
+            # Extend the line so that its visible part ends in the row where the message
+            # is lost.
             delivery, end = Delivery.LOST, sent + (lost - sent) / visible
         elif received := self.row_of("recv", m=send["m"]):
             delivery, end = Delivery.DELIVERED, received

@@ -30,14 +30,15 @@ class File:
     height: float = 42
 
     def point(self, right: float, down: float) -> Point:
-        """Returns a point, given as fractions of the box's width and height."""
+        """Returns the point at the given fractions of the box's width and height."""
         return self.x + right * self.width, self.y + down * self.height
 
     def draw(self) -> list[str]:
         """Draws the box, plus a grey variant for courses that provide the file.
 
-        The conditions are evaluated by handouts/tools/directives.py. The box for the
-        full course comes last, so it is on top in viewers that ignore them.
+        Each variant is wrapped in a condition that handouts/tools/directives.py
+        evaluates. The box for the full course comes last, so that it is on top in
+        viewers that ignore the conditions.
         """
         if part := re.match(r"part ([A-Z])", self.caption):
             condition, caption = part[1], self.caption.replace(part[0], "provided")
@@ -75,7 +76,7 @@ def call_graph() -> str:
     hooks = File("replica_hooks.c", "surroundings.h", PROVIDED, 322, 174, 132)
     handoff = File("handoff.c", "part C", STUDENT, 150, 246)
     sloppy = File("sloppy.c", "part B", STUDENT, 322, 246, 132)
-    # These two files have too many callers for arrows.
+    # These two files have too many callers to show with arrows.
     callers = "part A: called by the node, handoff.c and antientropy.c"
     detector = File("detector.c", callers, STUDENT, 6, 318, 448)
     callers = "called by every file that looks up the owners of a key"

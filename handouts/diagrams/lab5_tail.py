@@ -12,8 +12,8 @@ LEFT, RIGHT = 26, 366  # the ends of the time axis
 ROW_HEIGHT = 22
 IN_FLIGHT, WAITING, UNUSED, STALLED = "#0072b2", "#f0b27a", "#cccccc", "#e6e6e2"
 
-# The example in part B of lab5.md. A request is the times at which it is due, sent and
-# answered, in µs.
+# The example in part B of lab5.md. Each request is a tuple of its scheduled time, send
+# time and reply time, in µs.
 Request = tuple[int, int, int]
 STALL = (200, 600)
 CLOSED_LOOP = [

@@ -45,7 +45,8 @@ class Diagram:
         self.font_size = font_size
         self.stroke_width = stroke_width
         self.top = 40 if subtitles else 24  # where the lifelines start
-        # A participant in this map is down from the top to the given height.
+        # Maps each participant that starts out down to the y coordinate at which it
+        # comes back up.
         self.down_until: dict[str, float] = {}
         # The layers, from back to front. The lifelines lie on top of the background.
         self.background: list[str] = []

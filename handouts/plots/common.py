@@ -133,8 +133,10 @@ def template_of(lab: str) -> str:
 
 
 def command_for(lab: str, tests: str) -> str:
-    """Returns HTML for the command that runs the tests matching the pattern `tests`, or
-    all tests if the course has none that match."""
+    """Returns the HTML for a command that runs the tests matching the pattern `tests`.
+
+    If no test in the course matches, the command runs all tests.
+    """
     (description,) = ROOT.glob(f"labs/{lab}-*/lab.toml")
     names = re.findall(r'(?m)^name = "(.*)"', description.read_text(encoding="utf-8"))
     matching = any(fnmatchcase(name, tests) for name in names)
@@ -157,11 +159,10 @@ def write_page(
 
 
 def trace_tool(program: Path) -> Path:
-    """Finds trace-tool in the build directory of `program`, which is in
-    BUILD/hosts/SRC/.
+    """Locates trace-tool relative to `program`, which is in BUILD/hosts/SRC/.
 
-    Make copies a package's prebuilt tool to judge-compiled/, and otherwise builds it in
-    judge/.
+    If the package has a prebuilt trace-tool, make copies it to BUILD/judge-compiled/.
+    Otherwise make builds the tool in BUILD/judge/.
     """
     for build in (*list(program.absolute().parents)[2:3], ROOT / "build"):
         for folder in ("judge", "judge-compiled"):

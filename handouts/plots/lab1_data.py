@@ -28,7 +28,8 @@ TRIALS_MIN = 3
 CHECK_TRIALS = 12  # about 5 s with the reference solution; the seeds are fixed
 # Figure 6: the fractions of out-of-balance nodes that section 6.2 reports.
 PAPER_LOW, PAPER_HIGH = 0.20, 0.10
-# Output prefixes for an incorrect and a missing ring_list_across_places.
+# The output starts with one of these if ring_list_across_places is incorrect or not
+# implemented.
 WRONG, NOT_IMPLEMENTED = "wrong: ", "unwritten"
 
 
@@ -63,8 +64,8 @@ class Window:
 
 @dataclass(frozen=True)
 class Survivors:
-    """The fraction of keys with a given number of replicas left after a data centre is
-    lost."""
+    """The fraction of keys that still have a given number of replicas after a data
+    centre is lost."""
 
     replicas: int
     plain: float  # with ring_preference_list

@@ -35,7 +35,8 @@ class Freshness:
 
     @property
     def error(self) -> float:
-        """Two standard errors, or the rule of three if all trials agree."""
+        """The margin of error: two standard errors, or 3 / trials (the rule of three)
+        if all trials have the same outcome."""
         spread = 2 * math.sqrt(self.share * (1 - self.share) / self.trials)
         return max(spread, 3 / self.trials if self.share in (0, 1) else 0)
 
@@ -81,8 +82,8 @@ class Quorums:
         return [float(ms) for ms in source[operation + "_ms"]]
 
     def succeeded(self, operation: str, down: int) -> float:
-        """Returns the fraction of the sets of `down` failed nodes with which the
-        operation succeeds."""
+        """Returns the operation's success rate over all combinations of `down` failed
+        nodes."""
         codes = [
             bool(row[operation])
             for row in self.raw["availability"]
@@ -100,8 +101,8 @@ class Quorums:
 
     @property
     def predicted_availability(self) -> list[tuple[float, float, float, float]]:
-        """Rows of four probabilities: that a given node is up, that at least R nodes
-        are up, that at least W are, and that both quorums are available."""
+        """Rows of four probabilities: a given node is up, at least R nodes are up, at
+        least W nodes are up, and both quorums are available."""
         rows = self.raw["predicted_availability"]
         return [(up, r_up, w_up, both_up) for up, r_up, w_up, both_up in rows]
 

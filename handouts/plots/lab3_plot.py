@@ -30,8 +30,8 @@ from handouts.plots.lab3_data import (
     measure,
 )
 
-# Keyed by (program, whether there is one coordinator). The colours are colour-blind
-# safe.
+# Keyed by (program, whether all puts use the same coordinator). The palette is
+# colour-blind safe.
 COLOURS = {
     ("vclock", True): "#d55e00",
     ("vclock", False): "#0072b2",

@@ -23,8 +23,8 @@ class Repair:
     differ: int
     bytes: int  # total size of the encoded messages
     trees: int  # the portion spent on subtree requests and replies
-    naive: int  # the total if one replica sent every key and hash instead
-    whole: bool  # whether full nodes ran, rather than only the functions of merkle.h
+    naive: int  # the total if one replica simply sent all its keys and hashes
+    whole: bool  # true for runs with full nodes, false for merkle.h alone
 
 
 @dataclass(frozen=True)
@@ -60,7 +60,7 @@ class Fault:
 
 @dataclass(frozen=True)
 class Recovery:
-    """The cost for a restarted node to catch up."""
+    """The cost of bringing a restarted node up to date."""
 
     missed: int  # number of keys
     ms: int
@@ -75,11 +75,13 @@ class GossipRun:
     nodes: int
     looks: int  # samples per gossip round
     bytes: int  # total gossip traffic
-    knowing: list[int]  # the number of informed nodes, initially and at each sample
+    # The number of nodes that have received the change, at the start and at each
+    # sample.
+    knowing: list[int]
 
     @property
     def rounds(self) -> float:
-        """The number of rounds until every node is informed."""
+        """The number of rounds until every node has received the change."""
         return (len(self.knowing) - 1) / self.looks
 
     @property
@@ -118,9 +120,9 @@ class Data:
         return [Second(**row) for row in self.raw["outages"]["modes"][mode]]
 
     def during(self, mode: str, down: int | None) -> Second:
-        """Sums the whole seconds of all faults with the given `down` value.
+        """Sums the per-second counts over all faults with the given `down` value.
 
-        If `down` is None, sums the seconds before the first fault.
+        If `down` is None, sums the counts before the first fault.
         """
         spans = [
             (t.from_ms // 1000, t.until_ms // 1000)

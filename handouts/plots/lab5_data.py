@@ -73,7 +73,8 @@ class Store:
 
     @property
     def factor(self) -> float:
-        """The factor by which the average is too high or too low."""
+        """The factor by which the average of the percentiles is off, in either
+        direction."""
         return max(self.average / self.exact, self.exact / self.average)
 
 
@@ -110,7 +111,8 @@ class Pages:
 class Comparison:
     """Latency percentiles with and without the technique under test."""
 
-    percentiles: list[tuple[int, int, int]]  # percentile, latency with, latency without
+    # Rows of (percentile, latency with the technique, latency without it).
+    percentiles: list[tuple[int, int, int]]
 
     def at(self, per_million: int) -> tuple[int, int]:
         return next((a, b) for share, a, b in self.percentiles if share == per_million)
@@ -138,7 +140,7 @@ class Tail:
     """The read latency for one hedging budget."""
 
     budget: int  # hedged requests allowed per thousand reads
-    seconds: int  # the number of hedged ("second") requests
+    seconds: int  # the number of hedged requests (not a duration)
     percentiles: list[tuple[int, int]]  # percentile, latency
 
     def at(self, per_million: int) -> int:

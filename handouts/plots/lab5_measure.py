@@ -28,7 +28,7 @@ from handouts.plots.lab5_measure_page import draw
 
 RATE_MIN, RATE_MAX = 100, 1000  # requests per second
 UTILIZATION = 0.3  # target load, as a fraction of one closed-loop client's throughput
-OVERTIME_S = 20  # an experiment that overruns by this much is treated as hung
+OVERTIME_S = 20  # an experiment that overruns this long is considered hung
 STORE_FAILED = 3  # exit status of the program when the store fails; see measure.h
 Result = dict[str, Any]
 
@@ -40,7 +40,7 @@ class Experiment:
     share: float  # fraction of the total running time
     connections: int  # per node
     pause_s: float
-    period_s: float | None = None  # None means a single pause of the first node
+    period_s: float | None = None  # None: pause only the first node, once
     lag_ms: int = 0  # delay on the links between the last node and the others
 
     def pauses(self, seconds: float) -> Iterator[tuple[float, int]]:
@@ -65,8 +65,10 @@ class Failed(Exception):
 
 
 class Run:
-    """A running instance of the measurement program. If it is given no ports, it only
-    checks for unimplemented functions."""
+    """A running instance of the measurement program.
+
+    If no ports are given, the program only checks for unimplemented functions.
+    """
 
     def __init__(self, program: Path, *arguments: object) -> None:
         self.command = [str(program.resolve()), *map(str, arguments)]
@@ -154,7 +156,7 @@ def perform(
 
 
 def find_stubs(program: Path) -> dict[str, str]:
-    """Returns the experiments that cannot run, mapped to the reason."""
+    """Returns a map from each experiment that cannot run to the reason."""
     skipped = {}
     for experiment in EXPERIMENTS:
         try:

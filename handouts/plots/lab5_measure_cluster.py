@@ -131,7 +131,8 @@ def running(command: list[str], lag_ms: int = 0) -> Iterator[Cluster]:
         stack.callback(stop, launcher)
         await_output(launcher, log, f" {ports[-1]}")  # the banner lists the ports
         if lag_ms:
-            # `slow` prints nothing, so the output of `show` confirms that it has run.
+            # `slow` prints nothing, so wait for the output of `show` to confirm that
+            # `slow` has run.
             os.write(keyboard, f"slow {NODES} by {lag_ms}\nshow\n".encode())
             await_output(launcher, log, f"node {NODES} ")
         pids = [pid_of(port) for port in ports]

@@ -157,7 +157,7 @@ def omission(results: Result, out: Path) -> dict[str, str]:
         points = [((at - zero) / 1e6, us / 1000) for at, us in result["samples"]]
         near = [point for point in points if -0.4 < point[0] < 1.2] or points
         left.plot(*zip(*near), marker, color=colour, label=label, markersize=4)
-    # `points` still holds the closed loop
+    # `points` still holds the closed-loop data from the last iteration.
     slowest = max(points, key=lambda point: float(point[1]))
     left.plot(*slowest, "x", color=GREEN, markersize=11, markeredgewidth=2.5)
     left.axvspan(0, int(pause_ms(opened)) / 1000, color="#eeeeee", zorder=0)

@@ -83,7 +83,8 @@ class Package:
 
 
 def solution(name: str) -> str:
-    """Returns a file of the reference solution, laid out like its starter file."""
+    """Returns a file of the reference solution, with the same layout as the
+    corresponding starter file."""
     folder = ROOT / "solution"
     return starter.starter(starter.pieces(folder / name), lambda _: False, folder)
 
@@ -91,7 +92,7 @@ def solution(name: str) -> str:
 @contextmanager
 def shortcuts() -> Iterator[None]:
     """Skips the slowest steps of a build: PDF rendering, syntax highlighting and
-    compression. None of them affects what a package mentions."""
+    compression. These steps do not affect the text of a package."""
     run, compress = build.run, gzip.compress
 
     def quick_run(argv: list[str], stdin: str | None = None) -> None:

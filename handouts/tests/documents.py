@@ -18,7 +18,7 @@ SVG_URL = "data:image/svg+xml;base64,"
 
 @dataclass
 class Document:
-    name: str  # its path in the package, or the command that prints it
+    name: str  # the path in the package, or the command that prints the text
     paragraphs: list[str] = field(default_factory=list)  # all text, without markup
     code: list[str] = field(default_factory=list)  # inline code
     lines: list[str] = field(default_factory=list)  # lines of all code blocks
@@ -164,7 +164,8 @@ def from_help(package: Package) -> Document:
         command, cwd=package.home, capture_output=True, text=True, check=True
     ).stdout
     entries = re.sub(r"\n {20,}", " ", text).splitlines()
-    # A long target is separated from its description by a single space.
+    # Only one space separates a long target from its description, so normalize the
+    # separator to two spaces.
     lines = [re.sub(r"^ *(make \S+) +", r"\1  ", entry) for entry in entries]
     return Document("make help", [*map(one_line, entries)], lines=lines)
 

@@ -31,8 +31,8 @@ FOLDER = re.compile(r"(?:\.?[\w-]+/)+[\w-]*")
 PLACEHOLDER = re.compile(r"[A-Z]{3,}|^Suite\.|^\.\.\.$|^file$|^folder$")
 SUITES = {test.name.partition(".")[0] for lab in all_labs() for test in lab.tests}
 SYSTEM_HEADERS = ["/usr/include", *glob("/usr/lib/gcc/*/*/include")]
-# Nouns that refer to a file in phrases like "your dots", in addition to the file's
-# stem.
+# Alternative names for each file in phrases like "your dots". The file's stem is always
+# recognized too.
 NOUNS = {
     "dvv.c": "dots|dotted version vectors",
     "staleness.c": "prediction",
@@ -79,7 +79,7 @@ def file_exists(package: Package, name: str) -> bool:
     scripts = (path for path in package.files if path.endswith(".py"))
     return (
         any(fnmatchcase(f"/{path}", f"*/{name}") for path in package.files)
-        or f"{stem}.c" in lab.files  # also matches files split from it
+        or f"{stem}.c" in lab.files  # also matches files split off from that .c file
         or name.removeprefix("starter/") in lab.needs  # shipped in compiled form
         # checked after running the command that creates it
         or name.startswith("build/")

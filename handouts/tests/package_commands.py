@@ -83,7 +83,8 @@ def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
         for line in document.lines
         if document.name == "make help" and line.startswith("make ")
     }
-    # A line without a placeholder only lists options, which may not apply to this lab.
+    # Skip help lines without a placeholder. They only list options, which may not apply
+    # to this lab.
     usage = {
         target: words
         for target, words in usage.items()
@@ -139,7 +140,7 @@ def run(package: Package, *words: str) -> str | None:
             stdout=log,
             stderr=log,
             start_new_session=True,
-            # A shell starts background jobs with SIGINT ignored.
+            # Restore SIGINT, which is ignored if the tests run as a background job.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
         deadline = time.monotonic() + TIMEOUT_S

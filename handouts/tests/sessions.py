@@ -37,12 +37,13 @@ from pathlib import Path
 START = "$ make cluster"
 PROMPT = "> "
 DEFAULTS = {"NODES": "5", "PORT": "7001", "DATA": "build/cluster"}
-PORTS = range(17000, 17900)  # below the ephemeral range, which links between nodes use
+# Below the ephemeral port range, which is used for connections between nodes.
+PORTS = range(17000, 17900)
 TIMEOUT_S = 300  # per command; the first command includes the build
 
 
 class SessionError(Exception):
-    """The prompt did not behave as the page shows."""
+    """The session's output differs from what the page shows."""
 
 
 @dataclass(frozen=True)
@@ -93,7 +94,7 @@ def free_ports(count: int) -> int:
 
 def become_foreground_job() -> None:
     fcntl.ioctl(0, termios.TIOCSCTTY, 0)
-    # A shell starts background jobs with SIGINT ignored.
+    # Restore SIGINT, which is ignored if the tests run as a background job.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
 
 
@@ -134,8 +135,8 @@ class Terminal:
 
     def enter(self, line: str) -> str:
         """Types a line, and returns its output without the echo."""
-        # The editor prints the prompt before it takes over the terminal. Input that
-        # arrives in between would be echoed twice.
+        # The line editor prints the prompt before it switches the terminal to raw mode.
+        # Input that arrives in between would be echoed twice.
         deadline = time.monotonic() + TIMEOUT_S
         while termios.tcgetattr(self.master)[3] & termios.ICANON:
             if self.process.poll() is not None or time.monotonic() > deadline:

@@ -46,8 +46,8 @@ def unpacked(
 
 def with_common_objects(home: Path) -> Path:
     """Copies in the objects that all packages share, to save build time. Only the test
-    for lab 1 compiles them from scratch."""
-    assert make(home, "help")[0] == 0  # the first make in a package empties build/
+    for lab 1 compiles these objects from scratch."""
+    assert make(home, "help")[0] == 0  # a package's first make run clears build/
     lab_objects = shutil.ignore_patterns("lab*")
     shutil.copytree(ROOT / "build/kit/obj", home / "build/kit/obj", ignore=lab_objects)
     return home

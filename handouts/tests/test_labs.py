@@ -73,7 +73,7 @@ def test_the_package_contains_only_its_own_lab(
     def under(folder: str) -> set[str]:
         return {Path(name).name for name in packed if name.startswith(folder + "/")}
 
-    assert not under("starter")  # created on the first make; see test_unpacked.py
+    assert not under("starter")  # created by the first make run; see test_unpacked.py
     assert under("labs/starter") == {Path(n).stem for n in lab.files}
     assert under("labs/reference") == {Path(n).stem + ".o" for n in lab.needs}
     others = {lab_of(other).slug for other in LABS} - {lab.slug}

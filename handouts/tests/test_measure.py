@@ -27,7 +27,7 @@ SCENARIO = "SCENARIO=tests/scenarios/lab5-paused-replica.scenario"
 def package(tmp_path_factory):
     package = unpack(LAB, tmp_path_factory.mktemp("measure"))
     (package.home.parent / "tmp").mkdir()
-    make(package, "help")  # the first make in a package empties build/
+    make(package, "help")  # a package's first make run clears build/
     shutil.copytree(ROOT / "build/kit/obj", package.home / "build/kit/obj")
     return package
 
@@ -48,7 +48,7 @@ def start(package, *words):
         stderr=subprocess.STDOUT,
         text=True,
         start_new_session=True,
-        # A shell starts background jobs with SIGINT ignored.
+        # Restore SIGINT, which is ignored if the tests run as a background job.
         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
     )
 

@@ -37,7 +37,7 @@ QUICK_COMMANDS = [
     ("scenario", "SCENARIO=tests/scenarios/lab2-stale-read.scenario", "REAL=1"),
     ("break-nodes",),
 ]
-# The first core course of each lab, which has the least code to compile.
+# The first core course of each lab, chosen because it has the least code to compile.
 SESSION_COURSES = {
     lab.id: lab for lab in reversed(COURSES.values()) if lab.track == "core"
 }
@@ -123,8 +123,8 @@ already_run: set[tuple[str, Command]] = set()
 
 
 def test_commands_run(package: Package) -> None:
-    """A command that several courses share runs only in the first of them, which relies
-    the most on provided code."""
+    """If several courses share a command, it runs only in the first course, because
+    that course has the most provided code."""
     lab = package.lab
     if THOROUGH:
         commands = [
@@ -139,9 +139,9 @@ def test_commands_run(package: Package) -> None:
     else:
         return
     problems = set()
-    documents_of(package)  # the first make in a package empties build/
+    documents_of(package)  # a package's first make run clears build/
     for command in commands:
-        prepare(package)  # again, in case the last command was `make clean`
+        prepare(package)  # the previous command may have been `make clean`
         is_figures = command[0].startswith("figures-")
         extra = [fewer_trials(package)] if is_figures and not THOROUGH else []
         with tempfile.TemporaryDirectory() as scratch:
@@ -158,7 +158,7 @@ def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
     lab = package.lab
     if not THOROUGH and lab is not SESSION_COURSES[lab.id]:
         return
-    documents_of(package)  # the first make in a package empties build/
+    documents_of(package)  # a package's first make run clears build/
     prepare(package)
     count = sessions.replay_page(package.home / f"handouts/{lab.id}.html", package.home)
     assert count == expand(lab).count(f"\n{sessions.START}")
@@ -171,7 +171,7 @@ def test_editors_get_the_flags_of_the_build(package: Package) -> None:
         r"-(?:std|D)\S+", package.read("labs/host/compile/build-host.sh")
     )
     assert set(build_flags[:2]) <= set(flags)
-    documents_of(package)  # the first make creates starter/
+    documents_of(package)  # the first make run creates starter/
     sources = [str(Path("starter", name)) for name in package.lab.files]
     command = ["gcc", "-fsyntax-only", "-Werror", *flags, *sources]
     subprocess.run(command, cwd=package.home, check=True)

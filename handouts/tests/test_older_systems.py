@@ -25,8 +25,8 @@ def output(*words: str | Path) -> str:
 
 
 def too_new() -> set[str]:
-    """Returns the symbols in this machine's libraries that exist only in versions newer
-    than Debian 11's."""
+    """Returns the symbols that this machine's libraries export only with version tags
+    newer than Debian 11's."""
     old, new = set(), set()
     for library in LIBRARIES:
         path = output("g++", f"-print-file-name={library}").strip()

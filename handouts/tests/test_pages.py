@@ -149,8 +149,8 @@ def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:
 
 
 def grader_pages() -> dict[str, str]:
-    """Renders the grader's overview, student reports and leaderboard, with data that
-    exercises all of their elements."""
+    """Renders the grader's overview, student reports and leaderboard, using data that
+    makes every page element appear."""
     lab = LABS[-1]
     message = (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text(encoding="utf-8")
     failed = graded(lab, {test.name: message for test in lab.tests[::3]}, kind="hang")

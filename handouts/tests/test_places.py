@@ -49,7 +49,7 @@ MISTAKES = {
 
 
 def figures_of(ring: str, folder: Path) -> Path:
-    """Builds the program behind `make figures-lab1`, with `ring` as the source of
+    """Builds the program that `make figures-lab1` runs, with `ring` as the contents of
     ring.c."""
     (folder / "ring.c").write_text(ring)
     program = folder / "figures"

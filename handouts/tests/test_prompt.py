@@ -161,8 +161,8 @@ def test_a_lab_3_coordinator_is_rejected_in_lab_4(tmp_path):
 
 @pytest.mark.parametrize("ending", ["Ctrl-C", "Ctrl-D", "make", "launcher"])
 def test_nothing_is_left_behind(tmp_path, ending):
-    """Ends a session while one node is paused. For "make" and "launcher", that process
-    is killed with SIGKILL."""
+    """Ends a session while one node is paused. In the "make" and "launcher" cases, the
+    named process is killed with SIGKILL."""
     source = sources(f"ending-{ending}", "lab1", {})
     with cluster(tmp_path, f"SRC={source}") as (terminal, _):
         terminal.enter("pause 2")

@@ -1,4 +1,5 @@
-"""Tests unpacking a package, including over an older one that contains student work."""
+"""Tests unpacking a package, including on top of an older package that contains student
+work."""
 
 from __future__ import annotations
 

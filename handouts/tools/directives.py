@@ -115,7 +115,7 @@ CODE = re.compile(
     r"`[^`]+`|(?:(?<!\S)\*)?\b(?:[a-zA-Z]\w*_\w+(?:\[[^]]*\]|\(\))?|[a-z]\w*\[[^]]*\])"
     r"|(?<!\S)\*[a-z]\w*"
 )
-SUMMARY_MAX = 90  # longer summaries are cut to their first clause
+SUMMARY_MAX = 90  # longer summaries are truncated to their first clause
 
 
 def functions(text: str) -> dict[str, str]:
@@ -434,7 +434,7 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
 
 
 def quoted_sections(markdown: str) -> dict[str, list[str]]:
-    """Returns the titles of the sections that `markdown` quotes, by header."""
+    """Maps each header to the titles of its sections that `markdown` quotes."""
     found: dict[str, list[str]] = {}
     for name, argument in DIRECTIVE.findall(markdown):
         header, hash_sign, section = argument.partition("#")
@@ -444,10 +444,10 @@ def quoted_sections(markdown: str) -> dict[str, list[str]]:
 
 
 def check_headers_fully_quoted(lab: Lab, markdown: str, guide: str) -> None:
-    """Fails unless a header that is quoted by section is quoted completely.
+    """Checks that every header that is quoted section by section is quoted in full.
 
-    Each section must appear exactly once in the handout, or else in the guide. It may
-    appear in both.
+    The handout may quote a section at most once, and may omit a section only if the
+    guide quotes it.
     """
     common = quoted_sections(guide)
     for header, sections in quoted_sections(markdown).items():
@@ -559,7 +559,7 @@ def fill(lab: Lab, path: Path) -> str:
 
 
 def fill_file(lab: Lab, path: Path) -> str:
-    """Like fill(), for a file without per-part sections, such as a figure page."""
+    """Like fill(), but for a file without per-part sections, such as a figure page."""
     return replace_directives(lab, path, select(read(path), true_names(lab)))
 
 

@@ -175,7 +175,7 @@ def public_lab_toml(lab: Lab) -> bytes:
     top = {name: getattr(lab, name) for name in names}
     if lab.origin is not None:
         top["track"] = lab.track
-    if lab.store_lab is not None:  # that lab's lab.toml is not in the package
+    if lab.store_lab is not None:  # the other lab's lab.toml is not packaged
         top |= {"store": lab.store, "store_files": lab.store_lab.sources}
     lines = ["# This lab's parts, tests and points.", "", *toml_table(top)]
     limits = {name: getattr(lab.limits, name) for name in JUDGED}
@@ -208,7 +208,7 @@ def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-@cache  # every package checks the same files
+@cache  # the same files are checked for every package
 def distinctive_lines(text: str) -> tuple[str, ...]:
     lines = map(collapse_whitespace, text.splitlines())
     return tuple(line for line in lines if len(line) >= DISTINCTIVE)

@@ -29,7 +29,7 @@ def headless_chromium() -> Iterator[webdriver.Chrome]:
     options.add_argument("--disable-gpu")
     options.add_argument("--disable-dev-shm-usage")
     if os.geteuid() == 0:
-        options.add_argument("--no-sandbox")  # Chromium cannot sandbox as root
+        options.add_argument("--no-sandbox")  # Chromium's sandbox does not work as root
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     with webdriver.Chrome(service=Service(str(DRIVER)), options=options) as browser:
         browser.set_script_timeout(300)

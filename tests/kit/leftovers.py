@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-TIMEOUT_S = 120.0  # far more than a slow machine needs
+TIMEOUT_S = 120.0  # generous even for a slow machine
 LISTENING = "0A"  # TCP_LISTEN in /proc/net/tcp
 
 
@@ -26,7 +26,9 @@ def processes_with(tmpdir: Path) -> dict[int, bytes]:
     """Maps the PID of each live process that has this TMPDIR to its command line."""
     found = {}
     for entry in Path("/proc").iterdir():
-        with suppress(OSError, ValueError):  # not a PID, exited, or another user's
+        # Skip entries that are not PIDs, and processes that have exited or belong to
+        # another user.
+        with suppress(OSError, ValueError):
             if f"TMPDIR={tmpdir}".encode() in (entry / "environ").read_bytes().split(
                 b"\0"
             ):

@@ -96,7 +96,7 @@ def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
             public_suite_command(lab, source),
             cwd=ROOT,
             stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,  # hides make's message about being killed
+            stderr=subprocess.DEVNULL,  # hides the message that make prints when killed
             text=True,
             start_new_session=True,
         ) as judge:
@@ -105,7 +105,8 @@ def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
                 if line.startswith("  Again"):
                     times.append(time.monotonic() - start)
                     break
-            # Kill the whole process group. Survivors would slow down the next run.
+            # Kill the whole process group, because leftover processes would slow down
+            # the next run.
             os.killpg(judge.pid, signal.SIGKILL)
     return times[1:]
 

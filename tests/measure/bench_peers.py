@@ -60,7 +60,8 @@ class Measurement:
     mean_us: float
     p999_us: float
     errors: int
-    # Disk syncs per second and fraction of time spent in them, averaged over the nodes.
+    # Disk syncs per second and the fraction of time spent syncing, averaged over the
+    # nodes.
     syncs_s: float
     waiting: float
     # Time per request, summed over all server processes.
@@ -168,7 +169,7 @@ def nodes(store: Path | None, program: str, preload: str = "") -> Iterator[Serve
 
 
 def sync_totals(ports: list[int]) -> tuple[int, int]:
-    """Returns the nodes' total number of disk syncs and their total duration in us."""
+    """Returns the total number and duration (in us) of the nodes' disk syncs."""
     found = {"syncs": 0, "sync_us": 0}
     for port in ports:
         with socket.create_connection(("127.0.0.1", port), 5) as connection:

@@ -1,10 +1,11 @@
-"""Measures how long a large class takes to collect, to report, and to find unchanged.
+"""Measures how long the grader's commands take for a large class.
 
     python3 -m tests.measure.large_class [--students 5000] [--out FOLDER]
 
-The results are made up: every student has one in each lab, and one in five tests has
-failed. Each command runs twice, so the second time finds the pages of the first. A
-fifth of the class then hands in lab 1 as Gradescope's zip, in which nothing is new.
+The script times `collect` and `report` on synthetic results, in which every student has
+a result for each lab and one test in five has failed. It then times `grade` on a
+Gradescope export that contains unchanged lab 1 submissions from a fifth of the class.
+Each command runs twice, so the second run sees the output of the first.
 """
 
 from __future__ import annotations
@@ -101,7 +102,7 @@ def result(lab: Lab, student: Student, chance: random.Random) -> Result:
 
 
 def roster(people: list[Student], labs: list[Lab]) -> str:
-    """Canvas's export of the gradebook."""
+    """Returns a gradebook in Canvas's export format."""
     text = io.StringIO()
     table = csv.writer(text)
     titles = [f"{lab.label} ({1000 + i})" for i, lab in enumerate(labs)]
@@ -128,7 +129,7 @@ def fill(out: Path, number: int, labs: list[Lab]) -> None:
 
 
 def _whole(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
-    """The result of a submission that is graded."""
+    """Returns a full-score result for the submitted files in `data`."""
     taken = Submission(data)
     made = blank(lab, student, taken.hash, tested(lab), None)
     for test in lab.tests:
@@ -139,7 +140,10 @@ def _whole(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
 
 
 def export(out: Path, number: int, lab: Lab) -> Path:
-    """Gradescope's zip of a class, and the results of all submissions in it."""
+    """Writes a Gradescope export and a result for each submission in it.
+
+    Returns the path of the zip file.
+    """
     path = out / "assignment_1_export.zip"
     folder = out / "results"
     folder.mkdir(parents=True)

@@ -150,7 +150,7 @@ def main() -> int:
     if missing:
         parser.error(f"{', '.join(missing)} is missing; run make repeat-{lab.id}")
     # Oversubscribe the cores so that the suites run under load. Real nodes are mostly
-    # idle, so it takes more of them to produce load.
+    # idle, so suites that use them need more parallelism to load the machine.
     has_real_nodes = any(suite.name in ("runtime", "conformance") for suite in chosen)
     at_once = (6 if has_real_nodes else 2) * (os.cpu_count() or 1)
     total = options.repeats or lab.proof.repeats

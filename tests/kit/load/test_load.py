@@ -185,7 +185,7 @@ def test_an_open_loop_counts_requests_delayed_by_a_stall() -> None:
     with stall_once(after=100) as fake:
         result = load(fake.target, "--rate=400", "--seconds=2", "--connections=4")
     # About 400 requests were scheduled during the stall, and half of them waited for at
-    # least half of it. Only the requests that were already in flight have a long
+    # least half its duration. Only the requests that were already in flight have a long
     # service time.
     assert slow_requests(result, "latency") >= 150
     assert result["latency_us"]["all"]["p90"] >= STALL_S / 2 * 1e6
@@ -355,7 +355,7 @@ def test_a_value_that_this_run_has_not_put_yet_is_wrong() -> None:
     puts = [row for row in rows if row[2] == "put"]
     number, size = int(puts[-1][0]), int(puts[-1][4])
     key = puts[-1][3].encode()
-    # The value is returned before its put has been sent.
+    # The server returns the value before the put that writes it has been sent.
     result = run_with_forged_value(number, size)
     assert 0 < result["counts"]["wrong"] < result["counts"]["gets"]
     assert f"operation {number} did not write this value" in result["wrong_values"][0]

@@ -6,7 +6,8 @@ c_files=$(git ls-files -co --exclude-standard '*.c' '*.h' '*.cc' | grep -v '^tes
 py_folders='grader handouts labs tests'
 status=0
 
-# Versions of the formatters disagree on a few lines, so Debian 12's define the format.
+# Formatter versions disagree on a few lines, so the versions in Debian 12 are
+# authoritative.
 formatters='clang-format 14 and black 23'
 defining=
 case $(clang-format --version; black --version) in *'version 14.'*'black, 23.'*) defining=yes ;; esac

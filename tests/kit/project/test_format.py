@@ -1,4 +1,5 @@
-"""Tests that `make format` skips unchanged files if the formatter versions differ."""
+"""Tests that `make format` skips unchanged files unless the formatters have the
+expected versions."""
 
 import os
 import shutil

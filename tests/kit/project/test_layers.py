@@ -1,4 +1,4 @@
-"""The folders of the judge form layers, and its modules have no include cycles."""
+"""Checks that the judge's folders form layers and that there are no include cycles."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ import pytest
 
 TESTS = Path(__file__).resolve().parents[2]
 
-# From the bottom up. A file may include files of its own folder and of lower layers.
+# The layers, lowest first. A file may include files from its own folder and from lower
+# layers.
 LAYERS = (
     ("harness/base",),
     ("harness/script", "harness/trace"),
@@ -33,7 +34,7 @@ LEVEL = {folder: level for level, layer in enumerate(LAYERS) for folder in layer
 # is part of the module that declares World.
 PART_OF = {"harness/world/world_state": "harness/world/world"}
 
-Include = tuple[str, str]  # the including and the included file, relative to tests/
+Include = tuple[str, str]  # (including file, included file), relative to tests/
 
 
 def sources() -> list[Path]:
@@ -42,7 +43,7 @@ def sources() -> list[Path]:
 
 
 def includes() -> list[Include]:
-    """Returns the judge's includes of files below tests/."""
+    """Returns every #include in the judge that refers to a file under tests/."""
     found = []
     for path in sources():
         for name in re.findall(r'^#include "(.+)"', path.read_text(), re.MULTILINE):

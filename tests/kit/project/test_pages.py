@@ -87,11 +87,11 @@ def test_documented_program_options_exist() -> None:
 
 
 def test_the_readme_shows_a_real_failure() -> None:
-    """The README excerpts the failure report from lab 1's handout, with ... marking
-    omissions."""
+    """The README quotes part of the failure report in lab 1's handout, and marks
+    omissions with "..."."""
     readme = (ROOT / "README.md").read_text("utf-8")
     blocks = re.findall(r"^```text\n(.*?)^```$", readme, re.M | re.S)
-    # handouts/tests/test_sessions.py replays the session at the prompt.
+    # The interactive session is checked by handouts/tests/test_sessions.py.
     shown = [block for block in blocks if not block.startswith("$ make cluster")]
     real = (ROOT / "handouts/examples/lab1-failure.txt").read_text("utf-8").splitlines()
     assert len(shown) == 1

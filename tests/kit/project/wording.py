@@ -21,7 +21,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 
 MAX_WORDS = 40  # per sentence
-DUPLICATE_MIN_WORDS = 12  # a sentence this long may appear on only one page
+DUPLICATE_MIN_WORDS = 12  # sentences this long must not be repeated across pages
 
 # Maps each pattern to a suggested replacement. Patterns that start with ^ are matched
 # against the start of every complete sentence that is not a question.

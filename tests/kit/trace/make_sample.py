@@ -75,7 +75,8 @@ class Sample:
         self.messages = 0
         self.cuts: set[tuple[int, int]] = set()
         self.operations: list[Operation] = []
-        # newest version of each key in a finished operation
+        # The newest version of each key that any finished operation has read or
+        # written.
         self.newest: dict[str, Version] = {}
         self.broken = False
         self.values = 0
@@ -159,7 +160,8 @@ class Sample:
         self.at(self.now + latency, "arrive", number, node.number, to, content)
 
     def arrive(self, number: int, sender: int, to: int, content: Fields) -> None:
-        """Delivers a message, or drops or queues it if the node is down or paused."""
+        """Delivers a message. Drops it if the node is down, and queues it if the node
+        is paused."""
         node = self.nodes[to]
         if not node.up:
             self.log("lose", m=number, why="down")
@@ -343,7 +345,7 @@ class Sample:
         self.invoke(client, self.random.choice(up), key, value)
 
     def fire(self, number: int, timer: int, operation: Operation) -> None:
-        """Retries the request for the replicas that have not replied."""
+        """Resends the request to the replicas that have not replied."""
         node = self.nodes[number]
         if operation.done or not node.up or node.paused:
             return
@@ -470,7 +472,8 @@ class Sample:
         self.run_queue(self.options.events)
 
     def stale_get(self) -> None:
-        """Runs a put that is acknowledged after W-1 votes and a get that misses it."""
+        """Runs a put that is acknowledged after only W-1 votes, followed by a get that
+        returns the old value."""
         self.start()
         self.scripted_losses = [("store", 2), ("store", 3)]
         self.at(1000, "invoke", 0, 1, "x", "b")

@@ -111,7 +111,7 @@ class Page:
 
 @pytest.fixture
 def small(chromium: Chrome, make_page: MakePage) -> Page:
-    """Shows all events of the stale-get trace in a window that fits them all."""
+    """Opens the stale-get trace in a window that is tall enough to show all events."""
     page = Page(chromium, make_page(STALE_GET), height=1900)
     page.view("all")
     page.press(Keys.ESCAPE)
@@ -554,7 +554,8 @@ def test_a_kind_has_one_colour_on_every_page(
 
     in_order = ["version?", "version", "store", "stored", "read?", "value"]
     assert colours(*in_order) == [f"arrow k{i}" for i in range(6)]
-    # The eight colours are reused, but the kinds of one program are all distinct.
+    # The eight colours are reused, but each message kind within one program has a
+    # different colour.
     versions = ["versions?", "versions", "merge", "merged", "forward", "forwarded"]
     assert colours(*versions) == [f"arrow k{i % 8}" for i in range(6, 12)]
     # An unknown kind is numbered after all kinds in message.def.

@@ -108,8 +108,8 @@ def test_the_todo_list_names_functions_that_students_write(name: str) -> None:
     function, file = todos[0]
     assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", output)
 
-    # The handout must start with the function that the judge suggests first, or warn
-    # about the first failure if the starter has any.
+    # The handout must start with the function that the judge suggests first. If the
+    # starter code fails a test, the handout must show the first such failure instead.
     beginning = handout.expand(lab).partition("{#first}")[2].partition("\n# ")[0]
     failures = re.findall(r"(?m)^  FAIL .* (\S+)$", output)
     if failures:

@@ -50,7 +50,7 @@ JUMPS = (
     CursorKind.GOTO_STMT,
 )
 NUMBER = re.compile(r"(0[xX][0-9a-fA-F]+|\d+)([uUlL]*)$")
-EMPTY_STATEMENT = "{}"  # replaces any statement without causing a warning
+EMPTY_STATEMENT = "{}"  # can replace any statement without a warning
 
 
 @dataclass(frozen=True, order=True)
@@ -234,7 +234,7 @@ def call_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
     called = cursor.referenced
     if called is None or called.kind != CursorKind.FUNCTION_DECL:
         return
-    if called.spelling == "calloc":  # the order of its arguments is irrelevant
+    if called.spelling == "calloc":  # calloc's argument order is irrelevant
         return
     types = [each.type.get_canonical().spelling for each in called.get_arguments()]
     arguments = list(zip(types, cursor.get_arguments()))
@@ -247,7 +247,7 @@ def call_edits(source: Source, cursor: Cursor) -> Iterator[Edit]:
 
 
 def is_statement(parent: Cursor, number: int) -> bool:
-    """Returns whether child `number` of `parent` is in statement position."""
+    """Returns whether child `number` of `parent` is used as a statement."""
     children = len(list(parent.get_children()))
     if parent.kind == CursorKind.IF_STMT:
         return number > 0

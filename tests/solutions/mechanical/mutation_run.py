@@ -1,8 +1,8 @@
 """Builds the mechanical mutants of one lab and runs the lab's judges on them.
 
 The outcome of each mutant, including the test that caught it, is cached in
-build/mechanical/. A mutant is not tested again until one of its inputs changes. When it
-is, the tests that caught it or nearby mutants are tried first.
+build/mechanical/. A mutant is retested only when one of its inputs changes. A retest
+starts with the tests that previously caught this mutant or nearby mutants.
 """
 
 from __future__ import annotations
@@ -43,10 +43,12 @@ __all__ = ["MutationRun", "lab_of", "workbench"]
 WORK = ROOT / "build" / "mechanical"
 # NDEBUG keeps the line numbers in assertions out of the object code.
 OPTIMISED = "gcc -std=c11 -D_DEFAULT_SOURCE= -DNDEBUG -O2 -fno-ident -w".split()
-QUICK_MS = 10  # faster tests run before the check for identical machine code
+# Tests that are faster than this run before the check for identical machine code.
+QUICK_MS = 10
 SLOWER_MS = (50, 500)  # duration thresholds for ordering the remaining tests
-# Files with code that only a later lab exercises, so that lab's tests must also run.
-# For the coordinator this covers hints, disk loss and membership changes.
+# Maps each file with code that only a later lab exercises to that lab, whose tests must
+# also run. In the coordinator, this code handles hints, disk loss and membership
+# changes.
 LATER_LAB = {"coordinator.c": "lab4"}
 # Optional functions, which are worth no points and which no graded test calls.
 OPTIONAL = {"ring_list_across_places", "in_place"}
@@ -76,7 +78,7 @@ class MutationRun:
             cached = json.loads(self.store.read_text())
             self.outcomes = {name: Outcome(**each) for name, each in cached.items()}
         self.saving = threading.Lock()
-        self.others: dict[str, MutationRun] = {}  # runs for later labs
+        self.others: dict[str, MutationRun] = {}  # keyed by the ID of a later lab
         self.texts = {
             file: workbench.reference(file).read_text() for file in self.lab.sources
         }
@@ -93,8 +95,8 @@ class MutationRun:
             for change in changes(workbench.reference(file), workbench.KIT / "include")
             if change.function not in OPTIONAL
         }
-        # Duration of each test on the reference in ms, and the `judges` key at the time
-        # of the measurement.
+        # The duration of each test on the reference solution in ms, and the value of
+        # `judges` when the durations were measured.
         self.measured = self.out / "measured.json"
         self.times: dict[str, int] = {}
         self.times_of = ""
@@ -191,10 +193,10 @@ class MutationRun:
         return list(dict.fromkeys(found))
 
     def ordered_tests(self, change: Change) -> tuple[list[list[str]], list[list[str]]]:
-        """Returns all tests as two lists of groups, in the order in which to run them.
+        """Returns all tests as two lists of groups, in execution order.
 
-        The first list has the new, likely and fast tests. The second has all other
-        tests, with the slowest last.
+        The first list has the tests that are new, fast or likely to catch the mutant.
+        The second has all other tests, with the slowest last.
         """
         likely = [
             test
@@ -263,8 +265,8 @@ class MutationRun:
         try:
             caught_by = self.first_failure(out, first)
             if not caught_by:
-                # Most mutants are caught before this point, which saves the extra
-                # compilation.
+                # Compare the machine code only now. Most mutants are caught earlier and
+                # never need this extra compilation.
                 if self.optimised(text, out) == self.reference_code(change.file, out):
                     return Outcome(digest(self.compiled, text), SAME)
                 caught_by = self.first_failure(out, rest)

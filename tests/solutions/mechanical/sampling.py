@@ -28,7 +28,8 @@ def sampling_order(changes: Iterable[Change], seed: int) -> Iterator[Change]:
         cell = min(
             waiting,
             key=lambda each: (
-                # Kinds weigh less because there are fewer kinds than functions.
+                # Give kinds a lower weight, because there are fewer kinds than
+                # functions.
                 sampled[each[0]] + sampled[each[1]] / 8,
                 waiting[each][0][0],
             ),

@@ -24,7 +24,7 @@ class Score:
         self.missed = [
             name for name, outcome in counted.items() if outcome.status != CAUGHT
         ]
-        # Reviewed mutants that a test caught, although no test should.
+        # Reviewed mutants that were unexpectedly caught by a test.
         self.contradictions = [
             f"{name} is listed as {known[name].verdict}, but {outcome.caught_by} "
             "catches it. Either the entry or the test is wrong."

@@ -171,8 +171,8 @@ def test_the_score_excludes_reviewed_mutants() -> None:
     entry = Reviewed("f.c:g:name:6", "", "legal", "allowed by the contract")
     assert Score(outcomes, {entry.name: entry}).is_enough
     assert Score(outcomes, {entry.name: entry}).contradictions == []
-    # A mutant listed as legal is caught, so the test is too strict or the entry is
-    # wrong.
+    # If a mutant that is listed as legal is caught, either the test is too strict or
+    # the entry is wrong.
     outcomes[entry.name] = caught
     assert "A.Test catches it" in Score(outcomes, {entry.name: entry}).contradictions[0]
     assert not Score({**outcomes, "f.c:h:name:1": Outcome("", BREAKS)}, {}).is_enough

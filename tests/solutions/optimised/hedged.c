@@ -1,7 +1,8 @@
-/* hedged.c: hedged reads (hedge.h, lab 5 part D). A read goes to R replicas,
- * and to one more if they are slow to reply. The remaining replicas are queried
- * a little later for read repair, by which time most clients have their
- * reply. */
+/* hedged.c: hedged reads (hedge.h, lab 5 part D).
+ *
+ * A read goes to R replicas, and to one more if they are slow to reply. The
+ * remaining replicas are queried a little later for read repair, usually after
+ * the client has received its reply. */
 #include "layer.h"
 
 #include "dynamo/err.h"

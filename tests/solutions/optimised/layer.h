@@ -28,8 +28,8 @@ enum { TIMER_LAYER = 5000, TIMER_LAYER_LATER, US_IN_MS = 1000 };
 void layer_open(const struct program *program, const struct config *config,
                 struct env *env);
 
-/* Each returns true if the optimisation has consumed the event, in which case
- * the program's handler is not called. */
+/* Each of these hooks returns true if the optimisation has consumed the event,
+ * in which case the program's handler is not called. */
 bool layer_takes_request(struct env *env, request_id request,
                          const struct request *details);
 bool layer_takes_message(struct env *env, node_id from,

@@ -63,8 +63,8 @@ LAYERS = (
         "|GivesLiarsNoSayInCounters|KillAndRestart",
     ),
 )
-# `make test-all` checks each layer only on its last lab, which has the strongest
-# guarantees.
+# `make test-all` checks each layer only against the last lab that it applies to,
+# because that lab has the strongest guarantees.
 CASES = [
     (layer, lab)
     for layer in LAYERS
@@ -120,7 +120,7 @@ MISTAKES = (
 
 
 def kit_with(text: str, lab: str, kit: Path) -> None:
-    """Copies the kit, wrapping the lab's programs in the layer with source `text`."""
+    """Copies the kit and wraps the lab's programs in a layer compiled from `text`."""
     shutil.rmtree(kit, ignore_errors=True)
     shutil.copytree(workbench.KIT, kit)
     with (kit / "heap.syms").open("a") as names:
