@@ -203,7 +203,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--program", type=Path, required=True)
     parser.add_argument("--out", type=Path, required=True)
     parser.add_argument(
-        "--store", required=True, help="a sentence that says whose code the nodes run"
+        "--store", required=True, help="a description of whose code the nodes run"
     )
     parser.add_argument(
         "--seconds", default="50", help="total running time of the experiments"

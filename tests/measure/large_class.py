@@ -62,43 +62,43 @@ def students(number: int) -> list[Student]:
 
 
 @cache
-def tested(lab: Lab) -> str:
+def version_of(lab: Lab) -> str:
     return lab_version(lab, Options())
 
 
-def result(lab: Lab, student: Student, chance: random.Random) -> Result:
-    made = Result(
+def result(lab: Lab, student: Student, rng: random.Random) -> Result:
+    graded = Result(
         lab.id,
         student,
-        submission=f"{chance.getrandbits(256):064x}",
+        submission=f"{rng.getrandbits(256):064x}",
         grader=grader_version(),
-        lab_version=tested(lab),
+        lab_version=version_of(lab),
         seed="",
         max=lab.points,
         level="full",
         build=Build(BuildStatus.OK, ms=800),
-        spent_ms=chance.randrange(10000, 20000),
+        spent_ms=rng.randrange(10000, 20000),
     )
-    own = default_seed(lab, made.lab_version)
-    made.seed = submission_seed(own, made.submission)
+    lab_seed = default_seed(lab, graded.lab_version)
+    graded.seed = submission_seed(lab_seed, graded.submission)
     for test in lab.tests:
-        passed = chance.random() < 0.8
-        about = (
+        passed = rng.random() < 0.8
+        fields = (
             (Verdict.PASSED,) if passed else (Verdict.FAILED, Kind.EXPECTATION, MESSAGE)
         )
-        made.tests.append(
+        graded.tests.append(
             TestResult(
                 test.name,
                 test.part,
                 test.suite,
                 test.points if passed else 0,
                 test.points,
-                *about,
-                ms=chance.randrange(200),
+                *fields,
+                ms=rng.randrange(200),
             )
         )
-    made.settle(lab)
-    return made
+    graded.settle(lab)
+    return graded
 
 
 def roster(people: list[Student], labs: list[Lab]) -> str:
@@ -110,33 +110,40 @@ def roster(people: list[Student], labs: list[Lab]) -> str:
     table.writerow(
         ["    Points Possible", "", "", "", "", *(lab.points for lab in labs)]
     )
-    for one in people:
-        cells = [one.name, one.canvas, one.id, one.login, "A", *("" for _ in labs)]
+    for student in people:
+        cells = [
+            student.name,
+            student.canvas,
+            student.id,
+            student.login,
+            "A",
+            *("" for _ in labs),
+        ]
         table.writerow(cells)
     return text.getvalue()
 
 
-def fill(out: Path, number: int, labs: list[Lab]) -> None:
-    people, chance = students(number), random.Random(1)
+def write_results(out: Path, number: int, labs: list[Lab]) -> None:
+    people, rng = students(number), random.Random(1)
     out.mkdir(parents=True, exist_ok=True)
     (out / "canvas.csv").write_text(roster(people, labs))
     for lab in labs:
         folder = out / lab.id / "results"
         folder.mkdir(parents=True)
-        for one in people:
-            data = json.dumps(result(lab, one, chance).json(), indent=1)
-            (folder / f"{one.file}.json").write_text(data + "\n")
+        for student in people:
+            data = json.dumps(result(lab, student, rng).json(), indent=1)
+            (folder / f"{student.file}.json").write_text(data + "\n")
 
 
-def _whole(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
+def full_score(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
     """Returns a full-score result for the submitted files in `data`."""
-    taken = Submission(data)
-    made = blank(lab, student, taken.hash, tested(lab), None)
+    submission = Submission(data)
+    graded = blank(lab, student, submission.hash, version_of(lab), None)
     for test in lab.tests:
-        about = (test.name, test.part, test.suite, test.points, test.points)
-        made.tests.append(TestResult(*about, Verdict.PASSED))
-    made.settle(lab)
-    return made
+        fields = (test.name, test.part, test.suite, test.points, test.points)
+        graded.tests.append(TestResult(*fields, Verdict.PASSED))
+    graded.settle(lab)
+    return graded
 
 
 def export(out: Path, number: int, lab: Lab) -> Path:
@@ -149,21 +156,25 @@ def export(out: Path, number: int, lab: Lab) -> Path:
     folder.mkdir(parents=True)
     metadata = []
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as file:
-        for i, one in enumerate(students(number)):
+        for i, student in enumerate(students(number)):
             files = {name: f"{whole(name)}\n/* {i} */\n".encode() for name in lab.files}
             for name, text in files.items():
                 file.writestr(f"assignment_1_export/submission_{i}/{name}", text)
             metadata += [
                 f"submission_{i}:",
                 "  :submitters:",
-                f"  - :name: {one.name}",
-                f"    :sid: '{one.id}'",
-                f"    :email: {one.email}",
+                f"  - :name: {student.name}",
+                f"    :sid: '{student.id}'",
+                f"    :email: {student.email}",
             ]
             known = Student(
-                one.name, safe_name(one.email), one.id, one.email, one.email
+                student.name,
+                safe_name(student.email),
+                student.id,
+                student.email,
+                student.email,
             )
-            graded = _whole(lab, known, files)
+            graded = full_score(lab, known, files)
             graded.folder = str(path.resolve())
             data = json.dumps(graded.json(), indent=1)
             (folder / f"{known.file}.json").write_text(data + "\n")
@@ -172,9 +183,9 @@ def export(out: Path, number: int, lab: Lab) -> Path:
     return path
 
 
-def timed(out: Path, *words: str) -> str:
+def timed(out: Path, *args: str) -> str:
     """Runs a grader command and returns its wall time and CPU time as text."""
-    command = [sys.executable, "-m", "grader", *words, "--out", str(out)]
+    command = [sys.executable, "-m", "grader", *args, "--out", str(out)]
     os.sync()  # otherwise the command would wait for earlier writes to reach the disk
     start = os.times()
     subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
@@ -187,26 +198,26 @@ def timed(out: Path, *words: str) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
     parser.add_argument("--students", type=int, default=5000)
-    parser.add_argument("--out", type=Path, help="a folder for the results")
+    parser.add_argument("--out", type=Path, help="output directory for the results")
     options = parser.parse_args()
     labs = all_labs()
     with tempfile.TemporaryDirectory() as temporary:
         out = options.out or Path(temporary)
         if not (out / "canvas.csv").exists():
-            fill(out, options.students, labs)
+            write_results(out, options.students, labs)
         print(f"{options.students} students, {len(labs)} labs, {os.cpu_count()} cores")
-        for words in (["collect", "--roster", str(out / "canvas.csv")], ["report"]):
-            print_times(words[0], out, *words)
-        some, place = options.students // 5, out / "gradescope"
-        zipped = place / "assignment_1_export.zip"
+        for args in (["collect", "--roster", str(out / "canvas.csv")], ["report"]):
+            print_times(args[0], out, *args)
+        submitters, export_dir = options.students // 5, out / "gradescope"
+        zipped = export_dir / "assignment_1_export.zip"
         if not zipped.exists():
-            export(place, some, labs[0])
+            export(export_dir, submitters, labs[0])
         grade = ["grade", str(zipped), "--lab", labs[0].id, "--no-report"]
-        print_times(f"grade, {some} unchanged submissions", place, *grade)
+        print_times(f"grade, {submitters} unchanged submissions", export_dir, *grade)
 
 
-def print_times(what: str, out: Path, *words: str) -> None:
-    times = [timed(out, *words) for _ in range(2)]
+def print_times(what: str, out: Path, *args: str) -> None:
+    times = [timed(out, *args) for _ in range(2)]
     print(f"  {what}: {times[0]}, then {times[1]}", flush=True)
 
 

@@ -1,6 +1,6 @@
 """Looks for flaky tests by repeatedly running a lab's suites on the reference solution.
 
-A test that fails once in a thousand runs is broken. Each round runs every suite once
+Even one failure in a thousand runs counts as a bug. Each round runs every suite once
 with a new seed, and several suites run concurrently on each core. For labs with nodes,
 the tests of real clusters are included. Each failure is printed with its seed and full
 output. An interrupted run prints the --start value at which to resume.

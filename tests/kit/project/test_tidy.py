@@ -22,7 +22,7 @@ FILES = {
 @pytest.mark.parametrize(
     ("name", "text", "complaint"),
     [
-        ("tests/forgotten.cc", "", "tests/forgotten.cc is built nowhere"),
+        ("tests/forgotten.cc", "", "tests/forgotten.cc is never built"),
         ("tests/unit_more.cc", '#include "used.cc"\n', "used.cc is in 2 units"),
         ("tests/long.py", "\n" * 801, "tests/long.py has 801 lines"),
         ("A.md", "[gone](tests/gone.md)", "links to tests/gone.md"),

@@ -49,9 +49,11 @@ def units(files: list[Path]) -> list[str]:
         if "solutions" in place.parts or "fuzz" in place.parts:
             continue
         if included[path] > 1:
-            problems.append(f"{place} is in {included[path]} units; leave it in one")
+            problems.append(
+                f"{place} is in {included[path]} units; include it only once"
+            )
         if not included[path] and path.stem not in named:
-            problems.append(f"{place} is built nowhere; include it in a unit_*.cc")
+            problems.append(f"{place} is never built; include it in a unit_*.cc")
     return problems
 
 
@@ -66,7 +68,7 @@ def lengths(files: list[Path]) -> list[str]:
             if count > MAX_LINES:
                 place = path.relative_to(ROOT)
                 problems.append(
-                    f"{place} has {count} lines, above {MAX_LINES}; split it"
+                    f"{place} has {count} lines (limit: {MAX_LINES}); split it"
                 )
     return problems
 
