@@ -58,7 +58,7 @@ def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None
 
 @pytest.mark.parametrize("lab, folder, suite", CASES)
 def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
-    workbench.must_be_made(lab)
+    workbench.require_built(lab)
     out = ROOT / "build" / "alternatives" / f"{lab.id}-{folder.name}-{suite}"
     code, output = workbench.build(lab, folder, out, beside=out.parent)
     assert code == 0, output
@@ -71,7 +71,7 @@ def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
 @pytest.mark.parametrize("path", EDITS, ids=[path.stem for path in EDITS])
 def test_edited_reference_passes(path: Path) -> None:
     lab = lab_of(path.stem)
-    workbench.must_be_made(lab)
+    workbench.require_built(lab)
     data = tomllib.loads(path.read_text())
     folder = ROOT / "build" / "alternatives" / path.stem / "source"
     folder.mkdir(parents=True, exist_ok=True)

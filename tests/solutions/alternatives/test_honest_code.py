@@ -131,7 +131,7 @@ def replaced(text: str, old: str, new: str) -> str:
 
 def test_any_name_and_any_c_has_all_points(tmp_path: Path) -> None:
     lab = lab_of("lab1")
-    workbench.must_be_made(lab)
+    workbench.require_built(lab)
     text = renamed(whole("ring.c"))
     text = replaced(text, "#include <string.h>\n", "#include <string.h>\n" + HELPERS)
     text = replaced(
@@ -167,7 +167,7 @@ int send(int a) { return perror(read(a)) + compare(); }
 
 def test_files_of_a_student_call_each_others_helpers(tmp_path: Path) -> None:
     lab = lab_of("lab2")
-    workbench.must_be_made(lab)
+    workbench.require_built(lab)
     last = "#include <stdlib.h>\n"
     for name, helpers in (("quorum.c", QUORUM), ("register.c", REGISTER)):
         text = whole(name)

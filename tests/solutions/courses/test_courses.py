@@ -46,7 +46,7 @@ for name, track, letters in RECOMMENDED:
 def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:
     """Builds a host from `texts`, using the reference solution for all other files."""
     whole = lab_of(lab.id)
-    workbench.must_be_made(whole)
+    workbench.require_built(whole)
     source = WORK / name / "source"
     source.mkdir(parents=True, exist_ok=True)
     for file, text in texts.items():

@@ -68,7 +68,7 @@ class MutationRun:
 
     def __init__(self, lab_id: str, jobs: int, progress: Callable[[str], None]) -> None:
         self.lab: Lab = lab_of(lab_id)
-        workbench.must_be_made(self.lab)
+        workbench.require_built(self.lab)
         self.jobs, self.progress = jobs, progress
         self.out = WORK / lab_id
         self.out.mkdir(parents=True, exist_ok=True)
@@ -137,7 +137,7 @@ class MutationRun:
             names = [each for each in tests if self.lab.suites[each] == suite]
             if not names:
                 continue
-            workbench.forget_results(out)
+            workbench.clear_results(out)
             workbench.run_judge(
                 self.lab,
                 suite,
@@ -159,8 +159,8 @@ class MutationRun:
             return
         self.progress("testing the reference solution")
         out = workbench.reference_objects(self.lab.id)
-        with workbench.only_one(out / "judging"):
-            workbench.forget_results(out)
+        with workbench.file_lock(out / "judging"):
+            workbench.clear_results(out)
             for suite in SUITES:
                 workbench.run_judge(self.lab, suite, out, f"--seed={workbench.SEED}")
             lines = (out / "results.jsonl").read_text().splitlines()
@@ -300,7 +300,7 @@ class MutationRun:
             return outcome
 
         order = iter(candidates)
-        with workbench.only_one(self.out / "lock"):
+        with workbench.file_lock(self.out / "lock"):
             with ThreadPoolExecutor(self.jobs) as pool:
                 while len(found) < count:
                     # Never take more changes than are still needed, so that the sample

@@ -36,7 +36,7 @@ from tests.solutions.mutants.workbench import (
     THOROUGH,
     WORK,
     Result,
-    only_one,
+    file_lock,
     reference_text,
 )
 
@@ -68,15 +68,15 @@ class Mutant:
 
 
 @dataclass(frozen=True)
-class Judged:
+class Evaluation:
     """What became of one host: also what is kept as JSON."""
 
-    built: int  # build-host.sh's exit code
-    said: str
+    build_status: int  # build-host.sh's exit code
+    build_output: str
     results: list[Result]
     # The kind of the first test's failure when what it printed to repeat it was run;
     # empty: it has not failed, or printed nothing.
-    again: str = ""
+    replay_kind: str = ""
 
 
 @cache
@@ -102,7 +102,7 @@ def edited(mutant: Mutant) -> dict[str, str]:
 
 
 @cache
-def chosen(lab_id: str) -> dict[str, list[str]]:
+def selected_mutants(lab_id: str) -> dict[str, list[str]]:
     """The lab's mutants that are judged, each with the tests that must catch it: all,
     or so many that each graded test has one to fail, and those that the kit refuses."""
     mutants = [load(name) for name in NAMES if name.startswith(f"{lab_id}-")]
@@ -121,26 +121,26 @@ def chosen(lab_id: str) -> dict[str, list[str]]:
     return dict(sorted(tests.items()))
 
 
-def judged_by(mutant: Mutant) -> list[str]:
+def required_tests(mutant: Mutant) -> list[str]:
     """The tests that must catch it."""
-    return chosen(mutant.lab.id).get(mutant.name, mutant.caught_by)
+    return selected_mutants(mutant.lab.id).get(mutant.name, mutant.caught_by)
 
 
 @cache
 def fingerprint(lab_id: str) -> str:
-    workbench.must_be_made(lab_of(lab_id))
+    workbench.require_built(lab_of(lab_id))
     return workbench.fingerprint(lab_of(lab_id))
 
 
 @dataclass(frozen=True)
-class Wish:
+class JudgeRequest:
     """What is to be looked at, and how."""
 
     lab: Lab
     texts: dict[str, str]  # of the lab's files that are not the reference's
     tests: list[str] | None  # None: all
     explored: bool = False
-    again: bool = False
+    replay: bool = False
 
     def key(self) -> str:
         """Of what was kept of an earlier look: all that it depends on."""
@@ -148,41 +148,41 @@ class Wish:
         for file in self.lab.sources:
             text = self.texts.get(file) or reference_text(file)
             digest.update(f"{file} {len(text)}\n{text}".encode())
-        shrink_s = workbench.shrinking_s(self.lab)
-        digest.update(repr((self.tests, self.explored, self.again, shrink_s)).encode())
+        shrink_s = workbench.shrink_timeout_s(self.lab)
+        digest.update(repr((self.tests, self.explored, self.replay, shrink_s)).encode())
         return digest.hexdigest()
 
 
-def seen(wish: Wish, out: Path) -> Judged:
+def evaluate_cached(request: JudgeRequest, out: Path) -> Evaluation:
     """What becomes of a host; from out/judged.json where nothing has changed."""
-    key = wish.key()
+    key = request.key()
     store = out / "judged.json"
-    with only_one(out / "lock"):
+    with file_lock(out / "lock"):
         if store.exists():
             data: dict[str, Any] = json.loads(store.read_text())
             if data.pop("key") == key:
                 data["results"] = [Result(**each) for each in data["results"]]
-                return Judged(**data)
-        judged = look_at(wish, out)
+                return Evaluation(**data)
+        judged = build_and_judge(request, out)
         part = store.with_suffix(".part")
         part.write_text(json.dumps({"key": key, **asdict(judged)}, indent=1))
         part.rename(store)
         return judged
 
 
-def look_at(wish: Wish, out: Path) -> Judged:
+def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
     folder = out / "source"
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
-    for file, text in wish.texts.items():
+    for file, text in request.texts.items():
         (folder / file).write_text(text)
-    code, said = workbench.build(wish.lab, folder, out)
+    code, said = workbench.build(request.lab, folder, out)
     if code != 0:
-        return Judged(code, said, [])
-    explorer = workbench.link_explorer(wish.lab, out) if wish.explored else None
-    results = workbench.judge(wish.lab, out, wish.tests, explorer=explorer)
-    judged = Judged(code, said, list(results.values()))
-    first = results.get(wish.tests[0]) if wish.again and wish.tests else None
+        return Evaluation(code, said, [])
+    explorer = workbench.link_explorer(request.lab, out) if request.explored else None
+    results = workbench.judge(request.lab, out, request.tests, explorer=explorer)
+    judged = Evaluation(code, said, list(results.values()))
+    first = results.get(request.tests[0]) if request.replay and request.tests else None
     if first is None or first.verdict != "failed":
         return judged
     place = AGAIN.search(first.message)
@@ -190,7 +190,7 @@ def look_at(wish: Wish, out: Path) -> Judged:
         return judged
     seed, case = place.groups()
     once_more = workbench.judge(
-        wish.lab,
+        request.lab,
         out,
         [first.test],
         explorer=explorer,
@@ -198,17 +198,17 @@ def look_at(wish: Wish, out: Path) -> Judged:
         case=case,
         shrink_s=0,  # it is enough that it fails
     )
-    return replace(judged, again=once_more[first.test].kind)
+    return replace(judged, replay_kind=once_more[first.test].kind)
 
 
-def judged(name: str) -> Judged:
+def evaluate(name: str) -> Evaluation:
     """What became of a mutant."""
     mutant = load(name)
-    wish = Wish(
+    request = JudgeRequest(
         mutant.lab,
         {file: NO_ASSERTIONS + text for file, text in edited(mutant).items()},
-        judged_by(mutant),
+        required_tests(mutant),
         explored=bool(mutant.explored),
-        again=not mutant.random and (THOROUGH or NAMES.index(name) % AGAIN_EVERY == 0),
+        replay=not mutant.random and (THOROUGH or NAMES.index(name) % AGAIN_EVERY == 0),
     )
-    return seen(wish, WORK / name)
+    return evaluate_cached(request, WORK / name)

@@ -15,7 +15,7 @@ from pathlib import Path
 HANDLERS = ("open", "request", "recv", "fire")  # labs/trace/schema.md
 
 
-def events_of(trace: Path) -> int | None:
+def count_events(trace: Path) -> int | None:
     """The number of events; None where the test runs no cluster."""
     if not trace.exists():
         return None

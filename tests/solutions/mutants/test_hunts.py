@@ -27,7 +27,7 @@ RACE_EVENTS = 12  # of the race when it has been made simple, at most
 
 
 def hunted(hunt: str, out: Path, *flags: str) -> workbench.Result:
-    workbench.forget_results(out)
+    workbench.clear_results(out)
     workbench.run_judge(lab_of("lab3"), "hunts", out, f"--gtest_filter={hunt}", *flags)
     return workbench.read_results(out)[hunt]
 

@@ -11,17 +11,17 @@ from labs.course.lab import ROOT, lab_of
 from tests.solutions.mutants.mutant import (
     LABS,
     NAMES,
-    Wish,
-    chosen,
+    JudgeRequest,
     edited,
-    judged,
-    judged_by,
+    evaluate,
+    evaluate_cached,
     load,
-    seen,
+    required_tests,
+    selected_mutants,
 )
 from tests.solutions.mutants.workbench import THOROUGH, WORK
 
-CHOSEN = [name for lab in LABS for name in chosen(lab)]
+CHOSEN = [name for lab in LABS for name in selected_mutants(lab)]
 
 EVENTS_FEW = 20  # events that a student reads at one sitting
 EVENTS_FEW_IN = {"lab2": 25}  # so many mutants at least are told in as few
@@ -35,17 +35,21 @@ def test_every_mutant_still_fits() -> None:
 @pytest.mark.parametrize("name", CHOSEN)
 def test_mutant_is_caught(name: str) -> None:
     mutant = load(name)
-    found = judged(name)
+    found = evaluate(name)
 
     if mutant.refused:
-        assert found.built == 2, f"{name}: the kit was to refuse it.\n{found.said}"
-        assert mutant.refused in found.said, found.said
+        assert (
+            found.build_status == 2
+        ), f"{name}: the kit was to refuse it.\n{found.build_output}"
+        assert mutant.refused in found.build_output, found.build_output
         return
-    assert found.built == 0, f"{name} does not build:\n{found.said}"
-    assert not found.said, f"{name}: a compiler catches it too:\n{found.said}"
+    assert found.build_status == 0, f"{name} does not build:\n{found.build_output}"
+    assert (
+        not found.build_output
+    ), f"{name}: a compiler catches it too:\n{found.build_output}"
     assert mutant.caught_by, f"{name}.toml names no test that catches it."
     results = {result.test: result for result in found.results}
-    for test in judged_by(mutant):
+    for test in required_tests(mutant):
         assert test in results, f"{name}: {test} is no graded test of lab.toml."
         assert results[test].verdict == "failed", (
             f"{name}: {test} was to fail; it ended '{results[test].verdict}'.\n"
@@ -56,13 +60,13 @@ def test_mutant_is_caught(name: str) -> None:
 @pytest.mark.parametrize("name", CHOSEN)
 def test_failure_comes_again(name: str) -> None:
     """The command that a student is given shows the same failure."""
-    found = judged(name)
-    if found.again:
-        first = judged_by(load(name))[0]
+    found = evaluate(name)
+    if found.replay_kind:
+        first = required_tests(load(name))[0]
         result = next(each for each in found.results if each.test == first)
-        assert found.again == result.kind, (
+        assert found.replay_kind == result.kind, (
             f"{name}: {first} failed ({result.kind}); again, with the SEED and CASE it "
-            f"printed, it gave '{found.again}'.\n{result.message}"
+            f"printed, it gave '{found.replay_kind}'.\n{result.message}"
         )
 
 
@@ -73,7 +77,7 @@ def test_every_graded_test_is_needed(lab: str) -> None:
     # From the end: other workers come from the beginning.
     for name in reversed(CHOSEN):
         if name.startswith(f"{lab}-"):
-            needed |= {r.test for r in judged(name).results if r.verdict == "failed"}
+            needed |= {r.test for r in evaluate(name).results if r.verdict == "failed"}
     idle = [test for test in lab_of(lab).suites if test not in needed]
     assert not idle, "No mutant fails " + ", ".join(idle)
 
@@ -85,7 +89,7 @@ def test_failures_of_clusters_are_short(lab: str) -> None:
     lengths: dict[str, int] = {}
     for name in reversed(CHOSEN):
         if name.startswith(f"{lab}-"):
-            events = [r.events for r in judged(name).results if r.events is not None]
+            events = [r.events for r in evaluate(name).results if r.events is not None]
             if events:
                 lengths[name] = min(events)
     short = [name for name, events in lengths.items() if events <= EVENTS_FEW]
@@ -103,9 +107,13 @@ def test_starter_scores_nothing(lab: str) -> None:
     starter = {
         file: (ROOT / "starter" / file).read_text() for file in lab_of(lab).files
     }
-    found = seen(Wish(lab_of(lab), starter, None), WORK / f"{lab}-starter")
-    assert found.built == 0, found.said
-    assert not found.said, f"The starter builds with warnings:\n{found.said}"
+    found = evaluate_cached(
+        JudgeRequest(lab_of(lab), starter, None), WORK / f"{lab}-starter"
+    )
+    assert found.build_status == 0, found.build_output
+    assert (
+        not found.build_output
+    ), f"The starter builds with warnings:\n{found.build_output}"
     assert len(found.results) == len(lab_of(lab).suites)
     for result in found.results:
         assert result.verdict == "failed", f"The starter earns {result.test}."

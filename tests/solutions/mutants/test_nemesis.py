@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from tests.solutions.mutants import workbench
-from tests.solutions.mutants.mutant import judged, load
+from tests.solutions.mutants.mutant import evaluate, load
 from tests.solutions.mutants.workbench import WORK
 
 # A mutant, a test that fails for it, and what its script must speak of.
@@ -35,7 +35,7 @@ def rule(message: str) -> str:
 def test_the_script_of_a_failure_does_it_again(
     name: str, test: str, word: str, tmp_path: Path
 ) -> None:
-    assert judged(name).built == 0
+    assert evaluate(name).build_status == 0
     lab, explorer = load(name).lab, WORK / name / "direct"
     (tmp_path / "host").symlink_to(WORK / name / "host")
     first = workbench.judge(

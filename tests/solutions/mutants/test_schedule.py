@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from tests.solutions.mutants.schedule import events_of
+from tests.solutions.mutants.schedule import count_events
 
 RUN: list[dict[str, object]] = [
     {"trace": 1},
@@ -27,7 +27,7 @@ def count(folder: Path, violation: dict[str, object]) -> int | None:
     path = folder / "run.jsonl"
     lines: list[dict[str, object]] = [*RUN, {"e": "violation"} | violation]
     path.write_text("".join(json.dumps(line) + "\n" for line in lines))
-    return events_of(path)
+    return count_events(path)
 
 
 def test_handlers_count_up_to_the_last_named_answer(tmp_path: Path) -> None:
@@ -41,4 +41,4 @@ def test_all_handlers_count_where_no_operation_is_named(tmp_path: Path) -> None:
 
 
 def test_a_test_without_a_cluster_has_no_events(tmp_path: Path) -> None:
-    assert events_of(tmp_path / "none.jsonl") is None
+    assert count_events(tmp_path / "none.jsonl") is None

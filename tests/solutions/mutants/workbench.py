@@ -21,7 +21,7 @@ from pathlib import Path
 
 from labs.course.lab import ROOT, SUITES, Lab, lab_of
 from labs.course.merged_source import whole
-from tests.solutions.mutants.schedule import events_of
+from tests.solutions.mutants.schedule import count_events
 
 KIT = ROOT / "build" / "kit"
 JUDGES = ROOT / "build" / "judge"
@@ -38,7 +38,7 @@ SEED = "0x1"  # fixed: a run of the tests today is the run of tomorrow
 SHRINK_S = {"lab2": 20}
 
 
-def shrinking_s(lab: Lab) -> int:
+def shrink_timeout_s(lab: Lab) -> int:
     return SHRINK_S.get(lab.id, 1) if THOROUGH else 0
 
 
@@ -79,7 +79,7 @@ def world_tests(lab: Lab, suite: str, real: bool = False) -> dict[str, str]:
     return found
 
 
-def must_be_made(lab: Lab) -> None:
+def require_built(lab: Lab) -> None:
     """Stops with the mend where the kit or a judge has not been made."""
     for made in (KIT / "build-host.sh", *(judge_of(lab, suite) for suite in SUITES)):
         if not made.exists():
@@ -131,7 +131,7 @@ def sources(lab: Lab, folder: Path) -> list[Path]:
 
 
 @contextmanager
-def only_one(path: Path) -> Iterator[None]:
+def file_lock(path: Path) -> Iterator[None]:
     """Among several workers one builds, the others wait for it."""
     path.parent.mkdir(parents=True, exist_ok=True)
     with path.open("w") as lock:
@@ -139,7 +139,7 @@ def only_one(path: Path) -> Iterator[None]:
         yield
 
 
-def built(
+def run_build_script(
     lab: Lab,
     files: Iterable[Path],
     out: Path,
@@ -165,8 +165,10 @@ def reference_objects(lab_id: str) -> Path:
     date."""
     lab = lab_of(lab_id)
     out = WORK / "references" / lab_id
-    with only_one(out / "lock"):
-        code, said = built(lab, sources(lab, out / "nothing"), out, beside=out.parent)
+    with file_lock(out / "lock"):
+        code, said = run_build_script(
+            lab, sources(lab, out / "nothing"), out, beside=out.parent
+        )
     assert code == 0, said
     return out
 
@@ -194,7 +196,7 @@ def build(
         # And what it links, which is newer than that.
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
-    return built(lab, sources(lab, folder), out, beside=beside)
+    return run_build_script(lab, sources(lab, folder), out, beside=beside)
 
 
 def link_explorer(lab: Lab, out: Path) -> Path:
@@ -216,7 +218,7 @@ def link_explorer(lab: Lab, out: Path) -> Path:
     return out / "direct"
 
 
-def forget_results(out: Path) -> None:
+def clear_results(out: Path) -> None:
     """So that what is read next is of the judges that run next."""
     (out / "results.jsonl").unlink(missing_ok=True)
     shutil.rmtree(out / "steps", ignore_errors=True)
@@ -255,7 +257,7 @@ def read_results(out: Path) -> dict[str, Result]:
             line["verdict"],
             line["kind"],
             line["message"],
-            events_of(out / "steps" / f"{line['test']}.jsonl"),
+            count_events(out / "steps" / f"{line['test']}.jsonl"),
         )
         for line in map(json.loads, lines)
     }
@@ -274,12 +276,12 @@ def judge(
     shrink_s: int | None = None,
 ) -> dict[str, Result]:
     """Runs tests (None: all) on the host in `out`; in worlds every second node on
-    the host `peers`, if there is one. `shrink_s`: instead of shrinking_s()."""
+    the host `peers`, if there is one. `shrink_s`: instead of shrink_timeout_s()."""
     chosen = list(lab.suites) if tests is None else list(tests)
     if shrink_s is None:
-        shrink_s = shrinking_s(lab)
+        shrink_s = shrink_timeout_s(lab)
 
-    forget_results(out)
+    clear_results(out)
     for suite in SUITES:
         names = [name for name in chosen if lab.suites.get(name) == suite]
         if not names:

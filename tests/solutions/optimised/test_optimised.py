@@ -151,9 +151,9 @@ def build(layer: Layer, lab: str, text: str, name: str) -> Path:
     )
     out = common / name
     out.mkdir(parents=True, exist_ok=True)
-    with workbench.only_one(common / "lock"):
+    with workbench.file_lock(common / "lock"):
         kit_with(text, lab, common / "kit")
-        code, output = workbench.built(
+        code, output = workbench.run_build_script(
             lab_of(lab),
             [Path("solution", file) for file in files],
             common,
@@ -173,7 +173,7 @@ def text_of(layer: Layer) -> str:
     "layer, lab", CASES, ids=[f"{lab}-{layer.name}" for layer, lab in CASES]
 )
 def test_the_layer_preserves_guarantees(layer: Layer, lab: str) -> None:
-    workbench.must_be_made(lab_of(lab))
+    workbench.require_built(lab_of(lab))
     out = build(layer, lab, text_of(layer), layer.name)
     tests = [
         name
