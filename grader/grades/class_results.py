@@ -1,4 +1,4 @@
-"""The results of one or several labs, student by student."""
+"""Combines the results of one or more labs by student."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from grader.results.result import Measure, Result
 from grader.results.statuses import Status
 from labs.course.lab import ROOT, Lab
 
-# A result, and the newer attempt if one is not finished.
+# A result, and the student's newer attempt if that attempt has no grade.
 Pair = tuple[Result, Optional[Result]]
 
 
 @dataclass(frozen=True)
 class Book:
-    """All results of one lab."""
+    """All results for one lab."""
 
     lab: Lab
     pairs: list[Pair]
@@ -33,7 +33,7 @@ class Book:
 
 
 class Books(tuple[Book, ...]):
-    """Stored results as they were read. Who is who is found out once."""
+    """The results of several labs. Caches the matching of students across the labs."""
 
     @cached_property
     def people(self) -> identity.People:
@@ -46,12 +46,13 @@ class Books(tuple[Book, ...]):
 
 @dataclass(frozen=True)
 class Entry:
-    """What a student has in one lab."""
+    """A student's results for one lab."""
 
     lab: Lab
-    result: Result | None  # None: nothing of this lab was handed in
+    result: Result | None  # None if the student did not submit this lab
     newer: Result | None = None
-    others: tuple[Result, ...] = ()  # submissions of the same student that do not count
+    # the student's other submissions, which do not count
+    others: tuple[Result, ...] = ()
 
     def with_tests(self) -> Entry:
         """Returns a copy with all tests in memory."""
@@ -61,7 +62,7 @@ class Entry:
 
 @dataclass(frozen=True)
 class Row:
-    """A student's entries, one a lab."""
+    """A student's entries, one per lab."""
 
     student: Student
     entries: tuple[Entry, ...]
@@ -76,7 +77,8 @@ class Row:
 
     @property
     def counts(self) -> bool:
-        """Whether the sum is a grade: a lab without a result counts nothing."""
+        """Returns whether the total is a valid grade. Labs that were not submitted add
+        zero points."""
         return bool(self.results) and all(result.counts for result in self.results)
 
     @property
@@ -89,7 +91,7 @@ class Row:
 
     @property
     def measures(self) -> list[Measure]:
-        """What the tests that were passed have measured, in their order."""
+        """Returns the measurements of all passed tests, in test order."""
         tests = [test for result in self.results for test in result.tests]
         return [measure for test in tests for measure in test.measures]
 
@@ -103,7 +105,7 @@ def label(labs: Sequence[Lab]) -> str:
 
 
 def folder(labs: Sequence[Lab], out: str | None) -> Path:
-    """Where the pages and the gradebook of these labs go."""
+    """Returns the output folder for the pages and the gradebook of these labs."""
     if out:
         return Path(out)
     grades = PRODUCTS / "grades"
@@ -111,7 +113,7 @@ def folder(labs: Sequence[Lab], out: str | None) -> Path:
 
 
 def flags(labs: Sequence[Lab], place: Path) -> list[str]:
-    """The flags by which a command of the grader finds the results of these labs."""
+    """Returns the command-line options that select these labs and their results."""
     words = []
     for lab in labs:
         ours = lab.home.is_relative_to(ROOT / "labs")
@@ -121,15 +123,15 @@ def flags(labs: Sequence[Lab], place: Path) -> list[str]:
 
 
 def results_folder(labs: Sequence[Lab], lab: Lab, place: Path) -> Path:
-    """Where the results of one of them are stored."""
+    """Returns the folder that holds the results for `lab`, which is one of `labs`."""
     return place if len(labs) == 1 else place / lab.id
 
 
 def graded_labs(
     labs: Sequence[Lab], place: Path, named: bool = True
 ) -> list[tuple[Lab, Path]]:
-    """The labs, and where their results are. Unless they were `named`, those without
-    any are left out, but not all."""
+    """Returns each lab with its results folder. Unless the user `named` the labs, omits
+    those without results, provided that at least one lab remains."""
     places = [(lab, results_folder(labs, lab, place)) for lab in labs]
     there = [(lab, at) for lab, at in places if named or (at / "results").is_dir()]
     if not there and (place / "results").is_dir():
@@ -140,7 +142,7 @@ def graded_labs(
 def read(
     labs: Sequence[Lab], place: Path, named: bool = True, zero_refused: bool = False
 ) -> Sequence[Book]:
-    """The stored results; those of refused submissions count as 0 if so wanted."""
+    """Loads the stored results. With `zero_refused`, refused submissions count as 0."""
     books = [Book(lab, everything(at)) for lab, at in graded_labs(labs, place, named)]
     if zero_refused:
         books = [
@@ -155,8 +157,9 @@ def _zero(result: Result) -> Result:
 
 
 def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:
-    """What counts of a student's submissions to a lab. There are several only if they
-    came by different ways; then it is the best, so that none depends on their order."""
+    """Builds a student's entry for a lab. A student has several results only after
+    submitting through different channels. The best result then counts, so the order of
+    the submissions does not matter."""
     if not pairs:
         return Entry(lab, None)
     if len(pairs) == 1:
@@ -169,9 +172,10 @@ def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:
 
 
 def student(known: Iterable[Student]) -> Student:
-    """All that several places know of a student, in one."""
+    """Merges several records of the same student into one."""
     people = list(dict.fromkeys(known))
-    whole = [s for s in people if " " in s.name]  # not as Canvas names files
+    # prefer a full name to Canvas's "okoroada"
+    whole = [s for s in people if " " in s.name]
     more = {
         kind: next((v for s in people if (v := getattr(s, kind))), "")
         for kind in identity.KINDS
@@ -188,7 +192,7 @@ def _people(books: Sequence[Book]) -> identity.People:
 
 
 def rows(books: Sequence[Book]) -> list[Row]:
-    """A row for each student, in the order of the names of their submissions."""
+    """Returns one row per student, sorted by `student.file`."""
     return books.rows if isinstance(books, Books) else _rows(books)
 
 
@@ -198,7 +202,7 @@ def _rows(books: Sequence[Book]) -> list[Row]:
 
 
 def row_of(books: Sequence[Book], group: identity.Group, first: int = 0) -> Row:
-    """The row of a student; the first book has this place in the group."""
+    """Builds a student's row. `first` is the Member.place of the first book."""
     entries = [
         entry(book.lab, [book.pairs[m.index] for m in group if m.place == place])
         for place, book in enumerate(books, first)
@@ -207,5 +211,5 @@ def row_of(books: Sequence[Book], group: identity.Group, first: int = 0) -> Row:
 
 
 def row(lab: Lab, result: Result) -> Row:
-    """A student's row in the book of one lab."""
+    """Builds a row from a single result."""
     return Row(result.student, (Entry(lab, result),))

@@ -1,4 +1,4 @@
-"""Whose grade changed between two gradings, and through which tests."""
+"""Reports the grades and test outcomes that changed between two grading runs."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from grader.results.result import Result
 
 @dataclass(frozen=True)
 class Grade:
-    score: float | None  # None: no complete grade
+    score: float | None  # None if there is no complete grade
     tests: dict[str, float]
-    max: float | None = None  # None: not known
+    max: float | None = None  # None if unknown
 
 
 def of_result(result: Result) -> Grade:
@@ -35,12 +35,13 @@ def of_history(result: Result) -> Grade | None:
     return Grade(last["score"], dict(last["tests"]), last.get("max"))
 
 
-# By the student's file name, which is unique, and the name to be shown.
+# (old, new) grades, keyed by the student's unique file name and display name.
 Pairs = dict[tuple[str, str], tuple[Optional[Grade], Optional[Grade]]]
 
 
 def between(old: Path, new: Path) -> Pairs:
-    """Of each student, however the submission was named in the two."""
+    """Pairs each student's grades from two folders, even if the submissions have
+    different names."""
     sides = [[result for result, _ in everything(folder)] for folder in (old, new)]
     pairs: Pairs = {}
     for group in identity.join([[r.student for r in side] for side in sides]).groups:
@@ -53,7 +54,7 @@ def between(old: Path, new: Path) -> Pairs:
 
 
 def within(out: Path) -> Pairs:
-    """The previous grade against the current one, of students who have both."""
+    """Pairs the previous and current grades of each student who has both."""
     pairs: Pairs = {}
     for result, attempt in everything(out):
         latest = attempt or result
@@ -68,7 +69,7 @@ def lines(pairs: Pairs) -> Iterator[str]:
     same = 0
     for (_, name), (old, new) in pairs.items():
         changed = list(_tests(old, new))
-        # What 99 points are depends on how many there are.
+        # Scores are not comparable if the maximum changed, so show both maximums.
         other_max = bool(old and new and old.max and new.max and old.max != new.max)
         scores = _score(old, other_max), _score(new, other_max)
         if scores[0] == scores[1] and not changed:
@@ -97,8 +98,8 @@ def _score(grade: Grade | None, with_max: bool = False) -> str:
 
 
 def _tests(old: Grade | None, new: Grade | None) -> Iterator[str]:
-    """The tests that end otherwise now. A test that passes as before is none of them,
-    though it may be worth more or less since."""
+    """Yields a line for each test whose outcome changed. A test whose point value
+    changed but whose outcome did not is omitted."""
     if old is None or new is None or not old.tests or not new.tests:
         return
     for name in sorted(old.tests.keys() | new.tests.keys()):

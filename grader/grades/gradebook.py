@@ -1,16 +1,16 @@
-"""The gradebook as CSV, with the columns that Canvas exports and imports.
+"""Writes the gradebook as CSV, in the format that Canvas exports and imports.
 
-    Student, ID, SIS User ID, SIS Login ID, Section, "Lab 1: ...", "Lab 2: ...",
-    Final Points
-    Points Possible row, then one row a student
+The columns are Student, ID, SIS User ID, SIS Login ID, Section and one column per lab.
+With several labs, a last column named "Final Points" holds the total, and Canvas
+ignores it on import. The header is followed by a "Points Possible" row and one row per
+student.
 
-A student without a grade gets an empty cell, never a zero, and so does a student who
-handed in nothing of a lab. The last column, of several labs only, is the sum; Canvas
-passes over a column of that name when it imports.
+A student who has no grade or did not submit a lab gets an empty cell, never a zero.
 
-With a roster (roster.py) its own table is filled: the lab's column is found, and a
-cell changes only where there is a grade to write. Students who are not in the roster
-get a warning and no row, since Canvas could take it for another student's.
+If a roster is given (see roster.py), the grades are written into the roster's column
+for each lab, and cells without a grade are left unchanged. Students who are not on the
+roster cause a warning and get no row, because Canvas could match such a row to the
+wrong student.
 """
 
 from __future__ import annotations
@@ -35,18 +35,18 @@ from labs.course.lab import Lab
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
 SUM = "Final Points"
-NAME_SHOWN = 40  # characters of it
-NAMED = 10  # in one sentence
+NAME_SHOWN = 40  # names in warnings are cut to twice this many characters
+NAMED = 10  # maximum number of names in one warning
 
 
 def format_names(names: Iterable[str]) -> str:
-    """The first of them, and how many more there are."""
+    """Joins the first few names with commas and appends the count of the rest."""
     every = [one_line(name, 2 * NAME_SHOWN) for name in names]
     more = len(every) - NAMED
     return ", ".join(every[:NAMED]) + (f" and {more} more" if more > 0 else "")
 
 
-# ---- cells ----
+# ---- Cells ----
 
 _FORMULA = (
     "=",
@@ -64,12 +64,12 @@ _FORMULA = (
 
 
 def cell(text: str) -> str:
-    """A spreadsheet cell that is never taken for a formula."""
+    """Escapes a cell so that spreadsheets never interpret it as a formula."""
     text = visible(text) if not text.startswith(_FORMULA) else "'" + visible(text)
     return "'" + text if text.startswith(_FORMULA) else text
 
 
-# ---- without a roster ----
+# ---- Without a roster ----
 
 
 def score_cell(result: Result | None) -> str:
@@ -77,7 +77,8 @@ def score_cell(result: Result | None) -> str:
 
 
 def scores(row: Row) -> list[str]:
-    """The cells of a student: one a lab, and of several their sum."""
+    """Returns a student's score cells: one per lab, and the total if there are several
+    labs."""
     cells = [score_cell(entry.result) for entry in row.entries]
     if len(cells) > 1:
         cells.append(number(row.score) if row.counts else "")
@@ -88,7 +89,7 @@ def rows(books: Sequence[Book]) -> list[list[str]]:
     table = []
     for row in class_results.rows(books):
         student = row.student
-        # A folder's name is best a login; a name that Canvas made of a file is none.
+        # A folder name is usually a login, but a name from a Canvas file name is not.
         login = student.login or ("" if student.canvas else student.name)
         known = [student.name, student.canvas, student.id, login, ""]
         table.append(known + scores(row))
@@ -112,7 +113,7 @@ def to_csv(books: Sequence[Book], column: str | None = None) -> str:
 
 
 def student_warnings(books: Sequence[Book]) -> list[str]:
-    """Warnings about the students in the table, a sentence each."""
+    """Returns warnings about duplicate submissions and uncertain student matches."""
     found = [f"{a} and {b}" for a, b in map(_names, class_results.people(books).doubts)]
     return [
         *_several(books),
@@ -130,7 +131,7 @@ def _names(pair: tuple[identity.Group, identity.Group]) -> tuple[str, str]:
 
 
 def _several(books: Sequence[Book]) -> list[str]:
-    """Students who have several submissions to one lab."""
+    """Returns a warning about students with several submissions for one lab, if any."""
     found = [
         f"{row.student.name} ({entry.lab.id})"
         for row in class_results.rows(books)
@@ -143,8 +144,8 @@ def _several(books: Sequence[Book]) -> list[str]:
 
 
 def canvas_instructions(labs: Sequence[Lab], place: Path) -> Advice:
-    """How the grades get there. Canvas deletes a score where a cell is empty, so it
-    must not import the table that knows nothing of its scores."""
+    """Returns instructions for importing the grades into Canvas. Canvas deletes a score
+    when it imports an empty cell, so the import must start from Canvas's own export."""
     words = [*COMMAND, "collect", *class_results.flags(labs, place)]
     command = shlex.join([*words, "--roster", "canvas.csv", "--to", "import.csv"])
     return Advice(
@@ -154,16 +155,17 @@ def canvas_instructions(labs: Sequence[Lab], place: Path) -> Advice:
     )
 
 
-# ---- with a roster ----
+# ---- With a roster ----
 
 
 def bare(title: str) -> str:
-    """An assignment's title without Canvas's number."""
+    """Returns a column title without the assignment ID that Canvas appends."""
     return re.sub(r"\s*\(\d+\)\s*$", "", title)
 
 
 def find_column(roster: Roster, lab: Lab, wanted: str | None = None) -> int | None:
-    """The column of a lab: the one asked for, or of its title, or of its number."""
+    """Returns the index of the lab's column, or None. Looks for `wanted` if it is
+    given, and otherwise for the lab's title or number."""
     titles = {i: title for i, title in enumerate(roster.header) if title}
     number_ = lab.id.removeprefix("lab")
     short = {loose(lab.title), loose(lab.id), loose(lab.slug)}
@@ -194,10 +196,10 @@ def find_column(roster: Roster, lab: Lab, wanted: str | None = None) -> int | No
 
 @dataclass
 class Filled:
-    """A roster's table with the grades in it."""
+    """A roster with the grades filled in."""
 
     text: str = ""
-    written: int = 0  # grades
+    written: int = 0  # the number of grades
     warnings: list[str] = field(default_factory=list)
 
 
@@ -255,7 +257,7 @@ class _Filling:
 
 
 def value(text: str) -> float | None:
-    """A cell's number, with a decimal point or comma."""
+    """Parses a number with a decimal point or comma. Returns None if it is invalid."""
     try:
         return float(text.strip().replace(",", "."))
     except ValueError:
@@ -268,7 +270,7 @@ def fill(
     column: str | None = None,
     keep: bool = False,
 ) -> Filled:
-    """Write all grades into the roster's table; with `keep` into empty cells only."""
+    """Writes all grades into the roster. With `keep`, fills only empty cells."""
     filling = _Filling(roster, books, keep)
     filling.find_columns(column)
     lines = list(roster.students)
@@ -278,7 +280,7 @@ def fill(
     strangers = []
     for group in people.groups:
         if group[-1].place == 0:
-            continue  # has handed in nothing
+            continue  # on the roster, but has no submissions
         row = class_results.row_of(books, group, first=1)
         mine = [lines[member.index] for member in group if member.place == 0]
         for line in mine:
@@ -308,6 +310,7 @@ def fill(
 
 
 def _rival(pair: tuple[identity.Group, identity.Group], group: identity.Group) -> str:
-    """The roster's student that a stranger may be."""
+    """Returns the name of the roster student in an uncertain match with `group`, or an
+    empty string."""
     other = pair[1] if pair[0] == group else pair[0]
     return other[0].student.name if other[0].place == 0 else ""

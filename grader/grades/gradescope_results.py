@@ -1,4 +1,4 @@
-"""Results in Gradescope's format, results.json."""
+"""Writes results in Gradescope's results.json format."""
 
 import json
 from pathlib import Path
@@ -12,8 +12,8 @@ from grader.results.result import write_whole
 
 
 def results_json(row: Row) -> dict[str, Any]:
-    """A student's results in Gradescope's format, with what a student may see. Students
-    who handed in nothing of any lab get 0 points and a sentence that says so."""
+    """Returns the student-visible results in Gradescope's format. A student who did not
+    submit any lab gets 0 points and an explanation."""
     if not all(result.complete for result in row.results):
         raise GraderError(
             f"{one_line(row.student.name)} has no complete grade; "
@@ -62,7 +62,7 @@ def results_json(row: Row) -> dict[str, Any]:
 
 
 def _extra(row: Row) -> Any:
-    """What was graded, and with what: of each lab."""
+    """Returns the submission hash, versions and sandbox level for each lab."""
     each: list[Any] = [
         {
             "lab": result.lab,

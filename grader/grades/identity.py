@@ -1,13 +1,15 @@
-"""Who is who: the students of several labs, and of a roster, put together.
+"""Matches students across several labs and a roster.
 
-A platform may tell of a student Canvas's number, the university's, a login, an
-address and a name; a folder of submissions has names only, which students may have
-chosen. So equal values are looked for in steps, the surest first, and exact ones
-before those that ignore case, spaces and how Unicode composes a letter. In one step
-all pairs are found before any is put together: the order of rows never matters.
-Where a step would put two students of one lab together, it joins none of them, and
-the doubt is told. Only equal numbers, logins and addresses, which platforms give, can
-say that two submissions to one lab are the same student's.
+A platform may provide a Canvas ID, a university ID, a login, an email address and a
+name. A plain folder of submissions provides only names, which students may have chosen
+themselves. Matching therefore proceeds in steps, from the most reliable identifier to
+the least. Exact comparisons come before those that ignore case, whitespace and Unicode
+normalization. Each step finds all matching pairs before it merges any, so the order of
+the rows never matters.
+
+If a step would merge two students of the same lab, it merges none of the records
+involved and reports the match as uncertain. Two submissions to the same lab are merged
+only if a platform gives them the same ID, login or email address.
 """
 
 from __future__ import annotations
@@ -24,7 +26,7 @@ from typing import Callable, Collection, Iterable, Iterator, Sequence
 from grader.common.students import Student
 
 Tokens = Callable[[Student], set[str]]
-# Letters that Unicode does not take apart, as they are written in plain ones.
+# ASCII spellings of letters that have no Unicode decomposition.
 _PLAIN = str.maketrans(
     {"ø": "o", "ł": "l", "đ": "d", "ð": "d", "ı": "i", "æ": "ae", "œ": "oe", "þ": "th"}
 )
@@ -34,39 +36,40 @@ _THOUSANDS = re.compile(r"\d{1,3}([.,'\u2019]\d{3})+")
 
 @dataclass(frozen=True)
 class Member:
-    """A student as one place knows them: a lab's results, or the roster."""
+    """A student's record in one list, which is either a lab's results or the roster."""
 
     place: int
     index: int
     student: Student
 
 
-Group = tuple[Member, ...]  # one student
-# All that is known of a student, and what counts of it where names are compared.
+Group = tuple[Member, ...]  # all records of one student
+# A student's distinct records, and the subset that is used to compare names.
 Known = tuple[tuple[Student, ...], tuple[Student, ...]]
 
 
 @dataclass(frozen=True)
 class People:
     groups: list[Group]
-    doubts: list[tuple[Group, Group]]  # kept apart, though they may be one student
+    doubts: list[tuple[Group, Group]]  # not merged, but possibly the same student
 
 
-# ---- values to compare ----
+# ---- Values to compare ----
 
 
 @cache
 def loose(text: str) -> str:
-    """The text without regard to case, spaces and the composition of letters."""
-    text = "".join(text.split()).replace("\u2019", "'")  # as word processors write it
+    """Normalizes text so that case, whitespace and Unicode composition are ignored."""
+    # word processors use U+2019 as an apostrophe
+    text = "".join(text.split()).replace("\u2019", "'")
     folded = unicodedata.normalize("NFC", text).casefold()
     return unicodedata.normalize("NFC", folded)
 
 
 @cache
 def digits(text: str) -> str:
-    """A number as it was before a spreadsheet wrote it as one: without the zeros in
-    front, a decimal point or separators of thousands."""
+    """Normalizes an ID that a spreadsheet may have reformatted as a number. Removes
+    leading zeros, a trailing ".0" and thousands separators."""
     text = _DECIMALS.sub("", loose(text))
     if _THOUSANDS.fullmatch(text):
         text = re.sub(r"\D", "", text)
@@ -74,15 +77,16 @@ def digits(text: str) -> str:
 
 
 def first_last(name: str) -> str:
-    """'Okoro, Ada' as 'Ada Okoro'."""
+    """Converts 'Okoro, Ada' to 'Ada Okoro'."""
     last, comma, first = name.partition(",")
     return f"{first.strip()} {last.strip()}" if comma and first.strip() else name
 
 
 @cache
 def flat(text: str) -> str:
-    """A name as Canvas writes it into a file's name, with or without accents; "" for
-    what has characters that names do not have."""
+    """Reduces a name to lowercase letters and digits without accents, for comparison
+    with Canvas file names. Returns an empty string if the text contains characters that
+    do not occur in names."""
     if not re.fullmatch(r"\w[\w\s.,'\u2019-]*", text):
         return ""
     apart = unicodedata.normalize("NFKD", text.casefold().translate(_PLAIN))
@@ -90,7 +94,8 @@ def flat(text: str) -> str:
 
 
 def _flats(student: Student) -> set[str]:
-    """The family name comes first there; of 'Ada M. Okoro' it may be any last part."""
+    """Returns the forms that a name may take in a Canvas file name. Canvas puts the
+    family name first, and any number of trailing words may be the family name."""
     words = first_last(student.name).split()
     turned = (words[i:] + words[:i] for i in range(min(len(words), 8)))
     return {flat(" ".join(each)) for each in turned} - {""}
@@ -113,7 +118,7 @@ def _before_at(student: Student) -> set[str]:
 
 
 def _is_plain(student: Student) -> bool:
-    """Whether only a name is known. It may be a login or a number."""
+    """Returns whether the record has only a name, which may really be a login or ID."""
     return not (student.canvas or student.id or student.login or student.email)
 
 
@@ -123,12 +128,14 @@ def _plain(student: Student) -> set[str]:
 
 @dataclass(frozen=True)
 class Step:
-    """Students are one when a `left` value of one is a `right` value of the other."""
+    """A matching rule. Two records match if a `left` value of one equals a `right`
+    value of the other."""
 
     name: str
     left: Tokens
     right: Tokens
-    sure: bool = False  # given by a platform: may join two submissions to one lab
+    # True for identifiers from a platform, which may merge submissions to the same lab.
+    sure: bool = False
 
 
 def _folded(step: Step) -> Step:
@@ -161,15 +168,15 @@ _EXACT = (
 STEPS = (
     *_EXACT,
     *(_folded(step) for step in _EXACT if step.name != "file"),
-    # 'ada' and 'ada@example.edu'
+    # Matches 'ada' with 'ada@example.edu'.
     _folded(Step("login", _before_at, lambda s: _some(s.login))),
     _folded(Step("login", _plain, _before_at)),
-    # 'okoroada' and 'Okoro, Ada'
+    # Matches 'okoroada' with 'Okoro, Ada'.
     Step("name", _flat, _flats),
 )
 
 
-# ---- putting together ----
+# ---- Matching ----
 
 KINDS = ("canvas", "id", "login", "email")
 
@@ -184,7 +191,7 @@ def _differ(one: Iterable[Student], other: Iterable[Student], kind: str) -> bool
 
 
 def _sure(student: Student) -> Iterator[tuple[str, str]]:
-    """A student's values that may join two submissions to one lab."""
+    """Yields the (kind, value) identifiers that may merge submissions to the same lab."""
     for step in _EXACT:
         if step.sure:
             for value in step.left(student):
@@ -192,7 +199,8 @@ def _sure(student: Student) -> Iterator[tuple[str, str]]:
 
 
 def _fillers(students: Sequence[Student]) -> set[tuple[str, str]]:
-    """Values such as 'n/a': several students have them, but differ in other values."""
+    """Returns placeholder values such as 'n/a'. A value is a placeholder if it is
+    shared by students whose other identifiers differ."""
     found = set()
     for kind in KINDS:
         values = list(map(digits, map(attrgetter(kind), students)))
@@ -219,18 +227,19 @@ class _Joining:
         self.roster = roster
         self.doubts: set[tuple[int, int]] = set()
         self.became: dict[int, int] = {}
-        self.numbers: set[str] = set()  # kinds of values that have joined students
+        self.numbers: set[str] = set()  # identifier kinds that have caused a merge
         self.fillers = set().union(*map(_fillers, places))
         self.groups: dict[int, Group] = {}
         self.begin(places)
         self.known = {key: self.distinct(group) for key, group in self.groups.items()}
 
     def begin(self, places: Sequence[Sequence[Student]]) -> None:
-        """Each student of each place is a group. Those of whom several places know the
-        same, with a number, login or address, are one from the beginning: in a large
-        class the steps would take long to join them."""
+        """Creates one group per record. As an optimization for large classes, identical
+        records from different lists start in the same group if they have an ID, login
+        or email address."""
         students = dict.fromkeys(chain.from_iterable(places))
-        canvas: dict[tuple[str, str], set[str]] = {}  # of those who have a value
+        # The Canvas IDs of the students who have each identifier.
+        canvas: dict[tuple[str, str], set[str]] = {}
         for student in students:
             for value in _sure(student):
                 canvas.setdefault(value, set()).add(student.canvas)
@@ -246,7 +255,7 @@ class _Joining:
                     group
                     and sure
                     and group[-1].place != place
-                    and len(canvas[sure] - {""}) < 2  # else the steps have doubts
+                    and len(canvas[sure] - {""}) < 2  # otherwise ambiguous
                 ):
                     self.groups[known] = group + member
                     self.numbers.add(sure[0])
@@ -255,20 +264,22 @@ class _Joining:
                 key += 1
 
     def first_value(self, student: Student) -> tuple[str, str] | None:
-        """That by which a step would join the student's equals."""
+        """Returns the student's most reliable identifier that is not a placeholder."""
         for kind, value in _sure(student):
             if (kind, digits(value)) not in self.fillers:
                 return kind, value
         return None
 
     def distinct(self, group: Group) -> Known:
-        """Each of the group's students once: most places know the same of them."""
+        """Returns a group's distinct records, and those to use for comparing names.
+        Most groups consist of identical records."""
         named = [m.student for m in group if m.place == self.roster]
         known = dict.fromkeys(_students(group))
         return tuple(known), tuple(dict.fromkeys(named)) or tuple(known)
 
     def all_tokens(self, step: Step, of: Tokens) -> dict[int, set[str]]:
-        """The values of each group that has any. The roster's name has priority."""
+        """Returns the values of each group that has any. For names, the roster takes
+        priority over the other lists."""
         fillers = {value for kind, value in self.fillers if kind == step.name}
         by_name, found = step.name == "name", {}
         for key in self.groups:
@@ -281,9 +292,9 @@ class _Joining:
         return found
 
     def differ(self, one: Group, other: Group, step: Step) -> bool:
-        """Whether their numbers are different. University numbers can be of two kinds
-        on two platforms, so they count only if some were equal, and then only against
-        matches by name."""
+        """Returns whether two groups have conflicting IDs. Two platforms may use
+        different kinds of university ID, so these IDs count only if some of them have
+        already matched, and never override a reliable step."""
         kinds = ["canvas"] if step.name != "canvas" else []
         kinds += ["id"] if not step.sure and "id" in self.numbers else []
         return any(_differ(_students(one), _students(other), kind) for kind in kinds)
@@ -338,7 +349,7 @@ def _all_differ(several: Collection[set[str]]) -> bool:
 
 
 def _bunches(links: dict[int, set[int]]) -> Iterable[list[int]]:
-    """Those that hang together, each sorted."""
+    """Yields the connected components of a graph, each as a sorted list."""
     seen: set[int] = set()
     for first in sorted(links):
         if first in seen:
@@ -354,8 +365,8 @@ def _bunches(links: dict[int, set[int]]) -> Iterable[list[int]]:
 
 
 def join(places: Sequence[Sequence[Student]], roster: int | None = None) -> People:
-    """The students of several places, each once; `roster` is the place that counts
-    where names differ."""
+    """Groups the records of several lists by student. `roster` is the index of the list
+    whose names take priority."""
     joining = _Joining(places, roster)
     for step in STEPS:
         joining.take(step)
@@ -373,8 +384,8 @@ def join(places: Sequence[Sequence[Student]], roster: int | None = None) -> Peop
 
 
 def _known_apart(one: Group, other: Group) -> bool:
-    """Whether each has a number, login or address of their own: then equal names are
-    no doubt."""
+    """Returns whether an ID, login or email address proves that two groups are
+    different students, even if their names are equal."""
     for kind in KINDS:
         if _values(_students(one), kind) and _values(_students(other), kind):
             return _differ(_students(one), _students(other), kind)

@@ -1,5 +1,5 @@
-"""Results as JUnit XML, for tools that read it. For instructors: hidden tests are
-named and their messages are whole."""
+"""Writes results as JUnit XML. The output is for instructors only, because it contains
+the names and full messages of hidden tests."""
 
 import xml.etree.ElementTree as xml
 from typing import Iterable

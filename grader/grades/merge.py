@@ -1,4 +1,4 @@
-"""Takes over results that another machine has stored in a folder of its own."""
+"""Imports results from the output folder of another machine."""
 
 from pathlib import Path
 from typing import Sequence
@@ -12,13 +12,13 @@ from labs.course.lab import Lab
 
 
 def _in_order(path: Path) -> list[Result]:
-    """A student's grade, and the newer attempt if there is one."""
+    """Returns a student's stored result, followed by the newer attempt if there is one."""
     found = (load(path), load(next_path(path)))
     return [result for result in found if result is not None]
 
 
 def _add(path: Path, theirs: Path) -> bool:
-    """Whether anything of the other machine's is newer."""
+    """Copies a student's newer results from `theirs`. Returns whether any were copied."""
     changed = False
     for result in _in_order(theirs):
         ours = _in_order(path)
@@ -33,8 +33,10 @@ def _add(path: Path, theirs: Path) -> bool:
 
 
 def add(labs: Sequence[Lab], out: Path, other: Path) -> int:
-    """Store the other folder's results here where they are newer; how many were.
-    A grade is never replaced by a result without one."""
+    """Imports the newer results from `other`. Returns the number of results updated.
+
+    A grade is never replaced by a result that has no grade.
+    """
     changed = found = 0
     for lab in labs:
         theirs = results_folder(labs, lab, other) / "results"

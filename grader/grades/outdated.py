@@ -1,5 +1,5 @@
-"""Stored grades that were made with other tests, points or seeds than today's, or by
-another version of the grader, and the command that makes them again."""
+"""Finds stored grades that were computed with different tests, point values, seeds or
+grader code, and suggests the command that regrades them."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ from labs.course.lab import Lab
 
 @dataclass(frozen=True)
 class Outdated:
-    """The grades of a lab that are not today's, and why."""
+    """The outdated grades of one lab and the reasons why they are outdated."""
 
     book: Book
     results: list[Result]
     why: list[str]
-    graded: int  # of so many grades
-    seed: str | None  # the one that was asked for, for most of them
+    graded: int  # the total number of grades, including current ones
+    seed: str | None  # the most common explicit seed, or None for the default
 
     @property
     def lab(self) -> Lab:
@@ -36,7 +36,7 @@ class Outdated:
 
     @property
     def folders(self) -> dict[Path, set[str]]:
-        """The folders of their submissions, with the students' file names."""
+        """Maps each submissions folder that still exists to its students' file names."""
         found: dict[Path, set[str]] = {}
         for result in self.results:
             if result.folder:
@@ -49,7 +49,8 @@ def _points(result: Result) -> dict[str, float]:
 
 
 def _today(lab: Lab, options: Options, grades: list[Result]) -> tuple[str, str]:
-    """The versions of grader and lab; where nothing is built, those of the newest."""
+    """Returns the current grader and lab versions. If the judges are not built, falls
+    back to the versions of the newest result."""
     try:
         tested = version.lab_version(lab, options)
         return version.grader_version(), tested
@@ -60,14 +61,14 @@ def _today(lab: Lab, options: Options, grades: list[Result]) -> tuple[str, str]:
 
 
 def _seed(result: Result, lab: Lab) -> str | None:
-    """The seed that was asked for, if any was. Earlier versions of the grader gave all
-    submissions the grading's own."""
+    """Returns the seed that the instructor specified, or None. Earlier releases stored
+    the default seed in every result, so the default does not count as specified."""
     seed = version.chosen_seed(result)
     return None if seed == version.default_seed(lab, result.lab_version) else seed
 
 
 def _changed(lab: Lab, grades: list[Result], today: str) -> dict[str, str]:
-    """What is different about the tests of each other version of the lab."""
+    """Maps each outdated lab version to a description of how it differs."""
     points = {test.name: test.points for test in lab.tests}
     one_each = {result.lab_version: result for result in grades}
     return {
@@ -94,7 +95,7 @@ def find(book: Book, options: Options) -> Outdated:
     today = _today(book.lab, options, grades)
     seeds = [_seed(r, book.lab) for r in grades]
     asked = Counter(seeds)
-    # The seed of most; of two that as many have, none in particular.
+    # Use the most common seed. In a tie, prefer the default.
     seed = max(asked, key=lambda s: (asked[s], s is None, s or ""))
     changed = _changed(book.lab, grades, today[1])
     found = [(r, _why(r, today, changed, own == seed)) for r, own in zip(grades, seeds)]
@@ -105,7 +106,8 @@ def find(book: Book, options: Options) -> Outdated:
 
 
 def warning(old: Outdated, place: Path) -> Advice:
-    """How many there are, why, and what to do; `place` holds the lab's results."""
+    """Returns a warning with the number of outdated grades, the reasons and the fix.
+    `place` is the lab's results folder."""
     lab = old.lab
     flags = class_results.flags([lab], place)
     again = shlex.join([*COMMAND, "regrade", *flags])

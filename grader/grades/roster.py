@@ -1,14 +1,16 @@
-"""A roster: the gradebook that Canvas exports, or what a spreadsheet makes of it.
+"""Reads and writes a roster, which is a gradebook exported from Canvas and possibly
+resaved by a spreadsheet.
 
     Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (771001),...
     ,,,,,Manual Posting,...
         Points Possible,,,,,100.00,...
     "Berg, Anna",8801,10001,aberg,CS 451-001,,...
 
-One column that tells students apart is enough; LastName and FirstName may stand for
-Student. Delimiters, encodings, titles above the header and empty rows differ, so they
-are found out here. What is written back has every other row and column as it was, in
-a form that Canvas imports: UTF-8, with commas or semicolons, the header first.
+One identifying column is enough, and LastName and FirstName may replace Student. The
+delimiter and encoding are detected automatically, and empty rows and titles above the
+header are skipped. The output preserves all other rows and columns in a format that
+Canvas can import: UTF-8, separated by commas or semicolons, with the header in the
+first row.
 """
 
 from __future__ import annotations
@@ -29,7 +31,7 @@ from grader.grades.identity import loose
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"
 EMAIL = "Email"
-# What else a column is called, by other platforms and by people.
+# Alternative column titles used by other platforms and in hand-made rosters.
 _ALIASES = {
     NAME: ("name", "full name", "student name"),
     LAST: ("last name", "surname", "family name"),
@@ -41,8 +43,8 @@ _ALIASES = {
     SECTION: (),
 }
 _KNOWN = {loose(n): to for to, more in _ALIASES.items() for n in (to, *more)}
-_TELLING = {NAME, LAST, CANVAS, SIS, LOGIN, EMAIL}  # one of them must be there
-HEADER_WITHIN = 30  # rows
+_TELLING = {NAME, LAST, CANVAS, SIS, LOGIN, EMAIL}  # at least one is required
+HEADER_WITHIN = 30  # the number of rows to search for the header
 DELIMITERS = ",;\t"
 POINTS = loose("Points Possible")
 RESAVE = "save it as 'CSV UTF-8' or export the gradebook from Canvas again"
@@ -51,19 +53,20 @@ RESAVE = "save it as 'CSV UTF-8' or export the gradebook from Canvas again"
 @dataclass
 class Roster:
     header: list[str]
-    rows: list[list[str]]  # each as long as the header
-    students: dict[int, Student]  # by row; the others are no students
-    points: int | None  # the row of the points possible
+    rows: list[list[str]]  # padded to the length of the header
+    students: dict[int, Student]  # by row index; not every row is a student
+    points: int | None  # the index of the "Points Possible" row
     delimiter: str = ","
-    mark: bool = False  # begins with a byte-order mark, for spreadsheets
+    mark: bool = False  # whether to write a byte order mark, which spreadsheets need
     decimal_comma: bool = False
-    doubts: list[str] = field(default_factory=list)  # a sentence each
+    doubts: list[str] = field(default_factory=list)
 
     def number(self, text: str) -> str:
         return text.replace(".", ",") if self.decimal_comma else text
 
     def text(self) -> str:
-        """The table for Canvas: without tabs, and without a mark before LastName."""
+        """Returns the roster as CSV. Canvas accepts neither tabs as delimiters nor a
+        byte order mark before LastName."""
         out = io.StringIO(newline="")
         delimiter = self.delimiter
         if delimiter == "\t":
@@ -75,11 +78,11 @@ class Roster:
         return mark + out.getvalue()
 
 
-# ---- bytes to rows ----
+# ---- Parsing rows ----
 
 
 def decoded(data: bytes, path: Path) -> tuple[str, str]:
-    """The text, and its encoding."""
+    """Detects the encoding and returns (text, encoding)."""
     if data[:4] in (b"PK\x03\x04", b"\xd0\xcf\x11\xe0"):
         raise GraderError(f"the roster {path} is a spreadsheet; save it as 'CSV UTF-8'")
     encoding = "utf-8-sig"
@@ -101,10 +104,10 @@ def decoded(data: bytes, path: Path) -> tuple[str, str]:
 
 @dataclass
 class _Table:
-    rows: list[tuple[int, list[str]]]  # with the line that each begins in
-    wrong: int = 0  # the line of the row that cannot be read, if any
+    rows: list[tuple[int, list[str]]]  # (first line number, cells)
+    wrong: int = 0  # the line number of a malformed row, or 0
     header: int = -1
-    known: int = 0  # columns
+    known: int = 0  # the number of recognized columns in the header
 
 
 def _table(text: str, delimiter: str) -> _Table:
@@ -129,7 +132,8 @@ def _table(text: str, delimiter: str) -> _Table:
 def _header(
     cells: list[str], line: int, path: Path
 ) -> tuple[list[str], dict[str, int]]:
-    """The header with Canvas's columns spelled as it does, and where they are."""
+    """Returns the header with Canvas's spelling restored, and the index of each
+    recognized column."""
     places: dict[str, int] = {}
     names = []
     for i, cell in enumerate(cells):
@@ -201,11 +205,11 @@ def _fitted(cells: list[str], width: int, line: int, path: Path) -> list[str]:
     return (cells + [""] * width)[:width]
 
 
-# ---- rows to students ----
+# ---- Finding students ----
 
 
 def _plain(cell: str) -> str:
-    """A cell without the formula that keeps a spreadsheet from reading it."""
+    """Removes the ="..." wrapper that stops spreadsheets from reformatting a cell."""
     quoted = re.fullmatch(r'\s*="(.*)"\s*', cell, re.DOTALL)
     return (quoted[1].replace('""', '"') if quoted else cell).strip()
 
@@ -223,7 +227,7 @@ def _find_students(roster: Roster, places: dict[str, int]) -> None:
         if POINTS in map(loose, (name, *have.values())):
             roster.points = i
         elif any(have.get(each) for each in _TELLING):
-            # A list made by hand has one number, which may be the university's.
+            # A hand-made roster may have a single ID column that holds university IDs.
             roster.students[i] = Student(
                 name,
                 "",
@@ -240,7 +244,8 @@ def _find_students(roster: Roster, places: dict[str, int]) -> None:
 
 
 def importable(header: Sequence[str]) -> bool:
-    """Whether Canvas takes it: its own columns come first, in its order."""
+    """Returns whether the header starts with Canvas's own columns in the order that
+    Canvas requires."""
     names = "|".join(header)
     own = r"(Student|LastName\|FirstName)\|ID(\|SIS User ID)?(\|SIS Login ID)?"
     return bool(

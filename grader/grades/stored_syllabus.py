@@ -1,7 +1,7 @@
-"""What a class is graded on, kept with its results.
+"""Stores the track and parts that a class is graded on together with its results.
 
-The track and the parts are named once. They are in the lab.toml that lies in the
-folder of the results, and each later command takes them from there.
+The instructor specifies the track and parts once. They are saved as lab.toml in the
+results folder, and later commands read them from that file.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
 
 
 def add_arguments(parser: argparse.ArgumentParser, stored: bool = True) -> None:
-    """Add the options that choose a track and parts."""
+    """Adds the --track and --parts options."""
     default = "default: as in the stored results, or" if stored else "default:"
     parser.set_defaults(stored_syllabus=stored)
     parser.add_argument(
@@ -35,7 +35,8 @@ def add_arguments(parser: argparse.ArgumentParser, stored: bool = True) -> None:
 
 
 def apply(labs: Sequence[Lab], given: argparse.Namespace) -> list[Lab]:
-    """The labs with what was asked for, or else with what is kept with the results."""
+    """Applies the track and parts from the command line to the labs, falling back to
+    the choice stored with the results."""
     track, parts = getattr(given, "track", None), getattr(given, "parts", None)
     asked = parse(track, parts) if track or parts else None
     if not getattr(given, "stored_syllabus", False):
@@ -48,7 +49,8 @@ def apply(labs: Sequence[Lab], given: argparse.Namespace) -> list[Lab]:
 def _kept(lab: Lab, place: Path, asked: Syllabus | None) -> Lab:
     kept = load_lab(place) if place.is_file() else None
     if kept is not None and kept.origin is None:
-        return chosen(lab, asked or Syllabus())  # it is a lab's own
+        # not written by the grader, so leave it alone
+        return chosen(lab, asked or Syllabus())
     if asked is None and kept is not None:
         asked = Syllabus(kept.track, tuple(part.id for part in kept.parts))
     if asked is None or asked.whole:

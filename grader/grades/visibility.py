@@ -1,8 +1,9 @@
-"""What a student may see of a result: the one place that decides it.
+"""Decides which parts of a result a student may see. All student-facing pages and
+exports use this module.
 
-A hidden test shows a neutral name and its fixed hint: no name, no values, nothing
-that the program printed. Names of hidden tests are also struck out of everything
-else that is shown (messages of public tests, build logs).
+A hidden test shows only a neutral name and its fixed hint, never its real name, its
+values or the program's output. The names of hidden tests are also redacted from all
+other text, such as build logs and the messages of public tests.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ from labs.course.lab import ROOT, Lab, Test
 
 
 class ShownStatus(StringEnum):
-    """The status of a test as its student sees it."""
+    """The status of a test as shown to the student."""
 
     PASSED = "passed"
     FAILED = "failed"
@@ -29,10 +30,10 @@ class ShownStatus(StringEnum):
 
 
 class Shown(NamedTuple):
-    """One test as its student sees it."""
+    """A test result as shown to the student."""
 
     name: str
-    number: str  # "A.3"
+    number: str  # such as "A.3"
     part: str
     hidden: bool
     status: ShownStatus
@@ -51,8 +52,8 @@ class View:
 
 @dataclass(frozen=True)
 class Said:
-    """How the files were taken, or whose file of an earlier lab was used and what the
-    build said of the student's own."""
+    """A message about which files were used. `log` is the build log if the student's
+    file from an earlier lab failed to build."""
 
     sentence: str
     log: str
@@ -144,13 +145,13 @@ def view(result: Result, lab: Lab) -> View:
 
 
 def reason(result: Result, lab: Lab) -> str:
-    """Why a submission was refused."""
+    """Returns the redacted reason why a submission was refused."""
     return _striker(lab)(cut(visible(result.note)))
 
 
 def built_from(files: list[str], lab: Lab) -> list[Said]:
-    """Which files count, if the student has split some: only those are built that are
-    needed."""
+    """Lists the graded files if the build used helper files. Helper files that nothing
+    depends on are not built."""
     if set(files) <= set(lab.sources):
         return []
     return [Said(visible(f"Graded: {', '.join(files)}."), "")]
@@ -166,7 +167,7 @@ def whose(need: Need) -> str:
 
 
 class _Striker:
-    """Strikes the names of hidden tests and this machine's folders out of a text."""
+    """Redacts hidden test names and local paths."""
 
     def __init__(self, lab: Lab) -> None:
         public = {word for test in lab.of("public") for word in test.name.split(".")}

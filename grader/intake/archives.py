@@ -1,8 +1,8 @@
-"""Archives that students hand in: opened in a sandbox, or refused with a reason.
+"""Unpacks students' archives in a sandbox, or refuses them with a reason.
 
-unpack_main.py is the program that runs in the sandbox. What comes back from there is
-parsed
-without trust. What a student must change is a Refusal; an OSError is a fault of ours.
+unpack_main.py is the program that runs in the sandbox. Its output is treated as
+untrusted input. A problem that the student must fix is reported as a Refusal, and a
+failure of the grading machine as an OSError.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from labs.course.lab import Limits
 PYTHON = "/usr/bin/python3"
 PROGRAM = Path(unpack_main.__file__)
 NOBODY = 65534
-WIDEST = 4  # bytes of a character in the widest encoding, UTF-32
+WIDEST = 4  # bytes per character in the widest supported encoding, UTF-32
 DAMAGED = (
     "It cannot be read as an archive: it is damaged or of another kind. Make it again, "
     "as a .zip, and look into it before handing in."
@@ -37,7 +37,8 @@ DAMAGED = (
 
 @dataclass(frozen=True)
 class Packed:
-    """An archive in a submission, at `parts` (empty if it is the whole submission)."""
+    """An archive in a submission. `parts` is its path within the submission, and is
+    empty if the archive is the entire submission."""
 
     name: str
     data: bytes
@@ -46,7 +47,8 @@ class Packed:
 
 @dataclass(frozen=True)
 class Unpacked:
-    """What was in an archive; why it, or one in it, could not be read."""
+    """The files of an archive. `refusal` explains why the archive could not be read,
+    and `inner` why a nested archive could not be read."""
 
     pieces: list[Piece]
     refusal: Refusal | None = None
@@ -62,13 +64,15 @@ _ENDING = re.compile(
 
 
 def archive_stem(name: str) -> str | None:
-    """A student's name from an archive's file name; None when it is no archive."""
+    """Returns the name without its archive extension, or None if it has no such
+    extension."""
     ending = _ENDING.search(name)
     return name[: ending.start()] or None if ending is not None else None
 
 
 def member(name: str) -> tuple[str, ...]:
-    """The parts of a name in an archive, which must stay inside it."""
+    """Splits the path of an archive member into components. Raises Refusal if the path
+    points outside the archive."""
     if name.startswith("/") or name[1:3] == ":/":
         raise Refusal(
             f"The name {shown(name)} is absolute. Make the archive from "
@@ -93,7 +97,7 @@ def too_large(limits: Limits) -> Refusal:
 def opened(
     archives: Sequence[Packed], limits: Limits, shelter: Shelter | None
 ) -> list[Unpacked]:
-    """What is in each of the archives."""
+    """Unpacks the archives and returns one result for each, in the same order."""
     if not archives:
         return []
     words = [
@@ -109,9 +113,10 @@ def opened(
     return _parsed(found, fault, archives, limits)
 
 
-# ---- running the program ----
+# ---- Running the unpacker ----
 
-Found = tuple[bytes, Optional[Refusal]]  # the records, and why there are no more
+# The unpacker's records, and a refusal if it stopped early.
+Found = tuple[bytes, Optional[Refusal]]
 
 
 def _sheltered(files: Mapping[str, bytes], words: list[str], shelter: Shelter) -> Found:
@@ -129,8 +134,8 @@ def _sheltered(files: Mapping[str, bytes], words: list[str], shelter: Shelter) -
 
 
 def _unsheltered(files: Mapping[str, bytes], words: list[str]) -> Found:
-    """Without a sandbox: as a user without rights, under limits that the program sets
-    for itself."""
+    """Runs the unpacker without a sandbox. The unpacker sets its own resource limits,
+    and runs as the user nobody if the grader runs as root."""
     with tempfile.TemporaryDirectory(prefix="archives-") as folder:
         place = Path(folder)
         program, out = place / "unpack_main.py", place / "out"
@@ -171,8 +176,9 @@ def _found(path: Path) -> bytes:
 
 
 def _fault(found: bytes, status: int, reason: str, output: bytes) -> Refusal | None:
-    """Why the program ended too early, if the archive is the cause. Raises OSError for
-    other causes: it did not start, had no room, or was killed by another program."""
+    """Returns a Refusal if the archive made the unpacker fail, or None on success.
+    Raises OSError for other failures, such as a failed start, a full disk or an
+    external kill."""
     if status == 0:
         return None
     said = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
@@ -197,11 +203,12 @@ def _fault(found: bytes, status: int, reason: str, output: bytes) -> Refusal | N
     return Refusal(DAMAGED)
 
 
-# ---- what it answered ----
+# ---- Parsing the unpacker's output ----
 
 
 def _records(found: bytes) -> Iterator[tuple[int, int, bytes, bytes]]:
-    """As far as they are whole."""
+    """Yields (kind, depth, name, data) for each record, ignoring a truncated last
+    record."""
     at = 0
     while at + unpack_main.HEAD.size <= len(found):
         kind, depth, name, data = unpack_main.HEAD.unpack_from(found, at)

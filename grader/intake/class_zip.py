@@ -1,4 +1,4 @@
-"""The zip in which a platform gives out the submissions of a class."""
+"""Reads the zip file in which a platform exports all submissions of a class."""
 
 import os
 import zipfile
@@ -16,8 +16,8 @@ from labs.course.lab import Limits
 
 
 class ClassZip:
-    """An open zip and the names in it. Platforms make it: its students' files are
-    hostile, its structure is not."""
+    """An open zip file with an index of its members. The zip structure comes from the
+    platform and is trusted, but the students' files inside it are not."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -43,7 +43,7 @@ class ClassZip:
         return Leaf(parts, partial(self.read, name))
 
     def files(self, prefix: str, limits: Limits) -> Iterator[Leaf]:
-        """All files beneath a folder but those that tools leave behind."""
+        """Yields all files under `prefix`, except for tool metadata such as .git."""
         left = limits.entries
         for at in range(bisect_left(self.names, prefix), len(self.names)):
             name = self.names[at]
@@ -64,7 +64,8 @@ class ClassZip:
 
 
 def _name(info: zipfile.ZipInfo) -> str:
-    """A name that is not marked as UTF-8 often is so all the same."""
+    """Returns a member's name. Tries UTF-8 even if the UTF-8 flag is not set, because
+    many tools omit the flag."""
     name = info.orig_filename
     if not info.flag_bits & 0x800:
         try:
@@ -80,6 +81,7 @@ def _opened(path: Path, _size: int, _changed: int) -> ClassZip:
 
 
 def opened(path: Path) -> ClassZip:
-    """The zip, which stays open: each student's turn needs it."""
+    """Opens the zip file. The result is cached, because every submission is read from
+    the same file."""
     status = path.stat()
     return _opened(path, status.st_size, status.st_mtime_ns)

@@ -1,8 +1,9 @@
-"""Which of the labs' files a file is, after browsers, systems and people renamed it.
+"""Maps a renamed file back to the lab file that it stands for.
 
-`ring (1).c`, `ring-1.c`, `Ring.c`, `ring.c.txt`, `ring - Copy.c`, `Copy of ring.c`,
-`ring_quinn.c` and `quinn_ring.c` are all ring.c. A name that has the words of two of
-the labs' files is neither, and old versions and tests are none.
+Browsers, platforms and students all rename files. `ring (1).c`, `ring-1.c`, `Ring.c`,
+`ring.c.txt`, `ring - Copy.c`, `Copy of ring.c`, `ring_quinn.c` and `quinn_ring.c` all
+map to ring.c. A name does not match if it mentions two lab files, or if it looks like a
+backup or a test.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from functools import cache
 from labs.course.lab import ROOT
 
 _ENDINGS = re.compile(r"\.c(\.(c|txt|text))*$")
-# What browsers, Windows and Canvas add for a second file of one name.
+# Suffixes that browsers, Windows and Canvas append to duplicate file names.
 _UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _NUMBER = rf"(?<![ _-])[ _-]*(?:\(\d+\)|-{_UUID}|[-_ ]\d+)"
 _COUNT = re.compile(rf"{_NUMBER}$")
@@ -25,7 +26,7 @@ _OTHER = frozenset("old bak backup orig original test tests starter template".sp
 
 @cache
 def known() -> frozenset[str]:
-    """The files of all labs."""
+    """Returns the names of the starter files of all labs."""
     return frozenset(path.name for path in (ROOT / "starter").glob("*.c"))
 
 
@@ -34,22 +35,21 @@ def folded(name: str) -> str:
 
 
 def before_canvas(name: str) -> str:
-    """The name that a file had before Canvas numbered it because the student had
-    already handed in one of that name: ring.c for ring-1.c. Browsers' numbers stay:
-    ring (1).c and ring (2).c can be two versions, and it is unknown which one is
-    meant."""
+    """Removes the number that Canvas appends when a student resubmits a file, so that
+    ring-1.c becomes ring.c. Numbers added by browsers are kept, because ring (1).c and
+    ring (2).c may be two versions in an unknown order."""
     return re.sub(r"-\d+(?=\.|$)", "", folded(name))
 
 
 def _stem(name: str) -> str | None:
-    """The name without what says that it is a file of C; None when nothing does."""
+    """Returns the name without its C extension, or None if it has no such extension."""
     plain = _COUNT.sub("", folded(name))
     ending = _ENDINGS.search(plain)
     return plain[: ending.start()] if ending else None
 
 
 def meant(name: str, files: Collection[str]) -> str | None:
-    """The one of `files` that a file of this name can only be."""
+    """Returns the member of `files` that `name` unambiguously refers to, or None."""
     if name in files:
         return name
     stem = _stem(name)
@@ -63,9 +63,9 @@ def meant(name: str, files: Collection[str]) -> str | None:
 
 
 def owner(name: str) -> str | None:
-    """The student after whom a C file in the class's folder is named: quinn for
-    quinn.c, ring_quinn.c and quinn-ring (1).c; "" for ring.c; None if it is no C
-    file."""
+    """Extracts the student's name from the name of a C file in the class folder.
+    Returns "quinn" for quinn.c, ring_quinn.c and quinn-ring (1).c, an empty string for
+    ring.c, and None if the file is not a C file."""
     plain = _COUNT.sub("", unicodedata.normalize("NFC", name).strip())
     ending = _ENDINGS.search(plain.lower())
     if ending is None:

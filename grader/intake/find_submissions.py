@@ -1,4 +1,4 @@
-"""Finds the submissions in a folder or a platform's zip, and whose they are."""
+"""Finds the submissions in a folder or zip file and identifies their students."""
 
 from __future__ import annotations
 
@@ -16,21 +16,22 @@ from grader.intake.folder_reader import shown
 from grader.intake.gradescope_export import METADATA
 from grader.intake.platforms import Item
 
-# These are next to submissions and are none. Any other file is refused by name.
+# Files with these extensions or names are ignored in the class folder. Any other file
+# is treated as a submission, so that it is reported if it cannot be graded.
 _BYSTANDERS = {".csv", ".md", ".txt", ".toml", ".json", ".html", ".yml"}
 _NOTES = {"readme", "license", "makefile"}
 
 
 @dataclass(frozen=True)
 class Found:
-    """The submissions of a class, and the form in which they came."""
+    """The submissions of a class and the layout that was detected."""
 
-    description: str  # for the instructor, such as "Gradescope's export"
+    description: str  # shown to the instructor, such as "Gradescope export"
     sources: list[Source]
 
 
 def find_submissions(place: Path) -> Found:
-    """The submissions in a folder or a platform's zip, and how they were recognised."""
+    """Finds the submissions in a folder or in a platform's zip file."""
     if place.is_dir():
         found = _in_folder(place)
     elif zipfile.is_zipfile(place):
@@ -54,7 +55,7 @@ def find_submissions(place: Path) -> Found:
 
 
 def filter_by_name(sources: list[Source], names: Sequence[str]) -> list[Source]:
-    """The submissions of the students that the instructor named, or all."""
+    """Returns the submissions of the named students, or all if `names` is empty."""
     if not names:
         return sources
     found = [s for s in sources if s.student.name in names or s.student.file in names]
@@ -80,9 +81,9 @@ def _in_folder(place: Path) -> Found:
 
 
 def _download(items: list[Item]) -> Found | None:
-    """The content of a platform's folder or zip, if that is the only thing in the
-    folder. Only its name distinguishes it from a student's: the files inside could
-    claim to be somebody else's."""
+    """Returns the submissions in a platform's download if that download is the only
+    item in the folder, or None otherwise. The download is recognized by its name,
+    because a student's submission could contain files that imitate an export."""
     items = [item for item in items if _counts(item)]
     if len(items) != 1 or items[0].path.is_symlink():
         return None
@@ -106,12 +107,13 @@ def _items(place: Path) -> list[Item]:
 
 
 def _is_junk(name: str) -> bool:
-    """Whether a system left it behind."""
+    """Returns whether the file is hidden or is operating system metadata."""
     return name.startswith(".") or name in ("__MACOSX", "Thumbs.db", "desktop.ini")
 
 
 def _counts(item: Item) -> bool:
-    """Whether it is a submission where no platform named it, and not the roster."""
+    """Returns whether an item is a submission rather than, say, a roster or a README.
+    Platform naming schemes are not considered."""
     if item.is_folder or owner(item.name) is not None:
         return True
     name = item.name.lower()
@@ -133,7 +135,7 @@ def _in_zip(place: Path) -> Found:
 
 
 def _zipped(place: Path) -> Found | None:
-    """None when it is no platform's zip."""
+    """Returns the submissions in a platform's zip file, or None for any other zip file."""
     exported = gradescope_export.in_zip(place)
     if exported is not None:
         return Found(gradescope_export.TITLE, exported)
@@ -153,7 +155,8 @@ def _zipped(place: Path) -> Found | None:
 
 
 def _sorted(items: list[Item]) -> Found:
-    """By the form of most of them; the others are taken as they are named."""
+    """Groups items into submissions using the naming scheme of the majority. The
+    remaining items are assumed to be named after their students."""
     form, counted = _form(items), [item for item in items if _counts(item)]
     if form is None:
         return Found("a folder, an archive or files of each student", _loose(counted))
@@ -165,7 +168,7 @@ def _sorted(items: list[Item]) -> Found:
 
 
 def _distinct(sources: list[Source]) -> list[Source]:
-    """No two of them under one file name."""
+    """Returns the sources with duplicate `student.file` names made unique."""
     seen: set[str] = set()
     found = []
     for source in sources:
@@ -178,7 +181,7 @@ def _distinct(sources: list[Source]) -> list[Source]:
 
 
 def _loose(items: Sequence[Item]) -> list[Source]:
-    """Folders, archives and files of C that are named after their students."""
+    """Groups folders, archives and C files by the student they are named after."""
     by_name: dict[str, list[Item]] = {}
     for item in items:
         by_name.setdefault(_name(item), []).append(item)
@@ -194,7 +197,7 @@ def _name(item: Item) -> str:
 
 
 def _named_so(name: str, items: list[Item]) -> Source:
-    """The submission of a name: a folder or an archive, or files that go together."""
+    """Builds one student's submission from a folder, an archive or loose C files."""
     student = person(name)
     for item in items:
         if item.path.is_symlink():

@@ -1,8 +1,8 @@
-"""The files of one submission in a folder, read without trust.
+"""Reads the untrusted files of one submission from a folder.
 
-Links are never followed, and only a limited number of bytes is read of each file. Where
-the student must change something, a Refusal is raised. An OSError (a disk, a
-permission) is no fault of the student's and passes through.
+Links are never followed, and every read has a size limit. A problem that the student
+must fix raises Refusal. An OSError, such as a disk or permission error, is not the
+student's fault and propagates to the caller.
 """
 
 from __future__ import annotations
@@ -21,18 +21,18 @@ from grader.intake import unpack_main
 from labs.course.lab import Limits
 
 NAME_MAX, DEPTH_MAX = unpack_main.NAME_MAX, 30
-# Control characters, and marks that make a name read in another order. Bytes that are
-# no text come from Windows' zips; they do no harm.
+# Control characters and bidirectional overrides. Undecodable bytes are allowed, because
+# they are harmless and common in zip files created on Windows.
 _ODD = re.compile("[\x00-\x1f\x7f\u202a-\u202e\u2066-\u2069]")
 
 
 class Refusal(Exception):
-    """Why a submission is not taken: a sentence for the student."""
+    """A submission cannot be accepted. The message is shown to the student."""
 
 
 @dataclass(frozen=True)
 class Piece:
-    """A file of a submission: its bytes, or why they cannot be taken."""
+    """A submitted file with its contents, or with the reason why they are unusable."""
 
     parts: tuple[str, ...]
     data: bytes | Refusal
@@ -51,13 +51,13 @@ class Piece:
 
 
 def shown(name: str) -> str:
-    """A file's name as it can be printed, quoted."""
+    """Returns a file name in quotes, escaped and shortened for use in a message."""
     raw = name.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
     return f"'{one_line(raw, 80)}'"
 
 
 def checked(name: str) -> tuple[str, ...]:
-    """The parts of a file's name, with its folders."""
+    """Validates a path and splits it into components."""
     if len(name) > NAME_MAX:
         raise Refusal(
             f"The name {shown(name)} is too long. "
@@ -75,7 +75,8 @@ def checked(name: str) -> tuple[str, ...]:
 
 
 def read_regular(path: Path, limit: int) -> bytes:
-    """At most `limit` bytes of a regular file, which is not reached by a link."""
+    """Reads at most `limit` bytes of a regular file. Raises Refusal for symbolic links,
+    hard links and special files."""
     try:
         fd = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC)
     except OSError as error:
@@ -101,16 +102,17 @@ def read_regular(path: Path, limit: int) -> bytes:
 
 
 def is_source(name: str) -> bool:
-    """Whether a file may be one of C, by its name."""
+    """Returns whether the file extension is one that a C source file may have."""
     return os.fsencode(name).lower().endswith(unpack_main.SOURCES)
 
 
 @dataclass(frozen=True)
 class Leaf:
-    """A file of a submission that has not been read."""
+    """A submitted file that has not been read yet."""
 
     parts: tuple[str, ...]
-    read: Callable[[int], bytes]  # at most so many bytes; raises Refusal, OSError
+    # Reads at most the given number of bytes. May raise Refusal or OSError.
+    read: Callable[[int], bytes]
 
     @property
     def name(self) -> str:
@@ -122,7 +124,7 @@ def leaf(path: Path, *folders: str) -> Leaf:
 
 
 def files(folder: Path, limits: Limits) -> Iterator[Leaf]:
-    """All files beneath a folder but those that tools leave behind."""
+    """Yields all files under a folder, except for tool metadata such as .git."""
     left = limits.entries
     todo: list[tuple[Path, tuple[str, ...]]] = [(folder, ())]
     while todo:
@@ -141,5 +143,5 @@ def files(folder: Path, limits: Limits) -> Iterator[Leaf]:
                 )
             if item.is_dir(follow_symlinks=False):
                 todo.append((Path(item.path), inside))
-            else:  # what it is, is found out when it is read
+            else:  # the file type is checked when the file is read
                 yield leaf(Path(item.path), *parts)

@@ -1,4 +1,5 @@
-"""Gradescope's export: a folder of each submission, and whose they are in one file."""
+"""Reads a Gradescope export, which has one folder per submission and a metadata file
+that lists the submitters."""
 
 from __future__ import annotations
 
@@ -14,7 +15,8 @@ from grader.intake import class_zip
 METADATA = "submission_metadata.yml"
 METADATA_MAX = 50_000_000  # bytes
 TITLE = "Gradescope's export"
-_EXPORT = r"assignment_\d+_export( \d+| ?\(\d+\))?"  # or the second copy of one
+# The optional suffix is added when the export is downloaded a second time.
+_EXPORT = r"assignment_\d+_export( \d+| ?\(\d+\))?"
 
 
 def is_named_so(name: str) -> bool:
@@ -32,7 +34,7 @@ def in_folder(place: Path) -> list[Source]:
 
 
 def in_zip(place: Path) -> list[Source] | None:
-    """None when the zip is of another form."""
+    """Returns the submissions in a zip file, or None if it is not a Gradescope export."""
     file = class_zip.opened(place)
     names = [n for n in file.names if re.fullmatch(rf"({_EXPORT}/)?{METADATA}", n)]
     if len(names) != 1:
@@ -45,7 +47,8 @@ def in_zip(place: Path) -> list[Source] | None:
 
 
 def _metadata(data: bytes, where: Path) -> list[tuple[str, Student]]:
-    """Folder and student of each submission; a group's counts for each member."""
+    """Returns a (folder name, student) pair for each submitter. A group submission
+    yields one pair per member."""
     table = _yaml(data, where)
     if not isinstance(table, dict):
         raise GraderError(f"{where} is not Gradescope's metadata of submissions")
@@ -63,7 +66,8 @@ def _metadata(data: bytes, where: Path) -> list[tuple[str, Student]]:
                     str(_get(member, "sid") or ""),
                 )
             )
-    # The same in each lab's export. Names are not: students choose and change them.
+    # Prefer the email address or student ID as the file name, because they are the same
+    # in every lab's export. Students can change their display names.
     found = [
         (key, Student(name, safe_name(email or sid or key), sid, email, email))
         for key, name, email, sid in rows
@@ -78,17 +82,17 @@ def _metadata(data: bytes, where: Path) -> list[tuple[str, Student]]:
     return found
 
 
-# Some exports hold several documents: what is in them belongs together.
+# Some exports contain several YAML documents. Removing these markers merges them.
 _MARKER = re.compile(
     r"^(---([ \t]+!\S*)?|\.\.\.|%(YAML|TAG)\s.*)(?=\s|$)", re.MULTILINE
 )
 
 
 def _yaml(data: bytes, where: Path) -> Any:
-    import yaml  # Debian's python3-yaml; only an export needs it
+    import yaml  # Debian's python3-yaml; only needed for Gradescope exports
 
     class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
-        """Takes a Ruby object for what it is written as."""
+        """Loads tagged Ruby objects as plain mappings, sequences or scalars."""
 
     def plain(loader: Any, _: str, node: Any) -> Any:
         if isinstance(node, yaml.MappingNode):
@@ -112,7 +116,7 @@ def _yaml(data: bytes, where: Path) -> Any:
 
 
 def _get(table: Any, key: str) -> Any:
-    """A value whose key is a Ruby symbol (:name), or the same without the colon."""
+    """Looks up `key`, written either as a Ruby symbol (:name) or without the colon."""
     if not isinstance(table, dict):
         return None
     return table.get(f":{key}", table.get(key))

@@ -1,9 +1,10 @@
-"""Results that are stored under the names of uploads.
+"""Migrates results that were stored under the names of uploads.
 
-The first grader took `lovelaceada_1001_90001_lab1`, from Canvas's download, or `Ada
-Lovelace_2001_assignsubmission_file_`, from Moodle's export, for a student's name, and
-each later upload for another student. If a class is graded again, its students would be
-there twice.
+The first release of the grader used the entire upload name as the student's name, for
+example `lovelaceada_1001_90001_lab1` from Canvas or `Ada
+Lovelace_2001_assignsubmission_file_` from Moodle. Each later upload therefore counted
+as a different student. Without this migration, regrading such a class would list its
+students twice.
 """
 
 import re
@@ -19,13 +20,15 @@ _NAMED = re.compile(r"_\d+_(?!.*\.next\.json$)")
 
 
 def migrate(out: Path, students: Collection[Student]) -> None:
-    """Stores such results under their students' names, as earlier grades, if these
-    `students` show that the class is handed in through that platform."""
+    """Moves results from upload names to student names, keeping older grades as
+    history. A platform's results are migrated only if at least one of them belongs to
+    one of `students`, which shows that the class uses that platform."""
     today = {student.file: student for student in students}
     items: list[Item] = []
     for path in sorted((out / "results").glob("[!.]*.json")):
         if _NAMED.search(path.name) and (stored := results.load(path)) is not None:
-            # Numbered, as of uploads with one name only the newest would be read.
+            # Make each name unique, because only the newest of several uploads with the
+            # same name would be kept.
             items.append(Item(f"{stored.student.name} {len(items)}", path, False))
     for form in FORMS:
         own = [item for item in items if form.fits(item)]
@@ -39,7 +42,7 @@ def migrate(out: Path, students: Collection[Student]) -> None:
 
 
 def _join(out: Path, student: Student, older: list[Path]) -> None:
-    """Makes the results at these paths, the oldest first, one with its history."""
+    """Merges the results at `older` (oldest first) into one result with a history."""
     path = out / "results" / f"{student.file}.json"
     current = results.load(path)
     stored = [found for each in older if (found := results.load(each)) is not None]
@@ -52,7 +55,8 @@ def _join(out: Path, student: Student, older: list[Path]) -> None:
     history = (history + last.history)[-results.HISTORY_MAX :]
     kept = replace(last, student=student, history=history)
     results.Attempt(path, kept, False).save()
-    if current is not None and current is not last:  # a newer one that was refused
+    # the newest submission has no grade
+    if current is not None and current is not last:
         results.Attempt(path, current, True).save()
     for each in older:
         results.next_path(each).unlink(missing_ok=True)

@@ -1,14 +1,13 @@
-"""How Canvas, Moodle and GitHub Classroom name what they give out.
+"""The naming schemes of downloads from Canvas, Moodle and GitHub Classroom.
 
-Canvas    name_[LATE_]USER_FILE_upload.ext   one folder of files; USER is Canvas's
-                                             number of the student, FILE grows
-Moodle    Full Name_NUMBER_assignsubmission_file_   a folder of each student, or the
-                                             beginning of each file's name; NUMBER is
-                                             another one in each assignment
-Classroom ASSIGNMENT-LOGIN                   a folder of git repositories
+- Canvas: a flat folder of files named name_[LATE_]USER_FILE_upload.ext. USER is the
+  Canvas user ID, and FILE is a file ID that increases with each upload.
+- Moodle: "Full Name_NUMBER_assignsubmission_file_" is either the name of a student's
+  folder or the prefix of each file name. NUMBER differs between assignments.
+- GitHub Classroom: a folder of git repositories named ASSIGNMENT-LOGIN.
 
-A form is recognised by most of the names, so that neither one odd file hides it nor
-one student's file name claims it.
+A scheme is detected when the majority of the names match it. A single stray file
+therefore neither prevents detection nor triggers it.
 """
 
 from __future__ import annotations
@@ -26,15 +25,15 @@ from grader.intake.folder_reader import shown
 
 @dataclass(frozen=True)
 class Item:
-    """A file or folder in the class's folder or zip."""
+    """A top-level file or folder in the class folder or zip file."""
 
     name: str
     path: Path
     is_folder: bool
-    member: str | None = None  # its name in the zip
+    member: str | None = None  # the member name, if the item is in a zip file
 
     def source(self, student: Student) -> Source:
-        """It alone is the student's submission."""
+        """Returns a submission that consists of this item only."""
         if not self.is_folder:
             upload = Upload(self.name, self.path, self.member)
             return Source(student, self.path, uploads=(upload,))
@@ -44,7 +43,8 @@ class Item:
 
 @dataclass(frozen=True)
 class Form:
-    """A platform's form: what it is called, and which submissions there are in it."""
+    """A platform's naming scheme: its title, a predicate that recognizes its names, and
+    a function that groups matching items into submissions."""
 
     title: str
     fits: Callable[[Item], bool]
@@ -54,7 +54,7 @@ class Form:
 # ---- Canvas ----
 
 _NUMBER = r"[1-9]\d*"
-# What a student typed or linked to has no number of a file.
+# Text entries and URL submissions have no file ID.
 _TYPED = re.compile(rf".*_({_NUMBER}|anon_\w+)_(text|link)\.html")
 _ANONYMOUS = re.compile(rf"(?:LATE_)?anon_([A-Za-z0-9]+)_({_NUMBER})_(.+)", re.DOTALL)
 _CANVAS = re.compile(rf"_({_NUMBER})_({_NUMBER})_(?=.)")
@@ -62,7 +62,7 @@ _CANVAS = re.compile(rf"_({_NUMBER})_({_NUMBER})_(?=.)")
 
 @dataclass(frozen=True)
 class _Named:
-    """What Canvas's name of a file can say."""
+    """The fields parsed from a Canvas file name."""
 
     student: str
     user: str
@@ -78,7 +78,8 @@ def _upload(item: Item, name: str, number: str) -> Upload:
 
 
 def _canvas_names(item: Item) -> list[_Named]:
-    """All that it can say: students choose their names and those of their files."""
+    """Returns every possible parse of a Canvas file name. There can be several, because
+    students control both their display names and their file names."""
     if is_typed(item.name):
         return []
     anonymous = _ANONYMOUS.fullmatch(item.name)
@@ -96,7 +97,7 @@ def _canvas_names(item: Item) -> list[_Named]:
 
 
 def is_typed(name: str) -> bool:
-    """Whether it is what a student typed into a field of Canvas."""
+    """Returns whether the file is a Canvas text entry or URL submission."""
     return _TYPED.fullmatch(name) is not None
 
 
@@ -106,7 +107,8 @@ def _is_canvas(item: Item) -> bool:
 
 def _canvas(items: Sequence[Item]) -> list[Source]:
     named = [(item, names) for item in items if (names := _canvas_names(item))]
-    # A number of a file is about as long as the others of its download.
+    # File IDs within one download have about the same number of digits. Use the
+    # unambiguous names to rule out unlikely parses of the others.
     usual = {n[0].digits for _, n in named if len({each.user for each in n}) == 1}
     by_user: dict[str, list[_Named]] = {}
     doubtful = []
@@ -132,14 +134,14 @@ def _doubtful(item: Item, names: list[_Named]) -> Source:
 
 
 def _canvas_source(user: str, found: list[_Named]) -> Source:
-    """A student's uploads: of files with one name the newest."""
+    """Builds a student's submission from the newest upload of each file name."""
     number = user if user.isdigit() else ""
     student = Student(found[0].student or user, f"canvas-{user}", canvas=number)
     packed = [named.upload for named in found if not named.upload.is_folder]
     unpacked = [named.upload for named in found if named.upload.is_folder]
 
     def source(first: list[Upload], second: list[Upload]) -> Source:
-        """Of an archive and the folder made of it, `second` counts."""
+        """If an archive and its unpacked folder both exist, `second` takes priority."""
         by_number = {upload.number: upload for upload in (*first, *second)}
         newest: dict[str, Upload] = {}
         for _, upload in sorted(by_number.items()):
@@ -163,7 +165,8 @@ def _is_moodle(item: Item) -> bool:
 
 
 def _moodle(items: Sequence[Item]) -> list[Source]:
-    """Moodle gives only students' names. Two students of one name stay two."""
+    """Groups Moodle's files by student. Moodle provides only names, so students with
+    the same name are distinguished by their numbers."""
     found: dict[tuple[str, str], list[tuple[Item, str]]] = {}
     for item in items:
         match = _MOODLE.fullmatch(item.name)
@@ -174,7 +177,7 @@ def _moodle(items: Sequence[Item]) -> list[Source]:
     sources = []
     for (name, number), own in found.items():
         alone = names.count(name) == 1
-        # A full name of one word could be somebody's login.
+        # A single-word name could collide with another student's login.
         full = name if " " in name else f"{name} of Moodle"
         student = Student(name, safe_name(full if alone else f"{name} {number}"))
         folders = [item for item, _ in own if item.is_folder]
@@ -197,9 +200,7 @@ def _moodle(items: Sequence[Item]) -> list[Source]:
 
 _LOGIN = r"[A-Za-z0-9][A-Za-z0-9-]{0,38}"
 _LAB = re.compile(r"(.*-)?lab-?\d+[a-z]?-", re.IGNORECASE)
-SUBMISSIONS = (
-    "-submissions"  # `gh classroom clone` puts repositories into such a folder
-)
+SUBMISSIONS = "-submissions"  # Suffix of the folder that `gh classroom clone` creates.
 
 
 def _is_repository(item: Item) -> bool:
@@ -207,7 +208,7 @@ def _is_repository(item: Item) -> bool:
 
 
 def assignment(names: Sequence[str], folder: str) -> str:
-    """What all repositories' names begin with: the assignment, and a hyphen."""
+    """Returns the assignment prefix of the repository names, including the hyphen."""
     slug = folder.removesuffix(SUBMISSIONS) + "-"
     if folder.endswith(SUBMISSIONS) and all(name.startswith(slug) for name in names):
         return slug
@@ -238,21 +239,23 @@ FORMS = (
 
 
 def is_download(name: str) -> bool:
-    """Whether a folder is called as Canvas and `gh classroom clone` call theirs."""
+    """Returns whether a name looks like that of a download from Canvas or `gh classroom
+    clone`."""
     return re.fullmatch(r"(.*[-_ ])?submissions([- ]\d+| ?\(\d+\))?", name) is not None
 
 
 def named(item: Item) -> bool:
-    """Whether a platform may have named it: then a student's notes are a submission."""
+    """Returns whether the item has a Canvas or Moodle name. Such an item is part of a
+    submission even if it is only a text file."""
     return _is_canvas(item) or _is_moodle(item)
 
 
 def recognised(items: Sequence[Item]) -> Form | None:
-    """The form of most of them."""
+    """Returns the naming scheme that the majority of the items match, or None."""
     for form in FORMS:
         if 2 * sum(map(form.fits, items)) > len(items):
             return form
-    # Of repositories that were copied without .git the names are left.
+    # Repositories that were copied without .git can still be recognized by name.
     names = [item.name for item in items if item.is_folder]
     if len(names) > 1 and len(names) == len(items):
         if _LAB.match(assignment(names, items[0].path.parent.name)):

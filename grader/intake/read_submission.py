@@ -1,8 +1,7 @@
-"""Takes one submission in: reads its files once, or says why it is refused.
+"""Reads the files of one submission, or explains why the submission is refused.
 
-find_submissions.py finds the submissions of a class. Each one is read when its turn
-comes, so a
-bad one affects only its own student.
+find_submissions.py only locates the submissions of a class. Each submission is read
+just before it is graded, so a bad submission cannot affect other students.
 """
 
 from __future__ import annotations
@@ -30,10 +29,12 @@ def read_submission(
     reference: Mapping[str, str] | None = None,
     shelter: Shelter | None = None,
 ) -> Submission:
-    """The files of a submission. Raises OSError for trouble that is ours.
+    """Reads a submission. Raises OSError if the grading machine is at fault.
 
-    `reference` names files of earlier labs that are to be the reference's in any case,
-    and why. Archives are opened in the `shelter`."""
+    `reference` maps file names from earlier labs to the reason why the reference
+    version must be used for them. Archives are unpacked in the sandbox described by
+    `shelter`.
+    """
     if source.problem is not None:
         return Submission(refusal=source.problem)
     taken = _take(source, lab, reference or {}, shelter)
@@ -114,7 +115,7 @@ def _text(choice: Choice, name: str) -> bytes:
 
 
 def _uploads(source: Source, lab: Lab) -> Iterator[Sequence[Leaf]]:
-    """What a submission consists of, the newest first."""
+    """Yields the files of each upload in a submission, newest upload first."""
     if not source.uploads:
         yield _beneath(source.path, source.prefix, lab)
     for uploads in _layers(source.uploads):
@@ -127,7 +128,7 @@ def _uploads(source: Source, lab: Lab) -> Iterator[Sequence[Leaf]]:
 
 
 def _beneath(path: Path, prefix: str | None, lab: Lab) -> Sequence[Leaf]:
-    """The files of a folder, or one file alone."""
+    """Returns the files under a folder, or just `path` if it is not a folder."""
     if prefix is not None:
         return list(class_zip.opened(path).files(prefix, lab.limits))
     if path.is_dir() and not path.is_symlink():
@@ -136,8 +137,9 @@ def _beneath(path: Path, prefix: str | None, lab: Lab) -> Sequence[Leaf]:
 
 
 def _layers(uploads: Sequence[Upload]) -> Iterator[Sequence[Upload]]:
-    """The uploads, grouped by time. An archive may have replaced files, or files an
-    archive: the platform's numbers show which is newer."""
+    """Groups the uploads, newest first: each archive or folder on its own, and all
+    loose files together. An archive may supersede loose files or vice versa, and the
+    platform's upload numbers give the order."""
     if not any(upload.number for upload in uploads):
         yield from [uploads] if uploads else []
         return
@@ -158,9 +160,10 @@ def _leaf(upload: Upload) -> Leaf:
 def _earlier(
     choice: Choice, lab: Lab, reference: Mapping[str, str]
 ) -> tuple[dict[str, bytes], dict[str, str]]:
-    """The student's own files of earlier labs, if they are in the same folder as this
-    lab's: `make test` uses these too. A mistake in them is no reason to refuse the
-    submission."""
+    """Returns the student's own files from earlier labs, and the reasons for using the
+    reference version of the others. As with `make test`, the student's files are used
+    if they are in the same folder as this lab's files. A problem with them never causes
+    the submission to be refused."""
     earlier: dict[str, bytes] = {}
     replaced: dict[str, str] = {}
     for name in lab.needs:

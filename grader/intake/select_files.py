@@ -1,9 +1,9 @@
-"""Which of a submission's files are the lab's.
+"""Decides which files of a submission are the lab's files.
 
-Students hand in old copies, the untouched starter next to their work, and files that a
-browser renamed. If only one file can be meant, it is taken, and the student is
-informed. Otherwise the submission is refused with the names of the files and what to
-do.
+Students submit old copies, the unmodified starter next to their work, and files that a
+browser has renamed. If the choice is unambiguous, the file is used and a remark informs
+the student. Otherwise the submission is refused with a message that lists the
+conflicting files and explains the fix.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ from grader.intake.source_text import definitions, essence, plain
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.syllabus import core, starter_of
 
-PLACES_MAX = 64  # folders that hold files of a lab
+PLACES_MAX = 64  # limit on the number of folders that contain lab files
 
 Place = tuple[str, ...]
 
 
 @cache
 def _starter(name: str) -> bytes | None:
-    """The essence of a file as it is handed out."""
+    """Returns the canonical form of a starter file, or None if there is no such file."""
     path = ROOT / "starter" / name
     return essence(path.read_bytes()) if path.is_file() else None
 
@@ -42,8 +42,8 @@ def _starter_definitions(name: str) -> frozenset[bytes]:
 
 @cache
 def _handed_out(lab: Lab, name: str) -> tuple[frozenset[bytes], ...]:
-    """What the starters of a file define: of its lab's core, and of the parts that this
-    course has."""
+    """Returns the definitions in two variants of a starter file: the one for this
+    course's track and parts, and the one for the lab's core track."""
     starters = []
     if name in lab.files and (lab.root / "solution" / name).is_file():
         whole = load_lab(lab.origin) if lab.origin else lab
@@ -59,16 +59,16 @@ def _released_starters() -> frozenset[str]:
 
 
 def _content(lab: Lab, file: str, text: bytes) -> bytes:
-    """What files are compared by. Starters of other courses, and of older kits, which
-    have fewer functions or other headers, are equal to today's: all that they define is
-    handed out."""
+    """Returns the form in which a file is compared with other files. Any known variant
+    of the starter maps to the current starter. This includes starters for other tracks
+    and from older releases, which may have fewer functions or different includes."""
     mine, starter = essence(text), _starter(file)
     if starter is not None and mine:
         if _starter_definitions(file).issuperset(definitions(mine)):
             return starter
         if f"{file} {sha256(mine).hexdigest()[:16]}" in _released_starters():
             return starter
-        # Work that is done has no stub left: then the others need not be made.
+        # Generating the other starters is unnecessary if the file has no stubs left.
         if b"DYN_ETODO" in mine and any(
             each.issuperset(definitions(mine)) for each in _handed_out(lab, file)
         ):
@@ -78,14 +78,14 @@ def _content(lab: Lab, file: str, text: bytes) -> bytes:
 
 @dataclass(frozen=True)
 class Candidate:
-    """A file that may be the one of the lab called `file`."""
+    """A submitted file that may be the lab file named `file`."""
 
     file: str
     piece: Piece
-    text: bytes | Refusal  # as the compiler is to read it
-    essence: bytes | None  # None: it cannot be read
-    starter: bool = False  # the untouched starter is in the same folder
-    others: tuple[str, ...] = ()  # of its folder, which may be it as well
+    text: bytes | Refusal  # the source text, decoded for the compiler
+    essence: bytes | None  # None if the file is unreadable
+    starter: bool = False  # whether the unmodified starter is in the same folder
+    others: tuple[str, ...] = ()  # other candidates in the same folder
 
     @property
     def exact(self) -> bool:
@@ -93,27 +93,29 @@ class Candidate:
 
     @property
     def unwritten(self) -> bool:
-        """Whether it is the starter: there is no work in it."""
+        """Returns whether the file is the unmodified starter."""
         return self.essence is not None and self.essence == _starter(self.file)
 
 
 @dataclass
 class Choice:
-    """The files that were found."""
+    """The files selected from a submission."""
 
     files: dict[str, Candidate] = field(default_factory=dict)
     needs: dict[str, Candidate] = field(default_factory=dict)
     split: dict[str, Piece] = field(default_factory=dict)  # see split_files.py
-    similar: list[str] = field(default_factory=list)  # names that were not taken
+    # similarly named files that were not selected
+    similar: list[str] = field(default_factory=list)
 
     def complete(self, lab: Lab) -> bool:
-        """Whether all files are there, and work in some of them."""
+        """Returns whether all lab files are present and at least one was modified."""
         return set(lab.files) <= set(self.files) and not all(
             found.unwritten for found in self.files.values()
         )
 
     def add(self, older: "Choice") -> None:
-        """Add what only an older upload has."""
+        """Adds files from an older upload where this upload lacks them or has only the
+        starter."""
         for mine, theirs in ((self.files, older.files), (self.needs, older.needs)):
             for name, candidate in theirs.items():
                 if name not in mine or mine[name].unwritten > candidate.unwritten:
@@ -137,7 +139,8 @@ def candidate(lab: Lab, file: str, piece: Piece) -> Candidate:
 
 
 def is_kits(parts: Place) -> bool:
-    """Whether a file is the kit's own, which students hand in with their folder."""
+    """Returns whether a path belongs to the course kit. Students who submit their whole
+    folder include such files."""
     tails = (parts[i:] for i in range(len(parts) - 1))
     return any(
         tail[0] != "starter" and os.path.isfile(ROOT.joinpath(*tail)) for tail in tails
@@ -145,7 +148,7 @@ def is_kits(parts: Place) -> bool:
 
 
 def choose(pieces: Iterable[Piece], lab: Lab) -> Choice:
-    """The lab's files among those of one upload."""
+    """Selects the lab's files from the files of one upload."""
     files = (*lab.files, *lab.needs)
     found: list[Candidate] = []
     strangers: list[Piece] = []
@@ -185,9 +188,9 @@ def choose(pieces: Iterable[Piece], lab: Lab) -> Choice:
 
 
 def _likely(found: list[Candidate]) -> Iterable[Candidate]:
-    """Leaves out renamed files in other folders than a file with the right name. They
-    stay only if that one is the untouched starter, and they include the lab's
-    header."""
+    """Drops a renamed file if a correctly named file exists only in other folders. The
+    renamed file is kept if it includes the lab's header and every correctly named file
+    is the unmodified starter."""
     exact = {c.file for c in found if c.exact}
     worked = {c.file for c in found if c.exact and not c.unwritten}
     beside = {(c.file, c.piece.folder) for c in found if c.exact}
@@ -202,20 +205,21 @@ def _likely(found: list[Candidate]) -> Iterable[Candidate]:
 
 
 def _says_so(candidate: Candidate) -> bool:
-    """Whether the file includes the header of the one that it may be."""
+    """Returns whether a candidate includes the header of the lab file that it matches."""
     header = f'"dynamo/{candidate.file.removesuffix(".c")}.h"'.encode()
     return isinstance(candidate.text, bytes) and header in candidate.text
 
 
 def _is_helper(candidate: Candidate, files: Collection[str]) -> bool:
-    """Whether a file was split from one of the lab's and is not a lab's file itself."""
+    """Returns whether a candidate was split from a lab file and is not a renamed copy."""
     return split_files.whole(candidate.piece.name, files) is not None and not (
         split_files.has_contract(candidate.text, candidate.file)
     )
 
 
 def _apart(found: list[Candidate]) -> list[Candidate]:
-    """One of each content; those without work in them only if there is no other."""
+    """Removes candidates with duplicate contents. Also removes unreadable files and
+    unmodified starters, unless no other candidates would remain."""
     readable = [c for c in found if c.essence is not None] or found
     by_content: dict[bytes | None, Candidate] = {}
     for each in [c for c in readable if not c.unwritten] or readable:
@@ -224,7 +228,7 @@ def _apart(found: list[Candidate]) -> list[Candidate]:
 
 
 def _versions(found: list[Candidate]) -> list[Candidate]:
-    """Without files that were split from the one that is meant."""
+    """Removes helper files, keeping only the versions of the lab file."""
     file = found[0].file
     parts = [c for c in found if split_files.whole(c.piece.name, [file]) is not None]
     whole = [c.text for c in found if c not in parts and isinstance(c.text, bytes)]
@@ -233,13 +237,13 @@ def _versions(found: list[Candidate]) -> list[Candidate]:
         for c in parts
         if not isinstance(c.text, bytes) or split_files.is_version(c.text, file, whole)
     ]
-    if not whole:  # one of them is the file itself, under another name
+    if not whole:  # one of the apparent helpers must be the renamed lab file
         versions = [c for c in parts if split_files.has_contract(c.text, file)] or parts
     return [c for c in found if c not in parts or c in versions]
 
 
 def _one(found: list[Candidate]) -> Candidate:
-    """The one of a folder's files that is meant."""
+    """Chooses among the candidates for one lab file within a single folder."""
     found = _versions(found)
     file, exact = found[0].file, [c for c in found if c.exact]
     if len({c.piece.data for c in exact}) > 1:
@@ -260,7 +264,8 @@ def _one(found: list[Candidate]) -> Candidate:
 
 
 def _refused(like: Candidate, sentence: str) -> Candidate:
-    """No file, but not nothing either: it is like no other, and holds work."""
+    """Returns a placeholder candidate that carries a refusal. It compares unequal to
+    every real file, so it never counts as the starter."""
     return Candidate(
         like.file, like.piece, Refusal(sentence), b"\0" + sentence.encode()
     )
@@ -270,8 +275,8 @@ Offers = Mapping[Place, Mapping[str, Candidate]]
 
 
 def _chosen(offers: Offers, lab: Lab) -> Choice:
-    """The files of the one folder that has them all. Folders inside it may hold old
-    copies, and all folders equal ones."""
+    """Selects the files from the folder that contains all lab files. Its subfolders may
+    contain old copies, and any folder may contain identical copies."""
     homes = [place for place, there in offers.items() if set(lab.files) <= set(there)]
     if not homes:
         return _gathered(offers, lab)
@@ -289,7 +294,8 @@ def _chosen(offers: Offers, lab: Lab) -> Choice:
         raise _several(lab.files, worked)
     choice = Choice({name: offers[home][name] for name in lab.files})
     choice.needs = {n: offers[home][n] for n in lab.needs if n in offers[home]}
-    for name in lab.files:  # the work may be next to the folder with the starter
+    # The student's work may be outside the folder that contains the starter.
+    for name in lab.files:
         if choice.files[name].unwritten:
             others = [offers[place][name] for place in outside if name in offers[place]]
             apart = [c for c in _apart(others) if not c.unwritten]
@@ -305,14 +311,15 @@ def _split(
     parts: Mapping[Place, Mapping[str, Piece]],
     files: Sequence[str],
 ) -> dict[str, Piece]:
-    """What was split from the chosen files. Of earlier labs it comes along even if the
-    file itself is not there, since others may need it."""
+    """Returns the helper files that were split from the selected files. Helpers of an
+    earlier lab's file are included even if that file is missing, because other files
+    may depend on them."""
     found: dict[str, Piece] = {}
     chosen = choice.needs | choice.files
     homes = list({c.piece.folder: None for c in choice.files.values()})
     for file in files:
         folders = homes
-        if file in chosen:  # they may be next to an equal copy elsewhere
+        if file in chosen:  # the helpers may be next to an identical copy
             same = chosen[file].essence
             copies = [p for p, there in offers.items() if _essence(there, file) == same]
             folders = [chosen[file].piece.folder, *copies]
@@ -336,7 +343,7 @@ def _essence(there: Mapping[str, Candidate], file: str) -> bytes | None:
 
 
 def _differ(one: Mapping[str, Piece], other: Mapping[str, Piece]) -> bool:
-    """Whether two folders have different files of one name."""
+    """Returns whether two folders contain different files with the same name."""
     return any(_bare(one[name]) != _bare(other[name]) for name in one.keys() & other)
 
 
@@ -345,13 +352,13 @@ def _bare(piece: Piece) -> bytes:
 
 
 def _lab_of(place: Place) -> str | None:
-    """The lab that a folder is called after, in a repository of several."""
+    """Returns the ID of the lab that a folder is named after, or None."""
     numbers = re.findall(r"(?<![a-z])lab[ _-]?(\d+)", "/".join(place).lower())
     return f"lab{numbers[-1]}" if numbers else None
 
 
 def _gathered(offers: Offers, lab: Lab) -> Choice:
-    """The files one by one, since no folder has all of them."""
+    """Selects each lab file separately. Used when no folder contains all of them."""
     choice = Choice()
     for name in lab.files:
         found = [there[name] for there in offers.values() if name in there]
@@ -380,7 +387,8 @@ def _several(names: Collection[str], places: Collection[Place]) -> Refusal:
 
 
 def _adopt(choice: Choice, strangers: list[Piece], lab: Lab) -> None:
-    """A file of any name is the one that is missing if it says so itself."""
+    """If exactly one lab file is missing, substitutes the only unrecognized file that
+    includes its header."""
     missing = [name for name in lab.files if name not in choice.files]
     if len(missing) != 1:
         return
@@ -391,7 +399,7 @@ def _adopt(choice: Choice, strangers: list[Piece], lab: Lab) -> None:
 
 
 def remarks(choice: Choice) -> Iterable[str]:
-    """What the student should know of how the files were taken, a sentence each."""
+    """Yields messages that explain to the student which files were selected."""
     folders = {c.piece.folder for c in choice.files.values()}
     for name, taken in choice.files.items():
         said = f"{taken.piece.shown} was taken"

@@ -1,8 +1,8 @@
-"""A C file as its author's editor saved it, made what a compiler reads.
+"""Decodes C source files for the compiler, and analyzes them for comparison.
 
-Editors save text as UTF-16, with byte-order marks, in Windows' old code page and
-with line ends of many kinds. A plain file stays as it is, byte for byte; of others
-comes UTF-8 with line feeds.
+Editors may save a file as UTF-16 or Windows-1252, with a byte order mark, or with
+unusual line endings. A plain UTF-8 file is left unchanged, byte for byte. Any other
+text file is converted to UTF-8 with LF line endings.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from grader.intake.folder_reader import Refusal, shown
 
-_MARKS = (  # UTF-32's begins like UTF-16's
+_MARKS = (  # UTF-32 comes first, because its LE mark starts with that of UTF-16
     (b"\xff\xfe\0\0", "utf-32-le"),
     (b"\0\0\xfe\xff", "utf-32-be"),
     (b"\xff\xfe", "utf-16-le"),
@@ -27,7 +27,8 @@ _DOCUMENTS = (
     (b"\x7fELF", "a compiled program"),
     (b"\xcf\xfa\xed\xfe", "a compiled program"),
 )
-# Windows' code page is Latin-1 but for these. It leaves five of them open, which stay.
+# Windows-1252 differs from Latin-1 only in this range. Its five undefined bytes keep
+# their Latin-1 meaning.
 _WINDOWS = {
     byte: bytes([byte]).decode("cp1252", "ignore") or chr(byte)
     for byte in range(0x80, 0xA0)
@@ -39,14 +40,14 @@ _RETURNS = re.compile("\r+\n?")
 
 
 def _line_feeds(match: re.Match[str]) -> str:
-    """One for each return, and for returns with a line feed one."""
+    """Replaces a run of CRs with one LF each, or with a single LF if it ends in LF."""
     return "\n" if match[0].endswith("\n") else "\n" * len(match[0])
 
 
 def plain(name: str, data: bytes) -> bytes:
-    """The text of a C file as UTF-8; raises Refusal when it is no text."""
+    """Returns the text of a C file as UTF-8. Raises Refusal if the file is not text."""
     text = _decoded(name, data)
-    if text is None:  # plain already, but for the line ends of old editors
+    if text is None:  # already UTF-8, but may have bare CR line endings
         if not re.search(rb"\r(?!\n)", data):
             return data
         text = data.decode()
@@ -57,7 +58,7 @@ def plain(name: str, data: bytes) -> bytes:
 
 
 def _decoded(name: str, data: bytes) -> str | None:
-    """The text of a file that is not plain UTF-8."""
+    """Decodes a file. Returns None if it is already UTF-8 without a byte order mark."""
     for start, what in _DOCUMENTS:
         if data.startswith(start):
             raise _no_text(name, f"it is {what}")
@@ -77,7 +78,8 @@ def _decoded(name: str, data: bytes) -> str | None:
 
 
 def _without_mark(name: str, data: bytes) -> str:
-    """Which UTF-16 it is: nearly all characters of C have one byte that is zero."""
+    """Guesses the byte order of UTF-16 text that has no byte order mark. Nearly every
+    character of C code is ASCII, so one of its two bytes is zero."""
     even, odd = data[::2].count(0), data[1::2].count(0)
     most = len(data) // 2 * 0.7
     if odd > most and even < len(data) // 20:
@@ -103,8 +105,9 @@ def _no_text(name: str, why: str) -> Refusal:
     )
 
 
-# Comments, and what may look like one: constants in quotes. Whatever is not closed
-# goes on to the end of its line, or of the file; nothing is read twice.
+# Comments, and string and character literals, which may contain comment markers. An
+# unterminated comment or literal extends to the end of the file or line, so matching
+# takes linear time.
 _COMMENT = rb"//[^\n]*|/\*[^*]*(?:\*(?!/)[^*]*)*(?:\*/|\Z)"
 _QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
 _TOKENS = re.compile(_COMMENT + rb"|\s+|" + _QUOTED, re.DOTALL)
@@ -114,9 +117,12 @@ _BROKEN_LINE = re.compile(rb"\\\r?\n")
 
 
 def essence(data: bytes) -> bytes:
-    """What is left of a plain C file without comments and white space."""
+    """Returns C source text without comments and without whitespace outside literals.
+
+    released_starters.txt stores hashes of this form, so the output must not change.
+    """
     parts = _COMMENTS.split(_BROKEN_LINE.sub(b"", data))
-    # What is between comments and constants, and then a constant, or None.
+    # Even elements are code. Odd elements are literals, or None for comments.
     parts[::2] = [part.translate(None, _SPACE) for part in parts[::2]]
     return b"".join(filter(None, parts))
 
@@ -126,7 +132,7 @@ _STATEMENTS = frozenset((b"if", b"for", b"while", b"switch"))
 
 
 def functions(data: bytes) -> frozenset[bytes]:
-    """The functions that a plain C file defines, by how it looks."""
+    """Returns the names of the functions that a C file defines, using a heuristic."""
     bare = _TOKENS.sub(lambda match: b"0" if match[1] else b" ", data)
     return frozenset(_OPENING.findall(bare)) - _STATEMENTS
 
@@ -139,15 +145,14 @@ _DIRECTIVE = re.compile(
 
 
 def in_quotes(data: bytes) -> set[str]:
-    """All that a C file has in quotes, the headers that it may include among them, and
-    more: it is found quickly."""
+    """Returns all text that lies between double quotes. This is a cheap superset of the
+    headers that the file includes with quotes."""
     found = _BETWEEN_QUOTES.findall(_BROKEN_LINE.sub(b"", data))
     return {name.decode("utf-8", "replace") for name in found}
 
 
 def included(data: bytes) -> Iterator[str]:
-    """The headers in quotes without which a plain C file cannot be compiled: an #if
-    may leave out others."""
+    """Yields the headers that a C file includes with quotes, outside any #if block."""
     joined = _BROKEN_LINE.sub(b"", data)
     bare = _COMMENTS.sub(lambda match: match[1] or b" ", joined)
     depth = 0
@@ -157,14 +162,14 @@ def included(data: bytes) -> Iterator[str]:
             yield header.decode("utf-8", "replace")
 
 
-_INCLUDE = re.compile(rb'#include["<][^">]*[">]')  # in an essence
+_INCLUDE = re.compile(rb'#include["<][^">]*[">]')  # the canonical form has no spaces
 _MARK = re.compile(rb"[{};]")
 _DEPTHS = {b"{": 1, b"}": -1, b";": 0}
 
 
 def definitions(text: bytes) -> Iterator[bytes]:
-    """What a file defines, as essences: functions, types and variables. The headers
-    that it includes do not count."""
+    """Splits text in canonical form into top-level definitions of functions, types and
+    variables. Ignores #include directives."""
     begin, depth = 0, 0
     text = _INCLUDE.sub(b"", text)
     for mark in _MARK.finditer(text):

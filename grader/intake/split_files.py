@@ -1,8 +1,9 @@
-"""Files that students split from the lab's: coordinator_*.c and coordinator_*.h.
+"""Handles helper files that students split from a lab file, such as coordinator_*.c and
+coordinator_*.h.
 
-labs/host/compile/build-host.sh looks for them beside coordinator.c, and links those
-that define
-something that the other files lack. So all of them come along, a forgotten one too.
+labs/host/compile/build-host.sh looks for these files next to coordinator.c and links
+only those that define a missing symbol. It is therefore safe to accept all of them,
+including leftover files.
 """
 
 from __future__ import annotations
@@ -18,15 +19,15 @@ from grader.intake.source_text import functions, in_quotes, included
 from labs.course.lab import ROOT, with_split
 
 _NAME = re.compile(r"(.+?)\.([ch])(?:\.(?:txt|text))*", re.DOTALL)
-# What browsers, Windows and Canvas add for a second file of one name.
+# Suffixes that browsers, Windows and Canvas append to duplicate file names.
 _COPY = re.compile(
     r"( ?\(\d+\)|-\d+|-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}| - Copy)+$"
 )
-_LEGAL = re.compile(r"[A-Za-z0-9_.-]+")  # as in build-host.sh
+_LEGAL = re.compile(r"[A-Za-z0-9_.-]+")  # must match build-host.sh
 
 
 def whole(name: str, files: Collection[str]) -> str | None:
-    """The one of the lab's files from which a file of this name was split."""
+    """Returns the lab file that a file with this name was split from, or None."""
     if name in known() or name in files or _NAME.fullmatch(name) is None:
         return None
     name = unicodedata.normalize("NFKC", name).strip()
@@ -35,14 +36,14 @@ def whole(name: str, files: Collection[str]) -> str | None:
 
 
 def _original(name: str) -> str:
-    """The name that it had before a browser or a platform changed it."""
+    """Returns the name that a file had before a browser or platform renamed it."""
     match = _NAME.fullmatch(unicodedata.normalize("NFKC", name).strip())
     assert match is not None
     return f"{_COPY.sub('', match[1])}.{match[2]}"
 
 
 def named(pieces: Iterable[Piece]) -> dict[str, Piece]:
-    """A folder's split files by the names under which they are built."""
+    """Returns a folder's helper files, keyed by the names to use in the build."""
     pieces = list(pieces)
     found = {each.name: each for each in pieces if _LEGAL.fullmatch(each.name)}
     found = {name: each for name, each in found.items() if name.endswith((".c", ".h"))}
@@ -51,8 +52,8 @@ def named(pieces: Iterable[Piece]) -> dict[str, Piece]:
         renamed.setdefault(_original(each.name), []).append(each)
     for name, several in renamed.items():
         if name in found or len({each.data for each in several}) > 1:
-            continue  # it is unknown which copy is meant
-        if name.endswith(".c"):  # only a header's name matters to others
+            continue  # the name is taken, or the copies are ambiguous
+        if name.endswith(".c"):  # a header may be included under either name
             found = {key: each for key, each in found.items() if each not in several}
         found[name] = several[0]
     return found
@@ -60,26 +61,27 @@ def named(pieces: Iterable[Piece]) -> dict[str, Piece]:
 
 @cache
 def contract(file: str) -> frozenset[bytes]:
-    """The functions that students write in one of the lab's files."""
+    """Returns the names of the functions that the starter for `file` defines."""
     path = ROOT / "starter" / file
     return functions(path.read_bytes()) if path.is_file() else frozenset()
 
 
 def has_contract(text: object, file: str) -> bool:
-    """Whether a file defines functions of the contract of the lab's `file`."""
+    """Returns whether `text` defines any function of the starter for `file`."""
     return isinstance(text, bytes) and bool(functions(text) & contract(file))
 
 
 def is_version(text: bytes, file: str, others: Iterable[bytes]) -> bool:
-    """Whether a file is another version of the lab's `file`, and not split from it: it
-    defines a function of the contract that one of the others has, too."""
+    """Returns whether `text` is another version of the lab's `file` rather than a
+    helper. This is the case if it defines a starter function that one of `others` also
+    defines."""
     own = functions(text) & contract(file)
     return any(own & functions(other) for other in others)
 
 
 def lacking(taken: Mapping[str, bytes], split: Collection[str]) -> str | None:
-    """What is to be handed in, too, if one of the lab's files includes it and so cannot
-    be built."""
+    """Returns a refusal message if a lab file unconditionally includes a helper header
+    that was not submitted, or None otherwise."""
     files = known().intersection(taken)
     for file in sorted(files):
         named = in_quotes(taken[file]).difference(split)
@@ -93,9 +95,10 @@ def lacking(taken: Mapping[str, bytes], split: Collection[str]) -> str | None:
 
 
 def of_reference(taken: Mapping[str, bytes]) -> dict[str, bytes]:
-    """What was split from copies of the reference's own files, by which instructors see
-    whether grading works. Nothing, if any file is not the reference's: it could read
-    the others."""
+    """Returns the reference solution's missing helper files if every submitted file is
+    a copy of a reference file. Instructors submit such copies to check that grading
+    works. Returns nothing if any file differs, because that file could read the
+    reference code."""
     solution = ROOT / "solution"
     own = {name: solution / name for name in taken}
     if not all(p.is_file() and p.read_bytes() == taken[n] for n, p in own.items()):

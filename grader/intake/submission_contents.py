@@ -1,7 +1,7 @@
-"""What one submission holds: its own files, and those in its archives.
+"""Searches a submission for the lab's files, first directly and then in its archives.
 
-Archives are opened only if the lab's files are not there without them. An archive next
-to a student's files may be the handout, or last year's backup.
+Archives are opened only if the lab's files are not found outside them, because an
+archive next to a student's files may be the handout or an old backup.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from labs.course.lab import Lab
 
 
 def taken(leaves: Sequence[Leaf], lab: Lab, shelter: Shelter | None) -> Choice:
-    """The lab's files among those of a folder, or in an archive."""
+    """Selects the lab's files from one upload, unpacking its archives if necessary."""
     wanted = {*lab.files, *lab.needs}
     first = [leaf for leaf in leaves if _may_be(leaf.name, wanted)]
     pieces = list(_read(first, lab))
@@ -29,7 +29,7 @@ def taken(leaves: Sequence[Leaf], lab: Lab, shelter: Shelter | None) -> Choice:
         return choice
     rest = [leaf for leaf in leaves if not _may_be(leaf.name, wanted)]
     packed: list[Packed] = []
-    room = lab.limits.archive_kb * 1024  # for all of them together
+    room = lab.limits.archive_kb * 1024  # shared by all archives of the upload
     refusals: list[Refusal] = []
     for leaf in rest:
         name = os.fsencode(leaf.name)
@@ -41,7 +41,7 @@ def taken(leaves: Sequence[Leaf], lab: Lab, shelter: Shelter | None) -> Choice:
                 if room < 0:
                     raise too_large(lab.limits)
                 packed.append(Packed(leaf.name, data, parts))
-        except Refusal as refusal:  # a link, say
+        except Refusal as refusal:  # for example, a link
             refusals += [refusal] if unpack_main.is_archive(name, b"") else []
     for found in opened(packed, lab.limits, shelter):
         if found.refusal is not None and len(leaves) == 1:
@@ -56,7 +56,7 @@ def taken(leaves: Sequence[Leaf], lab: Lab, shelter: Shelter | None) -> Choice:
 
 
 def _may_be(name: str, files: Collection[str]) -> bool:
-    """Whether a file may be one of these, or split from one."""
+    """Returns whether `name` may be one of `files` or a file split from one of them."""
     return meant(name, files) is not None or whole(name, files) is not None
 
 
@@ -80,7 +80,7 @@ def _read(leaves: Iterable[Leaf], lab: Lab) -> Iterable[Piece]:
 def layered(
     uploads: Sequence[Sequence[Leaf]], lab: Lab, shelter: Shelter | None
 ) -> Choice:
-    """The lab's files of several uploads, the newest first."""
+    """Selects the lab's files from several uploads, which are ordered newest first."""
     choice = Choice()
     for leaves in uploads:
         if not choice.complete(lab):

@@ -1,13 +1,16 @@
-"""A program that reads archives for the grader, to be run in a sandbox.
+"""Unpacks archives for the grader. Intended to run in a sandbox.
 
     python3 -I -S unpack_main.py FOLDER OUT ENTRIES UNPACKED FILE ARCHIVE =NAME...
 
-It opens the FOLDER's files 0, 1, ... with libarchive, archives within them too, and
-writes what it found to the file OUT/found as records: a kind, a depth, and a name and
-data with their lengths (HEAD). The numbers are limits (Budget), the names those that
-the archives had. Nothing is ever written under a name that an archive gives. The grader
-believes none of it (archives.py). This file imports nothing of the grader, since the
-sandbox has this file alone, and little else, since most of its time is to begin.
+Opens the files 0, 1, ... in FOLDER with libarchive, including nested archives, and
+writes records to OUT/found. Each record is a header (HEAD) followed by a name and data.
+The numeric arguments are limits (see Budget), and the NAMEs are the original names of
+the archives. A path from an archive is never used to create a file, and the grader
+validates all output (see archives.py).
+
+This file must not import other grader modules, because they are not available in the
+sandbox. It also keeps other imports to a minimum, because startup dominates its run
+time.
 """
 
 from __future__ import annotations
@@ -26,38 +29,38 @@ if TYPE_CHECKING:
 
     Write = Callable[..., None]
 
-HEAD = struct.Struct(">BBII")  # kind, depth of the archive, length of name and data
-# The kinds of records. Those from REFUSED on say why an archive was given up.
+HEAD = struct.Struct(">BBII")  # kind, nesting depth, name length, data length
+# Record kinds. A kind of REFUSED or above gives the reason for rejecting an archive.
 READY, LISTED, FILE, LARGE, LOCKED, BROKEN, END = range(7)
 REFUSED = 10
 DAMAGED, MANY, BIG, LINK, PASSWORD, DEEP, UNNAMED = range(REFUSED, REFUSED + 7)
 
-DEPTH_MAX = 3  # archives in archives
-FOUND_MAX = 32 << 20  # bytes of files that are handed on
-NAME_MAX = 1_000  # a longer name is cut here and refused by the grader
-HOLD_MAX = 1 << 30  # bytes of memory
+DEPTH_MAX = 3  # maximum nesting depth of archives
+FOUND_MAX = 32 << 20  # maximum total bytes of file contents in the output
+NAME_MAX = 1_000  # longer names are truncated here and refused by the grader
+HOLD_MAX = 1 << 30  # address space limit in bytes
 
-NO_ROOM = 74  # exit status: OUT cannot be written
+NO_ROOM = 74  # exit status if OUT cannot be written
 
-# Of every system and tool that leaves folders and files in students' folders.
+# Files and folders that operating systems and tools create in students' folders.
 NOISE = frozenset(
     b".git .svn .hg .vscode .idea .vs .history .cache .ccls-cache .clangd .DS_Store "
     b"__MACOSX __pycache__ .Trashes .Spotlight-V100 .fseventsd .TemporaryItems "
     b".AppleDouble $RECYCLE.BIN Thumbs.db desktop.ini Icon\r".split(b" ")
 )
 SOURCES = (b".c", b".txt", b".text")
-HEADER = (b".h",)  # of a student's own, such as ring_walk.h
+HEADER = (b".h",)  # students' own headers, such as ring_walk.h
 ARCHIVES = (
     *(b".zip", b".tar", b".tgz", b".tbz", b".tbz2", b".txz", b".tlz", b".tzst"),
     *(b".gz", b".bz2", b".xz", b".lzma", b".lz", b".lz4", b".zst", b".z"),
     *(b".7z", b".rar", b".cab", b".lzh", b".lha", b".cpio", b".xar", b".iso"),
 )
-# Archives too, but of no interest here.
+# These formats are technically archives, but are never unpacked.
 DOCUMENTS = (
     *(b".docx", b".xlsx", b".pptx", b".odt", b".ods", b".odp", b".pages", b".epub"),
     *(b".jar", b".whl", b".apk", b".svgz"),
 )
-# How archives begin, or what stands at an offset.
+# Magic numbers of archive formats, as (offset, bytes).
 MAGIC = (
     *(
         (0, start)
@@ -72,19 +75,20 @@ MAGIC = (
 MAGIC_MAX = 262
 
 FORMATS = "tar zip 7zip rar rar5 cab lha cpio xar iso9660 ar raw".split()
-# No filter that starts a program, and no format that names files to be read (mtree).
+# Omit filters that run external programs, and formats that refer to external files
+# (mtree).
 FILTERS = "gzip bzip2 compress lzip lzma xz lz4 zstd uu rpm".split()
-ZIP, RAW = 0x50000, 0x90000  # archive_format()
+ZIP, RAW = 0x50000, 0x90000  # return values of archive_format()
 KIND, REGULAR, FOLDER = 0o170000, 0o100000, 0o040000
 
 
 def is_noise(parts: list[bytes]) -> bool:
-    """What tools leave behind: .git, __MACOSX and what is in them, ._ring.c."""
+    """Returns whether a path is tool metadata, such as .git/HEAD or ._ring.c."""
     return any(part in NOISE or part.startswith((b"._", b".#")) for part in parts)
 
 
 def is_archive(name: bytes, start: bytes) -> bool:
-    """Whether a file that begins so is worth opening."""
+    """Returns whether a file looks like an archive, given its name and first bytes."""
     if any(start[at : at + len(magic)] == magic for at, magic in MAGIC):
         return not name.lower().endswith(DOCUMENTS)
     return name.lower().endswith(ARCHIVES)
@@ -97,11 +101,12 @@ class Refused(Exception):
 
 
 class Budget:
-    """What all archives of a submission may take together."""
+    """The limits that all archives of a submission share."""
 
     def __init__(self, entries: int, unpacked: int, file: int, archive: int) -> None:
         self.entries, self.bytes, self.found = entries, unpacked, FOUND_MAX
-        self.file, self.archive = file, archive  # the largest that are read
+        # size limits for one file and for one nested archive
+        self.file, self.archive = file, archive
 
     def unpack(self, size: int) -> None:
         self.bytes -= size
@@ -110,16 +115,16 @@ class Budget:
 
 
 class Library:
-    """The calls of libarchive that are needed."""
+    """Bindings for the required libarchive functions."""
 
     def __init__(self) -> None:
         from ctypes import c_char_p, c_int, c_void_p, create_string_buffer
 
         self.buffer = create_string_buffer(65_536)
-        # Without it, a compiler is started to find the library.
+        # Without this variable, ctypes runs a compiler to locate the library.
         os.environ.setdefault("LIBARCHIVE", "libarchive.so.13")
         self.ffi: Any = importlib.import_module("libarchive.ffi")
-        self.ffi.logger.disabled = True  # warnings on what students packed
+        self.ffi.logger.disabled = True  # suppress warnings about odd archives
         self.error: Any = importlib.import_module("libarchive.exception").ArchiveError
         get, pointer = self.ffi.ffi, c_void_p
         get("read_support_format_rar5", [pointer], c_int)
@@ -140,11 +145,11 @@ class Library:
 
 
 class Archive:
-    """One archive, read from its beginning to its end."""
+    """A sequential reader for one archive."""
 
     def __init__(self, library: Library, data: bytes, name: bytes) -> None:
         self.library, self.ffi, self.name = library, library.ffi, name
-        self.data = data  # libarchive reads it in place
+        self.data = data  # keep the buffer alive, because libarchive does not copy it
         self.entry = self.ffi.entry_new()
         self.archive = None
         try:
@@ -167,13 +172,13 @@ class Archive:
             if end == self.ffi.ARCHIVE_EOF:
                 return
             name = self.ffi.entry_pathname(self.entry)
-            if name is None:  # marked as Unicode, but no valid Unicode
+            if name is None:  # the name is flagged as Unicode but is invalid
                 raise Refused(UNNAMED)
             if self.ffi.format(self.archive) == RAW:
                 if self.ffi.filter_count(self.archive) < 2:
-                    raise Refused(DAMAGED)  # a file that is no archive at all
+                    raise Refused(DAMAGED)  # neither an archive nor a compressed file
                 name = self.name.rpartition(b".")[0] or b"data"
-            yield name.replace(b"\\", b"/")  # as Windows writes it
+            yield name.replace(b"\\", b"/")  # normalize Windows path separators
 
     @property
     def kind(self) -> int:
@@ -183,7 +188,7 @@ class Archive:
 
     @property
     def skipped(self) -> int:
-        """The bytes that must be unpacked to get past the entry."""
+        """Returns the number of bytes that must be decompressed to skip the entry."""
         if self.ffi.format(self.archive) & 0xFF0000 == ZIP:
             return 0
         return max(0, int(self.ffi.entry_size(self.entry)))
@@ -193,7 +198,7 @@ class Archive:
         return bool(self.ffi.entry_is_encrypted(self.entry) > 0)
 
     def read(self, limit: int) -> bytes:
-        """At most so many bytes more of the entry."""
+        """Reads up to `limit` more bytes of the current entry."""
         found, buffer = bytearray(), self.library.buffer
         while len(found) < limit:
             most = min(len(buffer), limit - len(found))
@@ -207,7 +212,7 @@ class Archive:
 def unpack(
     library: Library, data: bytes, name: bytes, depth: int, budget: Budget, write: Write
 ) -> None:
-    """Reports all entries of an archive, and of archives in it."""
+    """Writes records for all entries of an archive and of its nested archives."""
     inner: list[tuple[bytes, bytes]] = []
     archive = Archive(library, data, name.rpartition(b"/")[2])
     above = name + b"/" if depth else b""
@@ -237,14 +242,15 @@ def unpack(
             if depth + 1 >= DEPTH_MAX:
                 raise Refused(DEEP)
             unpack(library, found, path, depth + 1, budget, write)
-        except Refused as refused:  # it counts only if nothing else has the files
+        # Matters only if the lab's files are not found elsewhere.
+        except Refused as refused:
             write(refused.kind, depth + 1, path, refused.name)
 
 
 def _file(
     archive: Archive, path: bytes, full: bytes, depth: int, budget: Budget, write: Write
 ) -> bytes | None:
-    """Reports one file. Returns its content if it is an archive."""
+    """Writes the record for one file. Returns its contents if it is a nested archive."""
     header = b"_" in path and path.lower().endswith(HEADER)
     wanted = header or path.lower().endswith(SOURCES)
     if archive.locked:
@@ -285,7 +291,7 @@ def records(file: BinaryIO) -> Write:
 
 
 def limit_itself() -> None:
-    """Where no sandbox does it."""
+    """Sets resource limits, in case the program runs without a sandbox."""
     for what, most in (
         (resource.RLIMIT_AS, HOLD_MAX),
         (resource.RLIMIT_CPU, 20),
@@ -294,12 +300,14 @@ def limit_itself() -> None:
     ):
         hard = resource.getrlimit(what)[1]
         most = most if hard == resource.RLIM_INFINITY else min(most, hard)
-        resource.setrlimit(what, (most, hard))  # beyond it, a signal names the cause
+        # exceeding a soft limit raises a specific signal
+        resource.setrlimit(what, (most, hard))
 
 
 def main(folder: str, out: str, *words: str) -> None:
     limit_itself()
-    locale.setlocale(locale.LC_CTYPE, "C.UTF-8")  # libarchive converts names to it
+    # libarchive converts names to the encoding of the locale.
+    locale.setlocale(locale.LC_CTYPE, "C.UTF-8")
     sys.path += ["/usr/lib/python3/dist-packages"]
     library = Library()
     budget = Budget(*map(int, words[:4]))

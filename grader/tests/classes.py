@@ -1,7 +1,8 @@
-"""A class of forty, written as Canvas, Moodle and Gradescope deliver its submissions.
+"""A fictional class of forty students, in the export formats of Canvas, Moodle and
+Gradescope.
 
-Every pupil hands in one of WORKS, packed in one of WAYS. The numbers, names and
-files are made up; the forms are those of the platforms.
+Each student submits one of SOLUTIONS, packaged in one of the ways in PACKAGINGS. The
+IDs, names and files are invented, but the formats match those of the real platforms.
 """
 
 from __future__ import annotations
@@ -21,13 +22,13 @@ from typing import Literal
 from labs.course.lab import ROOT
 from labs.course.merged_source import whole
 
-# A pupil's upload: names and contents of files, in the order in which they came.
+# A student's upload, as (file name, contents) pairs in upload order.
 Upload = list[tuple[str, bytes]]
 COLUMN = "Lab 1: The ring (771001)"
-REFUSED = "refused"  # in place of points: there is no grade
+REFUSED = "refused"  # used instead of a score when there is no grade
 
 
-# ---- what is handed in ----
+# ---- Submissions ----
 
 
 def right() -> str:
@@ -35,7 +36,7 @@ def right() -> str:
 
 
 def mutant(name: str) -> str:
-    """The reference with one mistake."""
+    """Returns the reference solution with a mutant's edits applied."""
     table = tomllib.loads(
         (ROOT / f"tests/solutions/mutants/{name.replace('-', '/', 1)}.toml").read_text(
             "utf-8"
@@ -48,7 +49,7 @@ def mutant(name: str) -> str:
 
 
 def with_helper(name: str) -> str:
-    """The reference with a function that is not static and has a known name."""
+    """Returns the reference solution plus a non-static function with the given name."""
     return (
         right()
         + f"""
@@ -107,7 +108,7 @@ def seven_zip(files: Upload) -> bytes:
 
 
 def package(text: bytes) -> Upload:
-    """The student's package, zipped as a whole."""
+    """Returns the files of a student's entire project folder."""
     return [
         ("dynamo-lab1/README.md", b"# Lab 1\n"),
         ("dynamo-lab1/starter/ring.c", text),
@@ -143,7 +144,7 @@ WAYS: dict[str, Callable[[bytes], Upload]] = {
         ("ring (1).c", text),
     ],
 }
-# Nothing can be graded of these, whatever was to be handed in.
+# These uploads cannot be graded, regardless of the solution.
 UNREADABLE: dict[str, Callable[[bytes], Upload]] = {
     "essay": lambda _: [("essay.pdf", b"%PDF-1.4\n%\xe2\xe3\xcf\xd3\n")],
     "damaged": lambda text: [("lab1.zip", zipped([("ring.c", text)])[:900])],
@@ -151,7 +152,7 @@ UNREADABLE: dict[str, Callable[[bytes], Upload]] = {
 }
 
 
-# ---- who hands in ----
+# ---- Students ----
 
 
 @dataclass(frozen=True)
@@ -190,12 +191,12 @@ class Pupil:
 
 
 def plain_letters(name: str) -> str:
-    """As Canvas puts a name into a file's."""
+    """Reduces a name to the form that Canvas uses in file names."""
     letters = unicodedata.normalize("NFKD", name).encode("ascii", "ignore").decode()
     return "".join(c for c in letters.lower() if c.isalnum())
 
 
-# The last two of them are written alike but for a blank and capitals.
+# The last two names differ only in spacing and capitalization.
 NAMES = """Berg:Anna O'Brien:Seán Núñez_García:José Okafor:Ben Scott:Dana Wang:Li
     Wang:Lina Ångström:Åsa Šimić:Ana Žukauskas:Jonas Müller:Jörg Lee:Ann Leeann:Bo
     Smith-Jones:Amy van_der_Berg:Tim =SUM(1):Eve García:María Nguyễn:An Kim:Min-ji
@@ -208,7 +209,7 @@ HELPERS = ("helper write", "helper open")
 
 
 def forty() -> list[Pupil]:
-    """The class when it first hands in."""
+    """Returns the class with its first submissions."""
     pupils = []
     ways = [*WAYS, *UNREADABLE]
     for number, name in enumerate(NAMES):
@@ -219,17 +220,17 @@ def forty() -> list[Pupil]:
         elif number >= len(ways):
             work = (*OTHERS, *HELPERS, "right")[number % 8]
         pupils.append(Pupil(number, last, first, work, ways[number % len(ways)]))
-    # These two differ in more than how their names are written.
+    # Give the two similarly named students different scores, so that a mix-up shows.
     pupils[38] = replace(pupils[38], work="right", way="plain")
     pupils[39] = replace(pupils[39], work="mistake", way="plain")
     return pupils
 
 
-# ---- the platforms' forms ----
+# ---- Export formats ----
 
 
 def write_canvas(folder: Path, pupils: list[Pupil]) -> Path:
-    """'Download Submissions', unpacked: all files of the class side by side."""
+    """Writes Canvas's "Download Submissions", unpacked: all files in a single folder."""
     folder.mkdir(parents=True)
     upload = 556_001
     for pupil in pupils:
@@ -242,7 +243,8 @@ def write_canvas(folder: Path, pupils: list[Pupil]) -> Path:
 
 
 def write_moodle(folder: Path, pupils: list[Pupil]) -> Path:
-    """'Download all submissions' with folders; what was typed lies in others."""
+    """Writes Moodle's "Download all submissions", with separate folders for files and
+    for online text."""
     for pupil in pupils:
         person = f"{pupil.first} {pupil.last}_{41_201 + pupil.number}"
         place = folder / f"{person}_assignsubmission_file_"
@@ -256,7 +258,7 @@ def write_moodle(folder: Path, pupils: list[Pupil]) -> Path:
 
 
 def write_gradescope(folder: Path, pupils: list[Pupil]) -> Path:
-    """'Export Submissions', unpacked."""
+    """Writes Gradescope's "Export Submissions", unpacked."""
     export = folder / "assignment_7_export"
     export.mkdir(parents=True)
     table = ""
@@ -282,7 +284,7 @@ FORMS = {
 
 
 def write_roster(path: Path, pupils: list[Pupil], cells: dict[int, str]) -> Path:
-    """The gradebook as Canvas exports it."""
+    """Writes a gradebook in Canvas's export format."""
     head = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", COLUMN]
     total = "Final Score"
     with path.open("w", encoding="utf-8-sig", newline="") as file:
@@ -300,7 +302,7 @@ def write_roster(path: Path, pupils: list[Pupil], cells: dict[int, str]) -> Path
 
 
 def read_cells(text: str, pupils: list[Pupil]) -> dict[int, str]:
-    """The cell of the lab in each pupil's row, found by Canvas's number."""
+    """Returns the lab's cell for each student, looking up rows by Canvas ID."""
     rows = list(csv.DictReader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
     by_id = {row["ID"]: row for row in rows if row["ID"]}
     return {pupil.number: by_id[str(pupil.canvas)][COLUMN] for pupil in pupils}

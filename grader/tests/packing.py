@@ -1,4 +1,4 @@
-"""Archives as students' machines make them, for tests."""
+"""Helpers that build archives like those that students submit."""
 
 import io
 import tarfile
@@ -47,7 +47,7 @@ def tarred(path: Path, *members: tarfile.TarInfo | tuple[str, bytes]) -> Path:
 
 
 def packed(members: Members, form: str, filter_name: str | None = None) -> bytes:
-    """An archive that libarchive writes."""
+    """Builds an archive with libarchive."""
     pieces: list[bytes] = []
 
     def write(data: Any) -> int:
@@ -61,7 +61,7 @@ def packed(members: Members, form: str, filter_name: str | None = None) -> bytes
 
 
 def rar(members: Members) -> bytes:
-    """A RAR archive of version 4, whose files are stored as they are."""
+    """Builds an uncompressed RAR 4 archive."""
 
     def block(kind: int, flags: int, fields: bytes) -> bytes:
         head = bytes([kind]) + flags.to_bytes(2, "little")

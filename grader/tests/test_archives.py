@@ -1,4 +1,5 @@
-"""Archives of every format, nested, damaged and hostile ones."""
+"""Tests unpacking of all supported formats, and of nested, damaged and malicious
+archives."""
 
 import errno
 import io
@@ -35,7 +36,7 @@ def opened(*data: bytes, limits: Limits = LIMITS) -> list[Unpacked]:
 
 
 def test_all_formats_are_read(course: Course) -> None:
-    """Whatever the file is called: what it is, its bytes tell."""
+    """The format is detected from the contents, regardless of the file name."""
     members = {"lab1/ring.c": GOOD}
     forms = ("zip", "7zip", "cpio", "xar", "ustar", "pax", "gnutar")
     filters = ("gzip", "bzip2", "xz", "lzma", "lzip", "compress", "zstd", "lz4")
@@ -64,7 +65,7 @@ def test_archives_in_archives_and_beside_notes(course: Course) -> None:
     own = course.submissions / "ada"
     own.mkdir(parents=True)
     (own / "notes.txt").write_text("I am done.")
-    (own / "lab1").write_bytes(inner)  # a browser lost its ending
+    (own / "lab1").write_bytes(inner)  # the extension was lost
     assert take(course, own).files == {"ring.c": GOOD}
     deep = inner
     for _ in range(unpack_main.DEPTH_MAX):
@@ -75,7 +76,7 @@ def test_archives_in_archives_and_beside_notes(course: Course) -> None:
 
 
 def test_what_lies_beside_the_work_costs_nothing(course: Course) -> None:
-    """A broken backup or the handout is not opened when the files are there."""
+    """Other archives, such as a broken backup, are ignored if the lab's files exist."""
     own = course.hand_in("ada", "int ring;")
     (own / "backup.zip").write_bytes(b"PK\3\4 no more")
     (own / "old.zip").write_bytes(zip_of({"ring.c": b"int old;"}))
@@ -122,9 +123,9 @@ def test_how_the_program_ended_tells_whose_fault_it_is() -> None:
     for status, reason in ((-11, "signal 11"), (-24, "time"), (-9, "memory")):
         assert isinstance(archives._fault(begun, status, reason, b""), Refusal)
     for found, status, reason, code in (
-        (b"", 1, "", errno.EIO),  # it never began
-        (begun, -9, "signal 9", errno.EIO),  # somebody killed it
-        (begun, -9, "wall", errno.EIO),  # the machine stood still
+        (b"", 1, "", errno.EIO),  # the unpacker never started
+        (begun, -9, "signal 9", errno.EIO),  # it was killed externally
+        (begun, -9, "wall", errno.EIO),  # the machine stalled
         (begun, unpack_main.NO_ROOM, "", errno.ENOSPC),
     ):
         with pytest.raises(OSError) as caught:
@@ -133,7 +134,7 @@ def test_how_the_program_ended_tells_whose_fault_it_is() -> None:
 
 
 def test_answers_are_not_trusted() -> None:
-    """The program read hostile bytes: it may say anything."""
+    """The unpacker parses untrusted input, so its output may be arbitrary."""
 
     def record(kind: int, name: bytes, data: bytes = b"", size: int = -1) -> bytes:
         size = len(data) if size < 0 else size
@@ -171,7 +172,7 @@ KINDS = [tarfile.REGTYPE, tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.DIRTYPE, b"S
 
 
 def scrambled(chance: random.Random) -> bytes:
-    """A tar or a zip of odd names, with some bytes changed."""
+    """Returns a tar or zip archive with unusual names and a few corrupted bytes."""
     raw = io.BytesIO()
     usual = [12, 12] + [1] * (len(NAMES) - 2)
     names = ["/".join(chance.choices(NAMES, usual, k=2)) for _ in range(3)]
@@ -215,7 +216,7 @@ def test_a_zip_that_lies_about_its_size(course: Course) -> None:
 
 
 def test_names_of_old_code_pages_cost_nothing(course: Course) -> None:
-    """As Windows writes them into a zip: no UTF-8, and none of them matters."""
+    """Windows writes names that are not UTF-8 into archives. They must be accepted."""
     folder = os.fsdecode("Übung".encode("cp437"))
     path = tarred(course.root / "a.tgz", (f"{folder}/ring.c", GOOD), (folder, b""))
     assert take(course, path).files == {"ring.c": GOOD}

@@ -1,4 +1,5 @@
-"""A class of forty, from a platform's download to the cells of Canvas's gradebook."""
+"""Tests a class of forty end to end, from a platform's download to the Canvas
+gradebook."""
 
 import json
 import os
@@ -14,11 +15,11 @@ from grader.tests.classes import FORMS, WORKS, Pupil
 from grader.tests.replay_judge import key_of
 from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 
-pytestmark = pytest.mark.xdist_group("class")  # the works are judged once
+pytestmark = pytest.mark.xdist_group("class")  # judge each solution only once
 HERE = Path(__file__).parent
 THOROUGH = os.environ.get("THOROUGH") == "1"
 GRADER = "grader" if THOROUGH else "grader.tests.replay_backend"
-# What works are worth; of the mistake it is only known that it costs something.
+# Expected scores. The mutant is omitted, because it only has to lose some points.
 WORTH = {
     "right": 100,
     "helper write": 100,
@@ -28,7 +29,7 @@ WORTH = {
     "assembler": 0,
     "unwatched": 0,
 }
-HAND_WRITTEN = {16: "EX", 20: "55.00"}  # cells that the roster holds already
+HAND_WRITTEN = {16: "EX", 20: "55.00"}  # cells that are already filled in the roster
 
 
 def grader(*words: object, module: str = "grader") -> str:
@@ -45,7 +46,7 @@ def grader(*words: object, module: str = "grader") -> str:
 
 @pytest.fixture(scope="module")
 def works(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Result]:
-    """Each work, handed in as it is, built and judged by the real tools."""
+    """Builds and judges each solution with the real tools."""
     place = tmp_path_factory.mktemp("works")
     for name, text in WORKS.items():
         folder = place / "in" / name.replace(" ", "-")
@@ -64,7 +65,7 @@ def works(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Result]:
 def tools(
     works: dict[str, Result], tmp_path_factory: pytest.TempPathFactory
 ) -> list[str]:
-    """The flags of a grader that knows what becomes of each work."""
+    """Returns grader options that replay the recorded result of each solution."""
     if THOROUGH:
         return []
     place = tmp_path_factory.mktemp("replay")
@@ -105,7 +106,8 @@ def test_works_are_worth_what_they_are(works: dict[str, Result], lab: Lab) -> No
 def expected(
     pupils: list[Pupil], cells: dict[int, str], works: dict[str, Result]
 ) -> dict[int, float | str]:
-    """Each pupil's cell: the points, or what stood there if there is no grade."""
+    """Returns each student's expected cell: the score, or the old value if there is no
+    grade."""
     return {
         p.number: cells.get(p.number, "") if p.unreadable else works[p.work].score
         for p in pupils
@@ -150,8 +152,9 @@ def test_every_cell_of_the_gradebook_is_right(
     assert "40 handed in" in said
     unreadable = [p for p in pupils if p.unreadable]
     assert f"{40 - len(unreadable)} graded, {len(unreadable)} need you" in said
-    # Later all but one who could not be graded hand in again, and so does another,
-    # who has understood something; Canvas's gradebook holds the grades by then.
+    # In a second round, all but one of the refused students resubmit, and another
+    # student submits an improved solution. The Canvas gradebook now contains the first
+    # grades.
     cells = {
         number: str(cell)
         for number, cell in expected(pupils, cells, works).items()

@@ -1,4 +1,5 @@
-"""Who is who: one student in several labs and in the roster, and never two as one."""
+"""Tests that students are matched across labs and the roster, and that different
+students are never merged."""
 
 import random
 import unicodedata
@@ -11,22 +12,22 @@ from grader.grades.identity import People, join
 
 
 def folder(name: str) -> Student:
-    """Of a submission that has nothing but a name."""
+    """Returns the record for a submission that has only a name."""
     return Student(name, name)
 
 
 def canvas(name: str, number: str) -> Student:
-    """As Canvas names downloaded files."""
+    """Returns the record parsed from a Canvas file name."""
     return Student(name, f"{name}-{number}", canvas=number)
 
 
 def uploaded(name: str, number: str, mail: str) -> Student:
-    """As Gradescope tells it."""
+    """Returns the record from a Gradescope export."""
     return Student(name, mail, number, mail, mail)
 
 
 def line(name: str, number: str = "", sis: str = "", login: str = "") -> Student:
-    """Of a roster."""
+    """Returns the record for a roster row."""
     return Student(name, "", sis, login, "", number)
 
 
@@ -39,7 +40,7 @@ ROSTER = [
 
 
 def found(*places: list[Student]) -> dict[str, list[str]]:
-    """Whom each line of the first place, the roster, is put together with."""
+    """Maps each student in the first list (the roster) to the names matched to them."""
     people = join(places, roster=0)
     return {
         f"{group[0].student.name} {group[0].student.canvas}".strip(): [
@@ -60,7 +61,7 @@ def doubts(people: People) -> set[frozenset[str]]:
         canvas("ferroiva", "501"),
         canvas("ferroiva", ""),
         uploaded("I. F.", "0070501", "iva@home.example"),
-        uploaded("I. F.", "70501", "iva@home.example"),  # a spreadsheet took the zeros
+        uploaded("I. F.", "70501", "iva@home.example"),  # leading zeros were dropped
         uploaded("I. F.", "", "iferro@uni.example"),
         folder("iferro"),
         folder("IFerro "),
@@ -86,7 +87,7 @@ def test_namesakes_are_told_apart_by_numbers_only() -> None:
     rows = found(ROSTER, both)
     assert len(rows["Tan, Wei 503"]) == len(rows["Tan, Wei 504"]) == 1
     assert found(ROSTER, [folder("Wei Tan")])["Tan, Wei 503"] == []
-    # One of another section, who is not in this roster.
+    # A student from another section, who is not on this roster.
     other = canvas("ferroiva", "599")
     assert found(ROSTER, [other])["Ferro, Iva 501"] == []
 
@@ -109,10 +110,10 @@ def test_a_neighbours_odd_name_takes_no_row() -> None:
         assert found(ROSTER, list(map(folder, names)))["Ferro, Iva 501"] == ["iferro"]
     people = join([ROSTER, [folder("iferro"), folder("IFERRO ")]], roster=0)
     assert doubts(people) == {frozenset(["Ferro, Iva", "IFERRO "])}
-    # Of two that fit as well none does, whoever comes first.
+    # If two records match equally well, neither is merged, regardless of order.
     for names in (["IFerro", "IFERRO"], ["IFERRO", "IFerro"]):
         assert found(ROSTER, list(map(folder, names)))["Ferro, Iva 501"] == []
-    # The name that somebody has chosen on a platform counts less than the roster's.
+    # The roster's name takes priority over a name that a student chose on a platform.
     rows = found(ROSTER, [uploaded("Iva Ferro", "0070503", "w@x"), folder("Iva Ferro")])
     assert rows["Ferro, Iva 501"] == rows["Tan, Wei 503"] == ["Iva Ferro"]
 
@@ -129,7 +130,7 @@ def test_labs_come_together_without_a_roster() -> None:
         [(2, 1)],
         [(2, 2)],
     ]
-    assert doubts(people) == set()  # they have numbers of their own
+    assert doubts(people) == set()  # their IDs differ
 
 
 def test_the_roster_joins_what_labs_alone_do_not() -> None:
@@ -156,7 +157,7 @@ def test_one_who_handed_in_twice_is_one() -> None:
 
 
 def test_a_quick_beginning_changes_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Whom several places know alike, the steps would join one by one."""
+    """Grouping identical records up front must give the same result as the steps."""
     draw = random.Random(1)
     classes = []
     for _ in range(200):
@@ -183,8 +184,8 @@ LAST = ["Tan", "O'Neill", "Núñez García", "Østby", "van den Berg", "Lee"]
 
 @pytest.mark.parametrize("seed", range(10))
 def test_a_class_on_three_platforms(seed: int) -> None:
-    """Nobody's work is ever another's, and whoever has a name of their own has a row
-    with all labs; in any order."""
+    """Different students are never merged, and each student with a unique name is
+    matched in all labs, regardless of row order."""
     draw = random.Random(seed)
     truth: dict[str, int] = {}
     places: list[list[Student]] = [[], [], [], []]

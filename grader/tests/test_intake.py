@@ -1,4 +1,4 @@
-"""Intake against hostile and clumsy submissions."""
+"""Tests intake with malicious and malformed submissions."""
 
 import gzip
 import os
@@ -88,7 +88,7 @@ def test_names_that_lead_elsewhere(course: Course, name: str, word: str) -> None
 
 
 def test_backslashes_are_folders(course: Course) -> None:
-    """Windows writes them into archives."""
+    """Windows uses backslashes as path separators in archives."""
     for name, answer in (("lab1\\ring.c", None), ("..\\ring.c", "'..'")):
         for path in (
             zipped(course.root / "a.zip", {name: GOOD}),
@@ -259,7 +259,7 @@ def test_encrypted_and_damaged(course: Course) -> None:
         refused(take(course, course.root / name), "cannot be read")
 
 
-# ---- names and exports ----
+# ---- Names and exports ----
 
 
 @given(
@@ -329,21 +329,21 @@ def test_gradescopes_export(course: Course) -> None:
         }
         ada = found["ada@example.edu"]
         assert (ada.student.name, ada.student.id) == ("Ada Lovelace", "17")
-        # By what no other student can take, and the same in each lab's export.
+        # File names are unique and stay the same in every lab's export.
         assert {s.student.file for s in found.values()} == set(found)
         assert read_submission(ada, course.lab).files == {"ring.c": GOOD}
         refused(read_submission(found["submission_13"], course.lab))
 
 
 def test_a_student_cannot_hand_in_for_others(course: Course) -> None:
-    """A lone submission may hold files that look like an export of the class."""
+    """A single submission may contain files that imitate an export of the class."""
     folder = course.hand_in("mallory")
     (folder / METADATA).write_text(YML)
     (folder / "submission_11").mkdir()
     assert [s.student.name for s in find_submissions(course.submissions).sources] == [
         "mallory"
     ]
-    # Nor spoil an export that was zipped without its folder.
+    # Such files must not corrupt an export that was zipped without its top folder.
     archive = zipped(
         course.root / "export.zip",
         {
@@ -353,7 +353,7 @@ def test_a_student_cannot_hand_in_for_others(course: Course) -> None:
         },
     )
     assert len(find_submissions(archive).sources) == 4
-    # Nor become the only one of a class that came as one archive.
+    # Nor may they make a plain zip file of the class look like an export.
     zipped(archive, {"ada/ring.c": GOOD, f"mallory/{METADATA}": YML.encode()})
     with pytest.raises(GraderError, match="not a download"):
         find_submissions(archive).sources
@@ -368,7 +368,7 @@ def test_a_broken_export_is_one_sentence(course: Course, text: str) -> None:
 
 
 def test_own_files_of_earlier_labs_lie_beside_this_labs(course: Course) -> None:
-    """Else a whole repository would be graded with what nobody ran these tests on."""
+    """Files in other folders are ignored, because the student never tested with them."""
     lab = replace(course.lab, needs=("vclock.c",))
     folder = course.hand_in("ada")
     (folder / "old").mkdir()

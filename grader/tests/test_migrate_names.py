@@ -1,4 +1,4 @@
-"""Results that the first grader stored under the names of uploads."""
+"""Tests the migration of results that the first release stored under upload names."""
 
 import json
 from pathlib import Path
@@ -16,7 +16,7 @@ MOODLE = "Ada Lovelace_2001_assignsubmission_file_"
 
 
 def store(course: Course, script: str, *names: str) -> None:
-    """A grade as the first grader stored it under each of the names."""
+    """Stores a grade under each of the names, in the format of the first release."""
     course.hand_in("somebody", script)
     course.grade()
     path = course.out / "results/somebody.json"
@@ -50,7 +50,7 @@ def test_a_class_that_is_graded_again_has_each_student_once(
 
 
 def test_of_several_uploads_the_newest_was_the_grade(course: Course) -> None:
-    """Also where the newest of all was refused since."""
+    """The newest graded upload counts, even if a later upload is refused."""
     store(course, "Ring.Finds fail", LATE, "hoppergrace_1002_90002_lab1")
     store(course, "", CANVAS)
     refused = f"{CANVAS.replace('90001', '90009')}.zip"
@@ -64,7 +64,8 @@ def test_of_several_uploads_the_newest_was_the_grade(course: Course) -> None:
 
 
 def test_names_of_another_class_stay(course: Course) -> None:
-    """A folder that a person named so is a student's in a class without Canvas."""
+    """A name that only looks like a Canvas name is kept if the class does not use
+    Canvas."""
     store(course, "", CANVAS)
     before = Path(course.out / f"results/{CANVAS}.json").read_bytes()
     course.hand_in("ada")

@@ -1,4 +1,5 @@
-"""What leaves the grader: nothing hidden to students, nothing harmful to readers."""
+"""Tests the grader's outputs. They must not reveal hidden tests to students, and must
+escape untrusted text."""
 
 import csv
 import io
@@ -49,7 +50,7 @@ def graded(
     name: str = "Ada",
     kind: Kind = Kind.EXPECTATION,
 ) -> Result:
-    """A finished result in which nothing depends on this machine."""
+    """Returns a complete result that does not depend on this machine."""
     result = Result(
         lab=lab.id,
         student=Student(name, "ada", "17", "ada@example.edu", ""),
@@ -88,12 +89,12 @@ def book(lab: Lab, *several: Result) -> Book:
 
 
 def _as(result: Result, file: str) -> Result:
-    """The result of another student."""
+    """Returns a copy of the result that belongs to another student."""
     return replace(result, student=Student(result.student.name, file, file))
 
 
 def golden(name: str, text: str) -> None:
-    """Compare with a stored output; UPDATE_GOLDEN=1 stores it anew."""
+    """Compares the text with a golden file. Set UPDATE_GOLDEN=1 to rewrite the file."""
     path = GOLDEN / name
     if os.environ.get("UPDATE_GOLDEN"):
         GOLDEN.mkdir(exist_ok=True)
@@ -158,7 +159,7 @@ def test_nothing_hidden_reaches_a_student(course: Course, kind: str) -> None:
         assert "Hidden test 2 (part B)" in text
         if kind != "build":
             assert "Try other orders." in text
-        for name in PUBLIC:  # those are not struck out
+        for name in PUBLIC:  # public test names are not redacted
             assert name in text
 
 
@@ -264,7 +265,7 @@ def test_gradescope_limits(course: Course) -> None:
 
 
 def raced(lab: Lab, name: str, ms: float, rate: float, letter: str) -> Result:
-    """A result whose first test has measured these."""
+    """Returns a result whose first test measured the given latency and throughput."""
     result = replace(graded(lab, name=name), submission=letter * 64)
     result.student = replace(result.student, file=name)
     result.tests[0].measures = (
@@ -275,7 +276,7 @@ def raced(lab: Lab, name: str, ms: float, rate: float, letter: str) -> Result:
 
 
 def test_the_lab_with_a_race_is_found(course: Course, capsys: Any) -> None:
-    """No list names it: it is the one whose results hold numbers to rank by."""
+    """Without --lab, the command picks the lab whose results have measurements."""
     found = {"lab2": graded(course.lab), "lab3": raced(course.lab, "Ada", 8, 7, "a")}
     for lab, result in found.items():
         place = course.out / lab / "results"
@@ -293,7 +294,7 @@ def test_the_class_is_ranked(course: Course) -> None:
         raced(course.lab, "Ada", 8.5, 7000, "a"),
         raced(course.lab, "<b>Bob", 6.25, 7500, "b"),
         raced(course.lab, "Cleo", 8.5, 7400, "c"),
-        graded(course.lab, name="Dan"),  # has not passed it
+        graded(course.lab, name="Dan"),  # has no measurements
     ]
     unfinished = raced(course.lab, "Eve", 1, 9000, "e")
     unfinished.status = Status.PENDING
@@ -312,7 +313,7 @@ def test_the_class_is_ranked(course: Course) -> None:
     assert any("6.25" in line for line in leaderboard.text([tail]))
     assert leaderboard.rank(rows[3:4]) == []
     other = raced(course.lab, "Fay", 1, 9000, "f")
-    other.seed = "0x7"  # another race: nobody else's number says anything about it
+    other.seed = "0x7"  # a different seed, so the values are not comparable
     boards = leaderboard.rank([*rows, row(course.lab, other)])
     assert [(b.apart, len(b.places)) for b in boards] == [
         (False, 3),
@@ -362,7 +363,7 @@ def test_gradescope_run(course: Course, capsys: Any) -> None:
     assert table["score"] == 60 and len(table["tests"]) == 5
     (folder / "results/results.json").unlink()
     (folder / "submission/ring.c").write_text("Ring.Finds die")
-    assert main(words, FakeBackend()) == 2  # no score rather than a wrong one
+    assert main(words, FakeBackend()) == 2  # no score is better than a wrong one
     assert not (folder / "results/results.json").exists()
     assert "No score was stored" in capsys.readouterr().err
 
@@ -419,7 +420,7 @@ def test_diff_names_students_and_tests(course: Course) -> None:
 
 
 def test_the_rule_that_was_broken_is_told(course: Course) -> None:
-    """Not what the compiler said before: it warns of what the rules refuse."""
+    """The reported line is the rule violation, not an earlier compiler warning."""
     log = (
         "ring.c: In function 'ring_open':\n"
         "ring.c:96:1: warning: constructor priorities are reserved [-Wprio-ctor-dtor]\n"
@@ -438,7 +439,7 @@ def test_the_rule_that_was_broken_is_told(course: Course) -> None:
 
 
 def test_a_students_page_begins_with_what_failed(course: Course) -> None:
-    """And not with dozens of tests that passed."""
+    """Failed tests are listed at the top, before the many tests that passed."""
     result = graded(course.lab, FAILS)
     page = " ".join(student_page(row(course.lab, result)).split())
     assert "Failed: Ring.Finds, Hidden test 2 (part B).</p>" in page
@@ -464,7 +465,7 @@ def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
 
 
 def test_diff_leaves_out_tests_that_end_as_before() -> None:
-    """Else a change of points lists every test of every student."""
+    """Otherwise a change of point values would list every test of every student."""
     old = diff.Grade(9, {"A.One": 4, "A.Two": 5, "A.Three": 0})
     same = diff.Grade(9, {"A.One": 5, "A.Two": 4, "A.Three": 0, "A.New": 0})
     less = diff.Grade(8, {"A.One": 5, "A.Two": 3, "A.Three": 0})
@@ -556,7 +557,7 @@ def test_examples_are_assembled(course: Course, tmp_path: Path) -> None:
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)
     out = tmp_path / "out"
-    for _ in range(2):  # made anew, not added to
+    for _ in range(2):  # the second run replaces the output of the first
         assert examples.assemble([course.lab], out, root=root, every_attack=True) == 5
     assert examples.assemble([course.lab], out, root=root) == 4
     assert (out / "lab1-wrong-minus/ring.c").read_text() == "return a - b;\n"

@@ -1,4 +1,4 @@
-"""Downloads of Canvas, Moodle, Gradescope and GitHub Classroom, taken as they are."""
+"""Tests unmodified downloads from Canvas, Moodle, Gradescope and GitHub Classroom."""
 
 import re
 import shutil
@@ -34,7 +34,7 @@ def found(place: Path) -> dict[str, Source]:
 
 
 def ring(course: Course, source: Source) -> bytes | str | None:
-    """The ring.c that is taken, or why none is."""
+    """Returns the contents of the selected ring.c, or the refusal message."""
     taken = read_submission(source, course.lab)
     return taken.refusal or taken.files["ring.c"]
 
@@ -79,7 +79,7 @@ def test_canvas_download(course: Course) -> None:
 
 
 def test_the_newest_upload_counts(course: Course) -> None:
-    """An archive may have taken the place of a file, or a file that of an archive."""
+    """An archive may supersede a file, and a file may supersede an archive."""
     place = lay(
         course.submissions,
         {
@@ -96,7 +96,7 @@ def test_the_newest_upload_counts(course: Course) -> None:
 def test_of_two_versions_with_a_browsers_numbers_neither_is_guessed(
     course: Course,
 ) -> None:
-    """Canvas's -1 tells an order; a browser's number does not."""
+    """Canvas's -1 suffix implies an order, but a browser's (1) suffix does not."""
     place = lay(
         course.submissions,
         {"a_1_100_ring (1).c": b"int one;", "a_1_101_ring (2).c": b"int two;"},
@@ -117,14 +117,14 @@ def test_one_odd_file_does_not_hide_the_form(course: Course) -> None:
 
 
 def test_a_file_name_does_not_claim_a_row(course: Course) -> None:
-    """Students name their archives, their files and themselves."""
+    """Students control their display names and the names of their files."""
     class_ = {f"{name}/ring.c": GOOD for name in ("ann", "bob", "eve")}
     place = lay(course.submissions, {**class_, "x_501_9001_ring.c": GOOD})
     assert all(not source.student.canvas for source in found(place).values())
     claims = {
         "okoroada_501_900001_ring.c": GOOD,
-        "evil_506_900002_ring_501_3_ring.c": b"int a;",  # in the name of the file
-        "x_501_4_507_900003_ring.c": b"int b;",  # in the student's own name
+        "evil_506_900002_ring_501_3_ring.c": b"int a;",  # another ID in the file name
+        "x_501_4_507_900003_ring.c": b"int b;",  # another ID in the display name
         "x_501_900009_508_900004_ring.c": b"int c;",
         "canvas-501/ring.c": b"int d;",
     }
@@ -174,7 +174,7 @@ def test_moodles_export(course: Course) -> None:
         assert ring(course, by_name["Ben Okafor"]) == GOOD
         both = [s for s in found(place).values() if s.student.name == "Li Wang"]
         assert {ring(course, s) for s in both} == {b"int one;", b"int two;"}
-    # The number is another one in the next assignment.
+    # Moodle uses different numbers for the next assignment.
     later = {name.replace("_412", "_577"): data for name, data in MOODLE.items()}
     files = {s.student.name: f for f, s in found(lay(course.root / "2", later)).items()}
     assert files["Anna Berg"] in found(folders)
@@ -196,7 +196,7 @@ def test_repositories_of_github_classroom(course: Course) -> None:
 
 
 def test_files_that_lie_in_one_folder(course: Course) -> None:
-    """Named after the student, the lab's file, or both."""
+    """A file may be named after the student, the lab file, or both."""
     own = b'#include "dynamo/ring.h"\n'
     place = lay(
         course.submissions,
@@ -293,7 +293,7 @@ def test_no_two_students_share_a_result(
     lay(course.submissions, files or {"ada/ring.c": GOOD})
     try:
         sources = find_submissions(course.submissions).sources
-    except GraderError:  # nothing but what was typed
+    except GraderError:  # the folder contains only text entries
         return
     results = [source.student.file for source in sources]
     assert len(set(results)) == len(results)

@@ -1,4 +1,5 @@
-"""Canvas's gradebook filled in: whatever a spreadsheet made of it, and nothing lost."""
+"""Tests that grades are filled into a Canvas gradebook without losing data, even after
+a spreadsheet has reformatted it."""
 
 import csv
 import io
@@ -55,12 +56,12 @@ def test_only_cells_with_a_grade_change(course: Course) -> None:
     want[3][5] = "61.50"
     assert cells(done.text) == want
     assert (done.written, done.warnings) == (1, [])
-    # What was there is replaced by a grade only, and told; or kept, if so wanted.
+    # An existing value is overwritten with a warning, or kept if `keep` is set.
     several = [result(course, "loa"), result(course, "wtan", 55)]
     done = filled(course, TABLE, *several)
     want = cells(TABLE)
     want[4][5] = "70"
-    assert cells(done.text) == want  # 55.00 is the same grade
+    assert cells(done.text) == want  # 55.00 equals the new grade
     assert done.warnings == [
         "these cells held something else and were replaced: "
         "Óskarsdóttir, Lóa (EX, graded 70)"
@@ -97,7 +98,7 @@ def test_decimal_commas(course: Course, delimiter: str, written: str) -> None:
     writer = csv.writer(text, delimiter=delimiter)
     writer.writerows([c.replace(".", ",") for c in row] for row in cells(TABLE))
     done = filled(course, text.getvalue(), result(course, "iferro", 61.5))
-    table = cells(done.text, written)  # Canvas takes no tabs
+    table = cells(done.text, written)  # Canvas does not accept tabs
     assert table[0][5] == "Lab 1: The ring (9001)" and table[3][5] == "61,50"
     assert table[5] == ["Tan, Wei", "503", "00703", "wtan", "S1, S2", "55,00", "80,0"]
 
@@ -107,7 +108,7 @@ def test_two_columns_for_a_name(course: Course) -> None:
         "\ufeffLastName,FirstName,ID,SIS Login ID,Section,Lab 1\nFerro,Iva,501,if,S1,\n"
     )
     done = filled(course, text, result(course, "ferroiva", canvas="501"))
-    # Canvas knows these two only without a mark before them.
+    # Canvas does not recognize these columns after a byte order mark.
     assert done.text.startswith("LastName,FirstName,ID")
     assert cells(done.text)[1] == ["Ferro", "Iva", "501", "if", "S1", "70"]
 
@@ -139,7 +140,7 @@ def test_numbers_that_a_spreadsheet_has_changed(course: Course) -> None:
 
 
 def test_strangers_are_told_and_get_no_row(course: Course) -> None:
-    """Canvas would look for a student of that name."""
+    """Canvas could match an extra row to another student with the same name."""
     done = filled(
         course,
         TABLE,

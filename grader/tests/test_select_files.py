@@ -1,4 +1,4 @@
-"""Which file is meant, and what is in it."""
+"""Tests how the lab's files are selected from a submission and decoded."""
 
 import re
 import shutil
@@ -80,7 +80,8 @@ def roomy(course: Course) -> Lab:
 def test_work_is_preferred_to_the_starter(course: Course, roomy: Lab) -> None:
     starter = (STARTER / RING).read_bytes()
     saved = b"\xef\xbb\xbf// mine\r\n" + starter.replace(b"\n", b"\r\n\r\n")
-    older = re.sub(rb'#include "dynamo/.*\n', b"", starter, count=1)  # another kit's
+    # Simulates the starter of an older release.
+    older = re.sub(rb'#include "dynamo/.*\n', b"", starter, count=1)
     function = re.compile(rb"^int ring_\w+\([^)]*\)\n{.*?^}\n", re.M | re.S)
     fewer = function.sub(b"", starter, count=1)
     assert older != starter and fewer != starter
@@ -97,7 +98,7 @@ def test_work_is_preferred_to_the_starter(course: Course, roomy: Lab) -> None:
 
 
 def test_a_core_starter_of_an_earlier_release_is_known(course: Course) -> None:
-    """Its provided code has private names that the reference no longer uses."""
+    """The provided code in that starter has private names that have since changed."""
     lab = load_lab(find_lab("lab3"))
     released = (Path(__file__).parent / "golden/released-vclock.c.txt").read_bytes()
     work = released.replace(b"return DYN_ETODO;", b"return DYN_OK;", 1)
@@ -131,7 +132,7 @@ def test_nobody_guesses(course: Course) -> None:
 
 
 def test_a_repository_of_all_labs(course: Course) -> None:
-    """Lab 2 needs lab 1's ring, and got a better one."""
+    """The student improved ring.c for lab 2, so each lab must use its own copy."""
     files = {"lab1/ring.c": b"int a;", "lab2/ring.c": b"int b;", "lab2/quorum.c": b"q"}
     assert handed_in(course, files).files == {RING: b"int a;"}
     second = replace(course.lab, id="lab2", files=("quorum.c",), needs=(RING,))
@@ -151,11 +152,11 @@ def test_files_of_a_lab_with_several(course: Course, roomy: Lab) -> None:
         {**{f"s/{n}": d for n, d in starter.items()}, **both},
     ):
         assert handed_in(course, files, lab).files == both
-    # Work in one of them only, which lies beside the starter's folder.
+    # Only one file was modified, and it is outside the starter folder.
     files = {**{f"starter/{n}": d for n, d in starter.items()}, "quorum.c": b"int q;"}
     taken = handed_in(course, files, lab)
     assert taken.files == {**starter, "quorum.c": b"int q;"}
-    # The same in the folder of an older kit, whose starter includes other headers.
+    # The same work is also in an older kit, whose starter has different includes.
     older = re.sub(rb'#include "dynamo/.*\n', b"", starter["register.c"], count=1)
     assert older != starter["register.c"]
     kits = {"old/quorum.c": b"int q;", "old/register.c": older}
@@ -173,7 +174,7 @@ def test_files_of_a_lab_with_several(course: Course, roomy: Lab) -> None:
 
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 def test_the_whole_folder_of_a_lab(course: Course, lab: Lab) -> None:
-    """The kit's own files are called like the lab's: ring_model.cc, student_cart.cc."""
+    """Kit files with similar names, such as ring_model.cc, must not be selected."""
     kit = [*ROOT.glob(f"labs/{lab.slug}/*.c"), *ROOT.glob(f"tests/{lab.slug}/*.cc")]
     kit += [*ROOT.glob("tests/harness/**/*.cc"), *ROOT.glob("tests/check/*.cc")]
     files = {f"dynamo/{path.relative_to(ROOT)}": path.read_bytes() for path in kit}
@@ -184,7 +185,7 @@ def test_the_whole_folder_of_a_lab(course: Course, lab: Lab) -> None:
         mine = {f"dynamo/starter/{n}": d for n, d in {**starter, **work}.items()}
         taken = handed_in(course, {**files, **mine}, lab)
         assert taken.files == {**starter, **work} and not taken.remarks
-    # As a browser renamed it, while all of the kit lies beside.
+    # A file renamed by a browser is still found among all the kit's files.
     mine[f"dynamo/starter/{Path(lab.files[0]).stem} (1).c"] = own
     del mine[f"dynamo/starter/{lab.files[0]}"]
     assert handed_in(course, {**files, **mine}, lab).files == taken.files
@@ -212,7 +213,7 @@ def test_text_is_read_as_it_was_saved(course: Course, data: bytes) -> None:
     taken = handed_in(course, {RING: data})
     assert taken.files == {RING: TEXT.encode()}
     again = handed_in(course, taken.files)
-    assert again.hash == taken.hash  # the grader takes what it took once more
+    assert again.hash == taken.hash  # decoding is idempotent
 
 
 def test_plain_files_stay_as_they_are() -> None:
@@ -251,7 +252,7 @@ def test_comments_and_white_space_say_nothing() -> None:
     "piece", [b"/*", b'"', b"'", b'\\"', b"//", b"\\\n", b"\r", b" "]
 )
 def test_no_text_takes_long_to_compare(piece: bytes) -> None:
-    """Nothing is read twice: ten times the text takes ten times as long."""
+    """The run time must be linear in the size of the text."""
 
     def spent(count: int) -> float:
         begun = time.process_time()
@@ -275,7 +276,7 @@ def test_every_file_of_the_labs_is_only_itself() -> None:
 
 
 def test_the_folder_is_ours_to_read(course: Course, tmp_path: Path) -> None:
-    """Trouble of the disk is no refusal."""
+    """An I/O error is not the student's fault, so it must not become a refusal."""
     gone = Source(person("ada"), tmp_path / "gone")
     with pytest.raises(OSError):
         read_submission(gone, course.lab)

@@ -1,4 +1,5 @@
-"""Files that students split from the lab's come along with them, and nothing else."""
+"""Tests that helper files split from the lab's files are accepted, and that unrelated
+files are not."""
 
 import shutil
 from collections.abc import Callable
@@ -53,7 +54,7 @@ def test_they_come_along(course: Course) -> None:
 def test_every_platform_delivers_them(
     course: Course, write: Callable[[Path, list[Pupil]], Path]
 ) -> None:
-    """Canvas also numbers what is handed in a second time."""
+    """Covers resubmitted files as well, to which Canvas appends a number."""
 
     class Splitting(Pupil):
         @property
@@ -69,7 +70,8 @@ def test_every_platform_delivers_them(
     for source in sources:
         taken = read_submission(source, course.lab)
         assert taken.refusal is None
-        names = set(taken.files) - {"ring_walk-1.h"}  # it may be included by this name
+        # A header is also kept under its uploaded name.
+        names = set(taken.files) - {"ring_walk-1.h"}
         assert names == set(SPLIT)
         assert all(taken.files[name] == data for name, data in SPLIT.items())
 
@@ -81,20 +83,21 @@ def test_a_renamed_file_is_no_split_one(course: Course) -> None:
     limits = replace(course.lab.limits, source_kb=256)
     files = {"ring.c": starter, "ring_quinn.c": alone}
     assert handed_in(course, files, limits=limits).files == {"ring.c": alone}
-    # Beside a starter, a helper is a helper.
+    # A helper file next to the starter is not mistaken for a renamed ring.c.
     files = {"ring.c": starter, "ring_walk.c": SPLIT["ring_walk.c"]}
     assert handed_in(course, files, limits=limits).files == files
 
 
 def test_a_forgotten_header_is_asked_for(course: Course) -> None:
-    """What cannot be built without it is incomplete, and so has no grade."""
+    """A submission that lacks a required helper header is refused instead of scoring
+    zero."""
     refusal = handed_in(course, {"ring.c": RING}).refusal
     assert refusal is not None and refusal.startswith("'ring_walk.h', which ring.c ")
     for text in (
         b'#ifdef MINE\n#include "ring_debug.h"\n#endif\nint a;',
         b'#if __has_include("ring_debug.h")\n# include "ring_debug.h"\n#endif\n',
         b'/*\n#include "ring_debug.h"\n*/ // \\\n#include "ring_debug.h"\n',
-        b'#include "helper.h"\n',  # the build says why this one is not taken
+        b'#include "helper.h"\n',  # not a helper name; the build reports it
     ):
         assert handed_in(course, {"ring.c": text}).files == {"ring.c": text}
     for text in (
@@ -105,7 +108,7 @@ def test_a_forgotten_header_is_asked_for(course: Course) -> None:
 
 
 def test_the_reference_may_be_tried_by_its_own_names(course: Course) -> None:
-    """Instructors copy solution/ring.c to see whether grading works."""
+    """Instructors submit a copy of solution/ring.c to check that grading works."""
     for lab_id in ("lab1", "lab3"):
         lab = load_lab(find_lab(lab_id))
         more = {"files": lab.files, "needs": lab.needs, "limits": lab.limits}
@@ -131,7 +134,7 @@ def test_which_one_is_the_labs_shows_in_its_functions(course: Course) -> None:
 
 
 def test_a_forgotten_copy_harms_nobody(course: Course) -> None:
-    """The build passes over it, at home and here."""
+    """The build ignores unused helper files, both locally and in the grader."""
     old = {"ring_old.c": b"int ring_join(", "ring_old (2).c": b"int x;"}
     taken = handed_in(course, SPLIT | old)
     assert taken.files == SPLIT | {"ring_old.c": old["ring_old.c"]}
@@ -144,7 +147,8 @@ def test_they_count_as_the_submission(course: Course) -> None:
 
 
 def test_copies_in_other_folders(course: Course) -> None:
-    """An equal ring.c that lies alone finds its parts; different parts are refused."""
+    """Helpers are found next to an identical ring.c, but conflicting helpers cause a
+    refusal."""
     files = {f"src/{name}": data for name, data in SPLIT.items()}
     assert handed_in(course, files | {"ring.c": RING}).files == SPLIT
     other = {f"b/{name}": data + b"int b;" for name, data in SPLIT.items()}
@@ -166,7 +170,8 @@ def test_limits(course: Course) -> None:
 
 
 def test_files_of_earlier_labs_have_them_too(course: Course) -> None:
-    """Also where the reference's ring.c is used, since others may need them."""
+    """Helpers are kept even if the reference ring.c is used, because other files may
+    depend on them."""
     lab: dict[str, Any] = {"files": ("quorum.c",), "needs": ("ring.c",)}
     quorum = {"quorum.c": b"int q;", "quorum_count.c": b"int c;"}
     parts = {name: data for name, data in SPLIT.items() if name != "ring.c"}
@@ -189,7 +194,7 @@ def test_definitions_are_seen() -> None:
 
 
 def test_what_was_built_is_listed(course: Course) -> None:
-    """By the real kit, which links what is needed."""
+    """Uses the real kit, which links only the helper files that are needed."""
     lab = load_lab(find_lab("lab1"))
     folder = course.submissions / "ada"
     folder.mkdir(parents=True)
@@ -214,7 +219,7 @@ def test_a_students_page_names_them(course: Course) -> None:
 
 
 def test_gradescope_gets_the_references(tmp_path: Path) -> None:
-    """Only of files of earlier labs, for students who have none."""
+    """Only files from earlier labs are packaged, for students who lack their own."""
     for name in ("ring.c", "ring_walk.c", "ring_walk.h", "quorum_x.c", "quorum.c"):
         (tmp_path / "solution").mkdir(exist_ok=True)
         (tmp_path / "solution" / name).write_text("")

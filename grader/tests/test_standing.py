@@ -1,4 +1,4 @@
-"""What becomes of a submission after it was graded, or was not."""
+"""Tests how refused, late and outdated submissions affect grades and reports."""
 
 import csv
 import json
@@ -28,7 +28,7 @@ from labs.course.lab import ROOT
 
 
 def refuse(course: Course, student: str) -> None:
-    """Hand in what nothing can be taken of."""
+    """Replaces the student's submission with a damaged archive."""
     shutil.rmtree(course.submissions / student, ignore_errors=True)
     course.submissions.mkdir(exist_ok=True)
     (course.submissions / f"{student}.zip").write_bytes(b"PK but no zip")
@@ -51,7 +51,7 @@ def test_what_is_refused_has_no_grade(course: Course, capsys: Any) -> None:
     page = (course.out / "overview.html").read_text()
     first, rest = page.index("Without a grade"), page.index("Histogram")
     assert first < page.index(why) < rest
-    # The instructor has looked.
+    # After reviewing the refusal, the instructor counts it as zero.
     assert call(course, "collect", "--zero-refused") == 0
     assert gradebook(course) | {"bob": "0", "ada": "60"} == gradebook(course)
     assert call(course, "report", "--zero-refused") == 0
@@ -80,7 +80,7 @@ def test_a_refused_submission_replaces_no_grade(
         student_page(*courses.rows(books)),
     ):
         assert newer.note in page
-    # The one that was graded is there again.
+    # Restore the submission that was graded.
     (course.submissions / "ada.zip").unlink()
     course.hand_in("ada", "Ring.Finds fail")
     assert course.grade().skipped == 1
@@ -131,8 +131,8 @@ def test_only_the_late_ones_are_graded_and_all_stay(course: Course) -> None:
 
 
 def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
-    """Those who were late are graded anew from where they came, not by what they had
-    handed in before."""
+    """A late submission is regraded from its own folder, and is not replaced by the
+    student's earlier submission."""
     for name in ("ada", "bob"):
         course.hand_in(name, "Ring.Finds fail")
     call(course, "grade", str(course.submissions))
@@ -149,11 +149,12 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
     assert said.strip().endswith(f"run: {command}")
     call(course, "report")
     assert command in (course.out / "overview.html").read_text()
-    refuse(course, "bob")  # handed in anew: his grade stays, and is made anew too
+    # Bob's new submission is refused, so his old grade is kept and regraded later.
+    refuse(course, "bob")
     call(course, "grade", str(course.submissions), "--only=bob")
     (course.submissions / "bob.zip").unlink()
     course.hand_in("bob", "Ring.Finds fail")
-    call(course, "grade", str(late))  # a part of them
+    call(course, "grade", str(late))  # only part of the class
     assert "1 of 2 grades" in capsys.readouterr().out
     assert call(course, "regrade") == 0
     said = capsys.readouterr().out
@@ -162,20 +163,20 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
     assert [test.name for test in ada.tests if not test.passed] == ["Lists.Walk"]
     refused = load(next_path(course.out / "results/bob.json"))
     assert refused and refused.status == "refused" and len(course.result("bob").history)
-    # Graded before it was stored where they came from.
+    # Simulate results from a release that did not store the submissions folder.
     for path in (course.out / "results").glob("*.json"):
         table = json.loads(path.read_text())
         del table["folder"]
         old = {"grader": "1.0+old", "seed": default_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))
     (book,) = courses.read([course.lab], course.out)
-    assert outdated.find(book, Options()).seed is None  # nobody has asked for it
+    assert outdated.find(book, Options()).seed is None  # no seed was specified
     call(course, "collect")
     said = capsys.readouterr().err
     assert "another version of the grader" in said
     command = f"grader grade --lab {course.lab.path} --out {course.out} folder"
     assert f"run: python3 -m {command}, where folder holds" in said
-    assert call(course, "regrade") == 1  # as nothing could be
+    assert call(course, "regrade") == 1  # nothing could be regraded
     assert "are out of date" in capsys.readouterr().out
 
 
@@ -237,7 +238,7 @@ def test_a_pipe_is_written_into_and_not_replaced(course: Course) -> None:
 
 
 def test_two_gradings_are_compared_by_student(course: Course, capsys: Any) -> None:
-    """Who handed in by another way, or had another name then, is no stranger."""
+    """A student is matched even if the submission has a different name in each run."""
     for place, name, score in (("old", "iferro", 10), ("new", "Iva Ferro", 0)):
         found = graded(course.lab, None if score else {"Ring.Finds": "no"})
         found.student = Student(name, name, "7")
@@ -278,7 +279,7 @@ def test_what_holds_nothing_of_any_lab_is_told(course: Course, capsys: Any) -> N
 
 
 def test_students_with_the_same_files_are_named(course: Course) -> None:
-    """With a link to each student's log, whatever the student's name."""
+    """Also checks that the links to logs work for names with special characters."""
     for name in ("ada", "bob o'neil", "cyd"):
         course.hand_in(name, f"# {name[-1] == 'd'}")
     call(course, "grade", str(course.submissions))

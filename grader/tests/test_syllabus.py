@@ -1,4 +1,4 @@
-"""A class may be graded on some parts of a lab: all commands go by what it was."""
+"""Tests that the chosen parts of a lab are stored and apply to all later commands."""
 
 import shutil
 from dataclasses import replace
@@ -36,7 +36,7 @@ int walk(void)
 
 @pytest.fixture
 def project(course: Course) -> Course:
-    """The small lab, where labs are in a project, and with a solution."""
+    """The test lab with a solution, in the directory layout of the real project."""
     folder = course.root / "labs/lab1-ring"
     folder.mkdir(parents=True)
     shutil.move(course.lab.path, folder / "lab.toml")
@@ -90,7 +90,7 @@ def test_bad_choices_are_refused(
 
 @pytest.mark.parametrize("words", [[], ["--track=full"]])
 def test_a_labs_own_file_is_left_alone(project: Course, words: list[str]) -> None:
-    """Results may lie beside a lab.toml that no grading has written."""
+    """The results folder may contain a lab.toml that the grader did not write."""
     project.hand_in("ada")
     project.out.mkdir()
     own = project.lab.path.read_bytes()

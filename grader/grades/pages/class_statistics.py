@@ -1,5 +1,5 @@
-"""What the overview says of each submission and test. The processes that write the
-pages of students find it, each for its share of the class."""
+"""Computes the per-test and per-submission statistics for the overview. Each process
+that writes student pages computes them for its own batch of students."""
 
 from __future__ import annotations
 
@@ -20,12 +20,13 @@ from labs.course.lab import Lab
 
 @dataclass
 class Count:
-    """How a test went, over many submissions."""
+    """The outcomes of one test across many submissions."""
 
     passed: int = 0
     judged: int = 0
     kinds: Counter[Kind] = field(default_factory=Counter)
-    ms: list[int] = field(default_factory=list)  # of those that ran to their end
+    # Run times, excluding build failures and tests that ran out of total time.
+    ms: list[int] = field(default_factory=list)
 
     def add(self, test: TestResult) -> None:
         if test.passed:
@@ -48,7 +49,7 @@ def _counts(lab: Lab, results: list[Result]) -> dict[str, Count]:
 
 
 def attention(entry: Entry) -> list[str]:
-    """Why an instructor should look at a submission that has a grade."""
+    """Returns the reasons why an instructor should review a graded submission."""
     result, why = entry.result, []
     if result is None:
         return []
@@ -81,14 +82,15 @@ def attention(entry: Entry) -> list[str]:
 
 @dataclass(frozen=True)
 class Logs:
-    """The students' logs of one lab."""
+    """The students' log files for one lab."""
 
-    folder: str  # where they are, seen from the overview, with a slash at the end
+    folder: str  # relative to the overview, with a trailing slash
     names: frozenset[str]
 
 
 def logs_of(lab: Lab, out: Path) -> Logs:
-    """The results of one lab are in `out`, those of several in folders of it."""
+    """Lists a lab's log files. They are in `out` for a single lab, and in one subfolder
+    per lab otherwise."""
     folder = "logs/" if (out / "results").is_dir() else f"{lab.id}/logs/"
     try:
         return Logs(folder, frozenset(os.listdir(out / folder)))
@@ -98,29 +100,29 @@ def logs_of(lab: Lab, out: Path) -> Logs:
 
 @dataclass(frozen=True)
 class Table:
-    """What the rows of the table of submissions need to know of the class."""
+    """Class-wide data needed to render the rows of the submissions table."""
 
-    slowest: int  # ms
-    logs: dict[str, Logs]  # by lab
+    slowest: int  # the longest grading time, in ms
+    logs: dict[str, Logs]  # by lab ID
 
 
 def table_context(
     students: Sequence[Row], books: Sequence[Book], out: Path | None
 ) -> Table:
-    """With `out`, the folder of the overview, the table has links to the logs there."""
+    """Builds the Table. If the overview's folder `out` is given, rows link to logs."""
     slowest = max((row.spent_ms for row in students), default=0) or 1
     return Table(slowest, {b.lab.id: logs_of(b.lab, out) for b in books} if out else {})
 
 
 @dataclass
 class Facts:
-    """What is found of some students."""
+    """The statistics for a set of students."""
 
-    # How tests went, by lab and name.
+    # Test outcomes, by lab ID and test name.
     counts: dict[str, dict[str, Count]] = field(default_factory=dict)
-    # What is odd about submissions, by lab and the student's file name.
+    # Reasons to review a submission, by lab ID and the student's file name.
     odd: dict[tuple[str, str], list[str]] = field(default_factory=dict)
-    rows: Markup = Markup()  # of the table of submissions
+    rows: Markup = Markup()  # rendered rows of the submissions table
 
 
 def collect_statistics(students: Sequence[Row], table: Table) -> Facts:
@@ -140,7 +142,7 @@ def collect_statistics(students: Sequence[Row], table: Table) -> Facts:
 
 
 def together(parts: Iterable[Facts]) -> Facts:
-    """The facts of all students, whose parts come in order."""
+    """Merges the statistics of several batches, which must be in row order."""
     whole = Facts()
     for part in parts:
         whole.odd.update(part.odd)

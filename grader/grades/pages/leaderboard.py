@@ -1,8 +1,8 @@
-"""The class ranked by what tests have measured: a table for each kind of number.
+"""Ranks the class by the values that tests measured, with one table per measure.
 
-Numbers are compared only between submissions with the same random inputs, which come
-from the grading's seed and the judge. Submissions with other inputs, because not all
-were graded again, get a table of their own.
+Values are comparable only between submissions that had the same random inputs, which
+depend on the grading seed and the judge. After a partial regrade, submissions with
+different inputs are ranked in a separate table.
 """
 
 from dataclasses import dataclass
@@ -14,25 +14,25 @@ from grader.grades.pages.templating import environment
 from grader.results.result import Measure, Result
 from grader.results.version import grading_seed_of
 
-SHOWN = 40  # characters of a name, in the terminal
+SHOWN = 40  # width of the name column in the terminal
 APART = "with other random inputs: grade all again to compare"
 
 
 @dataclass(frozen=True)
 class Place:
-    rank: int  # equal numbers have equal ranks
+    rank: int  # equal values share a rank
     who: str
     value: float
 
 
 @dataclass(frozen=True)
 class Board:
-    measure: Measure  # of any student: name, unit and direction are the same
-    apart: bool  # more students have had other luck
+    measure: Measure  # any student's measure; provides the name, unit and direction
+    apart: bool  # whether a larger group of students had different random inputs
     places: list[Place]
 
 
-Entries = list[tuple[Measure, str]]  # a measure and its student
+Entries = list[tuple[Measure, str]]  # (measure, student's name or code)
 
 
 def _board(entries: Entries, apart: bool) -> Board:
@@ -46,13 +46,13 @@ def _board(entries: Entries, apart: bool) -> Board:
 
 
 def has_measures(results: Sequence[Result]) -> bool:
-    """Whether there is anything to rank by."""
+    """Returns whether any graded result has a measurement."""
     return any(t.measures for r in results if r.counts for t in r.tests)
 
 
 def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
-    """One board a measure, in the order of the tests, each with the best first. By
-    codes: of the submissions that it was measured on."""
+    """Returns one board per measure, in test order, with the best value first. With
+    `codes`, students are identified by their submission hash instead of their name."""
     found: dict[str, dict[tuple[str, str], Entries]] = {}
     for row in rows:
         for result in row.results:

@@ -1,4 +1,4 @@
-"""The page on the class, for instructors: scores, tests, times, who needs attention."""
+"""The instructor's overview of scores, tests, run times and submissions to review."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ BARS_MOST = 13
 
 @dataclass(frozen=True)
 class Bar:
-    """One bar of the histogram, in the SVG's units: of scores from `low` to below
-    `high`, and the last one with `high`."""
+    """A histogram bar, in SVG units. It covers scores from `low` up to but excluding
+    `high`. The last bar also includes `high`."""
 
     x: float
     y: float
@@ -41,7 +41,7 @@ class Bar:
 def histogram(
     scores: list[float], highest: float, width: int = 640, height: int = 180
 ) -> list[Bar]:
-    """Bars of so many points each that their ends are round numbers."""
+    """Returns the bars of a histogram whose bucket boundaries are round numbers."""
     points = next(
         size * 10**power
         for power in range(100)
@@ -64,7 +64,7 @@ def histogram(
 @dataclass(frozen=True)
 class TestRate:
     name: str
-    known_as: str  # to students
+    known_as: str  # the name that students see
     part: str
     points: float
     passed: int
@@ -101,7 +101,8 @@ def rates(lab: Lab, counts: dict[str, Count]) -> list[TestRate]:
 
 
 def missing(result: Result) -> str:
-    """Why a submission has no grade, and what to do; of one with a grade nothing."""
+    """Explains why a submission has no grade and how to fix it. Returns an empty string
+    if it has a grade."""
     if result.status == Status.REFUSED and not result.zero:
         return f"refused: {result.note}"
     if result.status == Status.INFRA_ERROR:
@@ -111,12 +112,12 @@ def missing(result: Result) -> str:
     return ""
 
 
-# ---- the page ----
+# ---- The page ----
 
 
 @dataclass(frozen=True)
 class LabClass:
-    """One lab on the overview."""
+    """The overview's data for one lab."""
 
     lab: Lab
     numbers: dict[str, Any]
@@ -150,18 +151,18 @@ def _lab_class(book: Book, counts: dict[str, Count]) -> LabClass:
 
 @dataclass(frozen=True)
 class Need:
-    """A submission that an instructor should look at."""
+    """A submission that the instructor should review."""
 
     row: Row
     lab: Lab
-    result: Result  # the newest
+    result: Result  # the newest result
     why: list[str]
-    stays: Result | None = None  # the grade of an earlier submission, which counts
+    stays: Result | None = None  # an earlier grade that still counts
 
 
 def _ungraded(rows: list[Row]) -> list[Need]:
-    """The submissions without a grade, refused ones first: only the instructor can help
-    there."""
+    """Returns the submissions without a grade. Refused submissions come first, because
+    they require action from the instructor."""
     found = []
     for row in rows:
         for entry in row.entries:
@@ -174,8 +175,8 @@ def _ungraded(rows: list[Row]) -> list[Need]:
 
 
 def _alike(rows: list[Row]) -> dict[tuple[str, str], list[str]]:
-    """The students who handed in the same files, by lab and checksum. The starter does
-    not count."""
+    """Groups the names of students who submitted identical files, by lab ID and
+    submission hash. Unmodified starters are ignored."""
     found: dict[tuple[str, str], list[str]] = {}
     for row in rows:
         for entry in row.entries:
@@ -194,7 +195,7 @@ def _others(names: list[str], name: str) -> str:
 
 
 def _odd(rows: list[Row], odd: dict[tuple[str, str], list[str]]) -> list[Need]:
-    """The graded ones that need attention."""
+    """Returns the graded submissions that the instructor should review."""
     found = []
     alike = _alike(rows)
     for row in rows:
@@ -220,7 +221,8 @@ def overview_page(
     students: list[Row] | None = None,
     known: Facts | None = None,
 ) -> str:
-    """The students and the facts are found here, unless they are known already."""
+    """Renders the overview. The rows and statistics are computed unless the caller
+    provides them."""
     students = rows(books) if students is None else students
     known = known or collect_statistics(students, table_context(students, books, None))
     return (

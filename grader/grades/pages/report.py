@@ -1,7 +1,7 @@
-"""HTML pages: one a student with all labs, safe to be handed out, and one on the class.
+"""Writes one HTML page per student, covering all labs, and an overview of the class.
 
-    OUT/students/NAME.html  for the student, self-contained (student_page.py)
-    OUT/overview.html       for instructors (overview.py)
+    OUT/students/NAME.html  self-contained and safe to share (student_page.py)
+    OUT/overview.html       for instructors only (overview.py)
 """
 
 from __future__ import annotations
@@ -27,17 +27,18 @@ from grader.grades.pages.overview import overview_page
 from grader.grades.pages.student_page import student_page
 from grader.results.result import write_whole
 
-SHARE = 50  # students, whose pages one process writes at a time
+SHARE = 50  # the number of students per batch of work for a worker process
 
 
 def _write(row: Row, folder: Path) -> None:
     page = student_page(row).encode("utf-8")
     target = folder / f"{row.student.file}.html"
     if not _same(target, page):
-        write_whole(target, page, wait=False)  # it can be made again
+        # no need to sync; pages can be regenerated
+        write_whole(target, page, wait=False)
 
 
-_given: tuple[Sequence[Row], Path, Table]  # in a process that writes a share
+_given: tuple[Sequence[Row], Path, Table]  # set by each worker's initializer
 
 
 def _begin(students: Sequence[Row], folder: Path, table: Table) -> None:
@@ -54,7 +55,7 @@ def _write_share(begin: int) -> Facts:
 
 
 def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) -> Path:
-    """Write every page; the overview's path. The warnings are shown on it."""
+    """Writes all pages and returns the path of the overview, which shows `warnings`."""
     folder = out / "students"
     try:
         folder.mkdir(parents=True, exist_ok=True)
@@ -68,8 +69,8 @@ def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) ->
         _begin(*given)
         known = together(map(_write_share, shares))
     else:
-        gc.freeze()  # looking through them again and again takes long
-        fork = get_context("fork")  # the students need not be copied to the processes
+        gc.freeze()  # stop the garbage collector from rescanning the results
+        fork = get_context("fork")  # workers inherit the rows without pickling
         with ProcessPoolExecutor(jobs, fork, _begin, given) as pool:
             known = together(pool.map(_write_share, shares))
     overview = out / "overview.html"

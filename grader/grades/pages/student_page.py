@@ -1,4 +1,4 @@
-"""A student's page with all labs. visibility.py decides what it may show."""
+"""Renders a student's page for all labs. visibility.py decides what it may show."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ MAX_FAILED_NAMES = 10  # listed at the top of each lab
 
 @dataclass(frozen=True)
 class PartView:
-    """One part of a lab, with the student's tests."""
+    """One part of a lab, with the student's test results."""
 
     part: Part
     tests: list[Shown]

@@ -1,4 +1,4 @@
-"""What all HTML pages have in common: templates, and how texts get into them."""
+"""The Jinja environment and the filters that all HTML pages share."""
 
 import re
 from functools import cache
@@ -24,12 +24,12 @@ def commands(text: str) -> markupsafe.Markup:
 
 
 def breakable(name: str) -> markupsafe.Markup:
-    """The name of a test, which a line may break between its words only."""
+    """Escapes a test name and allows line breaks between its CamelCase words."""
     safe = str(markupsafe.escape(visible(name)))
     return markupsafe.Markup(re.sub(r"(?<=[a-z0-9.])(?=[A-Z])", "<wbr>", safe))
 
 
-@cache  # it keeps the compiled templates
+@cache  # the environment caches the compiled templates
 def environment() -> jinja2.Environment:
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(TEMPLATES),
@@ -47,5 +47,5 @@ def environment() -> jinja2.Environment:
 
 
 def render(name: str, **about: Any) -> markupsafe.Markup:
-    """A part of a page."""
+    """Renders a template as a page fragment."""
     return markupsafe.Markup(environment().get_template(name).render(**about))
