@@ -135,7 +135,10 @@ def graded_labs(
     places = [(lab, results_folder(labs, lab, place)) for lab in labs]
     there = [(lab, at) for lab, at in places if named or (at / "results").is_dir()]
     if not there and (place / "results").is_dir():
-        raise GraderError(f"{place} holds one lab's results; name the lab by --lab")
+        raise GraderError(
+            f"{place} contains the results of a single lab; specify the lab with "
+            "--lab"
+        )
     return there or places
 
 

@@ -84,8 +84,8 @@ def lines(pairs: Pairs) -> Iterator[str]:
         yield f"{one_line(name, 60)}: {scores[0]} -> {scores[1]}{delta}"
         yield from (f"    {line}" for line in changed)
         if step is not None and not changed:
-            yield "    the tests are worth other points now"
-    yield f"{len(pairs) - same} changed, {same} the same."
+            yield "    the point values of the tests changed"
+    yield f"{len(pairs) - same} changed, {same} unchanged."
 
 
 def _score(grade: Grade | None, with_max: bool = False) -> str:
@@ -121,4 +121,7 @@ def compare(folders: list[Path]) -> Iterator[str]:
         return lines(within(folders[0]))
     if len(folders) == 2:
         return lines(between(*folders))
-    raise GraderError("diff takes one results folder (previous against current) or two")
+    raise GraderError(
+        "diff takes one results folder (to compare previous and current grades) or "
+        "two"
+    )

@@ -118,7 +118,10 @@ def student_warnings(books: Sequence[Book]) -> list[str]:
     return [
         *_several(books),
         *(
-            [f"kept apart, but maybe one student: {format_names(found)}"]
+            [
+                "listed separately, but possibly the same student: "
+                f"{format_names(found)}"
+            ]
             if found
             else []
         ),
@@ -138,9 +141,10 @@ def _several(books: Sequence[Book]) -> list[str]:
         for entry in row.entries
         if entry.others
     ]
-    return [f"handed in several times, the best counts: {format_names(found)}"] * bool(
-        found
-    )
+    return [
+        "these students submitted more than once, and their best score counts: "
+        f"{format_names(found)}"
+    ] * bool(found)
 
 
 def canvas_instructions(labs: Sequence[Lab], place: Path) -> Advice:
@@ -149,8 +153,8 @@ def canvas_instructions(labs: Sequence[Lab], place: Path) -> Advice:
     words = [*COMMAND, "collect", *class_results.flags(labs, place)]
     command = shlex.join([*words, "--roster", "canvas.csv", "--to", "import.csv"])
     return Advice(
-        "For Canvas: export its gradebook as canvas.csv, then run "
-        f"{command}, and import import.csv, not gradebook.csv.",
+        "To import the grades into Canvas, export its gradebook as canvas.csv, run "
+        f"{command}, and import import.csv (not gradebook.csv).",
         [command],
     )
 
@@ -186,8 +190,8 @@ def find_column(roster: Roster, lab: Lab, wanted: str | None = None) -> int | No
         if len(found) > 1:
             names = " or ".join(repr(titles[i]) for i in found)
             raise GraderError(
-                f"the roster has several columns for {lab.label}: {names}; name one "
-                f"with --lab {lab.id} --column"
+                f"the roster has several columns for {lab.label}: {names}; choose "
+                f"one with --lab {lab.id} --column"
             )
         if found:
             return found[0]
@@ -219,8 +223,9 @@ class _Filling:
         if roster.points is not None:
             roster.rows[roster.points][-1] = roster.number(number(lab.points))
         self.result.warnings.append(
-            f"the roster has no column for {lab.label}, so Canvas will ask to make an "
-            "assignment of it; if there is one, name its column with --column"
+            f"the roster has no column for {lab.label}, so Canvas will offer to "
+            "create an assignment; if the assignment already exists, specify its "
+            "column with --column"
         )
         return len(roster.header) - 1
 
@@ -234,8 +239,9 @@ class _Filling:
             possible = value(self.roster.rows[row][at]) if row is not None else None
             if possible is not None and possible != lab.points:
                 self.result.warnings.append(
-                    f"{self.roster.header[at]!r} has {number(possible)} points there, "
-                    f"but {lab.label} gives {number(lab.points)}; change it in Canvas"
+                    f"{self.roster.header[at]!r} is worth {number(possible)} points "
+                    f"in the roster, but {lab.label} is worth {number(lab.points)}; "
+                    "change the points in Canvas"
                 )
 
     def write(self, line: int, row: Row, name: str) -> None:
@@ -293,17 +299,20 @@ def fill(
             strangers.append(f"{row.student.name} ({'; '.join(told)})")
     said = filling.result.warnings
     for sentence, names in (
-        ("not in the roster, and so not in the table", strangers),
-        ("these cells held something else and were replaced", filling.replaced),
-        ("these cells were left as they are, though there is a grade", filling.kept),
+        ("these students are not on the roster and were omitted", strangers),
+        ("existing values were overwritten for these students", filling.replaced),
+        (
+            "existing values were kept for these students, although their grades differ",
+            filling.kept,
+        ),
     ):
         if names:
             said.append(f"{sentence}: {format_names(names)}")
     said += _several(books)
     if not importable(roster.header):
         said.append(
-            "Canvas imports only tables that begin with its own columns (Student, ID, "
-            "..., Section), which this roster does not"
+            "Canvas cannot import this roster, because it does not start with "
+            "Canvas's own columns (Student, ID, ..., Section)"
         )
     filling.result.text = roster.text()
     return filling.result

@@ -16,8 +16,8 @@ def results_json(row: Row) -> dict[str, Any]:
     submit any lab gets 0 points and an explanation."""
     if not all(result.complete for result in row.results):
         raise GraderError(
-            f"{one_line(row.student.name)} has no complete grade; "
-            "grade again before exporting"
+            f"{one_line(row.student.name)} has no complete grade; rerun grading "
+            "before you export"
         )
     several = len(row.entries) > 1
     tests: list[dict[str, Any]] = []
@@ -25,7 +25,7 @@ def results_json(row: Row) -> dict[str, Any]:
     for entry in row.entries:
         before = f"{entry.lab.label}\n" if several else ""
         if entry.result is None:
-            output.append(f"{before}Nothing of this lab was handed in.")
+            output.append(f"{before}No files were submitted for this lab.")
             continue
         seen = view(entry.result, entry.lab)
         said = [seen.note] if seen.note else []

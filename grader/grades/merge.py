@@ -48,7 +48,7 @@ def add(labs: Sequence[Lab], out: Path, other: Path) -> int:
                 changed += _add(place / "results" / path.name, path)
     if not found:
         raise GraderError(
-            f"--add {other}: it holds no results; name the folder that another machine "
-            "wrote with --out"
+            f"--add {other}: the folder contains no results; specify the --out "
+            "folder of the other machine"
         )
     return changed

@@ -72,7 +72,9 @@ def _changed(lab: Lab, grades: list[Result], today: str) -> dict[str, str]:
     points = {test.name: test.points for test in lab.tests}
     one_each = {result.lab_version: result for result in grades}
     return {
-        tested: "other tests" if _points(result) == points else "other points"
+        tested: "different tests"
+        if _points(result) == points
+        else "different point values"
         for tested, result in one_each.items()
         if tested != today
     }
@@ -84,8 +86,8 @@ def _why(
     if result.lab_version in changed:
         return changed[result.lab_version]
     if result.grader != today[0]:
-        return "another version of the grader"
-    return "" if same_seed else "another seed"
+        return "a different version of the grader"
+    return "" if same_seed else "a different seed"
 
 
 def find(book: Book, options: Options) -> Outdated:
@@ -111,20 +113,20 @@ def warning(old: Outdated, place: Path) -> Advice:
     lab = old.lab
     flags = class_results.flags([lab], place)
     again = shlex.join([*COMMAND, "regrade", *flags])
-    whole = f"make grade SUBMISSIONS=folder LAB={flags[1]}"
+    whole = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
     if INSTALLED or "--out" in flags:
-        whole = shlex.join([*COMMAND, "grade", *flags]) + " folder"
+        whole = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
     known = sum(map(len, old.folders.values()))
     lost = len(old.results) - known
     fixes = [f"run: {again}"] if known else []
     if lost:
         fixes.append(
             (f"for {lost} of them " if known else "")
-            + f"run: {whole}, where folder holds their submissions"
+            + f"run: {whole}, where FOLDER contains their submissions"
         )
     return Advice(
-        f"{len(old.results)} of {old.graded} grades of {lab.label} are out of date: "
-        f"they were made with {' or '.join(old.why)}. To grade them again, "
+        f"{len(old.results)} of {old.graded} grades for {lab.label} are out of date: "
+        f"they were computed with {' or '.join(old.why)}. To regrade them, "
         + "; ".join(fixes),
         [again, whole],
     )

@@ -84,7 +84,10 @@ class Roster:
 def decoded(data: bytes, path: Path) -> tuple[str, str]:
     """Detects the encoding and returns (text, encoding)."""
     if data[:4] in (b"PK\x03\x04", b"\xd0\xcf\x11\xe0"):
-        raise GraderError(f"the roster {path} is a spreadsheet; save it as 'CSV UTF-8'")
+        raise GraderError(
+            f"the roster {path} is a spreadsheet, not a CSV file; save it as 'CSV "
+            "UTF-8'"
+        )
     encoding = "utf-8-sig"
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         encoding = "utf-16"
@@ -99,7 +102,7 @@ def decoded(data: bytes, path: Path) -> tuple[str, str]:
         line = text[: text.index("\0")].count("\n") + 1
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
-    raise GraderError(f"line {line} of the roster {path} is damaged; {RESAVE}")
+    raise GraderError(f"line {line} of the roster {path} cannot be decoded; {RESAVE}")
 
 
 @dataclass
@@ -141,7 +144,7 @@ def _header(
         if known is not None and known in places:
             raise GraderError(
                 f"line {line} of the roster {path} has two columns for {known!r}; "
-                "take one of them out"
+                "remove one of them"
             )
         if known is not None:
             places[known] = i
@@ -157,8 +160,8 @@ def read(path: Path) -> Roster:
         data = path.read_bytes()
     except OSError as error:
         raise GraderError(
-            f"cannot read the roster {path}: {error.strerror}; name the file that "
-            "Canvas has exported"
+            f"cannot read the roster {path}: {error.strerror}; specify the file that "
+            "you exported from Canvas"
         ) from None
     text, encoding = decoded(data, path)
     tables = {delimiter: _table(text, delimiter) for delimiter in DELIMITERS}
@@ -172,8 +175,8 @@ def read(path: Path) -> Roster:
         )
     if table.wrong:
         raise GraderError(
-            f"line {table.wrong} of the roster {path} has a quotation mark that does "
-            "not enclose a whole cell; take it out or double it"
+            f"line {table.wrong} of the roster {path} has a stray quotation mark; "
+            "remove it or escape it by doubling it"
         )
     line, cells = table.rows[table.header]
     header, places = _header(cells, line, path)
@@ -190,7 +193,7 @@ def read(path: Path) -> Roster:
     roster.decimal_comma = commas > points
     if encoding == "cp1252":
         roster.doubts.append(
-            "the roster is not in UTF-8 and was read as Windows-1252; if names look "
+            "the roster is not UTF-8 and was read as Windows-1252; if names look "
             f"wrong, {RESAVE}"
         )
     return roster
@@ -199,8 +202,9 @@ def read(path: Path) -> Roster:
 def _fitted(cells: list[str], width: int, line: int, path: Path) -> list[str]:
     if any(cell.strip() for cell in cells[width:]):
         raise GraderError(
-            f"line {line} of the roster {path} has {len(cells)} cells, but the header "
-            f"{width}; put a name with a comma in it into quotation marks"
+            f"line {line} of the roster {path} has {len(cells)} cells, but the "
+            f"header has {width}; put quotation marks around names that contain a "
+            "comma"
         )
     return (cells + [""] * width)[:width]
 
@@ -238,8 +242,8 @@ def _find_students(roster: Roster, places: dict[str, int]) -> None:
             )
     if short:
         roster.doubts.append(
-            f"a spreadsheet has shortened {short} numbers in the roster (as in 1.2E+09)"
-            "; export the gradebook from Canvas again"
+            f"a spreadsheet converted {short} of the IDs in the roster to scientific "
+            "notation (such as 1.2E+09); export the gradebook from Canvas again"
         )
 
 

@@ -19,13 +19,15 @@ from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
 
 def add_arguments(parser: argparse.ArgumentParser, stored: bool = True) -> None:
     """Adds the --track and --parts options."""
-    default = "default: as in the stored results, or" if stored else "default:"
+    default = (
+        "default: the choice stored with the results, or" if stored else "default:"
+    )
     parser.set_defaults(stored_syllabus=stored)
     parser.add_argument(
         "--track",
         metavar="TRACK",
-        help="full, where students write all of the lab, or core, where the package "
-        f"provides the parts that are not subjects of the lecture ({default} full)",
+        help="'full' if students write the entire lab, or 'core' if the package "
+        f"provides the parts that the lectures do not cover ({default} full)",
     )
     parser.add_argument(
         "--parts",

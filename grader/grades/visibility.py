@@ -68,7 +68,7 @@ def _status(result: TestResult | None) -> ShownStatus:
 def _message(test: Test, result: TestResult | None) -> str:
     """Returns the message that the student may see for a test, before redaction."""
     if result is None or result.verdict == Verdict.INFRA_ERROR:
-        return "Not graded yet: this is not your fault, it will be tried again."
+        return "Not graded yet. This is not your fault, and the test will be run again."
     if test.suite == "hidden":
         if result.passed:
             return ""
@@ -119,12 +119,12 @@ def view(result: Result, lab: Lab) -> View:
     strike = _striker(lab)
     log = result.build.log if result.build is not None else ""
     note = {
-        Status.REFUSED: "Your submission was not taken"
-        + (". " if result.zero else ", and has no grade. ")
+        Status.REFUSED: "Your submission was refused"
+        + (". " if result.zero else " and has no grade. ")
         + result.note,
-        Status.PENDING: "This submission is not graded to the end yet.",
-        Status.INFRA_ERROR: "The grader failed, not your code. "
-        "It will try again; this is no grade.",
+        Status.PENDING: "Grading of this submission is not finished yet.",
+        Status.INFRA_ERROR: "Grading failed because of a problem with the grader, not with your "
+        "code. This is not a grade; your submission will be graded again.",
     }.get(result.status, "")
     if result.build is not None and result.build.status == BuildStatus.INFRA_ERROR:
         log = ""
@@ -159,10 +159,10 @@ def built_from(files: list[str], lab: Lab) -> list[Said]:
 
 def whose(need: Need) -> str:
     if need.whose == "own":
-        return f"Your own {visible(need.file)} of an earlier lab was used."
+        return f"Your own {visible(need.file)} from an earlier lab was used."
     return visible(
-        f"The reference's {need.file} of an earlier lab was used: {need.why}. "
-        "That costs no points here."
+        f"The reference version of {need.file} from an earlier lab was used: "
+        f"{need.why}. This does not cost you any points."
     )
 
 

@@ -1,6 +1,6 @@
 """Finds the submissions in a platform's download and reads their files.
 
-find_submissions     finds the submissions of a class and their students
+find_submissions     locates submissions and identifies their students
 platforms            file naming of Canvas, Moodle and GitHub Classroom
 gradescope_export    reads Gradescope's export
 migrate_names        renames results that were stored under upload names

@@ -30,8 +30,8 @@ PROGRAM = Path(unpack_main.__file__)
 NOBODY = 65534
 WIDEST = 4  # bytes per character in the widest supported encoding, UTF-32
 DAMAGED = (
-    "It cannot be read as an archive: it is damaged or of another kind. Make it again, "
-    "as a .zip, and look into it before handing in."
+    "The archive cannot be read: it is damaged or in an unsupported format. Create a "
+    "new .zip file and check its contents before you submit it."
 )
 
 
@@ -75,22 +75,22 @@ def member(name: str) -> tuple[str, ...]:
     points outside the archive."""
     if name.startswith("/") or name[1:3] == ":/":
         raise Refusal(
-            f"The name {shown(name)} is absolute. Make the archive from "
-            "inside your folder, with relative names."
+            f"The path {shown(name)} is absolute. Create the archive from inside "
+            "your folder, using relative paths."
         )
     parts = checked(name)
     if ".." in parts:
         raise Refusal(
-            f"The name {shown(name)} leads out of the archive by '..'. "
-            "Make the archive from inside your folder."
+            f"The path {shown(name)} uses '..' to point outside the archive. Create "
+            "the archive from inside your folder."
         )
     return parts
 
 
 def too_large(limits: Limits) -> Refusal:
     return Refusal(
-        f"The archive is larger than {limits.archive_kb} KB. "
-        "Hand in only the files of this lab."
+        f"The archive is larger than {limits.archive_kb} KB. Submit only the files "
+        "for this lab."
     )
 
 
@@ -161,9 +161,7 @@ def _unsheltered(files: Mapping[str, bytes], words: list[str]) -> Found:
                 **user,
             )
         except subprocess.TimeoutExpired as error:
-            raise OSError(
-                errno.ETIMEDOUT, "the archive's reader does not end"
-            ) from error
+            raise OSError(errno.ETIMEDOUT, "the archive unpacker timed out") from error
         found = _found(out / "found")
     return found, _fault(found, done.returncode, "", done.stdout)
 
@@ -183,22 +181,24 @@ def _fault(found: bytes, status: int, reason: str, output: bytes) -> Refusal | N
         return None
     said = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
     if status == unpack_main.NO_ROOM:
-        raise OSError(errno.ENOSPC, "there is no room to open an archive")
+        raise OSError(errno.ENOSPC, "not enough disk space to unpack an archive")
     if "No module named 'libarchive" in said or "libarchive.so" in said:
         raise OSError(
             errno.ENOENT,
-            "archives cannot be opened; install python3-libarchive-c",
+            "cannot unpack archives; install python3-libarchive-c",
         )
     if (
         not found
         or reason == "wall"
         or (status == -9 and reason not in ("time", "memory"))
     ):
-        raise OSError(errno.EIO, f"the archive's reader ended with {status}: {said}")
+        raise OSError(
+            errno.EIO, f"the archive unpacker exited with status {status}: {said}"
+        )
     if reason in ("time", "memory") or status == -24:  # SIGXCPU
         return Refusal(
-            "The archive takes too much time or memory to unpack. Make it again, as a "
-            ".zip of only the files of this lab."
+            "Unpacking the archive takes too much time or memory. Create a new .zip "
+            "file that contains only the files for this lab."
         )
     return Refusal(DAMAGED)
 
@@ -267,11 +267,9 @@ def _take(
         return
     problem = {
         unpack_main.LARGE: f"{shown(name)} is larger than {limits.source_kb} KB.",
-        unpack_main.LOCKED: f"{shown(name)} is encrypted. "
-        "Make the archive without a password.",
-        unpack_main.BROKEN: f"{shown(name)} cannot be unpacked. Make the archive "
-        "again, as "
-        "a .zip, and look into it before handing in.",
+        unpack_main.LOCKED: f"{shown(name)} is encrypted. Create the archive without a password.",
+        unpack_main.BROKEN: f"{shown(name)} cannot be unpacked. Create a new .zip file and check its "
+        "contents before you submit it.",
     }.get(kind)
     pieces.append(Piece(parts, data if problem is None else Refusal(problem)))
 
@@ -279,19 +277,15 @@ def _take(
 def _why(kind: int, name: str, limits: Limits) -> Refusal:
     return Refusal(
         {
-            unpack_main.MANY: f"It holds more than {limits.entries} files. "
-            "Hand in only the files of this lab.",
-            unpack_main.BIG: f"The archive unpacks to more than {limits.unpacked_kb} "
-            "KB. "
-            "Hand in only the files of this lab.",
-            unpack_main.LINK: f"{shown(name)} is a link or a device. "
-            "Hand in regular files only.",
-            unpack_main.PASSWORD: "The archive is encrypted. Make it without "
-            "a password.",
-            unpack_main.DEEP: f"{shown(name)} is in archives within archives. "
-            "Hand in one archive.",
-            unpack_main.UNNAMED: "It holds a name that cannot be decoded. Name the "
-            "files "
-            "with plain letters.",
+            unpack_main.MANY: f"The archive contains more than {limits.entries} files. Submit only "
+            "the files for this lab.",
+            unpack_main.BIG: f"The archive unpacks to more than {limits.unpacked_kb} KB. Submit "
+            "only the files for this lab.",
+            unpack_main.LINK: f"{shown(name)} is a link or a device. Submit regular files only.",
+            unpack_main.PASSWORD: "The archive is encrypted. Create it without a password.",
+            unpack_main.DEEP: f"Archives are nested too deeply in {shown(name)}. Submit a single "
+            "archive.",
+            unpack_main.UNNAMED: "The archive contains a file name that cannot be decoded. Use only "
+            "ASCII characters in file names.",
         }.get(kind, DAMAGED)
     )

@@ -24,7 +24,7 @@ class ClassZip:
         try:
             self.file = zipfile.ZipFile(path)
         except (zipfile.BadZipFile, NotImplementedError, ValueError) as error:
-            raise GraderError(f"{path} cannot be read as a .zip: {error}") from None
+            raise GraderError(f"cannot read {path} as a zip file: {error}") from None
         self.members = {_name(info): info for info in self.file.infolist()}
         self.names = sorted(self.members)
 
@@ -35,8 +35,8 @@ class ClassZip:
                 return stream.read(limit)
         except (zipfile.BadZipFile, zlib.error, RuntimeError, EOFError):
             raise Refusal(
-                f"{shown(name)} cannot be read from the platform's .zip. "
-                "Download it again."
+                f"{shown(name)} cannot be read from the platform's zip file. "
+                "Download the zip file again."
             ) from None
 
     def leaf(self, name: str, parts: tuple[str, ...]) -> Leaf:
@@ -55,8 +55,8 @@ class ClassZip:
             left -= 1
             if left < 0:
                 raise Refusal(
-                    f"It holds more than {limits.entries} files. "
-                    "Hand in only the files of this lab."
+                    f"The submission contains more than {limits.entries} files. "
+                    "Submit only the files for this lab."
                 )
             parts = member(inside)
             if parts and not name.endswith("/"):

@@ -38,18 +38,18 @@ def find_submissions(place: Path) -> Found:
         found = _in_zip(place)
     elif place.exists():
         raise GraderError(
-            f"{place} is neither a folder of submissions nor the .zip "
-            "that Canvas, Moodle or Gradescope gives out"
+            f"{place} is neither a folder of submissions nor a zip file exported "
+            "from Canvas, Moodle or Gradescope"
         )
     else:
         raise GraderError(
-            f"there is no folder {place}; name the folder that holds "
-            "one folder, archive or file a student"
+            f"{place} does not exist; specify a folder that contains one folder, "
+            "archive or file per student"
         )
     if not found.sources:
         raise GraderError(
-            f"{place} holds no submission: it needs one folder, archive or file a "
-            "student"
+            f"{place} contains no submissions; it should contain one folder, archive "
+            "or file per student"
         )
     return Found(found.description, sorted(found.sources, key=lambda s: s.student.file))
 
@@ -65,8 +65,8 @@ def filter_by_name(sources: list[Source], names: Sequence[str]) -> list[Source]:
             files = [source.student.file for source in sources]
             near = [file for file in files if name.casefold() in file.casefold()]
             raise GraderError(
-                f"--only {name}: there is no submission of that name; "
-                + ("there is " if near else "names are like ")
+                f"--only {name}: no submission has that name; "
+                + ("similar names: " if near else "available names include: ")
                 + ", ".join((near or sorted(files))[:5])
             )
     return found
@@ -128,8 +128,9 @@ def _in_zip(place: Path) -> Found:
     found = _zipped(place)
     if found is None:
         raise GraderError(
-            f"{place} is not a download of Canvas, Moodle or Gradescope. Unpack it and "
-            "name the folder that holds one folder, archive or file a student"
+            f"{place} is not a download from Canvas, Moodle or Gradescope; unpack it "
+            "and specify the folder that contains one folder, archive or file per "
+            "student"
         )
     return found
 
@@ -159,11 +160,11 @@ def _sorted(items: list[Item]) -> Found:
     remaining items are assumed to be named after their students."""
     form, counted = _form(items), [item for item in items if _counts(item)]
     if form is None:
-        return Found("a folder, an archive or files of each student", _loose(counted))
+        return Found("one folder, archive or set of files per student", _loose(counted))
     others = [item for item in counted if not form.fits(item)]
     sources = _distinct(form.read([item for item in items if form.fits(item)]))
     sources += _loose(others)
-    odd = f", and {len(others)} named otherwise" if others else ""
+    odd = f", plus {len(others)} with other names" if others else ""
     return Found(form.title + odd, _distinct(sources))
 
 
@@ -201,12 +202,12 @@ def _named_so(name: str, items: list[Item]) -> Source:
     student = person(name)
     for item in items:
         if item.path.is_symlink():
-            problem = f"{shown(item.name)} is a link. Hand in the files themselves."
+            problem = f"{shown(item.name)} is a link. Submit the actual files instead."
             return Source(student, item.path, problem=problem)
         if owner(item.name) == "":
             problem = (
-                f"{shown(item.name)} does not name its student. Put it into a folder "
-                "with the student's login as its name."
+                f"The name {shown(item.name)} does not identify a student. Move the "
+                "file into a folder named after the student's login."
             )
             return Source(student, item.path, problem=problem)
     single = [i for i in items if not i.is_folder and owner(i.name) is not None]

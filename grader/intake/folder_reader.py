@@ -60,17 +60,16 @@ def checked(name: str) -> tuple[str, ...]:
     """Validates a path and splits it into components."""
     if len(name) > NAME_MAX:
         raise Refusal(
-            f"The name {shown(name)} is too long. "
-            "Hand in the files with short names."
+            f"The path {shown(name)} is too long. Use shorter file and folder names."
         )
     if _ODD.search(name):
         raise Refusal(
-            f"The name {shown(name)} holds characters that no file of this "
-            "lab needs. Rename the file or leave it out."
+            f"The path {shown(name)} contains control characters. Rename or remove "
+            "the file."
         )
     parts = tuple(p for p in name.split("/") if p not in ("", "."))
     if len(parts) > DEPTH_MAX:
-        raise Refusal(f"The name {shown(name)} is more than {DEPTH_MAX} folders deep.")
+        raise Refusal(f"The path {shown(name)} is more than {DEPTH_MAX} folders deep.")
     return parts
 
 
@@ -82,21 +81,22 @@ def read_regular(path: Path, limit: int) -> bytes:
     except OSError as error:
         if error.errno in (errno.ELOOP, errno.ENXIO):
             raise Refusal(
-                f"{shown(path.name)} is a link or a device, not a regular "
-                "file. Hand in the file itself."
+                f"{shown(path.name)} is a link or a device, not a regular file. "
+                "Submit the actual file instead."
             ) from None
         raise
     status = os.fstat(fd)
     if not stat.S_ISREG(status.st_mode):
         os.close(fd)
         raise Refusal(
-            f"{shown(path.name)} is not a regular file. Hand in the file itself."
+            f"{shown(path.name)} is not a regular file. Submit the actual file "
+            "instead."
         )
     with os.fdopen(fd, "rb") as file:
         if status.st_nlink > 1:
             raise Refusal(
-                f"{shown(path.name)} is a hard link (the file has "
-                f"{status.st_nlink} names). Hand in a copy."
+                f"{shown(path.name)} is a hard link (its link count is "
+                f"{status.st_nlink}). Submit a copy instead."
             )
         return file.read(limit)
 
@@ -138,8 +138,8 @@ def files(folder: Path, limits: Limits) -> Iterator[Leaf]:
             left -= 1
             if left < 0:
                 raise Refusal(
-                    f"It holds more than {limits.entries} files. "
-                    "Hand in only the files of this lab."
+                    f"The submission contains more than {limits.entries} files. "
+                    "Submit only the files for this lab."
                 )
             if item.is_dir(follow_symlinks=False):
                 todo.append((Path(item.path), inside))

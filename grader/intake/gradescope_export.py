@@ -14,7 +14,7 @@ from grader.intake import class_zip
 
 METADATA = "submission_metadata.yml"
 METADATA_MAX = 50_000_000  # bytes
-TITLE = "Gradescope's export"
+TITLE = "Gradescope export"
 # The optional suffix is added when the export is downloaded a second time.
 _EXPORT = r"assignment_\d+_export( \d+| ?\(\d+\))?"
 
@@ -28,7 +28,7 @@ def in_folder(place: Path) -> list[Source]:
     for key, student in _metadata((place / METADATA).read_bytes(), place / METADATA):
         path = place / key
         there = path.is_dir() and not path.is_symlink()
-        problem = None if there else "The export holds no folder of this submission."
+        problem = None if there else "The export has no folder for this submission."
         found.append(Source(student, path, problem=problem))
     return found
 
@@ -51,11 +51,11 @@ def _metadata(data: bytes, where: Path) -> list[tuple[str, Student]]:
     yields one pair per member."""
     table = _yaml(data, where)
     if not isinstance(table, dict):
-        raise GraderError(f"{where} is not Gradescope's metadata of submissions")
+        raise GraderError(f"{where} is not a Gradescope submission metadata file")
     rows: list[tuple[str, str, str, str]] = []
     for key, value in table.items():
         if not re.fullmatch(r"submission_\w+", str(key)):
-            raise GraderError(f"{where}: {key!r} is not the name of a submission")
+            raise GraderError(f"{where}: {key!r} is not a valid submission name")
         people = _get(value, "submitters") or [{}]
         for member in people if isinstance(people, list) else [{}]:
             rows.append(
@@ -77,7 +77,7 @@ def _metadata(data: bytes, where: Path) -> list[tuple[str, Student]]:
     ]
     if twice:
         raise GraderError(
-            f"{where} lists {twice[0]} twice; take one of the two submissions out"
+            f"{where} lists {twice[0]} twice; remove one of the two submissions"
         )
     return found
 
@@ -108,7 +108,7 @@ def _yaml(data: bytes, where: Path) -> Any:
         return yaml.load(_MARKER.sub("", text), Loader=Loader)
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
-        raise GraderError(f"{where} is not UTF-8: see line {line}") from None
+        raise GraderError(f"{where} is not valid UTF-8: see line {line}") from None
     except (yaml.YAMLError, ValueError, RecursionError) as error:
         mark = getattr(error, "problem_mark", None)
         place = f": see line {mark.line + 1}" if mark is not None else ""

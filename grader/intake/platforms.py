@@ -127,8 +127,9 @@ def _doubtful(item: Item, names: list[_Named]) -> Source:
     users = " or ".join(dict.fromkeys(name.user for name in names))
     student = Student(composed(item.name), safe_name(item.name))
     problem = (
-        f"{shown(item.name)} can be of Canvas's user {users}. Look up whose it is, and "
-        "rename it to name_USER_FILE_upload with that number alone."
+        f"{shown(item.name)} could belong to Canvas user {users}. Look up the "
+        "student in Canvas, and rename the file to name_USER_FILE_upload so that it "
+        "contains only one user ID."
     )
     return Source(student, item.path, problem=problem)
 
@@ -232,9 +233,9 @@ def _classroom(items: Sequence[Item]) -> list[Source]:
 
 
 FORMS = (
-    Form("Canvas's download", _is_canvas, _canvas),
-    Form("Moodle's export", _is_moodle, _moodle),
-    Form("repositories of GitHub Classroom", _is_repository, _classroom),
+    Form("Canvas download", _is_canvas, _canvas),
+    Form("Moodle export", _is_moodle, _moodle),
+    Form("GitHub Classroom repositories", _is_repository, _classroom),
 )
 
 

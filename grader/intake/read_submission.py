@@ -19,8 +19,8 @@ from grader.intake.source_text import essence
 from grader.sandbox.slot import Shelter
 from labs.course.lab import Lab
 
-NOT_THERE = "there is none in the folder with this lab's files"
-UNTOUCHED = "yours is the starter as it was handed out"
+NOT_THERE = "it was not in the same folder as this lab's files"
+UNTOUCHED = "your copy is the unmodified starter"
 
 
 def read_submission(
@@ -43,8 +43,8 @@ def read_submission(
         if _gist(other) != _gist(taken):
             names = ", ".join(shown(s.path.name) for s in (source, *source.rivals))
             return Submission(
-                refusal=f"There are several submissions of this name, and they differ: "
-                f"{names}. Keep one."
+                refusal="There are several submissions with this name, and they differ: "
+                f"{names}. Keep only one."
             )
     return taken
 
@@ -68,15 +68,15 @@ def _take(
         return Submission(refusal=_missing(missing, lab, choice, alone), absent=not own)
     if len(choice.split) > lab.limits.split_files:
         return Submission(
-            refusal=f"More than {lab.limits.split_files} files are called like "
-            f"{min(choice.split)}. Hand in only those that are needed."
+            refusal=f"More than {lab.limits.split_files} files have names like "
+            f"{min(choice.split)}. Submit only the files that your code needs."
         )
     earlier, replaced = _earlier(choice, lab, reference)
     parts = {
         name: candidate(lab, name, piece).text for name, piece in choice.split.items()
     }
     unread = [
-        f"{shown(name)} was not taken: {text}"
+        f"{shown(name)} was ignored: {text}"
         for name, text in parts.items()
         if isinstance(text, Refusal)
     ]
@@ -85,7 +85,10 @@ def _take(
     lacking = split_files.lacking(own, {*parts, *added})
     if lacking is not None:
         return Submission(refusal=lacking)
-    said = ["These are the reference's files; those split from them were added."]
+    said = [
+        "These files are copies of the reference solution, so its helper files were "
+        "added."
+    ]
     return Submission(
         own | added,
         earlier=earlier,
@@ -97,13 +100,13 @@ def _take(
 
 def _missing(missing: list[str], lab: Lab, choice: Choice, alone: str) -> str:
     sentence = (
-        f"{', '.join(missing)} {'is' if len(missing) == 1 else 'are'} missing. Hand in "
-        f"{', '.join(lab.files)} at the top or in one folder."
+        f"{', '.join(missing)} {'is' if len(missing) == 1 else 'are'} missing. "
+        f"Submit {', '.join(lab.files)} at the top level or in a single folder."
     )
     if choice.similar:
-        return f"{sentence} If {choice.similar[0]} is meant, rename it."
+        return f"{sentence} If you meant to submit {choice.similar[0]}, rename it."
     if alone and archive_stem(alone) is None:
-        return f"{sentence} There is only {shown(alone)}."
+        return f"{sentence} The submission contains only {shown(alone)}."
     return sentence
 
 

@@ -169,7 +169,10 @@ def choose(pieces: Iterable[Piece], lab: Lab) -> Choice:
     for each in _likely(found):
         there = places.setdefault(each.piece.folder, {})
         if len(places) > PLACES_MAX:
-            raise Refusal(f"{shown(each.file)} is in many folders. Hand in one.")
+            raise Refusal(
+                f"{shown(each.file)} appears in too many folders. Submit only one "
+                "folder."
+            )
         there.setdefault(each.file, []).append(each)
     offers = {
         place: {file: _one(candidates) for file, candidates in there.items()}
@@ -248,7 +251,8 @@ def _one(found: list[Candidate]) -> Candidate:
     file, exact = found[0].file, [c for c in found if c.exact]
     if len({c.piece.data for c in exact}) > 1:
         return _refused(
-            found[0], f"{exact[0].piece.shown} is there twice. Hand in each file once."
+            found[0],
+            f"{exact[0].piece.shown} appears twice. Submit each file only once.",
         )
     apart = _apart(sorted(found, key=lambda c: not c.exact))
     if len(apart) == 1 or apart[0].exact:
@@ -259,7 +263,9 @@ def _one(found: list[Candidate]) -> Candidate:
         )
     names = " and ".join(c.piece.shown for c in apart)
     return _refused(
-        found[0], f"{names} differ, and each can be {file}. Hand in one, named {file}."
+        found[0],
+        f"{names} differ, and any of them could be {file}. Submit only one, "
+        f"named {file}.",
     )
 
 
@@ -381,8 +387,8 @@ def _gathered(offers: Offers, lab: Lab) -> Choice:
 def _several(names: Collection[str], places: Collection[Place]) -> Refusal:
     where = ", ".join(sorted(shown("/".join(place) or ".") for place in places))
     return Refusal(
-        f"{', '.join(names)} is in several folders, and the files differ: {where}. "
-        "Hand in one folder."
+        f"Several folders contain different versions of {', '.join(names)}: {where}. "
+        "Submit only one folder."
     )
 
 
@@ -402,14 +408,14 @@ def remarks(choice: Choice) -> Iterable[str]:
     """Yields messages that explain to the student which files were selected."""
     folders = {c.piece.folder for c in choice.files.values()}
     for name, taken in choice.files.items():
-        said = f"{taken.piece.shown} was taken"
+        said = f"{taken.piece.shown} was used"
         if not taken.exact:
             said += f" as {name}"
         if taken.starter:
-            said += f", since the {name} next to it is the untouched starter"
+            said += f", because the {name} next to it is the unmodified starter"
         if len(taken.others) == 1:
-            said += f"; {taken.others[0]}, which differs, was not"
+            said += f"; {taken.others[0]} differs and was ignored"
         elif taken.others:
-            said += f"; {' and '.join(taken.others)}, which differ, were not"
+            said += f"; {' and '.join(taken.others)} differ and were ignored"
         if not taken.exact or taken.others or len(folders) > 1:
             yield said + "."

@@ -20,7 +20,7 @@ _MARKS = (  # UTF-32 comes first, because its LE mark starts with that of UTF-16
     (b"\xef\xbb\xbf", "utf-8"),
 )
 _DOCUMENTS = (
-    (b"{\\rtf", "a document with formatted text"),
+    (b"{\\rtf", "an RTF document"),
     (b"%PDF", "a PDF"),
     (b"PK\3\4", "an archive or an Office document"),
     (b"\xd0\xcf\x11\xe0", "an Office document"),
@@ -53,7 +53,7 @@ def plain(name: str, data: bytes) -> bytes:
         text = data.decode()
     text = _RETURNS.sub(_line_feeds, text.lstrip("\ufeff"))
     if "\0" in text:
-        raise _no_text(name, "it holds bytes that are zero")
+        raise _no_text(name, "it contains NUL bytes")
     return text.encode("utf-8", "replace")
 
 
@@ -73,7 +73,7 @@ def _decoded(name: str, data: bytes) -> str | None:
     except UnicodeDecodeError:
         pass
     if len(_CONTROLS.findall(data)) > len(data) // 50:
-        raise _no_text(name, "its bytes are no text")
+        raise _no_text(name, "it contains binary data")
     return data.decode("latin-1").translate(_WINDOWS)
 
 
@@ -86,7 +86,7 @@ def _without_mark(name: str, data: bytes) -> str:
         return "utf-16-le"
     if even > most and odd < len(data) // 20:
         return "utf-16-be"
-    raise _no_text(name, "it holds bytes that are zero")
+    raise _no_text(name, "it contains NUL bytes")
 
 
 def _decode(name: str, data: bytes, encoding: str) -> str:
@@ -95,13 +95,15 @@ def _decode(name: str, data: bytes, encoding: str) -> str:
     except UnicodeDecodeError:
         if encoding == "utf-8":
             return data.decode("latin-1").translate(_WINDOWS)
-        raise _no_text(name, f"it begins as {encoding.upper()} and goes on otherwise")
+        raise _no_text(
+            name, f"it has a {encoding.upper()} byte order mark but invalid contents"
+        )
 
 
 def _no_text(name: str, why: str) -> Refusal:
     return Refusal(
-        f"{shown(name)} is no text: {why}. Save it as plain text (UTF-8) and look into "
-        "it before handing in."
+        f"{shown(name)} is not a text file: {why}. Save it as plain text (UTF-8) and "
+        "check its contents before you submit it."
     )
 
 

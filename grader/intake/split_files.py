@@ -89,7 +89,8 @@ def lacking(taken: Mapping[str, bytes], split: Collection[str]) -> str | None:
         for header in included(taken[file]) if missing else ():
             if header in missing:
                 return (
-                    f"{shown(header)}, which {file} includes, is missing. Hand in both."
+                    f"{shown(header)}, which {file} includes, is missing. Submit "
+                    "both files."
                 )
     return None
 

@@ -71,8 +71,8 @@ def _read(leaves: Iterable[Leaf], lab: Lab) -> Iterable[Piece]:
             data = refusal
         if left < 0:
             raise Refusal(
-                "Its files of C are too large together. Hand in only the files of this "
-                "lab."
+                "The total size of the C files is too large. Submit only the files "
+                "for this lab."
             )
         yield Piece(leaf.parts, data)
 

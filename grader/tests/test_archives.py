@@ -72,7 +72,7 @@ def test_archives_in_archives_and_beside_notes(course: Course) -> None:
         deep = zip_of({"lab1.zip": deep})
     (own / "lab1").write_bytes(deep)
     refused = take(course, own).refusal
-    assert refused is not None and "archives within archives" in refused
+    assert refused is not None and "nested too deeply" in refused
 
 
 def test_what_lies_beside_the_work_costs_nothing(course: Course) -> None:

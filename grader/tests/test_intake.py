@@ -106,7 +106,7 @@ def test_copies_are_one_file_only_if_they_are_equal(course: Course) -> None:
     taken = take(course, zipped(course.root / "a.zip", members))
     assert taken.files == {"ring.c": GOOD}
     members["old/ring.c"] = b"other"
-    refused(take(course, zipped(course.root / "a.zip", members)), "several folders")
+    refused(take(course, zipped(course.root / "a.zip", members)), "Several folders")
 
 
 def test_headers_of_a_tar_cannot_keep_the_grader_busy(course: Course) -> None:

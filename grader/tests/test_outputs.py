@@ -372,7 +372,7 @@ def test_who_hands_in_nothing_of_several_labs_is_told(course: Course) -> None:
     entries = (Entry(course.lab, None), Entry(course.lab, None))
     table = gradescope_results.results_json(Row(Student("Ada", "ada"), entries))
     assert (table["score"], table["tests"]) == (0, [])
-    assert table["output"].count("Nothing of this lab was handed in.") == 2
+    assert table["output"].count("No files were submitted for this lab.") == 2
 
 
 def test_gradescopes_zip(course: Course, tmp_path: Path) -> None:
@@ -416,7 +416,7 @@ def test_diff_names_students_and_tests(course: Course) -> None:
     )
     assert lines[0] == "Ada: 40 -> 70  (+30)"
     assert "    Ring.Finds: 0 -> 10" in lines
-    assert "Cyd: absent -> 70" in lines and lines[-1] == "2 changed, 1 the same."
+    assert "Cyd: absent -> 70" in lines and lines[-1] == "2 changed, 1 unchanged."
 
 
 def test_the_rule_that_was_broken_is_told(course: Course) -> None:
@@ -452,7 +452,7 @@ def test_the_overview_begins_with_what_to_know(course: Course) -> None:
     books = [book(course.lab, graded(course.lab), refused)]
     page = report.write_all(books, course.out).read_text("utf-8")
     head = " ".join(page[page.index("<header>") : page.index("</header>")].split())
-    assert "2 handed in, 1 graded, <b" in head and "1 without a grade" in head
+    assert "2 submitted, 1 graded, <b" in head and "1 without a grade" in head
     assert f"collect --lab {course.lab.path} --out {course.out} --roster" in head
 
 
@@ -470,10 +470,10 @@ def test_diff_leaves_out_tests_that_end_as_before() -> None:
     same = diff.Grade(9, {"A.One": 5, "A.Two": 4, "A.Three": 0, "A.New": 0})
     less = diff.Grade(8, {"A.One": 5, "A.Two": 3, "A.Three": 0})
     lost = diff.Grade(4, {"A.One": 4, "A.Two": 0, "A.Three": 0, "A.New": 0})
-    assert list(diff.lines({("a", "Ada"): (old, same)})) == ["0 changed, 1 the same."]
+    assert list(diff.lines({("a", "Ada"): (old, same)})) == ["0 changed, 1 unchanged."]
     assert list(diff.lines({("a", "Ada"): (old, less)}))[:2] == [
         "Ada: 9 -> 8  (-1)",
-        "    the tests are worth other points now",
+        "    the point values of the tests changed",
     ]
     assert list(diff.lines({("a", "Ada"): (old, lost)}))[1:-1] == [
         "    A.New: - -> 0",
@@ -581,7 +581,7 @@ def test_views_of_unfinished_results(course: Course) -> None:
     result.settle(course.lab)
     seen = view(result, course.lab)
     assert [t.status for t in seen.tests] == ["passed"] * 2 + ["not run"] * 3
-    assert "not graded to the end" in seen.note
+    assert "is not finished yet" in seen.note
 
 
 def test_tests_are_read_late_but_never_of_another_grading(course: Course) -> None:

@@ -62,7 +62,7 @@ def test_canvas_download(course: Course) -> None:
             file.writestr(name, data)
     alone = lay(course.root / "alone", {"submissions (1).zip": archive.read_bytes()})
     for each in (place, archive, alone):
-        assert find_submissions(each).description == "Canvas's download"
+        assert find_submissions(each).description == "Canvas download"
         sources = found(each)
         assert {file: ring(course, s) for file, s in sources.items()} == {
             "canvas-501": GOOD,
@@ -70,8 +70,8 @@ def test_canvas_download(course: Course) -> None:
             "canvas-503": b"int jose;",
             "canvas-504": b"int nameless;",
             "canvas-505": b"int dana;",
-            "canvas-507": "ring.c is missing. Hand in ring.c at the top or in one "
-            "folder. There is only 'notes.txt'.",
+            "canvas-507": "ring.c is missing. Submit ring.c at the top level or in a single "
+            "folder. The submission contains only 'notes.txt'.",
             "canvas-anon-x7Yq2": b"int anon;",
         }
         ada = sources["canvas-501"].student
@@ -102,14 +102,14 @@ def test_of_two_versions_with_a_browsers_numbers_neither_is_guessed(
         {"a_1_100_ring (1).c": b"int one;", "a_1_101_ring (2).c": b"int two;"},
     )
     (source,) = found(place).values()
-    assert "differ, and each can be ring.c" in str(ring(course, source))
+    assert "differ, and any of them could be ring.c" in str(ring(course, source))
 
 
 def test_one_odd_file_does_not_hide_the_form(course: Course) -> None:
     place = lay(course.submissions, {**CANVAS, "zoe/ring.c": GOOD, "ring_tom.c": GOOD})
     assert (
         find_submissions(place).description
-        == "Canvas's download, and 2 named otherwise"
+        == "Canvas download, plus 2 with other names"
     )
     sources = found(place)
     assert {"canvas-501", "zoe", "tom"} <= set(sources)
@@ -168,7 +168,7 @@ def test_moodles_export(course: Course) -> None:
     archive = course.root / "CS 451-Lab 1-77.zip"
     archive.write_bytes(zip_of(MOODLE))
     for place in (folders, prefixes, archive):
-        assert find_submissions(place).description == "Moodle's export"
+        assert find_submissions(place).description == "Moodle export"
         by_name = {s.student.name: s for s in found(place).values()}
         assert set(by_name) == {"Anna Berg", "Ben Okafor", "Li Wang"}
         assert ring(course, by_name["Ben Okafor"]) == GOOD
@@ -184,7 +184,7 @@ def test_repositories_of_github_classroom(course: Course) -> None:
     def clones(place: Path, *names: str) -> set[tuple[str, str]]:
         for name in names:
             lay(place / name, {".git/HEAD": b"", "starter/ring.c": name.encode()})
-        assert find_submissions(place).description == "repositories of GitHub Classroom"
+        assert find_submissions(place).description == "GitHub Classroom repositories"
         sources = found(place)
         assert all(str(ring(course, s)).count("lab") == 1 for s in sources.values())
         return {(s.student.file, s.student.login) for s in sources.values()}
@@ -214,7 +214,7 @@ def test_files_that_lie_in_one_folder(course: Course) -> None:
     assert answers.pop("quinn") == answers.pop("pia") == GOOD
     assert answers.pop("uma") == own
     assert "cannot be read" in str(answers.pop("vic"))
-    assert "does not name its student" in str(answers.pop("ring")) and not answers
+    assert "does not identify a student" in str(answers.pop("ring")) and not answers
 
 
 YML = """---

@@ -63,11 +63,11 @@ def test_only_cells_with_a_grade_change(course: Course) -> None:
     want[4][5] = "70"
     assert cells(done.text) == want  # 55.00 equals the new grade
     assert done.warnings == [
-        "these cells held something else and were replaced: "
-        "Óskarsdóttir, Lóa (EX, graded 70)"
+        "existing values were overwritten for these students: Óskarsdóttir, Lóa (EX, "
+        "graded 70)"
     ]
     done = filled(course, TABLE, *several, keep=True)
-    assert cells(done.text) == cells(TABLE) and "left as they are" in done.warnings[0]
+    assert cells(done.text) == cells(TABLE) and "values were kept" in done.warnings[0]
 
 
 FORMS = {
@@ -126,7 +126,7 @@ def test_one_column_is_enough(course: Course) -> None:
         text = f'{title},Lab 1\n"{value}",\n'
         done = filled(course, text, student)
         assert cells(done.text) == [[title, "Lab 1"], [value, "70"]]
-        assert "Canvas imports only tables" in done.warnings[-1]
+        assert "Canvas cannot import this roster" in done.warnings[-1]
 
 
 def test_numbers_that_a_spreadsheet_has_changed(course: Course) -> None:
@@ -136,7 +136,7 @@ def test_numbers_that_a_spreadsheet_has_changed(course: Course) -> None:
     done = filled(course, table, result(course, "x", id="00701"))
     assert cells(done.text)[3][5] == "70"
     done = filled(course, table.replace("501.0", "5.01E+09"), result(course, "iva"))
-    assert "shortened 1 numbers" in done.warnings[0]
+    assert "converted 1 of the IDs" in done.warnings[0]
 
 
 def test_strangers_are_told_and_get_no_row(course: Course) -> None:
@@ -153,8 +153,8 @@ def test_strangers_are_told_and_get_no_row(course: Course) -> None:
     want[3][5] = "70"
     assert cells(done.text) == want
     assert done.warnings == [
-        "not in the roster, and so not in the table: Iva Ferro (10; maybe Ferro, Iva), "
-        "=1+1 (20)"
+        "these students are not on the roster and were omitted: Iva Ferro (10; maybe "
+        "Ferro, Iva), =1+1 (20)"
     ]
 
 
@@ -184,13 +184,16 @@ def test_the_labs_column_is_found(course: Course, title: str, found: bool) -> No
 
 def test_columns_that_may_both_be_meant(course: Course) -> None:
     text = "Student,ID,Section,Lab 1 (7),lab1 (8)\nIva,1,S1,,\n"
-    with pytest.raises(GraderError, match=r"'Lab 1 \(7\)' or 'lab1 \(8\)'; name one"):
+    with pytest.raises(GraderError, match=r"'Lab 1 \(7\)' or 'lab1 \(8\)'; choose one"):
         filled(course, text)
 
 
 def test_other_points_in_canvas_are_told(course: Course) -> None:
     done = filled(course, TABLE.replace("70.00", "100.00"))
-    assert "has 100 points there, but Lab 1: The ring gives 70" in done.warnings[0]
+    assert (
+        "is worth 100 points in the roster, but Lab 1: The ring is worth 70"
+        in done.warnings[0]
+    )
 
 
 @pytest.mark.parametrize(
@@ -201,9 +204,9 @@ def test_other_points_in_canvas_are_told(course: Course) -> None:
         (TABLE.replace('"Ferro, Iva"', "Ferro, Iva"), "line 4 .*8 cells.*quotation"),
         (TABLE.replace('"Tan, Wei"', '"Tan, Wei'), "line 6 .*quotation mark"),
         (TABLE.replace("Section", "ID"), "line 1 .*two columns for 'ID'"),
-        (b"PK\x03\x04....", "a spreadsheet; save it as 'CSV UTF-8'"),
-        (TABLE.encode() + b"\xe9\n", "line 8 .*damaged; save it as"),
-        (TABLE.encode("cp1252") + b"\x81\n", "line 8 .*damaged; save it as"),
+        (b"PK\x03\x04....", "a spreadsheet, not a CSV file; save it as 'CSV UTF-8'"),
+        (TABLE.encode() + b"\xe9\n", "line 8 .*cannot be decoded; save it as"),
+        (TABLE.encode("cp1252") + b"\x81\n", "line 8 .*cannot be decoded; save it as"),
     ],
 )
 def test_an_unreadable_roster_is_one_sentence(

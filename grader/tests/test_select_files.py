@@ -49,7 +49,7 @@ def test_renamed_files_are_known(course: Course, name: str) -> None:
     taken = handed_in(course, {name: WORK})
     assert taken.files == {RING: WORK}
     (remark,) = taken.remarks
-    assert "was taken as ring.c" in remark
+    assert "was used as ring.c" in remark
 
 
 @pytest.mark.parametrize(
@@ -126,9 +126,12 @@ def test_nobody_guesses(course: Course) -> None:
     assert taken.files == {RING: b"int a;"}
     taken = handed_in(course, {"ring.c": b"int a;", "ring (2).c": b"int b;"})
     assert taken.files == {RING: b"int a;"}
-    assert "'ring (2).c', which differs, was not" in taken.remarks[0]
+    assert "'ring (2).c' differs and was ignored" in taken.remarks[0]
     taken = handed_in(course, {"ring_old.c": b"int a;", "readme.txt": b""})
-    assert taken.refusal is not None and "If 'ring_old.c' is meant" in taken.refusal
+    assert (
+        taken.refusal is not None
+        and "If you meant to submit 'ring_old.c'" in taken.refusal
+    )
 
 
 def test_a_repository_of_all_labs(course: Course) -> None:
@@ -233,7 +236,7 @@ def test_plain_files_stay_as_they_are() -> None:
 )
 def test_what_is_no_text_is_one_sentence(course: Course, data: bytes) -> None:
     taken = handed_in(course, {RING: data})
-    assert taken.refusal is not None and "'ring.c' is no text" in taken.refusal
+    assert taken.refusal is not None and "'ring.c' is not a text file" in taken.refusal
     assert taken.refusal.count(". ") == 1 and not taken.absent
 
 

@@ -154,7 +154,7 @@ def test_copies_in_other_folders(course: Course) -> None:
     other = {f"b/{name}": data + b"int b;" for name, data in SPLIT.items()}
     other["b/ring.c"] = RING
     files = {f"a/{name}": data for name, data in SPLIT.items()}
-    assert "several folders" in (handed_in(course, files | other).refusal or "")
+    assert "Several folders" in (handed_in(course, files | other).refusal or "")
 
 
 def test_limits(course: Course) -> None:
@@ -162,7 +162,7 @@ def test_limits(course: Course) -> None:
     taken = handed_in(course, SPLIT | large)
     assert taken.files == SPLIT
     assert taken.remarks == (
-        "'ring_table.c' was not taken: 'ring_table.c' is larger than 8 KB.",
+        "'ring_table.c' was ignored: 'ring_table.c' is larger than 8 KB.",
     )
     many = {f"ring_{number}.c": b"int x;" for number in range(60)}
     refusal = handed_in(course, SPLIT | many).refusal

@@ -56,7 +56,7 @@ def test_what_is_refused_has_no_grade(course: Course, capsys: Any) -> None:
     assert gradebook(course) | {"bob": "0", "ada": "60"} == gradebook(course)
     assert call(course, "report", "--zero-refused") == 0
     page = (course.out / "overview.html").read_text()
-    assert "Without a grade" not in page and "refused, and counts as 0" in page
+    assert "Without a grade" not in page and "refused and counted as 0" in page
     assert "0 of 70" in (course.out / "students/bob.html").read_text()
 
 
@@ -109,7 +109,7 @@ def test_the_starter_is_a_grade_with_a_remark(course: Course) -> None:
     course.grade()
     assert course.result("ada").remarks == [STARTER]
     books = courses.read([course.lab], course.out)
-    assert "handed in the starter" in overview.overview_page(books)
+    assert "submitted the unmodified starter" in overview.overview_page(books)
     (row,) = courses.rows(books)
     assert STARTER in student_page(row)
     assert gradescope_results.results_json(row)["output"] == STARTER
@@ -145,7 +145,9 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
     assert call(course, "collect") == 0
     said = capsys.readouterr().err
     command = f"python3 -m grader regrade --lab {course.lab.path} --out {course.out}"
-    assert "2 of 2 grades of Lab 1: The ring are out of date: they were made" in said
+    assert (
+        "2 of 2 grades for Lab 1: The ring are out of date: they were computed" in said
+    )
     assert said.strip().endswith(f"run: {command}")
     call(course, "report")
     assert command in (course.out / "overview.html").read_text()
@@ -173,9 +175,9 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
     assert outdated.find(book, Options()).seed is None  # no seed was specified
     call(course, "collect")
     said = capsys.readouterr().err
-    assert "another version of the grader" in said
-    command = f"grader grade --lab {course.lab.path} --out {course.out} folder"
-    assert f"run: python3 -m {command}, where folder holds" in said
+    assert "a different version of the grader" in said
+    command = f"grader grade --lab {course.lab.path} --out {course.out} FOLDER"
+    assert f"run: python3 -m {command}, where FOLDER contains" in said
     assert call(course, "regrade") == 1  # nothing could be regraded
     assert "are out of date" in capsys.readouterr().out
 
@@ -186,7 +188,7 @@ def test_another_seed_is_told(course: Course, capsys: Any) -> None:
     call(course, "grade", str(course.submissions), "--seed=7")
     assert "Warning" not in capsys.readouterr().out
     call(course, "grade", str(course.submissions), "--only=eve")
-    assert "made with another seed" in capsys.readouterr().out
+    assert "computed with a different seed" in capsys.readouterr().out
     call(course, "regrade")
     assert course.result("eve").seed == "0x0000000000000007"
     capsys.readouterr()
@@ -201,7 +203,7 @@ def test_gradescope_tells_at_once_why(course: Course) -> None:
     words = [f"--lab={course.lab.path}", f"--folder={folder}", *course.flags()]
     assert main(["gradescope-run", *words], FakeBackend()) == 0
     table = json.loads(Path(folder, "results/results.json").read_text())
-    assert table["score"] == 0 and "was not taken. " in table["output"]
+    assert table["score"] == 0 and "was refused. " in table["output"]
     assert "no grade" not in table["output"]
 
 
@@ -284,8 +286,8 @@ def test_students_with_the_same_files_are_named(course: Course) -> None:
         course.hand_in(name, f"# {name[-1] == 'd'}")
     call(course, "grade", str(course.submissions))
     page = (course.out / "overview.html").read_text()
-    assert "handed in the same files as bob o&#39;neil" in page
-    assert page.count("handed in the same files as") == 2
+    assert "submitted the same files as bob o&#39;neil" in page
+    assert page.count("submitted the same files as") == 2
     links = re.findall('href="(logs/[^"]*)"', page)
     assert len(links) == 3
     assert all((course.out / unquote(link)).is_file() for link in links)
@@ -294,7 +296,7 @@ def test_students_with_the_same_files_are_named(course: Course) -> None:
 def test_only_names_those_who_are_meant(course: Course, capsys: Any) -> None:
     for name in ("baker", "bakerbea"):
         course.hand_in(name)
-    for only, told in (("bea", "there is bakerbea"), ("zoe", "baker, bakerbea")):
+    for only, told in (("bea", "similar names: bakerbea"), ("zoe", "baker, bakerbea")):
         assert call(course, "grade", str(course.submissions), f"--only={only}") != 0
         assert told in capsys.readouterr().err
 

@@ -54,14 +54,14 @@ def attention(entry: Entry) -> list[str]:
     if result is None:
         return []
     if result.status == Status.REFUSED:
-        why.append(f"refused, and counts as 0: {result.note}")
+        why.append(f"refused and counted as 0: {result.note}")
     kinds = Counter(test.kind for test in result.tests_of(entry.lab) if test)
     for kind, words in (
         (Kind.HANG, "hangs or is far too slow"),
-        (Kind.TIME, "ran out of its total time"),
+        (Kind.TIME, "exceeded the total time limit"),
         (Kind.MEMORY, "ran out of memory"),
-        (Kind.FLOOD, "floods its output"),
-        (Kind.CHANNEL, "touched the judge's channel"),
+        (Kind.FLOOD, "produces too much output"),
+        (Kind.CHANNEL, "interfered with the channel to the judge"),
         (Kind.FORBIDDEN, "made a forbidden system call"),
     ):
         if count := kinds[kind]:
@@ -71,12 +71,12 @@ def attention(entry: Entry) -> list[str]:
     if result.build is not None and result.build.status == BuildStatus.REFUSED:
         why.append(f"breaks a rule: {result.build.rule}")
     why += [
-        f"the reference's {need.file} was used: {need.why}"
+        f"the reference version of {need.file} was used: {need.why}"
         for need in result.needs
         if need.log
     ]
     if result.untouched:
-        why.append("handed in the starter as it was handed out")
+        why.append("submitted the unmodified starter")
     return why
 
 

@@ -15,7 +15,7 @@ from grader.results.result import Measure, Result
 from grader.results.version import grading_seed_of
 
 SHOWN = 40  # width of the name column in the terminal
-APART = "with other random inputs: grade all again to compare"
+APART = "with different random inputs (regrade the whole class to compare)"
 
 
 @dataclass(frozen=True)

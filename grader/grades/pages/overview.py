@@ -106,9 +106,9 @@ def missing(result: Result) -> str:
     if result.status == Status.REFUSED and not result.zero:
         return f"refused: {result.note}"
     if result.status == Status.INFRA_ERROR:
-        return f"the grader failed: {result.note}. Grade again"
+        return f"the grader failed: {result.note}. Rerun grading"
     if result.status == Status.PENDING:
-        return f"not graded to the end: {result.note or 'interrupted'}. Grade again"
+        return f"grading did not finish: {result.note or 'interrupted'}. Rerun grading"
     return ""
 
 
@@ -144,7 +144,7 @@ def _lab_class(book: Book, counts: dict[str, Count]) -> LabClass:
         numbers,
         histogram(scores, book.lab.points),
         rates(book.lab, counts),
-        sorted({chosen_seed(r) or "each submission's own" for r in results}),
+        sorted({chosen_seed(r) or "derived from each submission" for r in results}),
         sorted({(r.grader, r.lab_version[:12]) for r in results}),
     )
 
@@ -205,10 +205,12 @@ def _odd(rows: list[Row], odd: dict[tuple[str, str], list[str]]) -> list[Need]:
             why = list(odd.get((entry.lab.id, row.student.file), []))
             if entry.others:
                 scores = ", ".join(number(other.score) for other in entry.others)
-                why.append(f"handed in several times; the others have {scores} points")
+                why.append(
+                    f"submitted more than once; the other submissions scored {scores}"
+                )
             if names := alike.get((entry.lab.id, entry.result.submission)):
                 same = _others(names, row.student.name)
-                why.append(f"handed in the same files as {same}")
+                why.append(f"submitted the same files as {same}")
             if why:
                 found.append(Need(row, entry.lab, entry.result, why))
     return found
