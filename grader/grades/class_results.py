@@ -112,41 +112,45 @@ def folder(labs: Sequence[Lab], out: str | None) -> Path:
     return grades / labs[0].id if len(labs) == 1 else grades
 
 
-def flags(labs: Sequence[Lab], place: Path) -> list[str]:
+def flags(labs: Sequence[Lab], out_dir: Path) -> list[str]:
     """Returns the command-line options that select these labs and their results."""
-    words = []
+    args = []
     for lab in labs:
-        ours = lab.home.is_relative_to(ROOT / "labs")
-        words += ["--lab", lab.id if ours else str(lab.origin or lab.path)]
-    default = place.resolve() == folder(labs, None).resolve()
-    return words if default else [*words, "--out", str(place)]
+        builtin = lab.home.is_relative_to(ROOT / "labs")
+        args += ["--lab", lab.id if builtin else str(lab.origin or lab.path)]
+    default = out_dir.resolve() == folder(labs, None).resolve()
+    return args if default else [*args, "--out", str(out_dir)]
 
 
-def results_folder(labs: Sequence[Lab], lab: Lab, place: Path) -> Path:
+def results_folder(labs: Sequence[Lab], lab: Lab, out_dir: Path) -> Path:
     """Returns the folder that holds the results for `lab`, which is one of `labs`."""
-    return place if len(labs) == 1 else place / lab.id
+    return out_dir if len(labs) == 1 else out_dir / lab.id
 
 
 def graded_labs(
-    labs: Sequence[Lab], place: Path, named: bool = True
+    labs: Sequence[Lab], out_dir: Path, named: bool = True
 ) -> list[tuple[Lab, Path]]:
     """Returns each lab with its results folder. Unless the user `named` the labs, omits
     those without results, provided that at least one lab remains."""
-    places = [(lab, results_folder(labs, lab, place)) for lab in labs]
-    there = [(lab, at) for lab, at in places if named or (at / "results").is_dir()]
-    if not there and (place / "results").is_dir():
+    folders = [(lab, results_folder(labs, lab, out_dir)) for lab in labs]
+    existing = [
+        (lab, path) for lab, path in folders if named or (path / "results").is_dir()
+    ]
+    if not existing and (out_dir / "results").is_dir():
         raise GraderError(
-            f"{place} contains the results of a single lab; specify the lab with "
+            f"{out_dir} contains the results of a single lab; specify the lab with "
             "--lab"
         )
-    return there or places
+    return existing or folders
 
 
 def read(
-    labs: Sequence[Lab], place: Path, named: bool = True, zero_refused: bool = False
+    labs: Sequence[Lab], out_dir: Path, named: bool = True, zero_refused: bool = False
 ) -> Sequence[Book]:
     """Loads the stored results. With `zero_refused`, refused submissions count as 0."""
-    books = [Book(lab, everything(at)) for lab, at in graded_labs(labs, place, named)]
+    books = [
+        Book(lab, everything(path)) for lab, path in graded_labs(labs, out_dir, named)
+    ]
     if zero_refused:
         books = [
             Book(book.lab, [(_zero(result), newer) for result, newer in book.pairs])
@@ -178,12 +182,12 @@ def student(known: Iterable[Student]) -> Student:
     """Merges several records of the same student into one."""
     people = list(dict.fromkeys(known))
     # prefer a full name to Canvas's "okoroada"
-    whole = [s for s in people if " " in s.name]
-    more = {
+    with_full_name = [s for s in people if " " in s.name]
+    identifiers = {
         kind: next((v for s in people if (v := getattr(s, kind))), "")
         for kind in identity.KINDS
     }
-    return replace(people[0], name=(whole or people)[0].name, **more)
+    return replace(people[0], name=(with_full_name or people)[0].name, **identifiers)
 
 
 def people(books: Sequence[Book]) -> identity.People:
@@ -205,12 +209,16 @@ def _rows(books: Sequence[Book]) -> list[Row]:
 
 
 def row_of(books: Sequence[Book], group: identity.Group, first: int = 0) -> Row:
-    """Builds a student's row. `first` is the Member.place of the first book."""
+    """Builds a student's row. `first` is the Member.list_index of the first book."""
     entries = [
-        entry(book.lab, [book.pairs[m.index] for m in group if m.place == place])
-        for place, book in enumerate(books, first)
+        entry(
+            book.lab, [book.pairs[m.index] for m in group if m.list_index == list_index]
+        )
+        for list_index, book in enumerate(books, first)
     ]
-    return Row(student(m.student for m in group if m.place >= first), tuple(entries))
+    return Row(
+        student(m.student for m in group if m.list_index >= first), tuple(entries)
+    )
 
 
 def row(lab: Lab, result: Result) -> Row:

@@ -47,7 +47,9 @@ def between(old: Path, new: Path) -> Pairs:
     for group in identity.join([[r.student for r in side] for side in sides]).groups:
         grades: list[Grade | None] = [None, None]
         for member in group:
-            grades[member.place] = of_result(sides[member.place][member.index])
+            grades[member.list_index] = of_result(
+                sides[member.list_index][member.index]
+            )
         student = group[-1].student
         pairs[student.file, student.name] = (grades[0], grades[1])
     return dict(sorted(pairs.items()))
@@ -66,26 +68,26 @@ def within(out: Path) -> Pairs:
 
 
 def lines(pairs: Pairs) -> Iterator[str]:
-    same = 0
+    unchanged = 0
     for (_, name), (old, new) in pairs.items():
         changed = list(_tests(old, new))
         # Scores are not comparable if the maximum changed, so show both maximums.
         other_max = bool(old and new and old.max and new.max and old.max != new.max)
         scores = _score(old, other_max), _score(new, other_max)
         if scores[0] == scores[1] and not changed:
-            same += 1
+            unchanged += 1
             continue
-        step = None
+        change = None
         if old and new and old.score is not None and new.score is not None:
-            step = new.score - old.score
+            change = new.score - old.score
         delta = ""
-        if step is not None and not other_max:
-            delta = f"  ({'+' if step >= 0 else '-'}{number(abs(step))})"
+        if change is not None and not other_max:
+            delta = f"  ({'+' if change >= 0 else '-'}{number(abs(change))})"
         yield f"{one_line(name, 60)}: {scores[0]} -> {scores[1]}{delta}"
         yield from (f"    {line}" for line in changed)
-        if step is not None and not changed:
+        if change is not None and not changed:
             yield "    the point values of the tests changed"
-    yield f"{len(pairs) - same} changed, {same} unchanged."
+    yield f"{len(pairs) - unchanged} changed, {unchanged} unchanged."
 
 
 def _score(grade: Grade | None, with_max: bool = False) -> str:
@@ -93,8 +95,8 @@ def _score(grade: Grade | None, with_max: bool = False) -> str:
         return "absent"
     if grade.score is None:
         return "no grade"
-    most = f" of {number(grade.max)}" if with_max and grade.max else ""
-    return number(grade.score) + most
+    maximum = f" of {number(grade.max)}" if with_max and grade.max else ""
+    return number(grade.score) + maximum
 
 
 def _tests(old: Grade | None, new: Grade | None) -> Iterator[str]:
@@ -105,10 +107,10 @@ def _tests(old: Grade | None, new: Grade | None) -> Iterator[str]:
     for name in sorted(old.tests.keys() | new.tests.keys()):
         before, after = old.tests.get(name), new.tests.get(name)
         if before is None or after is None:
-            told = _score(old) != _score(new) and not (before or after)
+            changed = _score(old) != _score(new) and not (before or after)
         else:
-            told = (before > 0) != (after > 0)
-        if told:
+            changed = (before > 0) != (after > 0)
+        if changed:
             yield f"{name}: {_points(before)} -> {_points(after)}"
 
 

@@ -28,22 +28,22 @@ from grader.common.paths import COMMAND
 from grader.common.text import Advice, number, one_line, visible
 from grader.grades import class_results, identity
 from grader.grades.class_results import Book, Row
-from grader.grades.identity import loose
+from grader.grades.identity import normalize_text
 from grader.grades.roster import Roster, importable
 from grader.results.result import Result
 from labs.course.lab import Lab
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
-SUM = "Final Points"
-NAME_SHOWN = 40  # names in warnings are cut to twice this many characters
-NAMED = 10  # maximum number of names in one warning
+TOTAL_COLUMN = "Final Points"
+NAME_WIDTH = 40  # names in warnings are cut to twice this many characters
+MAX_NAMES = 10  # maximum number of names in one warning
 
 
 def format_names(names: Iterable[str]) -> str:
     """Joins the first few names with commas and appends the count of the rest."""
-    every = [one_line(name, 2 * NAME_SHOWN) for name in names]
-    more = len(every) - NAMED
-    return ", ".join(every[:NAMED]) + (f" and {more} more" if more > 0 else "")
+    all_names = [one_line(name, 2 * NAME_WIDTH) for name in names]
+    more = len(all_names) - MAX_NAMES
+    return ", ".join(all_names[:MAX_NAMES]) + (f" and {more} more" if more > 0 else "")
 
 
 # ---- Cells ----
@@ -102,7 +102,7 @@ def to_csv(books: Sequence[Book], column: str | None = None) -> str:
     titles = [column or book.lab.label for book in books]
     possible = [book.lab.points for book in books]
     if len(books) > 1:
-        titles.append(SUM)
+        titles.append(TOTAL_COLUMN)
         possible.append(sum(possible))
     writer.writerow([*COLUMNS, *(cell(title) for title in titles)])
     blank = [""] * (len(COLUMNS) - 1)
@@ -114,9 +114,11 @@ def to_csv(books: Sequence[Book], column: str | None = None) -> str:
 
 def student_warnings(books: Sequence[Book]) -> list[str]:
     """Returns warnings about duplicate submissions and uncertain student matches."""
-    found = [f"{a} and {b}" for a, b in map(_names, class_results.people(books).doubts)]
+    found = [
+        f"{a} and {b}" for a, b in map(_names, class_results.people(books).uncertain)
+    ]
     return [
-        *_several(books),
+        *_duplicate_warnings(books),
         *(
             [
                 "listed separately, but possibly the same student: "
@@ -133,7 +135,7 @@ def _names(pair: tuple[identity.Group, identity.Group]) -> tuple[str, str]:
     return one, other
 
 
-def _several(books: Sequence[Book]) -> list[str]:
+def _duplicate_warnings(books: Sequence[Book]) -> list[str]:
     """Returns a warning about students with several submissions for one lab, if any."""
     found = [
         f"{row.student.name} ({entry.lab.id})"
@@ -147,11 +149,11 @@ def _several(books: Sequence[Book]) -> list[str]:
     ] * bool(found)
 
 
-def canvas_instructions(labs: Sequence[Lab], place: Path) -> Advice:
+def canvas_instructions(labs: Sequence[Lab], out_dir: Path) -> Advice:
     """Returns instructions for importing the grades into Canvas. Canvas deletes a score
     when it imports an empty cell, so the import must start from Canvas's own export."""
-    words = [*COMMAND, "collect", *class_results.flags(labs, place)]
-    command = shlex.join([*words, "--roster", "canvas.csv", "--to", "import.csv"])
+    args = [*COMMAND, "collect", *class_results.flags(labs, out_dir)]
+    command = shlex.join([*args, "--roster", "canvas.csv", "--to", "import.csv"])
     return Advice(
         "To import the grades into Canvas, export its gradebook as canvas.csv, run "
         f"{command}, and import import.csv (not gradebook.csv).",
@@ -162,7 +164,7 @@ def canvas_instructions(labs: Sequence[Lab], place: Path) -> Advice:
 # ---- With a roster ----
 
 
-def bare(title: str) -> str:
+def _without_id(title: str) -> str:
     """Returns a column title without the assignment ID that Canvas appends."""
     return re.sub(r"\s*\(\d+\)\s*$", "", title)
 
@@ -172,21 +174,26 @@ def find_column(roster: Roster, lab: Lab, wanted: str | None = None) -> int | No
     given, and otherwise for the lab's title or number."""
     titles = {i: title for i, title in enumerate(roster.header) if title}
     number_ = lab.id.removeprefix("lab")
-    short = {loose(lab.title), loose(lab.id), loose(lab.slug)}
+    short = {
+        normalize_text(lab.title),
+        normalize_text(lab.id),
+        normalize_text(lab.slug),
+    }
     steps: list[Callable[[str], bool]] = [
         lambda title: title == (wanted or lab.label),
-        lambda title: loose(bare(title)) == loose(wanted or lab.label),
+        lambda title: normalize_text(_without_id(title))
+        == normalize_text(wanted or lab.label),
     ]
     if wanted is None:
         steps += [
-            lambda title: loose(bare(title)) in short,
+            lambda title: normalize_text(_without_id(title)) in short,
             lambda title: bool(
                 number_.isdigit()
                 and re.match(rf"lab\s*0*{number_}\s*[:\u2013\u2014-]", title.casefold())
             ),
         ]
-    for fits in steps:
-        found = [i for i, title in titles.items() if fits(title)]
+    for matches in steps:
+        found = [i for i, title in titles.items() if matches(title)]
         if len(found) > 1:
             names = " or ".join(repr(titles[i]) for i in found)
             raise GraderError(
@@ -207,10 +214,10 @@ class Filled:
     warnings: list[str] = field(default_factory=list)
 
 
-class _Filling:
+class _RosterWriter:
     def __init__(self, roster: Roster, books: Sequence[Book], keep: bool) -> None:
         self.roster, self.books, self.keep = roster, books, keep
-        self.result = Filled(warnings=list(roster.doubts))
+        self.result = Filled(warnings=list(roster.warnings))
         self.columns: list[int] = []
         self.replaced: list[str] = []
         self.kept: list[str] = []
@@ -231,23 +238,23 @@ class _Filling:
 
     def find_columns(self, wanted: str | None) -> None:
         for lab in (book.lab for book in self.books):
-            at = find_column(self.roster, lab, wanted)
-            if at is None:
-                at = self.add_column(lab, wanted or lab.label)
-            self.columns.append(at)
+            index = find_column(self.roster, lab, wanted)
+            if index is None:
+                index = self.add_column(lab, wanted or lab.label)
+            self.columns.append(index)
             row = self.roster.points
-            possible = value(self.roster.rows[row][at]) if row is not None else None
+            possible = value(self.roster.rows[row][index]) if row is not None else None
             if possible is not None and possible != lab.points:
                 self.result.warnings.append(
-                    f"{self.roster.header[at]!r} is worth {number(possible)} points "
+                    f"{self.roster.header[index]!r} is worth {number(possible)} points "
                     f"in the roster, but {lab.label} is worth {number(lab.points)}; "
                     "change the points in Canvas"
                 )
 
     def write(self, line: int, row: Row, name: str) -> None:
         cells = self.roster.rows[line]
-        for at, entry in zip(self.columns, row.entries):
-            new, old = score_cell(entry.result), cells[at]
+        for index, entry in zip(self.columns, row.entries):
+            new, old = score_cell(entry.result), cells[index]
             if not new:
                 continue
             self.result.written += 1
@@ -259,7 +266,7 @@ class _Filling:
                 continue
             if old.strip():
                 self.replaced.append(change)
-            cells[at] = self.roster.number(new)
+            cells[index] = self.roster.number(new)
 
 
 def value(text: str) -> float | None:
@@ -277,49 +284,55 @@ def fill(
     keep: bool = False,
 ) -> Filled:
     """Writes all grades into the roster. With `keep`, fills only empty cells."""
-    filling = _Filling(roster, books, keep)
-    filling.find_columns(column)
+    filler = _RosterWriter(roster, books, keep)
+    filler.find_columns(column)
     lines = list(roster.students)
-    places = [list(roster.students.values())]
-    places += [[result.student for result in book.results] for book in books]
-    people = identity.join(places, roster=0)
-    strangers = []
+    lists = [list(roster.students.values())]
+    lists += [[result.student for result in book.results] for book in books]
+    people = identity.join(lists, roster=0)
+    unlisted = []
     for group in people.groups:
-        if group[-1].place == 0:
+        if group[-1].list_index == 0:
             continue  # on the roster, but has no submissions
         row = class_results.row_of(books, group, first=1)
-        mine = [lines[member.index] for member in group if member.place == 0]
-        for line in mine:
-            filling.write(line, row, roster.students[line].name)
-        if not mine and any(result.counts for result in row.results):
-            like = [_rival(pair, group) for pair in people.doubts if group in pair]
-            maybe = " or ".join(sorted({name for name in like if name}))
+        own_lines = [lines[member.index] for member in group if member.list_index == 0]
+        for line in own_lines:
+            filler.write(line, row, roster.students[line].name)
+        if not own_lines and any(result.counts for result in row.results):
+            candidates = [
+                _possible_match(pair, group)
+                for pair in people.uncertain
+                if group in pair
+            ]
+            maybe = " or ".join(sorted({name for name in candidates if name}))
             known = [score_cell(entry.result) or "-" for entry in row.entries]
-            told = [", ".join(known), *([f"maybe {maybe}"] if maybe else [])]
-            strangers.append(f"{row.student.name} ({'; '.join(told)})")
-    said = filling.result.warnings
-    for sentence, names in (
-        ("these students are not on the roster and were omitted", strangers),
-        ("existing values were overwritten for these students", filling.replaced),
+            details = [", ".join(known), *([f"maybe {maybe}"] if maybe else [])]
+            unlisted.append(f"{row.student.name} ({'; '.join(details)})")
+    warnings = filler.result.warnings
+    for message, names in (
+        ("these students are not on the roster and were omitted", unlisted),
+        ("existing values were overwritten for these students", filler.replaced),
         (
-            "existing values were kept for these students, although their grades differ",
-            filling.kept,
+            "existing values were kept for these students despite a different grade",
+            filler.kept,
         ),
     ):
         if names:
-            said.append(f"{sentence}: {format_names(names)}")
-    said += _several(books)
+            warnings.append(f"{message}: {format_names(names)}")
+    warnings += _duplicate_warnings(books)
     if not importable(roster.header):
-        said.append(
+        warnings.append(
             "Canvas cannot import this roster, because it does not start with "
             "Canvas's own columns (Student, ID, ..., Section)"
         )
-    filling.result.text = roster.text()
-    return filling.result
+    filler.result.text = roster.text()
+    return filler.result
 
 
-def _rival(pair: tuple[identity.Group, identity.Group], group: identity.Group) -> str:
+def _possible_match(
+    pair: tuple[identity.Group, identity.Group], group: identity.Group
+) -> str:
     """Returns the name of the roster student in an uncertain match with `group`, or an
     empty string."""
     other = pair[1] if pair[0] == group else pair[0]
-    return other[0].student.name if other[0].place == 0 else ""
+    return other[0].student.name if other[0].list_index == 0 else ""

@@ -7,7 +7,7 @@ from typing import Any
 from grader.common.errors import GraderError
 from grader.common.text import OUTPUT_MAX, cut, one_line
 from grader.grades.class_results import Row
-from grader.grades.visibility import Shown, ShownStatus, view
+from grader.grades.visibility import ShownTest, ShownStatus, view
 from grader.results.result import write_whole
 
 
@@ -23,18 +23,20 @@ def results_json(row: Row) -> dict[str, Any]:
     tests: list[dict[str, Any]] = []
     output: list[str] = []
     for entry in row.entries:
-        before = f"{entry.lab.label}\n" if several else ""
+        heading = f"{entry.lab.label}\n" if several else ""
         if entry.result is None:
-            output.append(f"{before}No files were submitted for this lab.")
+            output.append(f"{heading}No files were submitted for this lab.")
             continue
-        seen = view(entry.result, entry.lab)
-        said = [seen.note] if seen.note else []
-        said += [f"{n.sentence}\n{n.log}".strip() for n in seen.needs]
-        said += [f"Build log:\n{seen.build_log}"] if seen.build_log else []
-        if said:
-            output.append(before + "\n\n".join(said))
+        student_view = view(entry.result, entry.lab)
+        paragraphs = [student_view.note] if student_view.note else []
+        paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
+        paragraphs += (
+            [f"Build log:\n{student_view.build_log}"] if student_view.build_log else []
+        )
+        if paragraphs:
+            output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
-        tests += [_test(test, prefix) for test in seen.tests]
+        tests += [_test(test, prefix) for test in student_view.tests]
     table: dict[str, Any] = {
         "score": row.score,
         "execution_time": round(row.spent_ms / 1000),
@@ -76,7 +78,7 @@ def _extra(row: Row) -> Any:
     return each[0] if len(row.entries) == 1 else {"labs": each}
 
 
-def _test(test: Shown, prefix: str) -> dict[str, Any]:
+def _test(test: ShownTest, prefix: str) -> dict[str, Any]:
     table: dict[str, Any] = {
         "name": test.name,
         "number": prefix + test.number,

@@ -27,7 +27,7 @@ from grader.common.students import Student
 
 Tokens = Callable[[Student], set[str]]
 # ASCII spellings of letters that have no Unicode decomposition.
-_PLAIN = str.maketrans(
+_ASCII_LETTERS = str.maketrans(
     {"ø": "o", "ł": "l", "đ": "d", "ð": "d", "ı": "i", "æ": "ae", "œ": "oe", "þ": "th"}
 )
 _DECIMALS = re.compile(r"(?<=\d)[.,]0{1,2}$")
@@ -38,27 +38,27 @@ _THOUSANDS = re.compile(r"\d{1,3}([.,'\u2019]\d{3})+")
 class Member:
     """A student's record in one list, which is either a lab's results or the roster."""
 
-    place: int
+    list_index: int
     index: int
     student: Student
 
 
 Group = tuple[Member, ...]  # all records of one student
 # A student's distinct records, and the subset that is used to compare names.
-Known = tuple[tuple[Student, ...], tuple[Student, ...]]
+Records = tuple[tuple[Student, ...], tuple[Student, ...]]
 
 
 @dataclass(frozen=True)
 class People:
     groups: list[Group]
-    doubts: list[tuple[Group, Group]]  # not merged, but possibly the same student
+    uncertain: list[tuple[Group, Group]]  # not merged, but possibly the same student
 
 
 # ---- Values to compare ----
 
 
 @cache
-def loose(text: str) -> str:
+def normalize_text(text: str) -> str:
     """Normalizes text so that case, whitespace and Unicode composition are ignored."""
     # word processors use U+2019 as an apostrophe
     text = "".join(text.split()).replace("\u2019", "'")
@@ -67,10 +67,10 @@ def loose(text: str) -> str:
 
 
 @cache
-def digits(text: str) -> str:
+def normalize_id(text: str) -> str:
     """Normalizes an ID that a spreadsheet may have reformatted as a number. Removes
     leading zeros, a trailing ".0" and thousands separators."""
-    text = _DECIMALS.sub("", loose(text))
+    text = _DECIMALS.sub("", normalize_text(text))
     if _THOUSANDS.fullmatch(text):
         text = re.sub(r"\D", "", text)
     return text.lstrip("0") or text
@@ -83,47 +83,51 @@ def first_last(name: str) -> str:
 
 
 @cache
-def flat(text: str) -> str:
+def flatten_name(text: str) -> str:
     """Reduces a name to lowercase letters and digits without accents, for comparison
     with Canvas file names. Returns an empty string if the text contains characters that
     do not occur in names."""
     if not re.fullmatch(r"\w[\w\s.,'\u2019-]*", text):
         return ""
-    apart = unicodedata.normalize("NFKD", text.casefold().translate(_PLAIN))
-    return "".join(c for c in apart if c.isalnum())
+    decomposed = unicodedata.normalize(
+        "NFKD", text.casefold().translate(_ASCII_LETTERS)
+    )
+    return "".join(c for c in decomposed if c.isalnum())
 
 
-def _flats(student: Student) -> set[str]:
+def _canvas_forms(student: Student) -> set[str]:
     """Returns the forms that a name may take in a Canvas file name. Canvas puts the
     family name first, and any number of trailing words may be the family name."""
     words = first_last(student.name).split()
-    turned = (words[i:] + words[:i] for i in range(min(len(words), 8)))
-    return {flat(" ".join(each)) for each in turned} - {""}
+    rotations = (words[i:] + words[:i] for i in range(min(len(words), 8)))
+    return {flatten_name(" ".join(each)) for each in rotations} - {""}
 
 
-def _flat(student: Student) -> set[str]:
-    return {flat(student.name)} - {""} if len(student.name.split()) == 1 else set()
+def _single_word_name(student: Student) -> set[str]:
+    return (
+        {flatten_name(student.name)} - {""} if len(student.name.split()) == 1 else set()
+    )
 
 
-def _some(*values: str) -> set[str]:
+def _nonempty(*values: str) -> set[str]:
     return set(filter(None, values))
 
 
-def _mails(student: Student) -> set[str]:
+def _emails(student: Student) -> set[str]:
     return {v for v in (student.email, student.login) if "@" in v}
 
 
-def _before_at(student: Student) -> set[str]:
-    return {mail.partition("@")[0] for mail in _mails(student)} - {""}
+def _local_parts(student: Student) -> set[str]:
+    return {mail.partition("@")[0] for mail in _emails(student)} - {""}
 
 
-def _is_plain(student: Student) -> bool:
+def _has_only_name(student: Student) -> bool:
     """Returns whether the record has only a name, which may really be a login or ID."""
     return not (student.canvas or student.id or student.login or student.email)
 
 
-def _plain(student: Student) -> set[str]:
-    return {student.name} if student.name and _is_plain(student) else set()
+def _bare_name(student: Student) -> set[str]:
+    return {student.name} if student.name and _has_only_name(student) else set()
 
 
 @dataclass(frozen=True)
@@ -135,11 +139,11 @@ class Step:
     left: Tokens
     right: Tokens
     # True for identifiers from a platform, which may merge submissions to the same lab.
-    sure: bool = False
+    reliable: bool = False
 
 
 def _folded(step: Step) -> Step:
-    fold = digits if step.name in ("canvas", "id") else loose
+    fold = normalize_id if step.name in ("canvas", "id") else normalize_text
 
     def of(tokens: Tokens) -> Tokens:
         return lambda student: {fold(token) for token in tokens(student)} - {""}
@@ -149,30 +153,30 @@ def _folded(step: Step) -> Step:
     return Step(step.name, left, right)
 
 
-def _same(name: str, tokens: Tokens, sure: bool = False) -> Step:
-    return Step(name, tokens, tokens, sure)
+def _same(name: str, tokens: Tokens, reliable: bool = False) -> Step:
+    return Step(name, tokens, tokens, reliable)
 
 
 _EXACT = (
-    _same("canvas", lambda s: _some(s.canvas), sure=True),
-    _same("id", lambda s: _some(s.id), sure=True),
-    _same("login", lambda s: _some(s.login), sure=True),
-    _same("email", _mails, sure=True),
-    _same("file", lambda s: _some(s.file)),
-    Step("login", _plain, lambda s: _some(s.login)),
-    Step("id", _plain, lambda s: _some(s.id)),
-    Step("email", _plain, _mails),
-    Step("canvas", _plain, lambda s: _some(s.canvas)),
-    _same("name", lambda s: _some(first_last(s.name))),
+    _same("canvas", lambda s: _nonempty(s.canvas), reliable=True),
+    _same("id", lambda s: _nonempty(s.id), reliable=True),
+    _same("login", lambda s: _nonempty(s.login), reliable=True),
+    _same("email", _emails, reliable=True),
+    _same("file", lambda s: _nonempty(s.file)),
+    Step("login", _bare_name, lambda s: _nonempty(s.login)),
+    Step("id", _bare_name, lambda s: _nonempty(s.id)),
+    Step("email", _bare_name, _emails),
+    Step("canvas", _bare_name, lambda s: _nonempty(s.canvas)),
+    _same("name", lambda s: _nonempty(first_last(s.name))),
 )
 STEPS = (
     *_EXACT,
     *(_folded(step) for step in _EXACT if step.name != "file"),
     # Matches 'ada' with 'ada@example.edu'.
-    _folded(Step("login", _before_at, lambda s: _some(s.login))),
-    _folded(Step("login", _plain, _before_at)),
+    _folded(Step("login", _local_parts, lambda s: _nonempty(s.login))),
+    _folded(Step("login", _bare_name, _local_parts)),
     # Matches 'okoroada' with 'Okoro, Ada'.
-    Step("name", _flat, _flats),
+    Step("name", _single_word_name, _canvas_forms),
 )
 
 
@@ -182,7 +186,7 @@ KINDS = ("canvas", "id", "login", "email")
 
 
 def _values(students: Iterable[Student], kind: str) -> set[str]:
-    return {digits(getattr(student, kind)) for student in students} - {""}
+    return {normalize_id(getattr(student, kind)) for student in students} - {""}
 
 
 def _differ(one: Iterable[Student], other: Iterable[Student], kind: str) -> bool:
@@ -190,21 +194,21 @@ def _differ(one: Iterable[Student], other: Iterable[Student], kind: str) -> bool
     return bool(a and b and not a & b)
 
 
-def _sure(student: Student) -> Iterator[tuple[str, str]]:
-    """Yields the (kind, value) identifiers that may merge submissions to the same lab."""
+def _reliable_values(student: Student) -> Iterator[tuple[str, str]]:
+    """Yields the student's reliable identifiers as (kind, value) pairs."""
     for step in _EXACT:
-        if step.sure:
+        if step.reliable:
             for value in step.left(student):
                 yield step.name, value
 
 
-def _fillers(students: Sequence[Student]) -> set[tuple[str, str]]:
+def _placeholders(students: Sequence[Student]) -> set[tuple[str, str]]:
     """Returns placeholder values such as 'n/a'. A value is a placeholder if it is
     shared by students whose other identifiers differ."""
     found = set()
     for kind in KINDS:
-        values = list(map(digits, map(attrgetter(kind), students)))
-        shared = {value for value, times in Counter(values).items() if times > 1} - {""}
+        values = list(map(normalize_id, map(attrgetter(kind), students)))
+        shared = {value for value, count in Counter(values).items() if count > 1} - {""}
         owners: dict[str, list[Student]] = {}
         for value, student in zip(values, students):
             if value in shared:
@@ -212,8 +216,8 @@ def _fillers(students: Sequence[Student]) -> set[tuple[str, str]]:
         others = [each for each in KINDS if each != kind]
         found |= {
             (kind, value)
-            for value, several in owners.items()
-            if any(_differ(several[:1], [s], o) for s in several[1:] for o in others)
+            for value, records in owners.items()
+            if any(_differ(records[:1], [s], o) for s in records[1:] for o in others)
         }
     return found
 
@@ -222,71 +226,75 @@ def _students(group: Group) -> list[Student]:
     return [member.student for member in group]
 
 
-class _Joining:
-    def __init__(self, places: Sequence[Sequence[Student]], roster: int | None) -> None:
+class _Matcher:
+    def __init__(self, lists: Sequence[Sequence[Student]], roster: int | None) -> None:
         self.roster = roster
-        self.doubts: set[tuple[int, int]] = set()
-        self.became: dict[int, int] = {}
-        self.numbers: set[str] = set()  # identifier kinds that have caused a merge
-        self.fillers = set().union(*map(_fillers, places))
+        self.uncertain: set[tuple[int, int]] = set()
+        self.merged_into: dict[int, int] = {}
+        self.matched_kinds: set[
+            str
+        ] = set()  # identifier kinds that have caused a merge
+        self.placeholders = set().union(*map(_placeholders, lists))
         self.groups: dict[int, Group] = {}
-        self.begin(places)
+        self.create_groups(lists)
         self.known = {key: self.distinct(group) for key, group in self.groups.items()}
 
-    def begin(self, places: Sequence[Sequence[Student]]) -> None:
+    def create_groups(self, lists: Sequence[Sequence[Student]]) -> None:
         """Creates one group per record. As an optimization for large classes, identical
         records from different lists start in the same group if they have an ID, login
         or email address."""
-        students = dict.fromkeys(chain.from_iterable(places))
+        students = dict.fromkeys(chain.from_iterable(lists))
         # The Canvas IDs of the students who have each identifier.
         canvas: dict[tuple[str, str], set[str]] = {}
         for student in students:
-            for value in _sure(student):
+            for value in _reliable_values(student):
                 canvas.setdefault(value, set()).add(student.canvas)
-        joins = {student: self.first_value(student) for student in students}
+        joins = {student: self.best_identifier(student) for student in students}
         first: dict[Student, int] = {}
         key = 0
-        for place, several in enumerate(places):
-            for index, student in enumerate(several):
-                member = (Member(place, index, student),)
+        for list_index, records in enumerate(lists):
+            for index, student in enumerate(records):
+                member = (Member(list_index, index, student),)
                 known = first.setdefault(student, key)
-                group, sure = self.groups.get(known), joins[student]
+                group, reliable = self.groups.get(known), joins[student]
                 if (
                     group
-                    and sure
-                    and group[-1].place != place
-                    and len(canvas[sure] - {""}) < 2  # otherwise ambiguous
+                    and reliable
+                    and group[-1].list_index != list_index
+                    and len(canvas[reliable] - {""}) < 2  # otherwise ambiguous
                 ):
                     self.groups[known] = group + member
-                    self.numbers.add(sure[0])
+                    self.matched_kinds.add(reliable[0])
                 else:
                     self.groups[key] = member
                 key += 1
 
-    def first_value(self, student: Student) -> tuple[str, str] | None:
+    def best_identifier(self, student: Student) -> tuple[str, str] | None:
         """Returns the student's most reliable identifier that is not a placeholder."""
-        for kind, value in _sure(student):
-            if (kind, digits(value)) not in self.fillers:
+        for kind, value in _reliable_values(student):
+            if (kind, normalize_id(value)) not in self.placeholders:
                 return kind, value
         return None
 
-    def distinct(self, group: Group) -> Known:
+    def distinct(self, group: Group) -> Records:
         """Returns a group's distinct records, and those to use for comparing names.
         Most groups consist of identical records."""
-        named = [m.student for m in group if m.place == self.roster]
+        named = [m.student for m in group if m.list_index == self.roster]
         known = dict.fromkeys(_students(group))
         return tuple(known), tuple(dict.fromkeys(named)) or tuple(known)
 
     def all_tokens(self, step: Step, of: Tokens) -> dict[int, set[str]]:
         """Returns the values of each group that has any. For names, the roster takes
         priority over the other lists."""
-        fillers = {value for kind, value in self.fillers if kind == step.name}
+        placeholders = {value for kind, value in self.placeholders if kind == step.name}
         by_name, found = step.name == "name", {}
         for key in self.groups:
             known = self.known[key][by_name]
             values = of(known[0]) if len(known) == 1 else set().union(*map(of, known))
-            if fillers:
-                values = {value for value in values if digits(value) not in fillers}
+            if placeholders:
+                values = {
+                    value for value in values if normalize_id(value) not in placeholders
+                }
             if values:
                 found[key] = values
         return found
@@ -296,14 +304,14 @@ class _Joining:
         different kinds of university ID, so these IDs count only if some of them have
         already matched, and never override a reliable step."""
         kinds = ["canvas"] if step.name != "canvas" else []
-        kinds += ["id"] if not step.sure and "id" in self.numbers else []
+        kinds += ["id"] if not step.reliable and "id" in self.matched_kinds else []
         return any(_differ(_students(one), _students(other), kind) for kind in kinds)
 
-    def fit(self, one: Group, other: Group, step: Step) -> bool:
-        overlap = {m.place for m in one} & {m.place for m in other}
-        return (step.sure or not overlap) and not self.differ(one, other, step)
+    def can_merge(self, one: Group, other: Group, step: Step) -> bool:
+        overlap = {m.list_index for m in one} & {m.list_index for m in other}
+        return (step.reliable or not overlap) and not self.differ(one, other, step)
 
-    def take(self, step: Step) -> None:
+    def apply(self, step: Step) -> None:
         left = self.all_tokens(step, step.left)
         if not left:
             return
@@ -319,71 +327,75 @@ class _Joining:
             group = self.groups[key]
             for value in values:
                 for other in by_value.get(value, set()) - {key}:
-                    if self.fit(group, self.groups[other], step):
+                    if self.can_merge(group, self.groups[other], step):
                         links.setdefault(key, set()).add(other)
                         links.setdefault(other, set()).add(key)
                     else:
-                        self.doubts.add((min(key, other), max(key, other)))
-        for bunch in _bunches(links):
-            pairs = [(a, b) for a in bunch for b in bunch if a < b]
-            if all(self.fit(self.groups[a], self.groups[b], step) for a, b in pairs):
-                self.merge(bunch, step)
+                        self.uncertain.add((min(key, other), max(key, other)))
+        for component in _components(links):
+            pairs = [(a, b) for a in component for b in component if a < b]
+            if all(
+                self.can_merge(self.groups[a], self.groups[b], step) for a, b in pairs
+            ):
+                self.merge(component, step)
             else:
-                self.doubts.update((a, b) for a, b in pairs if b in links[a])
+                self.uncertain.update((a, b) for a, b in pairs if b in links[a])
 
-    def merge(self, bunch: list[int], step: Step) -> None:
-        self.numbers.add(step.name)
-        members = [member for key in bunch for member in self.groups.pop(key)]
-        group = tuple(sorted(members, key=lambda m: (m.place, m.index)))
-        self.groups[bunch[0]], self.known[bunch[0]] = group, self.distinct(group)
-        self.became.update((key, bunch[0]) for key in bunch[1:])
+    def merge(self, component: list[int], step: Step) -> None:
+        self.matched_kinds.add(step.name)
+        members = [member for key in component for member in self.groups.pop(key)]
+        group = tuple(sorted(members, key=lambda m: (m.list_index, m.index)))
+        self.groups[component[0]], self.known[component[0]] = group, self.distinct(
+            group
+        )
+        self.merged_into.update((key, component[0]) for key in component[1:])
 
-    def now(self, key: int) -> int:
-        while key in self.became:
-            key = self.became[key]
+    def resolve(self, key: int) -> int:
+        while key in self.merged_into:
+            key = self.merged_into[key]
         return key
 
 
-def _all_differ(several: Collection[set[str]]) -> bool:
-    return len(set().union(*several)) == sum(map(len, several))
+def _all_differ(records: Collection[set[str]]) -> bool:
+    return len(set().union(*records)) == sum(map(len, records))
 
 
-def _bunches(links: dict[int, set[int]]) -> Iterable[list[int]]:
+def _components(links: dict[int, set[int]]) -> Iterable[list[int]]:
     """Yields the connected components of a graph, each as a sorted list."""
     seen: set[int] = set()
     for first in sorted(links):
         if first in seen:
             continue
-        bunch, todo = set(), [first]
+        component, todo = set(), [first]
         while todo:
             key = todo.pop()
-            if key not in bunch:
-                bunch.add(key)
+            if key not in component:
+                component.add(key)
                 todo += links[key]
-        seen |= bunch
-        yield sorted(bunch)
+        seen |= component
+        yield sorted(component)
 
 
-def join(places: Sequence[Sequence[Student]], roster: int | None = None) -> People:
+def join(lists: Sequence[Sequence[Student]], roster: int | None = None) -> People:
     """Groups the records of several lists by student. `roster` is the index of the list
     whose names take priority."""
-    joining = _Joining(places, roster)
+    matcher = _Matcher(lists, roster)
     for step in STEPS:
-        joining.take(step)
-    pairs = {(joining.now(a), joining.now(b)) for a, b in joining.doubts}
-    doubts = sorted({(min(pair), max(pair)) for pair in pairs if pair[0] != pair[1]})
-    groups = joining.groups
+        matcher.apply(step)
+    pairs = {(matcher.resolve(a), matcher.resolve(b)) for a, b in matcher.uncertain}
+    uncertain = sorted({(min(pair), max(pair)) for pair in pairs if pair[0] != pair[1]})
+    groups = matcher.groups
     return People(
         [groups[key] for key in sorted(groups)],
         [
             (groups[a], groups[b])
-            for a, b in doubts
-            if not _known_apart(groups[a], groups[b])
+            for a, b in uncertain
+            if not _provably_different(groups[a], groups[b])
         ],
     )
 
 
-def _known_apart(one: Group, other: Group) -> bool:
+def _provably_different(one: Group, other: Group) -> bool:
     """Returns whether an ID, login or email address proves that two groups are
     different students, even if their names are equal."""
     for kind in KINDS:

@@ -12,13 +12,13 @@ from labs.course.lab import Lab
 
 
 def _in_order(path: Path) -> list[Result]:
-    """Returns a student's stored result, followed by the newer attempt if there is one."""
+    """Returns a student's stored result, followed by the newer attempt, if any."""
     found = (load(path), load(next_path(path)))
     return [result for result in found if result is not None]
 
 
 def _add(path: Path, theirs: Path) -> bool:
-    """Copies a student's newer results from `theirs`. Returns whether any were copied."""
+    """Copies a student's newer results from `theirs`. Returns whether any exist."""
     changed = False
     for result in _in_order(theirs):
         ours = _in_order(path)
@@ -42,10 +42,10 @@ def add(labs: Sequence[Lab], out: Path, other: Path) -> int:
         theirs = results_folder(labs, lab, other) / "results"
         if not theirs.is_dir():
             continue
-        with out_folder(results_folder(labs, lab, out)) as place:
+        with out_folder(results_folder(labs, lab, out)) as folder:
             for path in grades_in(theirs):
                 found += 1
-                changed += _add(place / "results" / path.name, path)
+                changed += _add(folder / "results" / path.name, path)
     if not found:
         raise GraderError(
             f"--add {other}: the folder contains no results; specify the --out "

@@ -26,7 +26,7 @@ class Outdated:
 
     book: Book
     results: list[Result]
-    why: list[str]
+    reasons: list[str]
     graded: int  # the total number of grades, including current ones
     seed: str | None  # the most common explicit seed, or None for the default
 
@@ -36,7 +36,7 @@ class Outdated:
 
     @property
     def folders(self) -> dict[Path, set[str]]:
-        """Maps each submissions folder that still exists to its students' file names."""
+        """Maps each existing submissions folder to its students' file names."""
         found: dict[Path, set[str]] = {}
         for result in self.results:
             if result.folder:
@@ -48,12 +48,14 @@ def _points(result: Result) -> dict[str, float]:
     return {test.name: test.max for test in result.tests}
 
 
-def _today(lab: Lab, options: Options, grades: list[Result]) -> tuple[str, str]:
+def _current_versions(
+    lab: Lab, options: Options, grades: list[Result]
+) -> tuple[str, str]:
     """Returns the current grader and lab versions. If the judges are not built, falls
     back to the versions of the newest result."""
     try:
-        tested = version.lab_version(lab, options)
-        return version.grader_version(), tested
+        lab_version = version.lab_version(lab, options)
+        return version.grader_version(), lab_version
     except GraderError:
         newest = max(grades, key=lambda result: result.graded_at)
         same = _points(newest) == {test.name: test.points for test in lab.tests}
@@ -67,25 +69,25 @@ def _seed(result: Result, lab: Lab) -> str | None:
     return None if seed == version.default_seed(lab, result.lab_version) else seed
 
 
-def _changed(lab: Lab, grades: list[Result], today: str) -> dict[str, str]:
+def _changed(lab: Lab, grades: list[Result], current: str) -> dict[str, str]:
     """Maps each outdated lab version to a description of how it differs."""
     points = {test.name: test.points for test in lab.tests}
     one_each = {result.lab_version: result for result in grades}
     return {
-        tested: "different tests"
+        lab_version: "different tests"
         if _points(result) == points
         else "different point values"
-        for tested, result in one_each.items()
-        if tested != today
+        for lab_version, result in one_each.items()
+        if lab_version != current
     }
 
 
-def _why(
-    result: Result, today: tuple[str, str], changed: dict[str, str], same_seed: bool
+def _reason(
+    result: Result, current: tuple[str, str], changed: dict[str, str], same_seed: bool
 ) -> str:
     if result.lab_version in changed:
         return changed[result.lab_version]
-    if result.grader != today[0]:
+    if result.grader != current[0]:
         return "a different version of the grader"
     return "" if same_seed else "a different seed"
 
@@ -94,39 +96,41 @@ def find(book: Book, options: Options) -> Outdated:
     grades = [r for r in book.results if r.status == Status.GRADED]
     if not grades:
         return Outdated(book, [], [], 0, None)
-    today = _today(book.lab, options, grades)
+    current = _current_versions(book.lab, options, grades)
     seeds = [_seed(r, book.lab) for r in grades]
-    asked = Counter(seeds)
+    seed_counts = Counter(seeds)
     # Use the most common seed. In a tie, prefer the default.
-    seed = max(asked, key=lambda s: (asked[s], s is None, s or ""))
-    changed = _changed(book.lab, grades, today[1])
-    found = [(r, _why(r, today, changed, own == seed)) for r, own in zip(grades, seeds)]
-    old = [result for result, why in found if why]
+    seed = max(seed_counts, key=lambda s: (seed_counts[s], s is None, s or ""))
+    changed = _changed(book.lab, grades, current[1])
+    found = [
+        (r, _reason(r, current, changed, own == seed)) for r, own in zip(grades, seeds)
+    ]
+    old = [result for result, reason in found if reason]
     return Outdated(
-        book, old, sorted({why for _, why in found if why}), len(grades), seed
+        book, old, sorted({reason for _, reason in found if reason}), len(grades), seed
     )
 
 
-def warning(old: Outdated, place: Path) -> Advice:
+def warning(old: Outdated, out_dir: Path) -> Advice:
     """Returns a warning with the number of outdated grades, the reasons and the fix.
     `place` is the lab's results folder."""
     lab = old.lab
-    flags = class_results.flags([lab], place)
-    again = shlex.join([*COMMAND, "regrade", *flags])
-    whole = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
+    flags = class_results.flags([lab], out_dir)
+    regrade_command = shlex.join([*COMMAND, "regrade", *flags])
+    grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
     if INSTALLED or "--out" in flags:
-        whole = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
+        grade_command = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
     known = sum(map(len, old.folders.values()))
     lost = len(old.results) - known
-    fixes = [f"run: {again}"] if known else []
+    fixes = [f"run: {regrade_command}"] if known else []
     if lost:
         fixes.append(
             (f"for {lost} of them " if known else "")
-            + f"run: {whole}, where FOLDER contains their submissions"
+            + f"run: {grade_command}, where FOLDER contains their submissions"
         )
     return Advice(
         f"{len(old.results)} of {old.graded} grades for {lab.label} are out of date: "
-        f"they were computed with {' or '.join(old.why)}. To regrade them, "
+        f"they were computed with {' or '.join(old.reasons)}. To regrade them, "
         + "; ".join(fixes),
-        [again, whole],
+        [regrade_command, grade_command],
     )

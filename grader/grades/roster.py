@@ -26,7 +26,7 @@ from typing import Sequence
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.common.text import one_line
-from grader.grades.identity import loose
+from grader.grades.identity import normalize_text
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"
@@ -42,11 +42,11 @@ _ALIASES = {
     EMAIL: ("e-mail", "email address", "e-mail address", "mail"),
     SECTION: (),
 }
-_KNOWN = {loose(n): to for to, more in _ALIASES.items() for n in (to, *more)}
-_TELLING = {NAME, LAST, CANVAS, SIS, LOGIN, EMAIL}  # at least one is required
-HEADER_WITHIN = 30  # the number of rows to search for the header
+_KNOWN = {normalize_text(n): to for to, more in _ALIASES.items() for n in (to, *more)}
+_IDENTIFYING = {NAME, LAST, CANVAS, SIS, LOGIN, EMAIL}  # at least one is required
+HEADER_SEARCH_ROWS = 30  # the number of rows to search for the header
 DELIMITERS = ",;\t"
-POINTS = loose("Points Possible")
+POINTS = normalize_text("Points Possible")
 RESAVE = "save it as 'CSV UTF-8' or export the gradebook from Canvas again"
 
 
@@ -57,9 +57,9 @@ class Roster:
     students: dict[int, Student]  # by row index; not every row is a student
     points: int | None  # the index of the "Points Possible" row
     delimiter: str = ","
-    mark: bool = False  # whether to write a byte order mark, which spreadsheets need
+    bom: bool = False  # whether to write a byte order mark, which spreadsheets need
     decimal_comma: bool = False
-    doubts: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
 
     def number(self, text: str) -> str:
         return text.replace(".", ",") if self.decimal_comma else text
@@ -74,8 +74,8 @@ class Roster:
         writer = csv.writer(out, delimiter=delimiter, lineterminator="\r\n")
         writer.writerow(self.header)
         writer.writerows(self.rows)
-        mark = "\ufeff" if self.mark and self.header[0] != LAST else ""
-        return mark + out.getvalue()
+        bom = "\ufeff" if self.bom and self.header[0] != LAST else ""
+        return bom + out.getvalue()
 
 
 # ---- Parsing rows ----
@@ -108,7 +108,7 @@ def decoded(data: bytes, path: Path) -> tuple[str, str]:
 @dataclass
 class _Table:
     rows: list[tuple[int, list[str]]]  # (first line number, cells)
-    wrong: int = 0  # the line number of a malformed row, or 0
+    bad_line: int = 0  # the line number of a malformed row, or 0
     header: int = -1
     known: int = 0  # the number of recognized columns in the header
 
@@ -123,11 +123,11 @@ def _table(text: str, delimiter: str) -> _Table:
                 table.rows.append((line, cells))
             line = reader.line_num + 1
     except csv.Error:
-        table.wrong = line
-    for i, (_, cells) in enumerate(table.rows[:HEADER_WITHIN]):
-        known = [_KNOWN.get(loose(cell), "") for cell in cells]
+        table.bad_line = line
+    for i, (_, cells) in enumerate(table.rows[:HEADER_SEARCH_ROWS]):
+        known = [_KNOWN.get(normalize_text(cell), "") for cell in cells]
         count = len(set(known) - {""})
-        if count > table.known and set(known) & _TELLING:
+        if count > table.known and set(known) & _IDENTIFYING:
             table.header, table.known = i, count
     return table
 
@@ -137,22 +137,24 @@ def _header(
 ) -> tuple[list[str], dict[str, int]]:
     """Returns the header with Canvas's spelling restored, and the index of each
     recognized column."""
-    places: dict[str, int] = {}
+    columns: dict[str, int] = {}
     names = []
     for i, cell in enumerate(cells):
-        known = _KNOWN.get(loose(cell))
-        if known is not None and known in places:
+        known = _KNOWN.get(normalize_text(cell))
+        if known is not None and known in columns:
             raise GraderError(
                 f"line {line} of the roster {path} has two columns for {known!r}; "
                 "remove one of them"
             )
         if known is not None:
-            places[known] = i
+            columns[known] = i
         cell = re.sub(r"\uff08(\d+)\uff09$", r"(\1)", cell.strip())
-        names.append(known if known and loose(cell) == loose(known) else cell)
+        names.append(
+            known if known and normalize_text(cell) == normalize_text(known) else cell
+        )
     while names and not names[-1]:
         names.pop()
-    return names, places
+    return names, columns
 
 
 def read(path: Path) -> Roster:
@@ -173,33 +175,33 @@ def read(path: Path) -> Roster:
             f"the roster {path} has no column {NAME!r}, {CANVAS!r} or {LOGIN!r} (line "
             f"1 is '{first}'); export the gradebook from Canvas"
         )
-    if table.wrong:
+    if table.bad_line:
         raise GraderError(
-            f"line {table.wrong} of the roster {path} has a stray quotation mark; "
+            f"line {table.bad_line} of the roster {path} has a stray quotation mark; "
             "remove it or escape it by doubling it"
         )
     line, cells = table.rows[table.header]
-    header, places = _header(cells, line, path)
+    header, columns = _header(cells, line, path)
     below = table.rows[table.header + 1 :]
-    rows = [_fitted(cells, len(header), line, path) for line, cells in below]
+    rows = [_pad_row(cells, len(header), line, path) for line, cells in below]
     roster = Roster(header, rows, {}, None, delimiter)
-    roster.mark = encoding != "utf-8-sig" or data.startswith(codecs.BOM_UTF8)
-    _find_students(roster, places)
-    scores = [c for row in rows for i, c in enumerate(row) if i not in places.values()]
+    roster.bom = encoding != "utf-8-sig" or data.startswith(codecs.BOM_UTF8)
+    _find_students(roster, columns)
+    scores = [c for row in rows for i, c in enumerate(row) if i not in columns.values()]
     commas, points = (
         sum(bool(re.fullmatch(rf"-?\d+{mark}\d+", cell.strip())) for cell in scores)
         for mark in (",", r"\.")
     )
     roster.decimal_comma = commas > points
     if encoding == "cp1252":
-        roster.doubts.append(
+        roster.warnings.append(
             "the roster is not UTF-8 and was read as Windows-1252; if names look "
             f"wrong, {RESAVE}"
         )
     return roster
 
 
-def _fitted(cells: list[str], width: int, line: int, path: Path) -> list[str]:
+def _pad_row(cells: list[str], width: int, line: int, path: Path) -> list[str]:
     if any(cell.strip() for cell in cells[width:]):
         raise GraderError(
             f"line {line} of the roster {path} has {len(cells)} cells, but the "
@@ -212,37 +214,43 @@ def _fitted(cells: list[str], width: int, line: int, path: Path) -> list[str]:
 # ---- Finding students ----
 
 
-def _plain(cell: str) -> str:
+def _unwrap(cell: str) -> str:
     """Removes the ="..." wrapper that stops spreadsheets from reformatting a cell."""
     quoted = re.fullmatch(r'\s*="(.*)"\s*', cell, re.DOTALL)
     return (quoted[1].replace('""', '"') if quoted else cell).strip()
 
 
-def _find_students(roster: Roster, places: dict[str, int]) -> None:
-    short = 0
+def _find_students(roster: Roster, columns: dict[str, int]) -> None:
+    mangled = 0
     for i, row in enumerate(roster.rows):
-        have = {name: _plain(row[at]) for name, at in places.items() if at < len(row)}
+        fields = {
+            name: _unwrap(row[index])
+            for name, index in columns.items()
+            if index < len(row)
+        }
         for name in (CANVAS, SIS):
-            if re.fullmatch(r"\d([.,]\d+)?E\+?\d+", have.get(name, ""), re.IGNORECASE):
-                have[name], short = "", short + 1
-        name = have.get(NAME) or ", ".join(
-            part for part in (have.get(LAST, ""), have.get(FIRST, "")) if part
+            if re.fullmatch(
+                r"\d([.,]\d+)?E\+?\d+", fields.get(name, ""), re.IGNORECASE
+            ):
+                fields[name], mangled = "", mangled + 1
+        name = fields.get(NAME) or ", ".join(
+            part for part in (fields.get(LAST, ""), fields.get(FIRST, "")) if part
         )
-        if POINTS in map(loose, (name, *have.values())):
+        if POINTS in map(normalize_text, (name, *fields.values())):
             roster.points = i
-        elif any(have.get(each) for each in _TELLING):
+        elif any(fields.get(each) for each in _IDENTIFYING):
             # A hand-made roster may have a single ID column that holds university IDs.
             roster.students[i] = Student(
                 name,
                 "",
-                have.get(SIS if SIS in places else CANVAS, ""),
-                have.get(LOGIN, ""),
-                have.get(EMAIL, ""),
-                have.get(CANVAS, ""),
+                fields.get(SIS if SIS in columns else CANVAS, ""),
+                fields.get(LOGIN, ""),
+                fields.get(EMAIL, ""),
+                fields.get(CANVAS, ""),
             )
-    if short:
-        roster.doubts.append(
-            f"a spreadsheet converted {short} of the IDs in the roster to scientific "
+    if mangled:
+        roster.warnings.append(
+            f"a spreadsheet converted {mangled} of the IDs in the roster to scientific "
             "notation (such as 1.2E+09); export the gradebook from Canvas again"
         )
 

@@ -36,35 +36,37 @@ def add_arguments(parser: argparse.ArgumentParser, stored: bool = True) -> None:
     )
 
 
-def apply(labs: Sequence[Lab], given: argparse.Namespace) -> list[Lab]:
+def apply(labs: Sequence[Lab], args: argparse.Namespace) -> list[Lab]:
     """Applies the track and parts from the command line to the labs, falling back to
     the choice stored with the results."""
-    track, parts = getattr(given, "track", None), getattr(given, "parts", None)
-    asked = parse(track, parts) if track or parts else None
-    if not getattr(given, "stored_syllabus", False):
-        return [chosen(lab, asked or Syllabus()) for lab in labs]
-    out = class_results.folder(labs, given.out)
-    places = [class_results.results_folder(labs, lab, out) / "lab.toml" for lab in labs]
-    return [_kept(lab, place, asked) for lab, place in zip(labs, places)]
+    track, parts = getattr(args, "track", None), getattr(args, "parts", None)
+    requested = parse(track, parts) if track or parts else None
+    if not getattr(args, "stored_syllabus", False):
+        return [chosen(lab, requested or Syllabus()) for lab in labs]
+    out = class_results.folder(labs, args.out)
+    paths = [class_results.results_folder(labs, lab, out) / "lab.toml" for lab in labs]
+    return [_apply_stored(lab, path, requested) for lab, path in zip(labs, paths)]
 
 
-def _kept(lab: Lab, place: Path, asked: Syllabus | None) -> Lab:
-    kept = load_lab(place) if place.is_file() else None
-    if kept is not None and kept.origin is None:
+def _apply_stored(lab: Lab, path: Path, requested: Syllabus | None) -> Lab:
+    stored_lab = load_lab(path) if path.is_file() else None
+    if stored_lab is not None and stored_lab.origin is None:
         # not written by the grader, so leave it alone
-        return chosen(lab, asked or Syllabus())
-    if asked is None and kept is not None:
-        asked = Syllabus(kept.track, tuple(part.id for part in kept.parts))
-    if asked is None or asked.whole:
-        if kept is not None:
-            place.unlink()
+        return chosen(lab, requested or Syllabus())
+    if requested is None and stored_lab is not None:
+        requested = Syllabus(
+            stored_lab.track, tuple(part.id for part in stored_lab.parts)
+        )
+    if requested is None or requested.whole:
+        if stored_lab is not None:
+            path.unlink()
         return lab
-    made = chosen(lab, asked)
-    text = lab_toml(made).encode()
-    if kept is None or place.read_bytes() != text:
+    selected = chosen(lab, requested)
+    text = lab_toml(selected).encode()
+    if stored_lab is None or path.read_bytes() != text:
         try:
-            place.parent.mkdir(parents=True, exist_ok=True)
+            path.parent.mkdir(parents=True, exist_ok=True)
         except OSError as error:
-            raise GraderError(f"cannot write {place}: {error.strerror}") from None
-        write_whole(place, text)
-    return load_lab(place.resolve())
+            raise GraderError(f"cannot write {path}: {error.strerror}") from None
+        write_whole(path, text)
+    return load_lab(path.resolve())

@@ -29,7 +29,7 @@ class ShownStatus(StringEnum):
     NOT_RUN = "not run"
 
 
-class Shown(NamedTuple):
+class ShownTest(NamedTuple):
     """A test result as shown to the student."""
 
     name: str
@@ -44,18 +44,18 @@ class Shown(NamedTuple):
 
 @dataclass(frozen=True)
 class View:
-    tests: list[Shown]
+    tests: list[ShownTest]
     build_log: str
     note: str
-    needs: list[Said]
+    needs: list[Notice]
 
 
 @dataclass(frozen=True)
-class Said:
+class Notice:
     """A message about which files were used. `log` is the build log if the student's
     file from an earlier lab failed to build."""
 
-    sentence: str
+    message: str
     log: str
 
 
@@ -92,15 +92,15 @@ def _labels(lab: Lab) -> list[tuple[str, str]]:
     return labels
 
 
-def _shown_tests(result: Result, lab: Lab) -> list[Shown]:
-    strike = _striker(lab)
+def _shown_tests(result: Result, lab: Lab) -> list[ShownTest]:
+    redact = _redactor(lab)
     shown = []
     for test, (name, label), stored in zip(
         lab.tests, _labels(lab), result.tests_of(lab)
     ):
         message = _message(test, stored)
         shown.append(
-            Shown(
+            ShownTest(
                 name=name,
                 number=label,
                 part=test.part,
@@ -108,7 +108,7 @@ def _shown_tests(result: Result, lab: Lab) -> list[Shown]:
                 status=_status(stored),
                 points=stored.points if stored is not None and stored.passed else 0,
                 max=test.points,
-                message=message and strike(cut(visible(message))),
+                message=message and redact(cut(visible(message))),
             )
         )
     return shown
@@ -116,27 +116,29 @@ def _shown_tests(result: Result, lab: Lab) -> list[Shown]:
 
 def view(result: Result, lab: Lab) -> View:
     """Returns the parts of a result that its student may see."""
-    strike = _striker(lab)
+    redact = _redactor(lab)
     log = result.build.log if result.build is not None else ""
     note = {
         Status.REFUSED: "Your submission was refused"
         + (". " if result.zero else " and has no grade. ")
         + result.note,
         Status.PENDING: "Grading of this submission is not finished yet.",
-        Status.INFRA_ERROR: "Grading failed because of a problem with the grader, not with your "
-        "code. This is not a grade; your submission will be graded again.",
+        Status.INFRA_ERROR: (
+            "Grading failed because of a problem with the grader, not with your code. "
+            "This is not a grade; your submission will be graded again."
+        ),
     }.get(result.status, "")
     if result.build is not None and result.build.status == BuildStatus.INFRA_ERROR:
         log = ""
     return View(
         _shown_tests(result, lab),
-        log and strike(cut(visible(log))),
-        note and strike(cut(visible(note))),
+        log and redact(cut(visible(log))),
+        note and redact(cut(visible(note))),
         [
-            *built_from(result.files, lab),
-            *(Said(strike(visible(remark)), "") for remark in result.remarks),
+            *_graded_files(result.files, lab),
+            *(Notice(redact(visible(remark)), "") for remark in result.remarks),
             *(
-                Said(strike(whose(need)), strike(cut(visible(need.log))))
+                Notice(redact(_need_message(need)), redact(cut(visible(need.log))))
                 for need in result.needs
                 if need.file not in lab.given
             ),
@@ -146,18 +148,18 @@ def view(result: Result, lab: Lab) -> View:
 
 def reason(result: Result, lab: Lab) -> str:
     """Returns the redacted reason why a submission was refused."""
-    return _striker(lab)(cut(visible(result.note)))
+    return _redactor(lab)(cut(visible(result.note)))
 
 
-def built_from(files: list[str], lab: Lab) -> list[Said]:
+def _graded_files(files: list[str], lab: Lab) -> list[Notice]:
     """Lists the graded files if the build used helper files. Helper files that nothing
     depends on are not built."""
     if set(files) <= set(lab.sources):
         return []
-    return [Said(visible(f"Graded: {', '.join(files)}."), "")]
+    return [Notice(visible(f"Graded: {', '.join(files)}."), "")]
 
 
-def whose(need: Need) -> str:
+def _need_message(need: Need) -> str:
     if need.whose == "own":
         return f"Your own {visible(need.file)} from an earlier lab was used."
     return visible(
@@ -166,7 +168,7 @@ def whose(need: Need) -> str:
     )
 
 
-class _Striker:
+class _Redactor:
     """Redacts hidden test names and local paths."""
 
     def __init__(self, lab: Lab) -> None:
@@ -186,5 +188,5 @@ class _Striker:
 
 
 @cache
-def _striker(lab: Lab) -> _Striker:
-    return _Striker(lab)
+def _redactor(lab: Lab) -> _Redactor:
+    return _Redactor(lab)

@@ -19,7 +19,13 @@ from pathlib import Path
 from typing import Any, Optional
 
 from grader.intake import unpack_main
-from grader.intake.folder_reader import Piece, Refusal, checked, read_regular, shown
+from grader.intake.folder_reader import (
+    LoadedFile,
+    Refusal,
+    split_path,
+    read_regular,
+    quoted,
+)
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.process import NO_ENVIRONMENT
 from grader.sandbox.slot import Shelter, Slot
@@ -28,7 +34,7 @@ from labs.course.lab import Limits
 PYTHON = "/usr/bin/python3"
 PROGRAM = Path(unpack_main.__file__)
 NOBODY = 65534
-WIDEST = 4  # bytes per character in the widest supported encoding, UTF-32
+MAX_CHAR_BYTES = 4  # bytes per character in the widest supported encoding, UTF-32
 DAMAGED = (
     "The archive cannot be read: it is damaged or in an unsupported format. Create a "
     "new .zip file and check its contents before you submit it."
@@ -50,14 +56,14 @@ class Unpacked:
     """The files of an archive. `refusal` explains why the archive could not be read,
     and `inner` why a nested archive could not be read."""
 
-    pieces: list[Piece]
+    loaded_files: list[LoadedFile]
     refusal: Refusal | None = None
     inner: Refusal | None = None
 
 
-_ENDING = re.compile(
+_EXTENSION = re.compile(
     r"(\.(tar|cpio))?("
-    + "|".join(re.escape(ending.decode()) for ending in unpack_main.ARCHIVES)
+    + "|".join(re.escape(extension.decode()) for extension in unpack_main.ARCHIVES)
     + r")$",
     re.IGNORECASE,
 )
@@ -66,22 +72,22 @@ _ENDING = re.compile(
 def archive_stem(name: str) -> str | None:
     """Returns the name without its archive extension, or None if it has no such
     extension."""
-    ending = _ENDING.search(name)
-    return name[: ending.start()] or None if ending is not None else None
+    extension = _EXTENSION.search(name)
+    return name[: extension.start()] or None if extension is not None else None
 
 
-def member(name: str) -> tuple[str, ...]:
+def member_path(name: str) -> tuple[str, ...]:
     """Splits the path of an archive member into components. Raises Refusal if the path
     points outside the archive."""
     if name.startswith("/") or name[1:3] == ":/":
         raise Refusal(
-            f"The path {shown(name)} is absolute. Create the archive from inside "
+            f"The path {quoted(name)} is absolute. Create the archive from inside "
             "your folder, using relative paths."
         )
-    parts = checked(name)
+    parts = split_path(name)
     if ".." in parts:
         raise Refusal(
-            f"The path {shown(name)} uses '..' to point outside the archive. Create "
+            f"The path {quoted(name)} uses '..' to point outside the archive. Create "
             "the archive from inside your folder."
         )
     return parts
@@ -94,63 +100,67 @@ def too_large(limits: Limits) -> Refusal:
     )
 
 
-def opened(
+def unpack_all(
     archives: Sequence[Packed], limits: Limits, shelter: Shelter | None
 ) -> list[Unpacked]:
     """Unpacks the archives and returns one result for each, in the same order."""
     if not archives:
         return []
-    words = [
+    args = [
         *map(str, (limits.entries, limits.unpacked_kb * 1024)),
-        *map(str, (WIDEST * limits.source_kb * 1024, limits.archive_kb * 1024)),
+        *map(str, (MAX_CHAR_BYTES * limits.source_kb * 1024, limits.archive_kb * 1024)),
         *(f"={archive.name}" for archive in archives),
     ]
     files = {str(number): each.data for number, each in enumerate(archives)}
     if shelter is None:
-        found, fault = _unsheltered(files, words)
+        records, fault = _run_unsandboxed(files, args)
     else:
-        found, fault = _sheltered(files, words, shelter)
-    return _parsed(found, fault, archives, limits)
+        records, fault = _run_sandboxed(files, args, shelter)
+    return _parse_output(records, fault, archives, limits)
 
 
 # ---- Running the unpacker ----
 
 # The unpacker's records, and a refusal if it stopped early.
-Found = tuple[bytes, Optional[Refusal]]
+Output = tuple[bytes, Optional[Refusal]]
 
 
-def _sheltered(files: Mapping[str, bytes], words: list[str], shelter: Shelter) -> Found:
+def _run_sandboxed(
+    files: Mapping[str, bytes], args: list[str], shelter: Shelter
+) -> Output:
     out = Path("archives")
     with Slot(shelter.confine, shelter.level, shelter.slot, shelter.root) as slot:
         done = slot.run_build(
-            [PYTHON, "-I", "-S", "-B", "@kit", "@source", "@out", *words],
+            [PYTHON, "-I", "-S", "-B", "@kit", "@source", "@out", *args],
             kit=PROGRAM,
             files=files,
             out=out,
             limits=replace(BUILD_LIMITS, processes=8),
         )
-        found = _found(slot.host_file(out).with_name("found"))
-    return found, _fault(found, done.returncode, done.reason or "", done.output)
+        records = _read_output(slot.host_file(out).with_name("found"))
+    return records, _check_exit(
+        records, done.returncode, done.reason or "", done.output
+    )
 
 
-def _unsheltered(files: Mapping[str, bytes], words: list[str]) -> Found:
+def _run_unsandboxed(files: Mapping[str, bytes], args: list[str]) -> Output:
     """Runs the unpacker without a sandbox. The unpacker sets its own resource limits,
     and runs as the user nobody if the grader runs as root."""
     with tempfile.TemporaryDirectory(prefix="archives-") as folder:
-        place = Path(folder)
-        program, out = place / "unpack_main.py", place / "out"
+        work_dir = Path(folder)
+        program, out = work_dir / "unpack_main.py", work_dir / "out"
         shutil.copyfile(PROGRAM, program)
         out.mkdir()
         for name, data in files.items():
-            (place / name).write_bytes(data)
+            (work_dir / name).write_bytes(data)
         user: dict[str, Any] = {}
         if os.geteuid() == 0:
-            for path in (place, *place.iterdir()):
+            for path in (work_dir, *work_dir.iterdir()):
                 os.chown(path, NOBODY, NOBODY)
             user = {"user": NOBODY, "group": NOBODY, "extra_groups": ()}
         try:
             done: subprocess.CompletedProcess[bytes] = subprocess.run(
-                [PYTHON, "-I", "-S", "-B", program, place, out, *words],
+                [PYTHON, "-I", "-S", "-B", program, work_dir, out, *args],
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
@@ -162,38 +172,40 @@ def _unsheltered(files: Mapping[str, bytes], words: list[str]) -> Found:
             )
         except subprocess.TimeoutExpired as error:
             raise OSError(errno.ETIMEDOUT, "the archive unpacker timed out") from error
-        found = _found(out / "found")
-    return found, _fault(found, done.returncode, "", done.stdout)
+        records = _read_output(out / "found")
+    return records, _check_exit(records, done.returncode, "", done.stdout)
 
 
-def _found(path: Path) -> bytes:
+def _read_output(path: Path) -> bytes:
     try:
-        return read_regular(path, 2 * unpack_main.FOUND_MAX)
+        return read_regular(path, 2 * unpack_main.OUTPUT_MAX)
     except (FileNotFoundError, Refusal):
         return b""
 
 
-def _fault(found: bytes, status: int, reason: str, output: bytes) -> Refusal | None:
+def _check_exit(
+    records: bytes, status: int, reason: str, output: bytes
+) -> Refusal | None:
     """Returns a Refusal if the archive made the unpacker fail, or None on success.
     Raises OSError for other failures, such as a failed start, a full disk or an
     external kill."""
     if status == 0:
         return None
-    said = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
-    if status == unpack_main.NO_ROOM:
+    last_line = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
+    if status == unpack_main.NO_SPACE:
         raise OSError(errno.ENOSPC, "not enough disk space to unpack an archive")
-    if "No module named 'libarchive" in said or "libarchive.so" in said:
+    if "No module named 'libarchive" in last_line or "libarchive.so" in last_line:
         raise OSError(
             errno.ENOENT,
             "cannot unpack archives; install python3-libarchive-c",
         )
     if (
-        not found
+        not records
         or reason == "wall"
         or (status == -9 and reason not in ("time", "memory"))
     ):
         raise OSError(
-            errno.EIO, f"the archive unpacker exited with status {status}: {said}"
+            errno.EIO, f"the archive unpacker exited with status {status}: {last_line}"
         )
     if reason in ("time", "memory") or status == -24:  # SIGXCPU
         return Refusal(
@@ -206,34 +218,36 @@ def _fault(found: bytes, status: int, reason: str, output: bytes) -> Refusal | N
 # ---- Parsing the unpacker's output ----
 
 
-def _records(found: bytes) -> Iterator[tuple[int, int, bytes, bytes]]:
+def _records(records: bytes) -> Iterator[tuple[int, int, bytes, bytes]]:
     """Yields (kind, depth, name, data) for each record, ignoring a truncated last
     record."""
-    at = 0
-    while at + unpack_main.HEAD.size <= len(found):
-        kind, depth, name, data = unpack_main.HEAD.unpack_from(found, at)
-        at += unpack_main.HEAD.size
-        if at + name + data > len(found):
+    offset = 0
+    while offset + unpack_main.HEAD.size <= len(records):
+        kind, depth, name, data = unpack_main.HEAD.unpack_from(records, offset)
+        offset += unpack_main.HEAD.size
+        if offset + name + data > len(records):
             return
-        yield kind, depth, found[at : at + name], found[at + name : at + name + data]
-        at += name + data
+        yield kind, depth, records[offset : offset + name], records[
+            offset + name : offset + name + data
+        ]
+        offset += name + data
 
 
-def _parsed(
-    found: bytes, fault: Refusal | None, archives: Sequence[Packed], limits: Limits
+def _parse_output(
+    records: bytes, fault: Refusal | None, archives: Sequence[Packed], limits: Limits
 ) -> list[Unpacked]:
     done: list[Unpacked] = []
-    now = Unpacked([])
-    for kind, depth, name, data in _records(found):
+    current = Unpacked([])
+    for kind, depth, name, data in _records(records):
         if len(done) == len(archives):
             break
         if kind == unpack_main.END:
-            done.append(now)
-            now = Unpacked([])
-        elif kind != unpack_main.READY and now.refusal is None:
+            done.append(current)
+            current = Unpacked([])
+        elif kind != unpack_main.READY and current.refusal is None:
             try:
-                _take(
-                    now.pieces,
+                _add_record(
+                    current.loaded_files,
                     kind,
                     os.fsdecode(name),
                     data,
@@ -241,19 +255,21 @@ def _parsed(
                     limits,
                 )
             except Refusal as refusal:
-                now = (
-                    replace(now, inner=now.inner or refusal)
+                current = (
+                    replace(current, inner=current.inner or refusal)
                     if depth
-                    else replace(now, refusal=refusal)
+                    else replace(current, refusal=refusal)
                 )
     while len(done) < len(archives):
-        done.append(replace(now, refusal=now.refusal or fault or Refusal(DAMAGED)))
-        now = Unpacked([])
+        done.append(
+            replace(current, refusal=current.refusal or fault or Refusal(DAMAGED))
+        )
+        current = Unpacked([])
     return done
 
 
-def _take(
-    pieces: list[Piece],
+def _add_record(
+    loaded_files: list[LoadedFile],
     kind: int,
     name: str,
     data: bytes,
@@ -261,31 +277,46 @@ def _take(
     limits: Limits,
 ) -> None:
     if kind >= unpack_main.REFUSED:
-        raise _why(kind, os.fsdecode(data) or archive.name, limits)
-    parts = (*archive.parts, *member(name))
+        raise _refusal_for(kind, os.fsdecode(data) or archive.name, limits)
+    parts = (*archive.parts, *member_path(name))
     if kind == unpack_main.LISTED or not parts:
         return
     problem = {
-        unpack_main.LARGE: f"{shown(name)} is larger than {limits.source_kb} KB.",
-        unpack_main.LOCKED: f"{shown(name)} is encrypted. Create the archive without a password.",
-        unpack_main.BROKEN: f"{shown(name)} cannot be unpacked. Create a new .zip file and check its "
-        "contents before you submit it.",
+        unpack_main.LARGE: f"{quoted(name)} is larger than {limits.source_kb} KB.",
+        unpack_main.ENCRYPTED: (
+            f"{quoted(name)} is encrypted. Create the archive without a password."
+        ),
+        unpack_main.BROKEN: (
+            f"{quoted(name)} cannot be unpacked. Create a new .zip file and check "
+            "its contents before you submit it."
+        ),
     }.get(kind)
-    pieces.append(Piece(parts, data if problem is None else Refusal(problem)))
-
-
-def _why(kind: int, name: str, limits: Limits) -> Refusal:
-    return Refusal(
-        {
-            unpack_main.MANY: f"The archive contains more than {limits.entries} files. Submit only "
-            "the files for this lab.",
-            unpack_main.BIG: f"The archive unpacks to more than {limits.unpacked_kb} KB. Submit "
-            "only the files for this lab.",
-            unpack_main.LINK: f"{shown(name)} is a link or a device. Submit regular files only.",
-            unpack_main.PASSWORD: "The archive is encrypted. Create it without a password.",
-            unpack_main.DEEP: f"Archives are nested too deeply in {shown(name)}. Submit a single "
-            "archive.",
-            unpack_main.UNNAMED: "The archive contains a file name that cannot be decoded. Use only "
-            "ASCII characters in file names.",
-        }.get(kind, DAMAGED)
+    loaded_files.append(
+        LoadedFile(parts, data if problem is None else Refusal(problem))
     )
+
+
+def _refusal_for(kind: int, name: str, limits: Limits) -> Refusal:
+    messages = {
+        unpack_main.TOO_MANY: (
+            f"The archive contains more than {limits.entries} files. "
+            "Submit only the files for this lab."
+        ),
+        unpack_main.TOO_BIG: (
+            f"The archive unpacks to more than {limits.unpacked_kb} KB. "
+            "Submit only the files for this lab."
+        ),
+        unpack_main.LINK: (
+            f"{quoted(name)} is a link or a device. Submit regular files only."
+        ),
+        unpack_main.PASSWORD: "The archive is encrypted. Create it without a password.",
+        unpack_main.TOO_DEEP: (
+            f"Archives are nested too deeply in {quoted(name)}. "
+            "Submit a single archive."
+        ),
+        unpack_main.BAD_NAME: (
+            "The archive contains a file name that cannot be decoded. "
+            "Use only ASCII characters in file names."
+        ),
+    }
+    return Refusal(messages.get(kind, DAMAGED))

@@ -10,8 +10,8 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.intake import unpack_main
-from grader.intake.archives import member
-from grader.intake.folder_reader import Leaf, Refusal, shown
+from grader.intake.archives import member_path
+from grader.intake.folder_reader import FileRef, Refusal, quoted
 from labs.course.lab import Limits
 
 
@@ -35,32 +35,34 @@ class ClassZip:
                 return stream.read(limit)
         except (zipfile.BadZipFile, zlib.error, RuntimeError, EOFError):
             raise Refusal(
-                f"{shown(name)} cannot be read from the platform's zip file. "
+                f"{quoted(name)} cannot be read from the platform's zip file. "
                 "Download the zip file again."
             ) from None
 
-    def leaf(self, name: str, parts: tuple[str, ...]) -> Leaf:
-        return Leaf(parts, partial(self.read, name))
+    def file_ref(self, name: str, parts: tuple[str, ...]) -> FileRef:
+        return FileRef(parts, partial(self.read, name))
 
-    def files(self, prefix: str, limits: Limits) -> Iterator[Leaf]:
+    def files(self, prefix: str, limits: Limits) -> Iterator[FileRef]:
         """Yields all files under `prefix`, except for tool metadata such as .git."""
-        left = limits.entries
-        for at in range(bisect_left(self.names, prefix), len(self.names)):
-            name = self.names[at]
+        remaining = limits.entries
+        for index in range(bisect_left(self.names, prefix), len(self.names)):
+            name = self.names[index]
             if not name.startswith(prefix):
                 return
             inside = name.removeprefix(prefix)
-            if unpack_main.is_noise([os.fsencode(part) for part in inside.split("/")]):
+            if unpack_main.is_tool_metadata(
+                [os.fsencode(part) for part in inside.split("/")]
+            ):
                 continue
-            left -= 1
-            if left < 0:
+            remaining -= 1
+            if remaining < 0:
                 raise Refusal(
                     f"The submission contains more than {limits.entries} files. "
                     "Submit only the files for this lab."
                 )
-            parts = member(inside)
+            parts = member_path(inside)
             if parts and not name.endswith("/"):
-                yield self.leaf(name, parts)
+                yield self.file_ref(name, parts)
 
 
 def _name(info: zipfile.ZipInfo) -> str:
@@ -76,12 +78,12 @@ def _name(info: zipfile.ZipInfo) -> str:
 
 
 @lru_cache(maxsize=2)
-def _opened(path: Path, _size: int, _changed: int) -> ClassZip:
+def _open_cached(path: Path, _size: int, _mtime_ns: int) -> ClassZip:
     return ClassZip(path)
 
 
-def opened(path: Path) -> ClassZip:
+def open_zip(path: Path) -> ClassZip:
     """Opens the zip file. The result is cached, because every submission is read from
     the same file."""
     status = path.stat()
-    return _opened(path, status.st_size, status.st_mtime_ns)
+    return _open_cached(path, status.st_size, status.st_mtime_ns)

@@ -23,7 +23,7 @@ from labs.course.lab import Limits
 NAME_MAX, DEPTH_MAX = unpack_main.NAME_MAX, 30
 # Control characters and bidirectional overrides. Undecodable bytes are allowed, because
 # they are harmless and common in zip files created on Windows.
-_ODD = re.compile("[\x00-\x1f\x7f\u202a-\u202e\u2066-\u2069]")
+_CONTROL_CHARS = re.compile("[\x00-\x1f\x7f\u202a-\u202e\u2066-\u2069]")
 
 
 class Refusal(Exception):
@@ -31,7 +31,7 @@ class Refusal(Exception):
 
 
 @dataclass(frozen=True)
-class Piece:
+class LoadedFile:
     """A submitted file with its contents, or with the reason why they are unusable."""
 
     parts: tuple[str, ...]
@@ -46,30 +46,30 @@ class Piece:
         return self.parts[:-1]
 
     @property
-    def shown(self) -> str:
-        return shown("/".join(self.parts))
+    def quoted_path(self) -> str:
+        return quoted("/".join(self.parts))
 
 
-def shown(name: str) -> str:
+def quoted(name: str) -> str:
     """Returns a file name in quotes, escaped and shortened for use in a message."""
     raw = name.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
     return f"'{one_line(raw, 80)}'"
 
 
-def checked(name: str) -> tuple[str, ...]:
+def split_path(name: str) -> tuple[str, ...]:
     """Validates a path and splits it into components."""
     if len(name) > NAME_MAX:
         raise Refusal(
-            f"The path {shown(name)} is too long. Use shorter file and folder names."
+            f"The path {quoted(name)} is too long. Use shorter file and folder names."
         )
-    if _ODD.search(name):
+    if _CONTROL_CHARS.search(name):
         raise Refusal(
-            f"The path {shown(name)} contains control characters. Rename or remove "
+            f"The path {quoted(name)} contains control characters. Rename or remove "
             "the file."
         )
     parts = tuple(p for p in name.split("/") if p not in ("", "."))
     if len(parts) > DEPTH_MAX:
-        raise Refusal(f"The path {shown(name)} is more than {DEPTH_MAX} folders deep.")
+        raise Refusal(f"The path {quoted(name)} is more than {DEPTH_MAX} folders deep.")
     return parts
 
 
@@ -81,7 +81,7 @@ def read_regular(path: Path, limit: int) -> bytes:
     except OSError as error:
         if error.errno in (errno.ELOOP, errno.ENXIO):
             raise Refusal(
-                f"{shown(path.name)} is a link or a device, not a regular file. "
+                f"{quoted(path.name)} is a link or a device, not a regular file. "
                 "Submit the actual file instead."
             ) from None
         raise
@@ -89,13 +89,13 @@ def read_regular(path: Path, limit: int) -> bytes:
     if not stat.S_ISREG(status.st_mode):
         os.close(fd)
         raise Refusal(
-            f"{shown(path.name)} is not a regular file. Submit the actual file "
+            f"{quoted(path.name)} is not a regular file. Submit the actual file "
             "instead."
         )
     with os.fdopen(fd, "rb") as file:
         if status.st_nlink > 1:
             raise Refusal(
-                f"{shown(path.name)} is a hard link (its link count is "
+                f"{quoted(path.name)} is a hard link (its link count is "
                 f"{status.st_nlink}). Submit a copy instead."
             )
         return file.read(limit)
@@ -107,7 +107,7 @@ def is_source(name: str) -> bool:
 
 
 @dataclass(frozen=True)
-class Leaf:
+class FileRef:
     """A submitted file that has not been read yet."""
 
     parts: tuple[str, ...]
@@ -119,24 +119,24 @@ class Leaf:
         return self.parts[-1]
 
 
-def leaf(path: Path, *folders: str) -> Leaf:
-    return Leaf((*folders, path.name), partial(read_regular, path))
+def file_ref(path: Path, *folders: str) -> FileRef:
+    return FileRef((*folders, path.name), partial(read_regular, path))
 
 
-def files(folder: Path, limits: Limits) -> Iterator[Leaf]:
+def files(folder: Path, limits: Limits) -> Iterator[FileRef]:
     """Yields all files under a folder, except for tool metadata such as .git."""
-    left = limits.entries
+    remaining = limits.entries
     todo: list[tuple[Path, tuple[str, ...]]] = [(folder, ())]
     while todo:
-        here, parts = todo.pop()
-        with os.scandir(here) as listing:
+        current, parts = todo.pop()
+        with os.scandir(current) as listing:
             found = sorted(listing, key=lambda item: os.fsencode(item.name))
         for item in found:
-            if unpack_main.is_noise([os.fsencode(item.name)]):
+            if unpack_main.is_tool_metadata([os.fsencode(item.name)]):
                 continue
-            inside = checked("/".join((*parts, item.name)))
-            left -= 1
-            if left < 0:
+            inside = split_path("/".join((*parts, item.name)))
+            remaining -= 1
+            if remaining < 0:
                 raise Refusal(
                     f"The submission contains more than {limits.entries} files. "
                     "Submit only the files for this lab."
@@ -144,4 +144,4 @@ def files(folder: Path, limits: Limits) -> Iterator[Leaf]:
             if item.is_dir(follow_symlinks=False):
                 todo.append((Path(item.path), inside))
             else:  # the file type is checked when the file is read
-                yield leaf(Path(item.path), *parts)
+                yield file_ref(Path(item.path), *parts)

@@ -13,35 +13,38 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.students import Student
-from grader.intake.platforms import FORMS, Item
+from grader.intake.platforms import SCHEMES, Item
 from grader.results import result as results
 
-_NAMED = re.compile(r"_\d+_(?!.*\.next\.json$)")
+_UPLOAD_NAME = re.compile(r"_\d+_(?!.*\.next\.json$)")
 
 
 def migrate(out: Path, students: Collection[Student]) -> None:
     """Moves results from upload names to student names, keeping older grades as
     history. A platform's results are migrated only if at least one of them belongs to
     one of `students`, which shows that the class uses that platform."""
-    today = {student.file: student for student in students}
+    by_file = {student.file: student for student in students}
     items: list[Item] = []
     for path in sorted((out / "results").glob("[!.]*.json")):
-        if _NAMED.search(path.name) and (stored := results.load(path)) is not None:
+        if (
+            _UPLOAD_NAME.search(path.name)
+            and (stored := results.load(path)) is not None
+        ):
             # Make each name unique, because only the newest of several uploads with the
             # same name would be kept.
             items.append(Item(f"{stored.student.name} {len(items)}", path, False))
-    for form in FORMS:
-        own = [item for item in items if form.fits(item)]
-        sources = form.read(own) if own else []
-        if not any(source.student.file in today for source in sources):
+    for scheme in SCHEMES:
+        matching = [item for item in items if scheme.matches(item)]
+        sources = scheme.read(matching) if matching else []
+        if not any(source.student.file in by_file for source in sources):
             continue
         for source in sources:
             if source.problem is None:
-                student = today.get(source.student.file, source.student)
-                _join(out, student, [u.path for u in reversed(source.uploads)])
+                student = by_file.get(source.student.file, source.student)
+                _merge(out, student, [u.path for u in reversed(source.uploads)])
 
 
-def _join(out: Path, student: Student, older: list[Path]) -> None:
+def _merge(out: Path, student: Student, older: list[Path]) -> None:
     """Merges the results at `older` (oldest first) into one result with a history."""
     path = out / "results" / f"{student.file}.json"
     current = results.load(path)

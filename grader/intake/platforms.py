@@ -19,8 +19,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from grader.common.students import Source, Student, Upload, composed, safe_name
-from grader.intake.file_names import before_canvas
-from grader.intake.folder_reader import shown
+from grader.intake.file_names import strip_canvas_suffix
+from grader.intake.folder_reader import quoted
 
 
 @dataclass(frozen=True)
@@ -42,12 +42,12 @@ class Item:
 
 
 @dataclass(frozen=True)
-class Form:
+class Scheme:
     """A platform's naming scheme: its title, a predicate that recognizes its names, and
     a function that groups matching items into submissions."""
 
     title: str
-    fits: Callable[[Item], bool]
+    matches: Callable[[Item], bool]
     read: Callable[[Sequence[Item]], list[Source]]
 
 
@@ -55,13 +55,13 @@ class Form:
 
 _NUMBER = r"[1-9]\d*"
 # Text entries and URL submissions have no file ID.
-_TYPED = re.compile(rf".*_({_NUMBER}|anon_\w+)_(text|link)\.html")
+_TEXT_ENTRY = re.compile(rf".*_({_NUMBER}|anon_\w+)_(text|link)\.html")
 _ANONYMOUS = re.compile(rf"(?:LATE_)?anon_([A-Za-z0-9]+)_({_NUMBER})_(.+)", re.DOTALL)
 _CANVAS = re.compile(rf"_({_NUMBER})_({_NUMBER})_(?=.)")
 
 
 @dataclass(frozen=True)
-class _Named:
+class _CanvasName:
     """The fields parsed from a Canvas file name."""
 
     student: str
@@ -77,32 +77,32 @@ def _upload(item: Item, name: str, number: str) -> Upload:
     return Upload(name, item.path, item.member, int(number[:20]), item.is_folder)
 
 
-def _canvas_names(item: Item) -> list[_Named]:
+def _canvas_names(item: Item) -> list[_CanvasName]:
     """Returns every possible parse of a Canvas file name. There can be several, because
     students control both their display names and their file names."""
-    if is_typed(item.name):
+    if is_text_entry(item.name):
         return []
     anonymous = _ANONYMOUS.fullmatch(item.name)
     if anonymous:
         user, number, name = anonymous.groups()
         upload = _upload(item, name, number)
-        return [_Named(f"anonymous {user}", f"anon-{user}", upload)]
-    found, at = [], 0
-    while match := _CANVAS.search(item.name, at):
+        return [_CanvasName(f"anonymous {user}", f"anon-{user}", upload)]
+    found, start = [], 0
+    while match := _CANVAS.search(item.name, start):
         name = re.sub(r"_late$", "", item.name[: match.start()], flags=re.IGNORECASE)
         upload = _upload(item, item.name[match.end() :], match[2])
-        found.append(_Named(composed(name), match[1], upload))
-        at = match.start() + 1
+        found.append(_CanvasName(composed(name), match[1], upload))
+        start = match.start() + 1
     return found
 
 
-def is_typed(name: str) -> bool:
+def is_text_entry(name: str) -> bool:
     """Returns whether the file is a Canvas text entry or URL submission."""
-    return _TYPED.fullmatch(name) is not None
+    return _TEXT_ENTRY.fullmatch(name) is not None
 
 
 def _is_canvas(item: Item) -> bool:
-    return bool(_canvas_names(item)) or is_typed(item.name)
+    return bool(_canvas_names(item)) or is_text_entry(item.name)
 
 
 def _canvas(items: Sequence[Item]) -> list[Source]:
@@ -110,8 +110,8 @@ def _canvas(items: Sequence[Item]) -> list[Source]:
     # File IDs within one download have about the same number of digits. Use the
     # unambiguous names to rule out unlikely parses of the others.
     usual = {n[0].digits for _, n in named if len({each.user for each in n}) == 1}
-    by_user: dict[str, list[_Named]] = {}
-    doubtful = []
+    by_user: dict[str, list[_CanvasName]] = {}
+    ambiguous = []
     for item, names in named:
         likely = [
             n for n in names if not usual or min(usual) <= n.digits <= max(usual)
@@ -119,22 +119,22 @@ def _canvas(items: Sequence[Item]) -> list[Source]:
         if len({n.user for n in likely}) == 1:
             by_user.setdefault(likely[0].user, []).append(likely[0])
         else:
-            doubtful.append(_doubtful(item, likely))
-    return doubtful + [_canvas_source(user, found) for user, found in by_user.items()]
+            ambiguous.append(_ambiguous_source(item, likely))
+    return ambiguous + [_canvas_source(user, found) for user, found in by_user.items()]
 
 
-def _doubtful(item: Item, names: list[_Named]) -> Source:
+def _ambiguous_source(item: Item, names: list[_CanvasName]) -> Source:
     users = " or ".join(dict.fromkeys(name.user for name in names))
     student = Student(composed(item.name), safe_name(item.name))
     problem = (
-        f"{shown(item.name)} could belong to Canvas user {users}. Look up the "
+        f"{quoted(item.name)} could belong to Canvas user {users}. Look up the "
         "student in Canvas, and rename the file to name_USER_FILE_upload so that it "
         "contains only one user ID."
     )
     return Source(student, item.path, problem=problem)
 
 
-def _canvas_source(user: str, found: list[_Named]) -> Source:
+def _canvas_source(user: str, found: list[_CanvasName]) -> Source:
     """Builds a student's submission from the newest upload of each file name."""
     number = user if user.isdigit() else ""
     student = Student(found[0].student or user, f"canvas-{user}", canvas=number)
@@ -146,7 +146,7 @@ def _canvas_source(user: str, found: list[_Named]) -> Source:
         by_number = {upload.number: upload for upload in (*first, *second)}
         newest: dict[str, Upload] = {}
         for _, upload in sorted(by_number.items()):
-            newest[before_canvas(upload.name)] = upload
+            newest[strip_canvas_suffix(upload.name)] = upload
         uploads = tuple(reversed(newest.values()))
         return Source(student, uploads[0].path, uploads=uploads)
 
@@ -176,24 +176,26 @@ def _moodle(items: Sequence[Item]) -> list[Source]:
             found.setdefault(key, []).append((item, match[5] or ""))
     names = [name for name, _ in found]
     sources = []
-    for (name, number), own in found.items():
-        alone = names.count(name) == 1
+    for (name, number), entries in found.items():
+        unique = names.count(name) == 1
         # A single-word name could collide with another student's login.
         full = name if " " in name else f"{name} of Moodle"
-        student = Student(name, safe_name(full if alone else f"{name} {number}"))
-        folders = [item for item, _ in own if item.is_folder]
+        student = Student(name, safe_name(full if unique else f"{name} {number}"))
+        folders = [item for item, _ in entries if item.is_folder]
         uploads = tuple(
             Upload(upload, item.path, item.member)
-            for item, upload in own
+            for item, upload in entries
             if not item.is_folder
         )
         if folders:
             source = folders[0].source(student)
             rivals = [folder.source(student) for folder in folders[1:]]
-            rivals += [Source(student, own[0][0].path, uploads=uploads)] * bool(uploads)
+            rivals += [Source(student, entries[0][0].path, uploads=uploads)] * bool(
+                uploads
+            )
             sources.append(replace(source, rivals=tuple(rivals)))
         else:
-            sources.append(Source(student, own[0][0].path, uploads=uploads))
+            sources.append(Source(student, entries[0][0].path, uploads=uploads))
     return sources
 
 
@@ -201,14 +203,14 @@ def _moodle(items: Sequence[Item]) -> list[Source]:
 
 _LOGIN = r"[A-Za-z0-9][A-Za-z0-9-]{0,38}"
 _LAB = re.compile(r"(.*-)?lab-?\d+[a-z]?-", re.IGNORECASE)
-SUBMISSIONS = "-submissions"  # Suffix of the folder that `gh classroom clone` creates.
+SUBMISSIONS = "-submissions"  # folder suffix used by `gh classroom clone`
 
 
 def _is_repository(item: Item) -> bool:
     return item.is_folder and item.member is None and (item.path / ".git").exists()
 
 
-def assignment(names: Sequence[str], folder: str) -> str:
+def assignment_prefix(names: Sequence[str], folder: str) -> str:
     """Returns the assignment prefix of the repository names, including the hyphen."""
     slug = folder.removesuffix(SUBMISSIONS) + "-"
     if folder.endswith(SUBMISSIONS) and all(name.startswith(slug) for name in names):
@@ -221,7 +223,7 @@ def assignment(names: Sequence[str], folder: str) -> str:
 
 
 def _classroom(items: Sequence[Item]) -> list[Source]:
-    prefix = assignment([item.name for item in items], items[0].path.parent.name)
+    prefix = assignment_prefix([item.name for item in items], items[0].path.parent.name)
     sources = []
     for item in items:
         login = composed(item.name.removeprefix(prefix)) or item.name
@@ -232,10 +234,10 @@ def _classroom(items: Sequence[Item]) -> list[Source]:
     return sources
 
 
-FORMS = (
-    Form("Canvas download", _is_canvas, _canvas),
-    Form("Moodle export", _is_moodle, _moodle),
-    Form("GitHub Classroom repositories", _is_repository, _classroom),
+SCHEMES = (
+    Scheme("Canvas download", _is_canvas, _canvas),
+    Scheme("Moodle export", _is_moodle, _moodle),
+    Scheme("GitHub Classroom repositories", _is_repository, _classroom),
 )
 
 
@@ -245,20 +247,20 @@ def is_download(name: str) -> bool:
     return re.fullmatch(r"(.*[-_ ])?submissions([- ]\d+| ?\(\d+\))?", name) is not None
 
 
-def named(item: Item) -> bool:
+def has_platform_name(item: Item) -> bool:
     """Returns whether the item has a Canvas or Moodle name. Such an item is part of a
     submission even if it is only a text file."""
     return _is_canvas(item) or _is_moodle(item)
 
 
-def recognised(items: Sequence[Item]) -> Form | None:
+def detect_scheme(items: Sequence[Item]) -> Scheme | None:
     """Returns the naming scheme that the majority of the items match, or None."""
-    for form in FORMS:
-        if 2 * sum(map(form.fits, items)) > len(items):
-            return form
+    for scheme in SCHEMES:
+        if 2 * sum(map(scheme.matches, items)) > len(items):
+            return scheme
     # Repositories that were copied without .git can still be recognized by name.
     names = [item.name for item in items if item.is_folder]
     if len(names) > 1 and len(names) == len(items):
-        if _LAB.match(assignment(names, items[0].path.parent.name)):
-            return replace(FORMS[-1], fits=lambda item: True)
+        if _LAB.match(assignment_prefix(names, items[0].path.parent.name)):
+            return replace(SCHEMES[-1], matches=lambda item: True)
     return None

@@ -13,13 +13,13 @@ from grader.common.students import Source, Upload
 from grader.common.submission import Submission
 from grader.intake import class_zip, folder_reader, split_files, submission_contents
 from grader.intake.archives import archive_stem
-from grader.intake.folder_reader import Leaf, Refusal, shown
+from grader.intake.folder_reader import FileRef, Refusal, quoted
 from grader.intake.select_files import Choice, candidate, remarks
-from grader.intake.source_text import essence
+from grader.intake.source_text import canonical_form
 from grader.sandbox.slot import Shelter
 from labs.course.lab import Lab
 
-NOT_THERE = "it was not in the same folder as this lab's files"
+NOT_SUBMITTED = "it was not in the same folder as this lab's files"
 UNTOUCHED = "your copy is the unmodified starter"
 
 
@@ -37,35 +37,39 @@ def read_submission(
     """
     if source.problem is not None:
         return Submission(refusal=source.problem)
-    taken = _take(source, lab, reference or {}, shelter)
+    submission = _read(source, lab, reference or {}, shelter)
     for rival in source.rivals:
-        other = _take(rival, lab, reference or {}, shelter)
-        if _gist(other) != _gist(taken):
-            names = ", ".join(shown(s.path.name) for s in (source, *source.rivals))
+        other = _read(rival, lab, reference or {}, shelter)
+        if _comparison_key(other) != _comparison_key(submission):
+            names = ", ".join(quoted(s.path.name) for s in (source, *source.rivals))
             return Submission(
-                refusal="There are several submissions with this name, and they differ: "
-                f"{names}. Keep only one."
+                refusal="There are several submissions with this name, and they "
+                f"differ: {names}. Keep only one."
             )
-    return taken
+    return submission
 
 
-def _gist(taken: Submission) -> object:
-    return taken.refusal or {name: essence(data) for name, data in taken.files.items()}
+def _comparison_key(submission: Submission) -> object:
+    return submission.refusal or {
+        name: canonical_form(data) for name, data in submission.files.items()
+    }
 
 
-def _take(
+def _read(
     source: Source, lab: Lab, reference: Mapping[str, str], shelter: Shelter | None
 ) -> Submission:
     try:
         uploads = list(_uploads(source, lab))
-        choice = submission_contents.layered(uploads, lab, shelter)
+        choice = submission_contents.select_from_uploads(uploads, lab, shelter)
         own = {name: _text(choice, name) for name in lab.files if name in choice.files}
     except Refusal as refusal:
         return Submission(refusal=str(refusal))
     missing = [name for name in lab.files if name not in own]
     if missing:
-        alone = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
-        return Submission(refusal=_missing(missing, lab, choice, alone), absent=not own)
+        only_file = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
+        return Submission(
+            refusal=_missing_message(missing, lab, choice, only_file), absent=not own
+        )
     if len(choice.split) > lab.limits.split_files:
         return Submission(
             refusal=f"More than {lab.limits.split_files} files have names like "
@@ -73,19 +77,19 @@ def _take(
         )
     earlier, replaced = _earlier(choice, lab, reference)
     parts = {
-        name: candidate(lab, name, piece).text for name, piece in choice.split.items()
+        name: candidate(lab, name, loaded).text for name, loaded in choice.split.items()
     }
-    unread = [
-        f"{shown(name)} was ignored: {text}"
+    ignored = [
+        f"{quoted(name)} was ignored: {text}"
         for name, text in parts.items()
         if isinstance(text, Refusal)
     ]
     own |= {name: text for name, text in parts.items() if isinstance(text, bytes)}
-    added = split_files.of_reference(own | earlier)
-    lacking = split_files.lacking(own, {*parts, *added})
-    if lacking is not None:
-        return Submission(refusal=lacking)
-    said = [
+    added = split_files.reference_helpers(own | earlier)
+    header_error = split_files.missing_header(own, {*parts, *added})
+    if header_error is not None:
+        return Submission(refusal=header_error)
+    reference_remark = [
         "These files are copies of the reference solution, so its helper files were "
         "added."
     ]
@@ -93,21 +97,23 @@ def _take(
         own | added,
         earlier=earlier,
         reference=replaced,
-        remarks=(*remarks(choice), *unread, *(said if added else ())),
-        untouched=all(choice.files[name].unwritten for name in lab.files),
+        remarks=(*remarks(choice), *ignored, *(reference_remark if added else ())),
+        untouched=all(choice.files[name].is_starter for name in lab.files),
     )
 
 
-def _missing(missing: list[str], lab: Lab, choice: Choice, alone: str) -> str:
-    sentence = (
+def _missing_message(
+    missing: list[str], lab: Lab, choice: Choice, only_file: str
+) -> str:
+    message = (
         f"{', '.join(missing)} {'is' if len(missing) == 1 else 'are'} missing. "
         f"Submit {', '.join(lab.files)} at the top level or in a single folder."
     )
     if choice.similar:
-        return f"{sentence} If you meant to submit {choice.similar[0]}, rename it."
-    if alone and archive_stem(alone) is None:
-        return f"{sentence} The submission contains only {shown(alone)}."
-    return sentence
+        return f"{message} If you meant to submit {choice.similar[0]}, rename it."
+    if only_file and archive_stem(only_file) is None:
+        return f"{message} The submission contains only {quoted(only_file)}."
+    return message
 
 
 def _text(choice: Choice, name: str) -> bytes:
@@ -117,29 +123,29 @@ def _text(choice: Choice, name: str) -> bytes:
     return text
 
 
-def _uploads(source: Source, lab: Lab) -> Iterator[Sequence[Leaf]]:
+def _uploads(source: Source, lab: Lab) -> Iterator[Sequence[FileRef]]:
     """Yields the files of each upload in a submission, newest upload first."""
     if not source.uploads:
-        yield _beneath(source.path, source.prefix, lab)
-    for uploads in _layers(source.uploads):
+        yield _files_under(source.path, source.prefix, lab)
+    for uploads in _group_uploads(source.uploads):
         if uploads[0].is_folder:
             upload = uploads[0]
             prefix = f"{upload.member}/" if upload.member is not None else None
-            yield _beneath(upload.path, prefix, lab)
+            yield _files_under(upload.path, prefix, lab)
         else:
-            yield [_leaf(upload) for upload in uploads]
+            yield [_upload_ref(upload) for upload in uploads]
 
 
-def _beneath(path: Path, prefix: str | None, lab: Lab) -> Sequence[Leaf]:
+def _files_under(path: Path, prefix: str | None, lab: Lab) -> Sequence[FileRef]:
     """Returns the files under a folder, or just `path` if it is not a folder."""
     if prefix is not None:
-        return list(class_zip.opened(path).files(prefix, lab.limits))
+        return list(class_zip.open_zip(path).files(prefix, lab.limits))
     if path.is_dir() and not path.is_symlink():
         return list(folder_reader.files(path, lab.limits))
-    return [folder_reader.leaf(path)]
+    return [folder_reader.file_ref(path)]
 
 
-def _layers(uploads: Sequence[Upload]) -> Iterator[Sequence[Upload]]:
+def _group_uploads(uploads: Sequence[Upload]) -> Iterator[Sequence[Upload]]:
     """Groups the uploads, newest first: each archive or folder on its own, and all
     loose files together. An archive may supersede loose files or vice versa, and the
     platform's upload numbers give the order."""
@@ -154,10 +160,10 @@ def _layers(uploads: Sequence[Upload]) -> Iterator[Sequence[Upload]]:
             yield files
 
 
-def _leaf(upload: Upload) -> Leaf:
+def _upload_ref(upload: Upload) -> FileRef:
     if upload.member is not None:
-        return class_zip.opened(upload.path).leaf(upload.member, (upload.name,))
-    return Leaf((upload.name,), folder_reader.leaf(upload.path).read)
+        return class_zip.open_zip(upload.path).file_ref(upload.member, (upload.name,))
+    return FileRef((upload.name,), folder_reader.file_ref(upload.path).read)
 
 
 def _earlier(
@@ -174,10 +180,10 @@ def _earlier(
         if name in reference:
             replaced[name] = reference[name]
         elif found is None:
-            replaced[name] = NOT_THERE
+            replaced[name] = NOT_SUBMITTED
         elif isinstance(found.text, Refusal):
             replaced[name] = str(found.text)
-        elif found.unwritten:
+        elif found.is_starter:
             replaced[name] = UNTOUCHED
         else:
             earlier[name] = found.text

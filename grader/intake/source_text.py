@@ -10,9 +10,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from grader.intake.folder_reader import Refusal, shown
+from grader.intake.folder_reader import Refusal, quoted
 
-_MARKS = (  # UTF-32 comes first, because its LE mark starts with that of UTF-16
+_BOMS = (  # UTF-32 comes first, because its LE mark starts with that of UTF-16
     (b"\xff\xfe\0\0", "utf-32-le"),
     (b"\0\0\xfe\xff", "utf-32-be"),
     (b"\xff\xfe", "utf-16-le"),
@@ -44,7 +44,7 @@ def _line_feeds(match: re.Match[str]) -> str:
     return "\n" if match[0].endswith("\n") else "\n" * len(match[0])
 
 
-def plain(name: str, data: bytes) -> bytes:
+def decode_source(name: str, data: bytes) -> bytes:
     """Returns the text of a C file as UTF-8. Raises Refusal if the file is not text."""
     text = _decoded(name, data)
     if text is None:  # already UTF-8, but may have bare CR line endings
@@ -53,7 +53,7 @@ def plain(name: str, data: bytes) -> bytes:
         text = data.decode()
     text = _RETURNS.sub(_line_feeds, text.lstrip("\ufeff"))
     if "\0" in text:
-        raise _no_text(name, "it contains NUL bytes")
+        raise _not_text(name, "it contains NUL bytes")
     return text.encode("utf-8", "replace")
 
 
@@ -61,32 +61,32 @@ def _decoded(name: str, data: bytes) -> str | None:
     """Decodes a file. Returns None if it is already UTF-8 without a byte order mark."""
     for start, what in _DOCUMENTS:
         if data.startswith(start):
-            raise _no_text(name, f"it is {what}")
-    for mark, encoding in _MARKS:
+            raise _not_text(name, f"it is {what}")
+    for mark, encoding in _BOMS:
         if data.startswith(mark):
             return _decode(name, data[len(mark) :], encoding)
     if b"\0" in data:
-        return _decode(name, data, _without_mark(name, data))
+        return _decode(name, data, _guess_utf16(name, data))
     try:
         data.decode()
         return None
     except UnicodeDecodeError:
         pass
     if len(_CONTROLS.findall(data)) > len(data) // 50:
-        raise _no_text(name, "it contains binary data")
+        raise _not_text(name, "it contains binary data")
     return data.decode("latin-1").translate(_WINDOWS)
 
 
-def _without_mark(name: str, data: bytes) -> str:
+def _guess_utf16(name: str, data: bytes) -> str:
     """Guesses the byte order of UTF-16 text that has no byte order mark. Nearly every
     character of C code is ASCII, so one of its two bytes is zero."""
     even, odd = data[::2].count(0), data[1::2].count(0)
-    most = len(data) // 2 * 0.7
-    if odd > most and even < len(data) // 20:
+    threshold = len(data) // 2 * 0.7
+    if odd > threshold and even < len(data) // 20:
         return "utf-16-le"
-    if even > most and odd < len(data) // 20:
+    if even > threshold and odd < len(data) // 20:
         return "utf-16-be"
-    raise _no_text(name, "it contains NUL bytes")
+    raise _not_text(name, "it contains NUL bytes")
 
 
 def _decode(name: str, data: bytes, encoding: str) -> str:
@@ -95,15 +95,15 @@ def _decode(name: str, data: bytes, encoding: str) -> str:
     except UnicodeDecodeError:
         if encoding == "utf-8":
             return data.decode("latin-1").translate(_WINDOWS)
-        raise _no_text(
+        raise _not_text(
             name, f"it has a {encoding.upper()} byte order mark but invalid contents"
         )
 
 
-def _no_text(name: str, why: str) -> Refusal:
+def _not_text(name: str, reason: str) -> Refusal:
     return Refusal(
-        f"{shown(name)} is not a text file: {why}. Save it as plain text (UTF-8) and "
-        "check its contents before you submit it."
+        f"{quoted(name)} is not a text file: {reason}. Save it as plain text (UTF-8) "
+        "and check its contents before you submit it."
     )
 
 
@@ -115,28 +115,30 @@ _QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
 _TOKENS = re.compile(_COMMENT + rb"|\s+|" + _QUOTED, re.DOTALL)
 _COMMENTS = re.compile(_COMMENT + rb"|" + _QUOTED, re.DOTALL)
 _SPACE = b" \t\n\r\v\f"
-_BROKEN_LINE = re.compile(rb"\\\r?\n")
+_LINE_CONTINUATION = re.compile(rb"\\\r?\n")
 
 
-def essence(data: bytes) -> bytes:
+def canonical_form(data: bytes) -> bytes:
     """Returns C source text without comments and without whitespace outside literals.
 
     released_starters.txt stores hashes of this form, so the output must not change.
     """
-    parts = _COMMENTS.split(_BROKEN_LINE.sub(b"", data))
+    parts = _COMMENTS.split(_LINE_CONTINUATION.sub(b"", data))
     # Even elements are code. Odd elements are literals, or None for comments.
     parts[::2] = [part.translate(None, _SPACE) for part in parts[::2]]
     return b"".join(filter(None, parts))
 
 
-_OPENING = re.compile(rb"\b([A-Za-z_]\w*)\s*\([^(){};]*(?:\([^()]*\)[^(){};]*)*\)\s*\{")
+_FUNCTION_HEAD = re.compile(
+    rb"\b([A-Za-z_]\w*)\s*\([^(){};]*(?:\([^()]*\)[^(){};]*)*\)\s*\{"
+)
 _STATEMENTS = frozenset((b"if", b"for", b"while", b"switch"))
 
 
 def functions(data: bytes) -> frozenset[bytes]:
     """Returns the names of the functions that a C file defines, using a heuristic."""
     bare = _TOKENS.sub(lambda match: b"0" if match[1] else b" ", data)
-    return frozenset(_OPENING.findall(bare)) - _STATEMENTS
+    return frozenset(_FUNCTION_HEAD.findall(bare)) - _STATEMENTS
 
 
 _BETWEEN_QUOTES = re.compile(rb'"([^"\n]+)(?=")')
@@ -146,16 +148,16 @@ _DIRECTIVE = re.compile(
 )
 
 
-def in_quotes(data: bytes) -> set[str]:
+def quoted_strings(data: bytes) -> set[str]:
     """Returns all text that lies between double quotes. This is a cheap superset of the
     headers that the file includes with quotes."""
-    found = _BETWEEN_QUOTES.findall(_BROKEN_LINE.sub(b"", data))
+    found = _BETWEEN_QUOTES.findall(_LINE_CONTINUATION.sub(b"", data))
     return {name.decode("utf-8", "replace") for name in found}
 
 
-def included(data: bytes) -> Iterator[str]:
+def required_headers(data: bytes) -> Iterator[str]:
     """Yields the headers that a C file includes with quotes, outside any #if block."""
-    joined = _BROKEN_LINE.sub(b"", data)
+    joined = _LINE_CONTINUATION.sub(b"", data)
     bare = _COMMENTS.sub(lambda match: match[1] or b" ", joined)
     depth = 0
     for word, header in _DIRECTIVE.findall(bare):
@@ -165,20 +167,20 @@ def included(data: bytes) -> Iterator[str]:
 
 
 _INCLUDE = re.compile(rb'#include["<][^">]*[">]')  # the canonical form has no spaces
-_MARK = re.compile(rb"[{};]")
+_DELIMITER = re.compile(rb"[{};]")
 _DEPTHS = {b"{": 1, b"}": -1, b";": 0}
 
 
 def definitions(text: bytes) -> Iterator[bytes]:
     """Splits text in canonical form into top-level definitions of functions, types and
     variables. Ignores #include directives."""
-    begin, depth = 0, 0
+    start, depth = 0, 0
     text = _INCLUDE.sub(b"", text)
-    for mark in _MARK.finditer(text):
+    for mark in _DELIMITER.finditer(text):
         depth += _DEPTHS[mark[0]]
         if depth <= 0 and mark[0] != b"{":
-            if mark.end() - begin > 1 or mark[0] != b";":
-                yield text[begin : mark.end()]
-            begin = mark.end()
-    if text[begin:] not in (b"", b";"):
-        yield text[begin:]
+            if mark.end() - start > 1 or mark[0] != b";":
+                yield text[start : mark.end()]
+            start = mark.end()
+    if text[start:] not in (b"", b";"):
+        yield text[start:]

@@ -13,9 +13,9 @@ import unicodedata
 from collections.abc import Collection, Iterable, Mapping
 from functools import cache
 
-from grader.intake.file_names import known
-from grader.intake.folder_reader import Piece, shown
-from grader.intake.source_text import functions, in_quotes, included
+from grader.intake.file_names import lab_file_names
+from grader.intake.folder_reader import LoadedFile, quoted
+from grader.intake.source_text import functions, quoted_strings, required_headers
 from labs.course.lab import ROOT, with_split
 
 _NAME = re.compile(r"(.+?)\.([ch])(?:\.(?:txt|text))*", re.DOTALL)
@@ -26,9 +26,9 @@ _COPY = re.compile(
 _LEGAL = re.compile(r"[A-Za-z0-9_.-]+")  # must match build-host.sh
 
 
-def whole(name: str, files: Collection[str]) -> str | None:
+def parent_file(name: str, files: Collection[str]) -> str | None:
     """Returns the lab file that a file with this name was split from, or None."""
-    if name in known() or name in files or _NAME.fullmatch(name) is None:
+    if name in lab_file_names() or name in files or _NAME.fullmatch(name) is None:
         return None
     name = unicodedata.normalize("NFKC", name).strip()
     found = [f for f in files if name.startswith(f.removesuffix(".c") + "_")]
@@ -42,69 +42,75 @@ def _original(name: str) -> str:
     return f"{_COPY.sub('', match[1])}.{match[2]}"
 
 
-def named(pieces: Iterable[Piece]) -> dict[str, Piece]:
+def by_build_name(loaded_files: Iterable[LoadedFile]) -> dict[str, LoadedFile]:
     """Returns a folder's helper files, keyed by the names to use in the build."""
-    pieces = list(pieces)
-    found = {each.name: each for each in pieces if _LEGAL.fullmatch(each.name)}
+    loaded_files = list(loaded_files)
+    found = {each.name: each for each in loaded_files if _LEGAL.fullmatch(each.name)}
     found = {name: each for name, each in found.items() if name.endswith((".c", ".h"))}
-    renamed: dict[str, list[Piece]] = {}
-    for each in pieces:
+    renamed: dict[str, list[LoadedFile]] = {}
+    for each in loaded_files:
         renamed.setdefault(_original(each.name), []).append(each)
-    for name, several in renamed.items():
-        if name in found or len({each.data for each in several}) > 1:
+    for name, copies in renamed.items():
+        if name in found or len({each.data for each in copies}) > 1:
             continue  # the name is taken, or the copies are ambiguous
         if name.endswith(".c"):  # a header may be included under either name
-            found = {key: each for key, each in found.items() if each not in several}
-        found[name] = several[0]
+            found = {key: each for key, each in found.items() if each not in copies}
+        found[name] = copies[0]
     return found
 
 
 @cache
-def contract(file: str) -> frozenset[bytes]:
+def starter_functions(file: str) -> frozenset[bytes]:
     """Returns the names of the functions that the starter for `file` defines."""
     path = ROOT / "starter" / file
     return functions(path.read_bytes()) if path.is_file() else frozenset()
 
 
-def has_contract(text: object, file: str) -> bool:
+def defines_lab_function(text: object, file: str) -> bool:
     """Returns whether `text` defines any function of the starter for `file`."""
-    return isinstance(text, bytes) and bool(functions(text) & contract(file))
+    return isinstance(text, bytes) and bool(functions(text) & starter_functions(file))
 
 
 def is_version(text: bytes, file: str, others: Iterable[bytes]) -> bool:
     """Returns whether `text` is another version of the lab's `file` rather than a
     helper. This is the case if it defines a starter function that one of `others` also
     defines."""
-    own = functions(text) & contract(file)
+    own = functions(text) & starter_functions(file)
     return any(own & functions(other) for other in others)
 
 
-def lacking(taken: Mapping[str, bytes], split: Collection[str]) -> str | None:
+def missing_header(
+    submitted: Mapping[str, bytes], split: Collection[str]
+) -> str | None:
     """Returns a refusal message if a lab file unconditionally includes a helper header
     that was not submitted, or None otherwise."""
-    files = known().intersection(taken)
+    files = lab_file_names().intersection(submitted)
     for file in sorted(files):
-        named = in_quotes(taken[file]).difference(split)
-        missing = {header for header in named if whole(header, files) is not None}
-        for header in included(taken[file]) if missing else ():
+        named = quoted_strings(submitted[file]).difference(split)
+        missing = {header for header in named if parent_file(header, files) is not None}
+        for header in required_headers(submitted[file]) if missing else ():
             if header in missing:
                 return (
-                    f"{shown(header)}, which {file} includes, is missing. Submit "
+                    f"{quoted(header)}, which {file} includes, is missing. Submit "
                     "both files."
                 )
     return None
 
 
-def of_reference(taken: Mapping[str, bytes]) -> dict[str, bytes]:
+def reference_helpers(submitted: Mapping[str, bytes]) -> dict[str, bytes]:
     """Returns the reference solution's missing helper files if every submitted file is
     a copy of a reference file. Instructors submit such copies to check that grading
     works. Returns nothing if any file differs, because that file could read the
     reference code."""
     solution = ROOT / "solution"
-    own = {name: solution / name for name in taken}
-    if not all(p.is_file() and p.read_bytes() == taken[n] for n, p in own.items()):
+    own = {name: solution / name for name in submitted}
+    if not all(p.is_file() and p.read_bytes() == submitted[n] for n, p in own.items()):
         return {}
-    beside = with_split(solution, [name for name in taken if name in known()])
+    all_names = with_split(
+        solution, [name for name in submitted if name in lab_file_names()]
+    )
     return {
-        name: (solution / name).read_bytes() for name in beside if name not in taken
+        name: (solution / name).read_bytes()
+        for name in all_names
+        if name not in submitted
     }

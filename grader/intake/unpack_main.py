@@ -31,19 +31,21 @@ if TYPE_CHECKING:
 
 HEAD = struct.Struct(">BBII")  # kind, nesting depth, name length, data length
 # Record kinds. A kind of REFUSED or above gives the reason for rejecting an archive.
-READY, LISTED, FILE, LARGE, LOCKED, BROKEN, END = range(7)
+READY, LISTED, FILE, LARGE, ENCRYPTED, BROKEN, END = range(7)
 REFUSED = 10
-DAMAGED, MANY, BIG, LINK, PASSWORD, DEEP, UNNAMED = range(REFUSED, REFUSED + 7)
+DAMAGED, TOO_MANY, TOO_BIG, LINK, PASSWORD, TOO_DEEP, BAD_NAME = range(
+    REFUSED, REFUSED + 7
+)
 
 DEPTH_MAX = 3  # maximum nesting depth of archives
-FOUND_MAX = 32 << 20  # maximum total bytes of file contents in the output
+OUTPUT_MAX = 32 << 20  # maximum total bytes of file contents in the output
 NAME_MAX = 1_000  # longer names are truncated here and refused by the grader
-HOLD_MAX = 1 << 30  # address space limit in bytes
+MEMORY_MAX = 1 << 30  # address space limit in bytes
 
-NO_ROOM = 74  # exit status if OUT cannot be written
+NO_SPACE = 74  # exit status if OUT cannot be written
 
 # Files and folders that operating systems and tools create in students' folders.
-NOISE = frozenset(
+TOOL_METADATA = frozenset(
     b".git .svn .hg .vscode .idea .vs .history .cache .ccls-cache .clangd .DS_Store "
     b"__MACOSX __pycache__ .Trashes .Spotlight-V100 .fseventsd .TemporaryItems "
     b".AppleDouble $RECYCLE.BIN Thumbs.db desktop.ini Icon\r".split(b" ")
@@ -82,9 +84,11 @@ ZIP, RAW = 0x50000, 0x90000  # return values of archive_format()
 KIND, REGULAR, FOLDER = 0o170000, 0o100000, 0o040000
 
 
-def is_noise(parts: list[bytes]) -> bool:
+def is_tool_metadata(parts: list[bytes]) -> bool:
     """Returns whether a path is tool metadata, such as .git/HEAD or ._ring.c."""
-    return any(part in NOISE or part.startswith((b"._", b".#")) for part in parts)
+    return any(
+        part in TOOL_METADATA or part.startswith((b"._", b".#")) for part in parts
+    )
 
 
 def is_archive(name: bytes, start: bytes) -> bool:
@@ -104,14 +108,14 @@ class Budget:
     """The limits that all archives of a submission share."""
 
     def __init__(self, entries: int, unpacked: int, file: int, archive: int) -> None:
-        self.entries, self.bytes, self.found = entries, unpacked, FOUND_MAX
+        self.entries, self.bytes, self.output = entries, unpacked, OUTPUT_MAX
         # size limits for one file and for one nested archive
         self.file, self.archive = file, archive
 
     def unpack(self, size: int) -> None:
         self.bytes -= size
         if self.bytes < 0:
-            raise Refused(BIG)
+            raise Refused(TOO_BIG)
 
 
 class Library:
@@ -167,13 +171,13 @@ class Archive:
             try:
                 end = self.ffi.read_next_header2(self.archive, self.entry)
             except self.library.error:
-                locked = self.ffi.read_has_encrypted_entries(self.archive) > 0
-                raise Refused(PASSWORD if locked else DAMAGED) from None
+                encrypted = self.ffi.read_has_encrypted_entries(self.archive) > 0
+                raise Refused(PASSWORD if encrypted else DAMAGED) from None
             if end == self.ffi.ARCHIVE_EOF:
                 return
             name = self.ffi.entry_pathname(self.entry)
             if name is None:  # the name is flagged as Unicode but is invalid
-                raise Refused(UNNAMED)
+                raise Refused(BAD_NAME)
             if self.ffi.format(self.archive) == RAW:
                 if self.ffi.filter_count(self.archive) < 2:
                     raise Refused(DAMAGED)  # neither an archive nor a compressed file
@@ -194,15 +198,15 @@ class Archive:
         return max(0, int(self.ffi.entry_size(self.entry)))
 
     @property
-    def locked(self) -> bool:
+    def encrypted(self) -> bool:
         return bool(self.ffi.entry_is_encrypted(self.entry) > 0)
 
     def read(self, limit: int) -> bytes:
         """Reads up to `limit` more bytes of the current entry."""
         found, buffer = bytearray(), self.library.buffer
         while len(found) < limit:
-            most = min(len(buffer), limit - len(found))
-            size = self.ffi.read_data(self.archive, buffer, most)
+            maximum = min(len(buffer), limit - len(found))
+            size = self.ffi.read_data(self.archive, buffer, maximum)
             if size == 0:
                 break
             found += buffer.raw[:size]
@@ -215,19 +219,19 @@ def unpack(
     """Writes records for all entries of an archive and of its nested archives."""
     inner: list[tuple[bytes, bytes]] = []
     archive = Archive(library, data, name.rpartition(b"/")[2])
-    above = name + b"/" if depth else b""
+    prefix = name + b"/" if depth else b""
     try:
         for path in archive.names():
-            if is_noise(path.split(b"/")):
+            if is_tool_metadata(path.split(b"/")):
                 budget.unpack(archive.skipped)
                 continue
             budget.entries -= 1
             if budget.entries < 0:
-                raise Refused(MANY)
+                raise Refused(TOO_MANY)
             kind = archive.kind
             if kind not in (REGULAR, FOLDER):
                 raise Refused(LINK, path)
-            full = above + path
+            full = prefix + path
             if kind == FOLDER or path.endswith(b"/"):
                 write(LISTED, depth, full)
                 budget.unpack(archive.skipped)
@@ -240,7 +244,7 @@ def unpack(
     for path, found in inner:
         try:
             if depth + 1 >= DEPTH_MAX:
-                raise Refused(DEEP)
+                raise Refused(TOO_DEEP)
             unpack(library, found, path, depth + 1, budget, write)
         # Matters only if the lab's files are not found elsewhere.
         except Refused as refused:
@@ -250,11 +254,11 @@ def unpack(
 def _file(
     archive: Archive, path: bytes, full: bytes, depth: int, budget: Budget, write: Write
 ) -> bytes | None:
-    """Writes the record for one file. Returns its contents if it is a nested archive."""
+    """Writes the record for one file. Returns its contents if it is an archive."""
     header = b"_" in path and path.lower().endswith(HEADER)
     wanted = header or path.lower().endswith(SOURCES)
-    if archive.locked:
-        write(LOCKED if wanted else LISTED, depth, full)
+    if archive.encrypted:
+        write(ENCRYPTED if wanted else LISTED, depth, full)
         return None
     try:
         start = archive.read(budget.file + 1 if wanted else MAGIC_MAX)
@@ -267,14 +271,14 @@ def _file(
         write(BROKEN if wanted else LISTED, depth, full)
         return None
     budget.unpack(max(archive.skipped, len(start)))
-    if not wanted or (header and len(start) > budget.found):
+    if not wanted or (header and len(start) > budget.output):
         write(LISTED, depth, full)
     elif len(start) > budget.file:
         write(LARGE, depth, full)
     else:
-        budget.found -= len(start)
-        if budget.found < 0:
-            raise Refused(BIG)
+        budget.output -= len(start)
+        if budget.output < 0:
+            raise Refused(TOO_BIG)
         write(FILE, depth, full, start)
     return None
 
@@ -285,36 +289,36 @@ def records(file: BinaryIO) -> Write:
         try:
             file.write(HEAD.pack(kind, depth, len(name), len(data)) + name + data)
         except OSError:
-            os._exit(NO_ROOM)
+            os._exit(NO_SPACE)
 
     return write
 
 
-def limit_itself() -> None:
+def set_resource_limits() -> None:
     """Sets resource limits, in case the program runs without a sandbox."""
-    for what, most in (
-        (resource.RLIMIT_AS, HOLD_MAX),
+    for rlimit, maximum in (
+        (resource.RLIMIT_AS, MEMORY_MAX),
         (resource.RLIMIT_CPU, 20),
-        (resource.RLIMIT_FSIZE, 2 * FOUND_MAX),
+        (resource.RLIMIT_FSIZE, 2 * OUTPUT_MAX),
         (resource.RLIMIT_CORE, 0),
     ):
-        hard = resource.getrlimit(what)[1]
-        most = most if hard == resource.RLIM_INFINITY else min(most, hard)
+        hard = resource.getrlimit(rlimit)[1]
+        maximum = maximum if hard == resource.RLIM_INFINITY else min(maximum, hard)
         # exceeding a soft limit raises a specific signal
-        resource.setrlimit(what, (most, hard))
+        resource.setrlimit(rlimit, (maximum, hard))
 
 
-def main(folder: str, out: str, *words: str) -> None:
-    limit_itself()
+def main(folder: str, out: str, *args: str) -> None:
+    set_resource_limits()
     # libarchive converts names to the encoding of the locale.
     locale.setlocale(locale.LC_CTYPE, "C.UTF-8")
     sys.path += ["/usr/lib/python3/dist-packages"]
     library = Library()
-    budget = Budget(*map(int, words[:4]))
+    budget = Budget(*map(int, args[:4]))
     with open(f"{out}/found", "wb", buffering=0) as file:
         write = records(file)
         write(READY, 0)
-        for number, name in enumerate(words[4:]):
+        for number, name in enumerate(args[4:]):
             with open(f"{folder}/{number}", "rb") as archive:
                 data = archive.read()
             try:
@@ -322,7 +326,7 @@ def main(folder: str, out: str, *words: str) -> None:
             except Refused as refused:
                 write(refused.kind, 0, b"", refused.name)
             except MemoryError:
-                write(BIG, 0)
+                write(TOO_BIG, 0)
             write(END, 0)
 
 

@@ -31,7 +31,7 @@ REFUSED = "refused"  # used instead of a score when there is no grade
 # ---- Submissions ----
 
 
-def right() -> str:
+def reference() -> str:
     return whole("ring.c")
 
 
@@ -42,7 +42,7 @@ def mutant(name: str) -> str:
             "utf-8"
         )
     )
-    text = right()
+    text = reference()
     for edit in table["edit"]:
         text = text.replace(edit["find"], edit["replace"])
     return text
@@ -51,7 +51,7 @@ def mutant(name: str) -> str:
 def with_helper(name: str) -> str:
     """Returns the reference solution plus a non-static function with the given name."""
     return (
-        right()
+        reference()
         + f"""
 int {name}(int fd, const void *data, int size);
 int {name}(int fd, const void *data, int size) {{
@@ -61,15 +61,15 @@ int {name}(int fd, const void *data, int size) {{
     )
 
 
-WORKS: dict[str, Callable[[], str]] = {
-    "right": right,
+SOLUTIONS: dict[str, Callable[[], str]] = {
+    "right": reference,
     "helper write": lambda: with_helper("write"),
     "helper open": lambda: with_helper("open"),
     "mistake": lambda: mutant("lab1-boundary-rounded-down"),
     "starter": lambda: (ROOT / "starter/ring.c").read_text("utf-8"),
-    "no build": lambda: right().replace("int ring_join(", "int ring_join((", 1),
-    "assembler": lambda: right() + '\n__asm__(".data");\n',
-    "unwatched": lambda: right().replace(
+    "no build": lambda: reference().replace("int ring_join(", "int ring_join((", 1),
+    "assembler": lambda: reference() + '\n__asm__(".data");\n',
+    "unwatched": lambda: reference().replace(
         "int ring_join(", '__attribute__((no_sanitize("address"))) int ring_join(', 1
     ),
 }
@@ -118,7 +118,7 @@ def package(text: bytes) -> Upload:
 
 
 OLD = b"/* an older copy */\nint ring_join(void) { return 1; }\n"
-WAYS: dict[str, Callable[[bytes], Upload]] = {
+PACKAGINGS: dict[str, Callable[[bytes], Upload]] = {
     "plain": lambda text: [("ring.c", text)],
     "browser's copy": lambda text: [("ring (1).c", text)],
     "capital": lambda text: [("Ring.c", text)],
@@ -156,12 +156,12 @@ UNREADABLE: dict[str, Callable[[bytes], Upload]] = {
 
 
 @dataclass(frozen=True)
-class Pupil:
+class FakeStudent:
     number: int  # 0 .. 39
     last: str
     first: str
-    work: str = "right"
-    way: str = "plain"
+    solution: str = "right"
+    packaging: str = "plain"
     late: bool = False
 
     @property
@@ -178,19 +178,19 @@ class Pupil:
 
     @property
     def login(self) -> str:
-        return f"u{self.number:02}{plain_letters(self.last)[:6]}"
+        return f"u{self.number:02}{canvas_name(self.last)[:6]}"
 
     @property
     def upload(self) -> Upload:
-        text = WORKS[self.work]().encode("utf-8")
-        return (WAYS.get(self.way) or UNREADABLE[self.way])(text)
+        text = SOLUTIONS[self.solution]().encode("utf-8")
+        return (PACKAGINGS.get(self.packaging) or UNREADABLE[self.packaging])(text)
 
     @property
     def unreadable(self) -> bool:
-        return self.way in UNREADABLE
+        return self.packaging in UNREADABLE
 
 
-def plain_letters(name: str) -> str:
+def canvas_name(name: str) -> str:
     """Reduces a name to the form that Canvas uses in file names."""
     letters = unicodedata.normalize("NFKD", name).encode("ascii", "ignore").decode()
     return "".join(c for c in letters.lower() if c.isalnum())
@@ -208,48 +208,54 @@ OTHERS = ("mistake", "starter", "no build", "assembler", "unwatched")
 HELPERS = ("helper write", "helper open")
 
 
-def forty() -> list[Pupil]:
+def forty_students() -> list[FakeStudent]:
     """Returns the class with its first submissions."""
-    pupils = []
-    ways = [*WAYS, *UNREADABLE]
+    students = []
+    packagings = [*PACKAGINGS, *UNREADABLE]
     for number, name in enumerate(NAMES):
         last, first = name.replace("_", " ").split(":")
-        work = "right"
-        if number >= 2 * len(ways) - len(UNREADABLE):
-            work = OTHERS[number % len(OTHERS)]
-        elif number >= len(ways):
-            work = (*OTHERS, *HELPERS, "right")[number % 8]
-        pupils.append(Pupil(number, last, first, work, ways[number % len(ways)]))
+        solution = "right"
+        if number >= 2 * len(packagings) - len(UNREADABLE):
+            solution = OTHERS[number % len(OTHERS)]
+        elif number >= len(packagings):
+            solution = (*OTHERS, *HELPERS, "right")[number % 8]
+        students.append(
+            FakeStudent(
+                number, last, first, solution, packagings[number % len(packagings)]
+            )
+        )
     # Give the two similarly named students different scores, so that a mix-up shows.
-    pupils[38] = replace(pupils[38], work="right", way="plain")
-    pupils[39] = replace(pupils[39], work="mistake", way="plain")
-    return pupils
+    students[38] = replace(students[38], solution="right", packaging="plain")
+    students[39] = replace(students[39], solution="mistake", packaging="plain")
+    return students
 
 
 # ---- Export formats ----
 
 
-def write_canvas(folder: Path, pupils: list[Pupil]) -> Path:
-    """Writes Canvas's "Download Submissions", unpacked: all files in a single folder."""
+def write_canvas(folder: Path, students: list[FakeStudent]) -> Path:
+    """Writes Canvas's "Download Submissions", unpacked into a single folder."""
     folder.mkdir(parents=True)
     upload = 556_001
-    for pupil in pupils:
-        for name, data in pupil.upload:
-            flat = plain_letters(pupil.last + pupil.first)
-            late = "LATE_" if pupil.late else ""
-            (folder / f"{flat}_{late}{pupil.canvas}_{upload}_{name}").write_bytes(data)
+    for student in students:
+        for name, data in student.upload:
+            flat = canvas_name(student.last + student.first)
+            late = "LATE_" if student.late else ""
+            (folder / f"{flat}_{late}{student.canvas}_{upload}_{name}").write_bytes(
+                data
+            )
             upload += 1
     return folder
 
 
-def write_moodle(folder: Path, pupils: list[Pupil]) -> Path:
+def write_moodle(folder: Path, students: list[FakeStudent]) -> Path:
     """Writes Moodle's "Download all submissions", with separate folders for files and
     for online text."""
-    for pupil in pupils:
-        person = f"{pupil.first} {pupil.last}_{41_201 + pupil.number}"
+    for student in students:
+        person = f"{student.first} {student.last}_{41_201 + student.number}"
         place = folder / f"{person}_assignsubmission_file_"
         place.mkdir(parents=True)
-        for name, data in pupil.upload:
+        for name, data in student.upload:
             (place / name).write_bytes(data)
         typed = folder / f"{person}_assignsubmission_onlinetext_"
         typed.mkdir()
@@ -257,33 +263,34 @@ def write_moodle(folder: Path, pupils: list[Pupil]) -> Path:
     return folder
 
 
-def write_gradescope(folder: Path, pupils: list[Pupil]) -> Path:
+def write_gradescope(folder: Path, students: list[FakeStudent]) -> Path:
     """Writes Gradescope's "Export Submissions", unpacked."""
     export = folder / "assignment_7_export"
     export.mkdir(parents=True)
     table = ""
-    for pupil in pupils:
-        key = f"submission_{90_001 + pupil.number}"
+    for student in students:
+        key = f"submission_{90_001 + student.number}"
         (export / key).mkdir()
-        for name, data in pupil.upload:
+        for name, data in student.upload:
             (export / key / name).write_bytes(data)
-        name = json.dumps(f"{pupil.first} {pupil.last}", ensure_ascii=False)
+        name = json.dumps(f"{student.first} {student.last}", ensure_ascii=False)
         table += f"{key}:\n  :submitters:\n  - :name: {name}\n"
-        table += (
-            f"    :sid: '{pupil.university}'\n    :email: {pupil.login}@uni.example\n"
-        )
+        table += f"    :sid: '{student.university}'\n"
+        table += f"    :email: {student.login}@uni.example\n"
     (export / "submission_metadata.yml").write_text(f"---\n{table}", "utf-8")
     return folder
 
 
-FORMS = {
+EXPORT_WRITERS = {
     "canvas": write_canvas,
     "moodle": write_moodle,
     "gradescope": write_gradescope,
 }
 
 
-def write_roster(path: Path, pupils: list[Pupil], cells: dict[int, str]) -> Path:
+def write_roster(
+    path: Path, students: list[FakeStudent], cells: dict[int, str]
+) -> Path:
     """Writes a gradebook in Canvas's export format."""
     head = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", COLUMN]
     total = "Final Score"
@@ -293,16 +300,16 @@ def write_roster(path: Path, pupils: list[Pupil], cells: dict[int, str]) -> Path
         writer.writerow(["", "", "", "", "", "Manual Posting", "", ""])
         possible = ["    Points Possible", "", "", "", "", "100.00", "10.00"]
         writer.writerow([*possible, "(read only)"])
-        for pupil in pupils:
-            ids = [pupil.sortable, pupil.canvas, pupil.university, pupil.login]
-            cell = cells.get(pupil.number, "")
+        for student in students:
+            ids = [student.sortable, student.canvas, student.university, student.login]
+            cell = cells.get(student.number, "")
             writer.writerow([*ids, "CS 451-001", cell, "9.00", "90.0"])
         writer.writerow(["Student, Test", 9999, "", "3b1c0e5f7a8d", "", "", "", ""])
     return path
 
 
-def read_cells(text: str, pupils: list[Pupil]) -> dict[int, str]:
+def read_cells(text: str, students: list[FakeStudent]) -> dict[int, str]:
     """Returns the lab's cell for each student, looking up rows by Canvas ID."""
     rows = list(csv.DictReader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
     by_id = {row["ID"]: row for row in rows if row["ID"]}
-    return {pupil.number: by_id[str(pupil.canvas)][COLUMN] for pupil in pupils}
+    return {student.number: by_id[str(student.canvas)][COLUMN] for student in students}

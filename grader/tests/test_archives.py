@@ -27,12 +27,12 @@ GOOD = b"int ring;\n"
 LIMITS = Limits()
 
 
-def take(course: Course, path: Path, shelter: Shelter | None = None) -> Submission:
+def read(course: Course, path: Path, shelter: Shelter | None = None) -> Submission:
     return read_submission(Source(person("ada"), path), course.lab, None, shelter)
 
 
-def opened(*data: bytes, limits: Limits = LIMITS) -> list[Unpacked]:
-    return archives.opened([Packed("lab1", each) for each in data], limits, None)
+def unpack(*data: bytes, limits: Limits = LIMITS) -> list[Unpacked]:
+    return archives.unpack_all([Packed("lab1", each) for each in data], limits, None)
 
 
 def test_all_formats_are_read(course: Course) -> None:
@@ -42,71 +42,73 @@ def test_all_formats_are_read(course: Course) -> None:
     filters = ("gzip", "bzip2", "xz", "lzma", "lzip", "compress", "zstd", "lz4")
     made = [packed(members, form) for form in forms]
     made += [packed(members, "ustar", name) for name in filters]
-    for found in opened(rar(members), *made):
+    for found in unpack(rar(members), *made):
         assert (found.refusal, found.inner) == (None, None)
-        assert [(p.parts, p.data) for p in found.pieces] == [(("lab1", "ring.c"), GOOD)]
+        assert [(p.parts, p.data) for p in found.loaded_files] == [
+            (("lab1", "ring.c"), GOOD)
+        ]
 
 
 @pytest.mark.parametrize("level", ["best", "none"])
-def test_they_are_opened_in_the_sandbox(
+def test_archives_are_unpacked_in_the_sandbox(
     course: Course, folder: Path, confine: Path, level: str
 ) -> None:
     chosen = detect(confine) if level == "best" else Level(level)
     path = zipped(course.root / "a.zip", {"ring.c": GOOD})
     shelter = Shelter(confine, chosen, 0, folder)
-    assert take(course, path, shelter).files == {"ring.c": GOOD}
+    assert read(course, path, shelter).files == {"ring.c": GOOD}
     assert not list(folder.glob("slot*")) and not list(folder.glob("archives-*"))
 
 
-def test_archives_in_archives_and_beside_notes(course: Course) -> None:
+def test_nested_archives_and_archives_next_to_notes(course: Course) -> None:
     inner = zip_of({"ring.c": GOOD})
     path = zipped(course.root / "a.zip", {"lab1.zip": inner, "notes.txt": b"done"})
-    assert take(course, path).files == {"ring.c": GOOD}
+    assert read(course, path).files == {"ring.c": GOOD}
     own = course.submissions / "ada"
     own.mkdir(parents=True)
     (own / "notes.txt").write_text("I am done.")
     (own / "lab1").write_bytes(inner)  # the extension was lost
-    assert take(course, own).files == {"ring.c": GOOD}
+    assert read(course, own).files == {"ring.c": GOOD}
     deep = inner
     for _ in range(unpack_main.DEPTH_MAX):
         deep = zip_of({"lab1.zip": deep})
     (own / "lab1").write_bytes(deep)
-    refused = take(course, own).refusal
+    refused = read(course, own).refusal
     assert refused is not None and "nested too deeply" in refused
 
 
-def test_what_lies_beside_the_work_costs_nothing(course: Course) -> None:
+def test_unneeded_archives_are_ignored(course: Course) -> None:
     """Other archives, such as a broken backup, are ignored if the lab's files exist."""
     own = course.hand_in("ada", "int ring;")
     (own / "backup.zip").write_bytes(b"PK\3\4 no more")
     (own / "old.zip").write_bytes(zip_of({"ring.c": b"int old;"}))
-    assert take(course, own).files == {"ring.c": b"int ring;"}
+    assert read(course, own).files == {"ring.c": b"int ring;"}
     path = zipped(course.root / "a.zip", {"ring.c": GOOD, "b.zip": b"PK\3\4 no more"})
-    assert take(course, path).files == {"ring.c": GOOD}
+    assert read(course, path).files == {"ring.c": GOOD}
 
 
-def test_only_what_tools_leave_behind_is_passed_over(course: Course) -> None:
+def test_only_tool_metadata_is_skipped(course: Course) -> None:
     members = {".git/ring.c": b"x", "__MACOSX/._ring.c": b"y", ".work/ring.c": GOOD}
-    assert take(course, zipped(course.root / "a.zip", members)).files["ring.c"] == GOOD
+    assert read(course, zipped(course.root / "a.zip", members)).files["ring.c"] == GOOD
     many = {f".git/objects/{i}": b"" for i in range(2 * LIMITS.entries)}
     path = zipped(course.root / "b.zip", {**many, "ring.c": GOOD})
-    assert take(course, path).files == {"ring.c": GOOD}
+    assert read(course, path).files == {"ring.c": GOOD}
 
 
-def test_a_bomb_is_one_sentence() -> None:
+def test_decompression_bombs_are_refused() -> None:
     small = Limits(unpacked_kb=100, entries=20)
     lines = b"\0" * 200_000
-    answers = opened(
+    results = unpack(
         packed({"a": lines, "b": lines}, "ustar", "gzip"),
         packed({"a": lines}, "7zip"),
         limits=small,
     )
-    answers += opened(zip_of({str(i): b"" for i in range(30)}), limits=small)
-    for found, word in zip(answers, ("100 KB", "100 KB", "20 files")):
-        assert word in str(found.refusal) and not found.pieces
+    results += unpack(zip_of({str(i): b"" for i in range(30)}), limits=small)
+    for found, word in zip(results, ("100 KB", "100 KB", "20 files")):
+        assert word in str(found.refusal) and not found.loaded_files
 
 
-def test_what_is_ours_is_no_refusal(
+def test_a_broken_unpacker_raises_oserror(
     course: Course, confine: Path, folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     path = zipped(course.root / "a.zip", {"ring.c": GOOD})
@@ -115,43 +117,45 @@ def test_what_is_ours_is_no_refusal(
     monkeypatch.setattr(archives, "PROGRAM", broken)
     for shelter in (None, Shelter(confine, Level("none"), 0, folder)):
         with pytest.raises(OSError):
-            take(course, path, shelter)
+            read(course, path, shelter)
 
 
-def test_how_the_program_ended_tells_whose_fault_it_is() -> None:
-    begun = unpack_main.HEAD.pack(unpack_main.READY, 0, 0, 0)
+def test_exit_status_separates_refusals_from_machine_faults() -> None:
+    started = unpack_main.HEAD.pack(unpack_main.READY, 0, 0, 0)
     for status, reason in ((-11, "signal 11"), (-24, "time"), (-9, "memory")):
-        assert isinstance(archives._fault(begun, status, reason, b""), Refusal)
+        assert isinstance(archives._check_exit(started, status, reason, b""), Refusal)
     for found, status, reason, code in (
         (b"", 1, "", errno.EIO),  # the unpacker never started
-        (begun, -9, "signal 9", errno.EIO),  # it was killed externally
-        (begun, -9, "wall", errno.EIO),  # the machine stalled
-        (begun, unpack_main.NO_ROOM, "", errno.ENOSPC),
+        (started, -9, "signal 9", errno.EIO),  # it was killed externally
+        (started, -9, "wall", errno.EIO),  # the machine stalled
+        (started, unpack_main.NO_SPACE, "", errno.ENOSPC),
     ):
         with pytest.raises(OSError) as caught:
-            archives._fault(found, status, reason, b"")
+            archives._check_exit(found, status, reason, b"")
         assert caught.value.errno == code
 
 
-def test_answers_are_not_trusted() -> None:
+def test_unpacker_output_is_validated() -> None:
     """The unpacker parses untrusted input, so its output may be arbitrary."""
 
     def record(kind: int, name: bytes, data: bytes = b"", size: int = -1) -> bytes:
         size = len(data) if size < 0 else size
         return unpack_main.HEAD.pack(kind, 0, len(name), size) + name + data
 
-    def answer(found: bytes) -> Unpacked:
+    def parse(found: bytes) -> Unpacked:
         one = [Packed("a.zip", b"")]
-        (only,) = archives._parsed(found, None, one, LIMITS)
+        (only,) = archives._parse_output(found, None, one, LIMITS)
         return only
 
     end = record(unpack_main.END, b"")
     for name in (b"../ring.c", b"/ring.c", b"a\nring.c", b"d/" * 40 + b"ring.c"):
-        assert answer(record(unpack_main.FILE, name, GOOD) + end).refusal
-    assert answer(record(unpack_main.FILE, b"ring.c", GOOD, 1 << 31)).refusal
-    assert answer(end + record(unpack_main.FILE, b"ring.c", GOOD) + end).pieces == []
-    assert answer(record(200, b"ring.c") + end).refusal
-    assert answer(b"\1").refusal
+        assert parse(record(unpack_main.FILE, name, GOOD) + end).refusal
+    assert parse(record(unpack_main.FILE, b"ring.c", GOOD, 1 << 31)).refusal
+    assert (
+        parse(end + record(unpack_main.FILE, b"ring.c", GOOD) + end).loaded_files == []
+    )
+    assert parse(record(200, b"ring.c") + end).refusal
+    assert parse(b"\1").refusal
 
 
 NAMES = [
@@ -171,16 +175,16 @@ NAMES = [
 KINDS = [tarfile.REGTYPE, tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.DIRTYPE, b"S", b"Z"]
 
 
-def scrambled(chance: random.Random) -> bytes:
+def scrambled(rng: random.Random) -> bytes:
     """Returns a tar or zip archive with unusual names and a few corrupted bytes."""
     raw = io.BytesIO()
     usual = [12, 12] + [1] * (len(NAMES) - 2)
-    names = ["/".join(chance.choices(NAMES, usual, k=2)) for _ in range(3)]
-    if chance.random() < 0.5:
+    names = ["/".join(rng.choices(NAMES, usual, k=2)) for _ in range(3)]
+    if rng.random() < 0.5:
         with tarfile.open(fileobj=raw, mode="w") as file:
             for name in names:
                 info = tarfile.TarInfo(name)
-                kind = chance.choice(KINDS) if chance.random() < 0.1 else KINDS[0]
+                kind = rng.choice(KINDS) if rng.random() < 0.1 else KINDS[0]
                 info.type, info.linkname = kind, "ring.c"
                 info.size = len(GOOD)
                 file.addfile(info, io.BytesIO(GOOD))
@@ -189,37 +193,37 @@ def scrambled(chance: random.Random) -> bytes:
             for name in dict.fromkeys(names):
                 archive.writestr(zipfile.ZipInfo(name), GOOD)
     plain = bytearray(raw.getvalue())
-    for _ in range(chance.choice([0, 0, 1, 3])):
-        plain[chance.randrange(min(len(plain), 2000))] = chance.randrange(256)
+    for _ in range(rng.choice([0, 0, 1, 3])):
+        plain[rng.randrange(min(len(plain), 2000))] = rng.randrange(256)
     return bytes(plain)
 
 
-def test_random_archives_are_taken_or_refused() -> None:
-    chance = random.Random(7)
-    made = [scrambled(chance) for _ in range(300)]
-    answers = opened(*made, limits=Limits(entries=100_000))
-    assert len(answers) == len(made)
-    taken = 0
-    for found in answers:
-        for piece in found.pieces:
-            assert piece.name and not {"..", ".", ""} & set(piece.parts)
-            taken += piece.data == GOOD
+def test_random_archives_are_accepted_or_refused() -> None:
+    rng = random.Random(7)
+    made = [scrambled(rng) for _ in range(300)]
+    results = unpack(*made, limits=Limits(entries=100_000))
+    assert len(results) == len(made)
+    accepted = 0
+    for found in results:
+        for loaded in found.loaded_files:
+            assert loaded.name and not {"..", ".", ""} & set(loaded.parts)
+            accepted += loaded.data == GOOD
         assert found.refusal is None or str(found.refusal).isprintable()
-    assert taken > 30
+    assert accepted > 30
 
 
-def test_a_zip_that_lies_about_its_size(course: Course) -> None:
+def test_a_zip_with_a_false_size_is_refused(course: Course) -> None:
     path = zipped(course.root / "a.zip", {"ring.c": b"x" * 100_000})
     data = path.read_bytes()
     path.write_bytes(data.replace(struct.pack("<I", 100_000), struct.pack("<I", 10)))
-    assert take(course, path).refusal
+    assert read(course, path).refusal
 
 
-def test_names_of_old_code_pages_cost_nothing(course: Course) -> None:
+def test_names_in_legacy_code_pages_are_accepted(course: Course) -> None:
     """Windows writes names that are not UTF-8 into archives. They must be accepted."""
     folder = os.fsdecode("Übung".encode("cp437"))
     path = tarred(course.root / "a.tgz", (f"{folder}/ring.c", GOOD), (folder, b""))
-    assert take(course, path).files == {"ring.c": GOOD}
+    assert read(course, path).files == {"ring.c": GOOD}
     path = zipped(course.root / "a.zip", {"Ubung/ring.c": GOOD, "Ubung/x": b""})
     path.write_bytes(path.read_bytes().replace(b"Ubung", b"\x9abung"))
-    assert take(course, path).files == {"ring.c": GOOD}
+    assert read(course, path).files == {"ring.c": GOOD}

@@ -11,7 +11,7 @@ import pytest
 
 from grader.results.result import Result, load
 from grader.tests import classes
-from grader.tests.classes import FORMS, WORKS, Pupil
+from grader.tests.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
 from grader.tests.replay_judge import key_of
 from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 
@@ -20,7 +20,7 @@ HERE = Path(__file__).parent
 THOROUGH = os.environ.get("THOROUGH") == "1"
 GRADER = "grader" if THOROUGH else "grader.tests.replay_backend"
 # Expected scores. The mutant is omitted, because it only has to lose some points.
-WORTH = {
+EXPECTED_SCORES = {
     "right": 100,
     "helper write": 100,
     "helper open": 100,
@@ -45,25 +45,25 @@ def grader(*words: object, module: str = "grader") -> str:
 
 
 @pytest.fixture(scope="module")
-def works(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Result]:
+def solutions(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Result]:
     """Builds and judges each solution with the real tools."""
     place = tmp_path_factory.mktemp("works")
-    for name, text in WORKS.items():
+    for name, text in SOLUTIONS.items():
         folder = place / "in" / name.replace(" ", "-")
         folder.mkdir(parents=True)
         (folder / "ring.c").write_text(text(), "utf-8")
-    said = grader("grade", "--lab", "lab1", "--out", place / "out", place / "in")
+    output = grader("grade", "--lab", "lab1", "--out", place / "out", place / "in")
     results = {}
-    for name in WORKS:
+    for name in SOLUTIONS:
         result = load(place / "out/results" / f"{name.replace(' ', '-')}.json")
-        assert result is not None and result.complete, said
+        assert result is not None and result.complete, output
         results[name] = result
     return results
 
 
 @pytest.fixture(scope="module")
 def tools(
-    works: dict[str, Result], tmp_path_factory: pytest.TempPathFactory
+    solutions: dict[str, Result], tmp_path_factory: pytest.TempPathFactory
 ) -> list[str]:
     """Returns grader options that replay the recorded result of each solution."""
     if THOROUGH:
@@ -73,7 +73,9 @@ def tools(
     (place / "judge").mkdir()
     for suite in SUITES:
         (place / "judge" / f"lab1-{suite}").symlink_to(HERE / "replay_judge.py")
-    table = {key_of(WORKS[name]().encode()): _known(r) for name, r in works.items()}
+    table = {
+        key_of(SOLUTIONS[name]().encode()): _known(r) for name, r in solutions.items()
+    }
     (place / "replay.json").write_text(json.dumps(table), "utf-8")
     return [
         f"--kit={place / 'kit'}",
@@ -97,69 +99,75 @@ def lab() -> Lab:
     return load_lab(find_lab("lab1"))
 
 
-def test_works_are_worth_what_they_are(works: dict[str, Result], lab: Lab) -> None:
-    scores = {name: result.score for name, result in works.items()}
+def test_solutions_get_the_expected_scores(
+    solutions: dict[str, Result], lab: Lab
+) -> None:
+    scores = {name: result.score for name, result in solutions.items()}
     assert 0 < scores.pop("mistake") < lab.points
-    assert scores == WORTH
+    assert scores == EXPECTED_SCORES
 
 
 def expected(
-    pupils: list[Pupil], cells: dict[int, str], works: dict[str, Result]
+    students: list[FakeStudent], cells: dict[int, str], solutions: dict[str, Result]
 ) -> dict[int, float | str]:
     """Returns each student's expected cell: the score, or the old value if there is no
     grade."""
     return {
-        p.number: cells.get(p.number, "") if p.unreadable else works[p.work].score
-        for p in pupils
+        p.number: cells.get(p.number, "")
+        if p.unreadable
+        else solutions[p.solution].score
+        for p in students
     }
 
 
-def cells_of(text: str, pupils: list[Pupil]) -> dict[int, float | str]:
+def cells_of(text: str, students: list[FakeStudent]) -> dict[int, float | str]:
     found: dict[int, float | str] = {}
-    for number, cell in classes.read_cells(text, pupils).items():
+    for number, cell in classes.read_cells(text, students).items():
         found[number] = float(cell) if cell and cell != "EX" else cell
     return found
 
 
-@pytest.mark.parametrize("form", FORMS)
-def test_every_cell_of_the_gradebook_is_right(
-    form: str, works: dict[str, Result], tools: list[str], tmp_path: Path
+@pytest.mark.parametrize("form", EXPORT_WRITERS)
+def test_every_gradebook_cell_is_correct(
+    form: str, solutions: dict[str, Result], tools: list[str], tmp_path: Path
 ) -> None:
-    pupils = classes.forty()
+    students = classes.forty_students()
     out, roster = tmp_path / "out", tmp_path / "canvas.csv"
     cells = dict(HAND_WRITTEN)
 
     def grade(round_: str) -> str:
-        place = FORMS[form](tmp_path / round_, pupils)
-        said = grader(
+        place = EXPORT_WRITERS[form](tmp_path / round_, students)
+        output = grader(
             "grade", "--lab", "lab1", "--out", out, *tools, place, module=GRADER
         )
-        classes.write_roster(roster, pupils, cells)
+        classes.write_roster(roster, students, cells)
         book = tmp_path / f"{round_}.csv"
-        said += grader(
+        output += grader(
             "collect", "--lab", "lab1", "--out", out, "--roster", roster, "--to", book
         )
         text = book.read_text("utf-8-sig")
-        wanted = expected(pupils, cells, works)
-        assert cells_of(text, pupils) == {
+        wanted = expected(students, cells, solutions)
+        assert cells_of(text, students) == {
             number: float(cell) if cell not in ("", "EX") else cell
             for number, cell in wanted.items()
-        }, said
+        }, output
         assert len(text.splitlines()) == len(roster.read_text("utf-8").splitlines())
-        return said
+        return output
 
-    said = grade("first")
-    assert "40 handed in" in said
-    unreadable = [p for p in pupils if p.unreadable]
-    assert f"{40 - len(unreadable)} graded, {len(unreadable)} need you" in said
+    output = grade("first")
+    assert "40 handed in" in output
+    unreadable = [p for p in students if p.unreadable]
+    assert f"{40 - len(unreadable)} graded, {len(unreadable)} need you" in output
     # In a second round, all but one of the refused students resubmit, and another
     # student submits an improved solution. The Canvas gradebook now contains the first
     # grades.
     cells = {
         number: str(cell)
-        for number, cell in expected(pupils, cells, works).items()
+        for number, cell in expected(students, cells, solutions).items()
         if cell != ""
     }
-    for pupil in [*unreadable[1:], pupils[24]]:
-        pupils[pupil.number] = replace(pupil, work="right", way="zip", late=True)
+    for student in [*unreadable[1:], students[24]]:
+        students[student.number] = replace(
+            student, solution="right", packaging="zip", late=True
+        )
     grade("late")

@@ -39,20 +39,20 @@ ROSTER = [
 ]
 
 
-def found(*places: list[Student]) -> dict[str, list[str]]:
+def found(*lists: list[Student]) -> dict[str, list[str]]:
     """Maps each student in the first list (the roster) to the names matched to them."""
-    people = join(places, roster=0)
+    people = join(lists, roster=0)
     return {
         f"{group[0].student.name} {group[0].student.canvas}".strip(): [
-            m.student.name for m in group if m.place > 0
+            m.student.name for m in group if m.list_index > 0
         ]
         for group in people.groups
-        if group[0].place == 0
+        if group[0].list_index == 0
     }
 
 
-def doubts(people: People) -> set[frozenset[str]]:
-    return {frozenset(g[0].student.name for g in pair) for pair in people.doubts}
+def uncertain(people: People) -> set[frozenset[str]]:
+    return {frozenset(g[0].student.name for g in pair) for pair in people.uncertain}
 
 
 @pytest.mark.parametrize(
@@ -76,13 +76,13 @@ def test_a_student_is_found_in_the_roster(student: Student) -> None:
     assert found(ROSTER, [student])["Ferro, Iva 501"] == [student.name]
 
 
-def test_letters_may_be_composed_or_not() -> None:
+def test_unicode_normalization_is_ignored() -> None:
     apart = "Lo\u0301a O\u0301skarsdo\u0301ttir"
     for name in (apart, "loa", "oskarsdottirloa", "óskarsdóttirlóa"):
         assert found(ROSTER, [folder(name)])["Óskarsdóttir, Lóa 502"] == [name]
 
 
-def test_namesakes_are_told_apart_by_numbers_only() -> None:
+def test_students_with_the_same_name_are_matched_by_id_only() -> None:
     both = [canvas("tanwei", "504"), canvas("tanwei", "503")]
     rows = found(ROSTER, both)
     assert len(rows["Tan, Wei 503"]) == len(rows["Tan, Wei 504"]) == 1
@@ -103,13 +103,13 @@ ODD = [
 ]
 
 
-def test_a_neighbours_odd_name_takes_no_row() -> None:
+def test_a_lookalike_name_cannot_take_over_a_row() -> None:
     for seed in range(20):
         names = ["iferro", *ODD]
         random.Random(seed).shuffle(names)
         assert found(ROSTER, list(map(folder, names)))["Ferro, Iva 501"] == ["iferro"]
     people = join([ROSTER, [folder("iferro"), folder("IFERRO ")]], roster=0)
-    assert doubts(people) == {frozenset(["Ferro, Iva", "IFERRO "])}
+    assert uncertain(people) == {frozenset(["Ferro, Iva", "IFERRO "])}
     # If two records match equally well, neither is merged, regardless of order.
     for names in (["IFerro", "IFERRO"], ["IFERRO", "IFerro"]):
         assert found(ROSTER, list(map(folder, names)))["Ferro, Iva 501"] == []
@@ -118,22 +118,22 @@ def test_a_neighbours_odd_name_takes_no_row() -> None:
     assert rows["Ferro, Iva 501"] == rows["Tan, Wei 503"] == ["Iva Ferro"]
 
 
-def test_labs_come_together_without_a_roster() -> None:
+def test_students_are_matched_across_labs_without_a_roster() -> None:
     labs = [
         [folder("iferro"), canvas("tanwei", "503"), uploaded("Lóa", "7", "loa@x")],
         [folder("IFerro"), canvas("tanwei", "503"), uploaded("L. Ó.", "7", "loa@y")],
         [folder("iferro"), canvas("tanwei", "504"), uploaded("Lóa", "8", "other@x")],
     ]
     people = join(labs)
-    groups = [[(m.place, m.index) for m in group] for group in people.groups]
+    groups = [[(m.list_index, m.index) for m in group] for group in people.groups]
     assert groups == [[(0, 0), (1, 0), (2, 0)], [(0, 1), (1, 1)], [(0, 2), (1, 2)]] + [
         [(2, 1)],
         [(2, 2)],
     ]
-    assert doubts(people) == set()  # their IDs differ
+    assert uncertain(people) == set()  # their IDs differ
 
 
-def test_the_roster_joins_what_labs_alone_do_not() -> None:
+def test_the_roster_links_records_with_no_common_identifier() -> None:
     rows = found(
         ROSTER,
         [canvas("ferroiva", "501")],
@@ -143,39 +143,39 @@ def test_the_roster_joins_what_labs_alone_do_not() -> None:
     assert rows["Ferro, Iva 501"] == ["ferroiva", "Iva", "iferro"]
 
 
-def test_fillers_are_nobodys() -> None:
+def test_placeholder_values_match_nobody() -> None:
     lines = [line("A, B", sis="1", login="n/a"), line("C, D", sis="2", login="N/A")]
     rows = found(lines, [uploaded("D C", "2", "n/a"), folder("n/a")])
     assert rows == {"A, B": [], "C, D": ["D C"]}
 
 
-def test_one_who_handed_in_twice_is_one() -> None:
+def test_two_submissions_with_the_same_id_are_merged() -> None:
     twice = [uploaded("Iva", "7", "i@x"), uploaded("Iva F.", "7", "i@x"), folder("i@x")]
     people = join([twice])
     assert [len(group) for group in people.groups] == [2, 1]
-    assert len(people.doubts) == 1
+    assert len(people.uncertain) == 1
 
 
-def test_a_quick_beginning_changes_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_fast_path_gives_the_same_groups(monkeypatch: pytest.MonkeyPatch) -> None:
     """Grouping identical records up front must give the same result as the steps."""
-    draw = random.Random(1)
+    rng = random.Random(1)
     classes = []
     for _ in range(200):
         people = [
             Student(
-                draw.choice(["Ada Tan", "Bo Lee", "Wei Tan"]),
+                rng.choice(["Ada Tan", "Bo Lee", "Wei Tan"]),
                 f"file{i}",
-                draw.choice(["", "n/a", f"0{i}"]),
-                draw.choice(["", f"u{i}"]),
-                draw.choice(["", f"u{i}@x"]),
-                draw.choice(["", f"80{i}"]),
+                rng.choice(["", "n/a", f"0{i}"]),
+                rng.choice(["", f"u{i}"]),
+                rng.choice(["", f"u{i}@x"]),
+                rng.choice(["", f"80{i}"]),
             )
             for i in range(6)
         ]
-        classes.append([draw.sample(people, draw.randrange(7)) for _ in range(4)])
-    quick = [join(places, roster=0) for places in classes]
-    monkeypatch.setattr(identity._Joining, "first_value", lambda *_: None)
-    assert quick == [join(places, roster=0) for places in classes]
+        classes.append([rng.sample(people, rng.randrange(7)) for _ in range(4)])
+    quick = [join(lists, roster=0) for lists in classes]
+    monkeypatch.setattr(identity._Matcher, "best_identifier", lambda *_: None)
+    assert quick == [join(lists, roster=0) for lists in classes]
 
 
 FIRST = ["Ada", "Bo", "Chloé", "Dženan", "Éva", "Søren", "Wei", "Ana María"]
@@ -186,10 +186,10 @@ LAST = ["Tan", "O'Neill", "Núñez García", "Østby", "van den Berg", "Lee"]
 def test_a_class_on_three_platforms(seed: int) -> None:
     """Different students are never merged, and each student with a unique name is
     matched in all labs, regardless of row order."""
-    draw = random.Random(seed)
+    rng = random.Random(seed)
     truth: dict[str, int] = {}
-    places: list[list[Student]] = [[], [], [], []]
-    names = [(draw.choice(FIRST), draw.choice(LAST)) for _ in range(40)]
+    lists: list[list[Student]] = [[], [], [], []]
+    names = [(rng.choice(FIRST), rng.choice(LAST)) for _ in range(40)]
     for i, (first, last) in enumerate(names):
         sort = f"{last}, {first}"
         flat = "".join(c for c in sort.lower() if c.isalnum())
@@ -197,18 +197,18 @@ def test_a_class_on_three_platforms(seed: int) -> None:
             line(sort, str(800 + i), f"00{i + 10}", f"user{i}"),
             canvas(flat, str(800 + i)),
             Student(unicodedata.normalize("NFD", f"{first} {last}"), f"moodle-{i}"),
-            uploaded(draw.choice([first, f"{first} {last}"]), f"00{i + 10}", f"u{i}@x"),
+            uploaded(rng.choice([first, f"{first} {last}"]), f"00{i + 10}", f"u{i}@x"),
         ]
-        for place, student in zip(places, each):
-            place.append(student)
+        for records, student in zip(lists, each):
+            records.append(student)
             truth[f"{student.file} {student.canvas}"] = i
-    for place in places:
-        draw.shuffle(place)
-    for group in join(places, roster=0).groups:
+    for records in lists:
+        rng.shuffle(records)
+    for group in join(lists, roster=0).groups:
         people = {truth[f"{m.student.file} {m.student.canvas}"] for m in group}
         assert len(people) == 1
         (i,) = people
         alone = names.count(names[i]) == 1
-        assert [m.place for m in group] in (
+        assert [m.list_index for m in group] in (
             [[0, 1, 2, 3]] if alone else [[0, 1, 3], [2]]
         )

@@ -26,7 +26,7 @@ from labs.course.lab import ROOT
 GOOD = b"int ring;\n"
 
 
-def take(course: Course, path: Path) -> Submission:
+def read(course: Course, path: Path) -> Submission:
     return read_submission(Source(person("ada"), path), course.lab)
 
 
@@ -36,11 +36,13 @@ def special(name: str, kind: bytes, target: str = "") -> tarfile.TarInfo:
     return info
 
 
-def refused(taken: Submission, *words: str) -> None:
-    assert taken.refusal is not None and not taken.files
+def refused(submission: Submission, *words: str) -> None:
+    assert submission.refusal is not None and not submission.files
     for word in words:
-        assert word in taken.refusal, taken.refusal
-    assert taken.refusal.isprintable() and taken.refusal.rstrip().endswith(".")
+        assert word in submission.refusal, submission.refusal
+    assert submission.refusal.isprintable() and submission.refusal.rstrip().endswith(
+        "."
+    )
 
 
 @pytest.mark.parametrize(
@@ -60,9 +62,9 @@ def test_the_files_of_the_lab_are_found(course: Course, names: list[str]) -> Non
     for name, data in members.items():
         (path / name).parent.mkdir(parents=True, exist_ok=True)
         (path / name).write_bytes(data)
-    a = take(course, path)
-    b = take(course, zipped(course.root / "a.zip", members))
-    c = take(course, tarred(course.root / "a.tar.gz", *members.items()))
+    a = read(course, path)
+    b = read(course, zipped(course.root / "a.zip", members))
+    c = read(course, tarred(course.root / "a.tar.gz", *members.items()))
     assert a.files == b.files == c.files == {"ring.c": GOOD}
     assert a.hash == b.hash == c.hash
 
@@ -81,32 +83,32 @@ def test_the_files_of_the_lab_are_found(course: Course, names: list[str]) -> Non
         ("n" * 2000, "too long"),
     ],
 )
-def test_names_that_lead_elsewhere(course: Course, name: str, word: str) -> None:
+def test_unsafe_paths_are_refused(course: Course, name: str, word: str) -> None:
     data = {"ring.c": GOOD, name: b"x"}
-    refused(take(course, zipped(course.root / "a.zip", data)), word)
-    refused(take(course, tarred(course.root / "a.tar.gz", *data.items())), word)
+    refused(read(course, zipped(course.root / "a.zip", data)), word)
+    refused(read(course, tarred(course.root / "a.tar.gz", *data.items())), word)
 
 
-def test_backslashes_are_folders(course: Course) -> None:
+def test_backslashes_are_path_separators(course: Course) -> None:
     """Windows uses backslashes as path separators in archives."""
     for name, answer in (("lab1\\ring.c", None), ("..\\ring.c", "'..'")):
         for path in (
             zipped(course.root / "a.zip", {name: GOOD}),
             tarred(course.root / "a.tar.gz", (name, GOOD)),
         ):
-            taken = take(course, path)
+            submission = read(course, path)
             if answer is None:
-                assert taken.files == {"ring.c": GOOD}
+                assert submission.files == {"ring.c": GOOD}
             else:
-                refused(taken, answer)
+                refused(submission, answer)
 
 
-def test_copies_are_one_file_only_if_they_are_equal(course: Course) -> None:
+def test_copies_are_accepted_only_if_identical(course: Course) -> None:
     members = {"new/ring.c": GOOD, "old/ring.c": GOOD, "old/quorum.c": b"x"}
-    taken = take(course, zipped(course.root / "a.zip", members))
-    assert taken.files == {"ring.c": GOOD}
+    submission = read(course, zipped(course.root / "a.zip", members))
+    assert submission.files == {"ring.c": GOOD}
     members["old/ring.c"] = b"other"
-    refused(take(course, zipped(course.root / "a.zip", members)), "Several folders")
+    refused(read(course, zipped(course.root / "a.zip", members)), "Several folders")
 
 
 def test_headers_of_a_tar_cannot_keep_the_grader_busy(course: Course) -> None:
@@ -119,27 +121,27 @@ def test_headers_of_a_tar_cannot_keep_the_grader_busy(course: Course) -> None:
     end = header(tarfile.XHDTYPE, 0) * 300 + b"\0" * 1024
     path = course.root / "a.tar.gz"
     path.write_bytes(gzip.compress(header(b"g", len(records)) + records + end))
-    refused(take(course, path))
+    refused(read(course, path))
     few = b"".join(b"%d k%03d=\n" % (8, i) for i in range(200))
     few += b"\0" * (-len(few) % 512)
     path.write_bytes(gzip.compress(header(b"g", 1600) + few + end))
-    refused(take(course, path))
+    refused(read(course, path))
 
 
 def test_an_archive_alone_in_a_students_folder(course: Course) -> None:
     folder = course.submissions / "ada"
     folder.mkdir(parents=True)
     zipped(folder / "lab1.zip", {"ring.c": GOOD})
-    assert take(course, folder).files == {"ring.c": GOOD}
+    assert read(course, folder).files == {"ring.c": GOOD}
     (folder / "lab1.zip").rename(course.root / "away.zip")
     (folder / "lab1.zip").symlink_to(course.root / "away.zip")
-    refused(take(course, folder), "link")
+    refused(read(course, folder), "link")
 
 
-def test_odd_names_beside_the_work_cost_nothing(course: Course) -> None:
+def test_unrelated_undecodable_names_are_ignored(course: Course) -> None:
     folder = course.hand_in("ada", "int ring;")
     (folder / os.fsdecode(b"b\xfe.c")).write_text("")
-    assert take(course, folder).files == {"ring.c": b"int ring;"}
+    assert read(course, folder).files == {"ring.c": b"int ring;"}
 
 
 @pytest.mark.parametrize(
@@ -155,7 +157,7 @@ def test_odd_names_beside_the_work_cost_nothing(course: Course) -> None:
     ids=lambda info: info.name,
 )
 def test_links_and_devices_in_a_tar(course: Course, member: tarfile.TarInfo) -> None:
-    refused(take(course, tarred(course.root / "a.tgz", member)), member.name)
+    refused(read(course, tarred(course.root / "a.tgz", member)), member.name)
 
 
 def test_links_and_devices_in_a_zip(course: Course) -> None:
@@ -163,7 +165,7 @@ def test_links_and_devices_in_a_zip(course: Course) -> None:
         info.external_attr = (stat.S_IFLNK | 0o777) << 16
 
     refused(
-        take(course, zipped(course.root / "a.zip", {"ring.c": b"/etc/passwd"}, link)),
+        read(course, zipped(course.root / "a.zip", {"ring.c": b"/etc/passwd"}, link)),
         "link",
     )
 
@@ -181,56 +183,56 @@ def test_links_and_devices_in_a_folder(course: Course) -> None:
         folder = course.submissions / name
         folder.mkdir(parents=True)
         make(folder / "ring.c")
-        refused(take(course, folder), "ring.c")
+        refused(read(course, folder), "ring.c")
     (course.submissions / "dir").symlink_to(course.submissions / "soft")
     found = {s.student.name: s for s in find_submissions(course.submissions).sources}
     refused(read_submission(found["dir"], course.lab), "link")
     linked = course.submissions / "sub"
     linked.mkdir()
     (linked / "inner").symlink_to(course.submissions)
-    refused(take(course, linked), "missing")
+    refused(read(course, linked), "missing")
 
 
-def test_what_is_too_large(course: Course) -> None:
+def test_size_limits(course: Course) -> None:
     big = b"\0" * 50_000_000
-    begun = time.monotonic()
-    refused(take(course, zipped(course.root / "a.zip", {"ring.c": big})), "8 KB")
-    refused(take(course, tarred(course.root / "a.tar.gz", ("ring.c", big))), "8 KB")
+    started = time.monotonic()
+    refused(read(course, zipped(course.root / "a.zip", {"ring.c": big})), "8 KB")
+    refused(read(course, tarred(course.root / "a.tar.gz", ("ring.c", big))), "8 KB")
     refused(
-        take(
+        read(
             course, tarred(course.root / "b.tar.gz", ("x", big), ("y", big), ("z", big))
         ),
         "unpacks to more",
     )
     (course.hand_in("ada") / "ring.c").write_bytes(b" " * 8193)
-    refused(take(course, course.submissions / "ada"), "8 KB")
+    refused(read(course, course.submissions / "ada"), "8 KB")
     many = {f"f{i}": b"" for i in range(3_000)}
-    refused(take(course, zipped(course.root / "m.zip", many)), "2000 files")
+    refused(read(course, zipped(course.root / "m.zip", many)), "2000 files")
     (course.root / "r.zip").write_bytes(os.urandom(34_000_000))
-    refused(take(course, course.root / "r.zip"), "32768 KB")
-    assert time.monotonic() - begun < 60
+    refused(read(course, course.root / "r.zip"), "32768 KB")
+    assert time.monotonic() - started < 60
 
 
-def test_a_tar_header_that_claims_much(course: Course) -> None:
-    begun = time.monotonic()
+def test_a_tar_header_with_a_huge_size(course: Course) -> None:
+    started = time.monotonic()
     info = tarfile.TarInfo("ring.c")
     info.size = 1 << 40
     path = course.root / "a.tar.gz"
     path.write_bytes(gzip.compress(info.tobuf(tarfile.PAX_FORMAT) + b"x" * 2000))
-    refused(take(course, path))
+    refused(read(course, path))
     head = tarfile.TarInfo("x")
     head.type, head.size = tarfile.XHDTYPE, 1 << 33
     path.write_bytes(gzip.compress(head.tobuf(tarfile.GNU_FORMAT) + bytes(10_000_000)))
-    refused(take(course, path))
-    assert time.monotonic() - begun < 60
+    refused(read(course, path))
+    assert time.monotonic() - started < 60
 
 
-def test_headers_nested_without_end(course: Course) -> None:
+def test_a_long_chain_of_tar_headers(course: Course) -> None:
     info = tarfile.TarInfo("x")
     info.type, info.size = tarfile.XHDTYPE, 0
     path = course.root / "a.tar.gz"
     path.write_bytes(gzip.compress(info.tobuf(tarfile.GNU_FORMAT) * 5_000))
-    refused(take(course, path))
+    refused(read(course, path))
 
 
 @pytest.mark.parametrize(
@@ -244,7 +246,7 @@ def test_headers_nested_without_end(course: Course) -> None:
     ],
 )
 def test_ambiguous_or_missing(course: Course, members: list[tuple[str, bytes]]) -> None:
-    refused(take(course, tarred(course.root / "a.tar.gz", *members)), "ring.c")
+    refused(read(course, tarred(course.root / "a.tar.gz", *members)), "ring.c")
 
 
 def test_encrypted_and_damaged(course: Course) -> None:
@@ -253,10 +255,10 @@ def test_encrypted_and_damaged(course: Course) -> None:
     for mark, at in ((b"PK\x03\x04", 6), (b"PK\x01\x02", 8)):
         data[data.find(mark) + at] |= 1
     path.write_bytes(data)
-    refused(take(course, path), "encrypted")
+    refused(read(course, path), "encrypted")
     for name in ("b.zip", "b.tar.gz"):
         (course.root / name).write_bytes(b"this is no archive")
-        refused(take(course, course.root / name), "cannot be read")
+        refused(read(course, course.root / name), "cannot be read")
 
 
 # ---- Names and exports ----
@@ -282,7 +284,7 @@ def test_names_become_file_names_without_collisions(names: list[str]) -> None:
         assert safe_name(name) == name or "-" in name
 
 
-def test_file_names_that_would_meet() -> None:
+def test_similar_names_do_not_collide() -> None:
     names = ["a b", "a_b", safe_name("a b"), "..", "", "a.next", "../x", "\udcff"]
     assert len({safe_name(name) for name in names}) == len(names)
     assert safe_name("ada.l") == "ada.l"
@@ -306,7 +308,7 @@ submission_13:
 """
 
 
-def test_gradescopes_export(course: Course) -> None:
+def test_gradescope_export(course: Course) -> None:
     root = course.root / "export" / "assignment_9_export"
     for key in ("submission_11", "submission_12"):
         (root / key).mkdir(parents=True)
@@ -335,7 +337,7 @@ def test_gradescopes_export(course: Course) -> None:
         refused(read_submission(found["submission_13"], course.lab))
 
 
-def test_a_student_cannot_hand_in_for_others(course: Course) -> None:
+def test_a_student_cannot_submit_for_others(course: Course) -> None:
     """A single submission may contain files that imitate an export of the class."""
     folder = course.hand_in("mallory")
     (folder / METADATA).write_text(YML)
@@ -360,31 +362,31 @@ def test_a_student_cannot_hand_in_for_others(course: Course) -> None:
 
 
 @pytest.mark.parametrize("text", ["- 1", "{", "../x: {}", "a: &a [*a]"])
-def test_a_broken_export_is_one_sentence(course: Course, text: str) -> None:
+def test_a_broken_export_raises_grader_error(course: Course, text: str) -> None:
     course.submissions.mkdir()
     (course.submissions / METADATA).write_text(text)
     with pytest.raises(GraderError):
         find_submissions(course.submissions).sources
 
 
-def test_own_files_of_earlier_labs_lie_beside_this_labs(course: Course) -> None:
-    """Files in other folders are ignored, because the student never tested with them."""
+def test_files_from_earlier_labs_must_be_in_the_same_folder(course: Course) -> None:
+    """Files in other folders are ignored, because `make test` does not use them."""
     lab = replace(course.lab, needs=("vclock.c",))
     folder = course.hand_in("ada")
     (folder / "old").mkdir()
     (folder / "old/vclock.c").write_bytes(GOOD)
-    taken = read_submission(Source(person("ada"), folder), lab)
-    assert taken.earlier == {} and set(taken.reference) == {"vclock.c"}
+    submission = read_submission(Source(person("ada"), folder), lab)
+    assert submission.earlier == {} and set(submission.reference) == {"vclock.c"}
     (folder / "vclock.c").write_bytes(GOOD)
-    taken = read_submission(Source(person("ada"), folder), lab)
-    assert taken.earlier == {"vclock.c": GOOD} and taken.reference == {}
+    submission = read_submission(Source(person("ada"), folder), lab)
+    assert submission.earlier == {"vclock.c": GOOD} and submission.reference == {}
     (folder / "vclock.c").write_bytes((ROOT / "starter/vclock.c").read_bytes())
     lab = replace(lab, limits=replace(lab.limits, source_kb=256))
-    taken = read_submission(Source(person("ada"), folder), lab)
-    assert taken.earlier == {} and "starter" in taken.reference["vclock.c"]
+    submission = read_submission(Source(person("ada"), folder), lab)
+    assert submission.earlier == {} and "starter" in submission.reference["vclock.c"]
 
 
-def test_several_submissions_of_one_name(course: Course) -> None:
+def test_several_submissions_with_the_same_name(course: Course) -> None:
     course.hand_in("ada")
     zipped(course.submissions / "ada.zip", {"ring.c": GOOD})
     course.hand_in("bob")
@@ -395,7 +397,7 @@ def test_several_submissions_of_one_name(course: Course) -> None:
     assert not read_submission(found["bob"], course.lab).refusal
 
 
-def test_an_empty_or_missing_folder_is_one_sentence(course: Course) -> None:
+def test_an_empty_or_missing_folder_raises_grader_error(course: Course) -> None:
     for place in (course.root / "nothing", course.root / "kit"):
         with pytest.raises(GraderError):
             find_submissions(place).sources

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from grader.common.students import safe_name
-from grader.grades import class_results as courses
+from grader.grades import class_results
 from grader.results.result import next_path
 from grader.tests.conftest import Course
 
@@ -37,7 +37,7 @@ def stored(course: Course) -> list[str]:
 @pytest.mark.parametrize(
     "name, file", [(CANVAS, "canvas-1001"), (MOODLE, safe_name("Ada Lovelace"))]
 )
-def test_a_class_that_is_graded_again_has_each_student_once(
+def test_regrading_does_not_duplicate_students(
     course: Course, name: str, file: str
 ) -> None:
     store(course, "Ring.Finds fail", name)
@@ -46,10 +46,10 @@ def test_a_class_that_is_graded_again_has_each_student_once(
     assert stored(course) == [f"{file}.json"]
     result = course.result(file)
     assert (result.score, [old["score"] for old in result.history]) == (70, [60])
-    assert len(courses.rows(courses.read([course.lab], course.out))) == 1
+    assert len(class_results.rows(class_results.read([course.lab], course.out))) == 1
 
 
-def test_of_several_uploads_the_newest_was_the_grade(course: Course) -> None:
+def test_the_newest_graded_upload_becomes_the_grade(course: Course) -> None:
     """The newest graded upload counts, even if a later upload is refused."""
     store(course, "Ring.Finds fail", LATE, "hoppergrace_1002_90002_lab1")
     store(course, "", CANVAS)
@@ -63,7 +63,7 @@ def test_of_several_uploads_the_newest_was_the_grade(course: Course) -> None:
     assert not [file for file in stored(course) if "_" in file]
 
 
-def test_names_of_another_class_stay(course: Course) -> None:
+def test_results_are_not_migrated_for_an_unused_platform(course: Course) -> None:
     """A name that only looks like a Canvas name is kept if the class does not use
     Canvas."""
     store(course, "", CANVAS)

@@ -207,17 +207,17 @@ def test_pages_are_inert_and_self_contained(course: Course) -> None:
 
 
 @pytest.mark.parametrize("highest", [0, 1, 2.5, 13, 51, 129, 1000])
-def test_bars_have_round_ends_and_every_score(highest: float) -> None:
+def test_histogram_has_round_boundaries_and_counts_every_score(highest: float) -> None:
     bars = overview.histogram([0, highest / 2, highest], highest)
     ends = [float(bar.low) for bar in bars] + [float(bars[-1].high)]
     size = ends[1]
     assert ends == [size * i for i in range(len(bars) + 1)]
-    assert str(size).strip("0.")[0] in "125" and len(bars) <= overview.BARS_MOST
+    assert str(size).strip("0.")[0] in "125" and len(bars) <= overview.MAX_BARS
     assert highest <= ends[-1] < highest + size or highest == 0
     assert sum(bar.count for bar in bars) == 3 and bars[-1].count >= 1
 
 
-def test_formulas_are_neutralised(course: Course) -> None:
+def test_spreadsheet_formulas_are_escaped(course: Course) -> None:
     names = [
         "=1+1",
         "+1",
@@ -244,7 +244,7 @@ def test_formulas_are_neutralised(course: Course) -> None:
     assert table[-1][0] == "Ada"
 
 
-def test_no_grade_is_an_empty_cell(course: Course) -> None:
+def test_a_missing_grade_leaves_the_cell_empty(course: Course) -> None:
     bad = graded(course.lab)
     bad.add(replace(bad.tests[0], verdict=Verdict.INFRA_ERROR, points=0), course.lab)
     bad.settle(course.lab)
@@ -315,7 +315,7 @@ def test_the_class_is_ranked(course: Course) -> None:
     other = raced(course.lab, "Fay", 1, 9000, "f")
     other.seed = "0x7"  # a different seed, so the values are not comparable
     boards = leaderboard.rank([*rows, row(course.lab, other)])
-    assert [(b.apart, len(b.places)) for b in boards] == [
+    assert [(b.other_inputs, len(b.places)) for b in boards] == [
         (False, 3),
         (True, 1),
         (False, 3),
@@ -336,7 +336,7 @@ def test_measures_reach_gradescope_and_the_student(course: Course) -> None:
     assert "leaderboard" not in plain
 
 
-def test_junit_is_legal_xml(course: Course) -> None:
+def test_junit_is_well_formed_xml(course: Course) -> None:
     result = graded(
         course.lab, {"Ring.Finds": EVIL, HIDDEN[0]: "\ufffe\x01"}, name=EVIL
     )
@@ -368,14 +368,14 @@ def test_gradescope_run(course: Course, capsys: Any) -> None:
     assert "No score was stored" in capsys.readouterr().err
 
 
-def test_who_hands_in_nothing_of_several_labs_is_told(course: Course) -> None:
+def test_gradescope_reports_labs_that_were_not_submitted(course: Course) -> None:
     entries = (Entry(course.lab, None), Entry(course.lab, None))
     table = gradescope_results.results_json(Row(Student("Ada", "ada"), entries))
     assert (table["score"], table["tests"]) == (0, [])
     assert table["output"].count("No files were submitted for this lab.") == 2
 
 
-def test_gradescopes_zip(course: Course, tmp_path: Path) -> None:
+def test_gradescope_package(course: Course, tmp_path: Path) -> None:
     root = tmp_path / "clone"
     for name in (
         "Makefile",
@@ -393,8 +393,8 @@ def test_gradescopes_zip(course: Course, tmp_path: Path) -> None:
     autograder.package([course.lab], target, root, seed="0x0000000000000007")
     with zipfile.ZipFile(target) as file:
         names = file.namelist()
-        said = file.read("run_autograder").decode()
-        assert f"--lab '{course.lab.id}' " in said and "--seed" not in said
+        output = file.read("run_autograder").decode()
+        assert f"--lab '{course.lab.id}' " in output and "--seed" not in output
         assert file.read("grader/grading-seed") == b"0x0000000000000007\n"
         for name in ("setup.sh", "run_autograder"):
             assert file.getinfo(name).external_attr >> 16 == stat.S_IFREG | 0o755
@@ -419,7 +419,7 @@ def test_diff_names_students_and_tests(course: Course) -> None:
     assert "Cyd: absent -> 70" in lines and lines[-1] == "2 changed, 1 unchanged."
 
 
-def test_the_rule_that_was_broken_is_told(course: Course) -> None:
+def test_the_broken_rule_is_reported(course: Course) -> None:
     """The reported line is the rule violation, not an earlier compiler warning."""
     log = (
         "ring.c: In function 'ring_open':\n"
@@ -433,12 +433,14 @@ def test_the_rule_that_was_broken_is_told(course: Course) -> None:
     result = graded(course.lab)
     result.build = Build(BuildStatus.REFUSED, log)
     rule = "breaks a rule: ring.c:95: the attribute 'constructor' changes how the code"
-    assert class_statistics.attention(Entry(course.lab, result))[0].startswith(rule)
+    assert class_statistics.review_reasons(Entry(course.lab, result))[0].startswith(
+        rule
+    )
     assert remark(result).strip().startswith(rule)
     assert "Your code breaks a rule" in student_page(row(course.lab, result))
 
 
-def test_a_students_page_begins_with_what_failed(course: Course) -> None:
+def test_student_page_lists_failed_tests_first(course: Course) -> None:
     """Failed tests are listed at the top, before the many tests that passed."""
     result = graded(course.lab, FAILS)
     page = " ".join(student_page(row(course.lab, result)).split())
@@ -446,7 +448,7 @@ def test_a_students_page_begins_with_what_failed(course: Course) -> None:
     assert "Failed: " not in student_page(row(course.lab, graded(course.lab)))
 
 
-def test_the_overview_begins_with_what_to_know(course: Course) -> None:
+def test_the_overview_starts_with_a_summary(course: Course) -> None:
     refused = graded(course.lab)
     refused.student, refused.status = Student("bob", "bob"), Status.REFUSED
     books = [book(course.lab, graded(course.lab), refused)]
@@ -464,7 +466,7 @@ def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
     assert command.endswith(f"--out {out} --roster canvas.csv --to import.csv")
 
 
-def test_diff_leaves_out_tests_that_end_as_before() -> None:
+def test_diff_omits_tests_with_unchanged_outcomes() -> None:
     """Otherwise a change of point values would list every test of every student."""
     old = diff.Grade(9, {"A.One": 4, "A.Two": 5, "A.Three": 0})
     same = diff.Grade(9, {"A.One": 5, "A.Two": 4, "A.Three": 0, "A.New": 0})
@@ -483,7 +485,7 @@ def test_diff_leaves_out_tests_that_end_as_before() -> None:
     assert len(list(diff.lines({("a", "Ada"): (refused, old)}))) == 2
 
 
-def test_texts() -> None:
+def test_text_sanitizing() -> None:
     assert visible("a\x1b[1mb\x1b]8;;x\x07c\x00\u202e") == "abc\\x00\\u202e"
     assert visible("a\u200bnn a\u200dnn") == "a\\u200bnn a\\u200dnn"
     for whole in (
@@ -512,7 +514,7 @@ def test_texts() -> None:
         (('id = "lab1"', "id = "), "not valid TOML"),
     ],
 )
-def test_a_broken_lab_toml_is_refused(
+def test_an_invalid_lab_toml_is_rejected(
     course: Course, change: tuple[str, str], words: str
 ) -> None:
     text = course.lab.path.read_text()
@@ -568,7 +570,7 @@ def test_examples_are_assembled(course: Course, tmp_path: Path) -> None:
         examples.assemble([course.lab], root)
 
 
-def test_examples_of_all_labs_lie_in_one_folder(tmp_path: Path) -> None:
+def test_examples_for_all_labs_share_one_folder(tmp_path: Path) -> None:
     every = all_labs()
     count = examples.assemble(every, tmp_path / "out", every_attack=True)
     assert count == len(list((tmp_path / "out").glob("[!.]*")))
@@ -584,7 +586,7 @@ def test_views_of_unfinished_results(course: Course) -> None:
     assert "is not finished yet" in seen.note
 
 
-def test_tests_are_read_late_but_never_of_another_grading(course: Course) -> None:
+def test_lazy_loading_detects_a_changed_result(course: Course) -> None:
     course.hand_in("ada", "")
     course.grade()
     path = course.out / "results/ada.json"
@@ -602,7 +604,7 @@ def test_tests_are_read_late_but_never_of_another_grading(course: Course) -> Non
         everything(course.out)
 
 
-def test_several_processes_write_the_pages_that_one_writes(
+def test_parallel_and_serial_reports_are_identical(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for name in ("ada", "bob", "eve"):
@@ -618,6 +620,6 @@ def test_several_processes_write_the_pages_that_one_writes(
     assert len(alone) == 4
     for path in course.out.rglob("*.html"):
         path.unlink()
-    monkeypatch.setattr(report, "SHARE", 1)
+    monkeypatch.setattr(report, "BATCH_SIZE", 1)
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: {0, 1})
     assert pages() == alone

@@ -20,7 +20,7 @@ from grader.tests.packing import zip_of
 GOOD = b"int ring;\n"
 
 
-def lay(place: Path, files: dict[str, bytes]) -> Path:
+def write_files(place: Path, files: dict[str, bytes]) -> Path:
     for name, data in files.items():
         (place / name).parent.mkdir(parents=True, exist_ok=True)
         (place / name).write_bytes(data)
@@ -35,8 +35,8 @@ def found(place: Path) -> dict[str, Source]:
 
 def ring(course: Course, source: Source) -> bytes | str | None:
     """Returns the contents of the selected ring.c, or the refusal message."""
-    taken = read_submission(source, course.lab)
-    return taken.refusal or taken.files["ring.c"]
+    submission = read_submission(source, course.lab)
+    return submission.refusal or submission.files["ring.c"]
 
 
 CANVAS = {
@@ -54,13 +54,15 @@ CANVAS = {
 
 
 def test_canvas_download(course: Course) -> None:
-    place = lay(course.submissions, CANVAS)
+    place = write_files(course.submissions, CANVAS)
     (place / "roster.csv").write_text("")
     archive = course.root / "submissions.zip"
     with zipfile.ZipFile(archive, "w") as file:
         for name, data in CANVAS.items():
             file.writestr(name, data)
-    alone = lay(course.root / "alone", {"submissions (1).zip": archive.read_bytes()})
+    alone = write_files(
+        course.root / "alone", {"submissions (1).zip": archive.read_bytes()}
+    )
     for each in (place, archive, alone):
         assert find_submissions(each).description == "Canvas download"
         sources = found(each)
@@ -70,8 +72,8 @@ def test_canvas_download(course: Course) -> None:
             "canvas-503": b"int jose;",
             "canvas-504": b"int nameless;",
             "canvas-505": b"int dana;",
-            "canvas-507": "ring.c is missing. Submit ring.c at the top level or in a single "
-            "folder. The submission contains only 'notes.txt'.",
+            "canvas-507": "ring.c is missing. Submit ring.c at the top level or in a "
+            "single folder. The submission contains only 'notes.txt'.",
             "canvas-anon-x7Yq2": b"int anon;",
         }
         ada = sources["canvas-501"].student
@@ -80,7 +82,7 @@ def test_canvas_download(course: Course) -> None:
 
 def test_the_newest_upload_counts(course: Course) -> None:
     """An archive may supersede a file, and a file may supersede an archive."""
-    place = lay(
+    place = write_files(
         course.submissions,
         {
             "a_1_100_ring.c": b"int old;",
@@ -93,11 +95,11 @@ def test_the_newest_upload_counts(course: Course) -> None:
         assert ring(course, source) == b"int new;"
 
 
-def test_of_two_versions_with_a_browsers_numbers_neither_is_guessed(
+def test_two_browser_numbered_versions_are_ambiguous(
     course: Course,
 ) -> None:
     """Canvas's -1 suffix implies an order, but a browser's (1) suffix does not."""
-    place = lay(
+    place = write_files(
         course.submissions,
         {"a_1_100_ring (1).c": b"int one;", "a_1_101_ring (2).c": b"int two;"},
     )
@@ -105,8 +107,10 @@ def test_of_two_versions_with_a_browsers_numbers_neither_is_guessed(
     assert "differ, and any of them could be ring.c" in str(ring(course, source))
 
 
-def test_one_odd_file_does_not_hide_the_form(course: Course) -> None:
-    place = lay(course.submissions, {**CANVAS, "zoe/ring.c": GOOD, "ring_tom.c": GOOD})
+def test_stray_files_do_not_prevent_platform_detection(course: Course) -> None:
+    place = write_files(
+        course.submissions, {**CANVAS, "zoe/ring.c": GOOD, "ring_tom.c": GOOD}
+    )
     assert (
         find_submissions(place).description
         == "Canvas download, plus 2 with other names"
@@ -116,10 +120,10 @@ def test_one_odd_file_does_not_hide_the_form(course: Course) -> None:
     assert ring(course, sources["tom"]) == GOOD
 
 
-def test_a_file_name_does_not_claim_a_row(course: Course) -> None:
+def test_a_file_name_cannot_impersonate_another_student(course: Course) -> None:
     """Students control their display names and the names of their files."""
     class_ = {f"{name}/ring.c": GOOD for name in ("ann", "bob", "eve")}
-    place = lay(course.submissions, {**class_, "x_501_9001_ring.c": GOOD})
+    place = write_files(course.submissions, {**class_, "x_501_9001_ring.c": GOOD})
     assert all(not source.student.canvas for source in found(place).values())
     claims = {
         "okoroada_501_900001_ring.c": GOOD,
@@ -128,7 +132,7 @@ def test_a_file_name_does_not_claim_a_row(course: Course) -> None:
         "x_501_900009_508_900004_ring.c": b"int c;",
         "canvas-501/ring.c": b"int d;",
     }
-    sources = found(lay(course.root / "claims", claims))
+    sources = found(write_files(course.root / "claims", claims))
     assert ring(course, sources.pop("canvas-501")) == GOOD
     assert ring(course, sources.pop("canvas-506")) == b"int a;"
     assert ring(course, sources.pop("canvas-507")) == b"int b;"
@@ -136,13 +140,15 @@ def test_a_file_name_does_not_claim_a_row(course: Course) -> None:
     assert len(answers) == 2 and any("user 501 or 508" in each for each in answers)
 
 
-def test_an_archive_that_was_unpacked_beside_itself(course: Course) -> None:
+def test_an_archive_next_to_its_unpacked_folder(course: Course) -> None:
     for stem, name in (("bea", "bea"), ("cat_7_100_lab1", "canvas-7")):
         place = course.root / name
-        lay(place, {f"{stem}.zip": zip_of({"ring.c": GOOD}), f"{stem}/ring.c": GOOD})
+        write_files(
+            place, {f"{stem}.zip": zip_of({"ring.c": GOOD}), f"{stem}/ring.c": GOOD}
+        )
         (source,) = found(place).values()
         assert source.student.file == name and ring(course, source) == GOOD
-        lay(place, {f"{stem}/ring.c": b"int other;"})
+        write_files(place, {f"{stem}/ring.c": b"int other;"})
         (source,) = found(place).values()
         answer = str(ring(course, source))
         assert "they differ" in answer and f"'{stem}.zip'" in answer
@@ -158,13 +164,13 @@ MOODLE = {
 }
 
 
-def test_moodles_export(course: Course) -> None:
-    folders = lay(course.root / "folders", MOODLE)
+def test_moodle_export(course: Course) -> None:
+    folders = write_files(course.root / "folders", MOODLE)
     flat = {
         name.replace("_/", "_").replace("lab 1/", ""): data
         for name, data in MOODLE.items()
     }
-    prefixes = lay(course.root / "prefixes", flat)
+    prefixes = write_files(course.root / "prefixes", flat)
     archive = course.root / "CS 451-Lab 1-77.zip"
     archive.write_bytes(zip_of(MOODLE))
     for place in (folders, prefixes, archive):
@@ -176,14 +182,19 @@ def test_moodles_export(course: Course) -> None:
         assert {ring(course, s) for s in both} == {b"int one;", b"int two;"}
     # Moodle uses different numbers for the next assignment.
     later = {name.replace("_412", "_577"): data for name, data in MOODLE.items()}
-    files = {s.student.name: f for f, s in found(lay(course.root / "2", later)).items()}
+    files = {
+        s.student.name: f
+        for f, s in found(write_files(course.root / "2", later)).items()
+    }
     assert files["Anna Berg"] in found(folders)
 
 
-def test_repositories_of_github_classroom(course: Course) -> None:
+def test_github_classroom_repositories(course: Course) -> None:
     def clones(place: Path, *names: str) -> set[tuple[str, str]]:
         for name in names:
-            lay(place / name, {".git/HEAD": b"", "starter/ring.c": name.encode()})
+            write_files(
+                place / name, {".git/HEAD": b"", "starter/ring.c": name.encode()}
+            )
         assert find_submissions(place).description == "GitHub Classroom repositories"
         sources = found(place)
         assert all(str(ring(course, s)).count("lab") == 1 for s in sources.values())
@@ -195,10 +206,10 @@ def test_repositories_of_github_classroom(course: Course) -> None:
     assert clones(course.root / "late", "lab2-ada") == {("ada", "ada")}
 
 
-def test_files_that_lie_in_one_folder(course: Course) -> None:
+def test_loose_files_in_the_class_folder(course: Course) -> None:
     """A file may be named after the student, the lab file, or both."""
     own = b'#include "dynamo/ring.h"\n'
-    place = lay(
+    place = write_files(
         course.submissions,
         {
             "ring_quinn.c": GOOD,
@@ -239,8 +250,8 @@ submission_13:
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
-def test_an_export_of_several_documents(course: Course, encoding: str) -> None:
-    place = lay(course.submissions, {METADATA: YML.encode(encoding)})
+def test_an_export_with_several_yaml_documents(course: Course, encoding: str) -> None:
+    place = write_files(course.submissions, {METADATA: YML.encode(encoding)})
     assert set(found(place)) == {f"{n}@example.edu" for n in ("ada", "bo", "cy")}
     (place / METADATA).write_text(YML + " x: [")
     with pytest.raises(GraderError, match="see line 19"):
@@ -290,7 +301,7 @@ def test_no_two_students_share_a_result(
     shutil.rmtree(course.submissions, ignore_errors=True)
     files = {name: GOOD for name in names - folders if name}
     files |= {f"{name}/ring.c": GOOD for name in folders if name}
-    lay(course.submissions, files or {"ada/ring.c": GOOD})
+    write_files(course.submissions, files or {"ada/ring.c": GOOD})
     try:
         sources = find_submissions(course.submissions).sources
     except GraderError:  # the folder contains only text entries

@@ -85,7 +85,7 @@ FORMS = {
 
 
 @pytest.mark.parametrize("form", FORMS)
-def test_every_form_gives_the_same_table(course: Course, form: str) -> None:
+def test_every_csv_variant_gives_the_same_table(course: Course, form: str) -> None:
     done = filled(course, FORMS[form], result(course, "iferro"))
     want = cells(TABLE)
     want[3][5] = "70"
@@ -103,7 +103,7 @@ def test_decimal_commas(course: Course, delimiter: str, written: str) -> None:
     assert table[5] == ["Tan, Wei", "503", "00703", "wtan", "S1, S2", "55,00", "80,0"]
 
 
-def test_two_columns_for_a_name(course: Course) -> None:
+def test_separate_last_and_first_name_columns(course: Course) -> None:
     text = (
         "\ufeffLastName,FirstName,ID,SIS Login ID,Section,Lab 1\nFerro,Iva,501,if,S1,\n"
     )
@@ -129,7 +129,7 @@ def test_one_column_is_enough(course: Course) -> None:
         assert "Canvas cannot import this roster" in done.warnings[-1]
 
 
-def test_numbers_that_a_spreadsheet_has_changed(course: Course) -> None:
+def test_ids_reformatted_by_a_spreadsheet(course: Course) -> None:
     table = TABLE.replace(",501,00701,iferro,", ',501.0,"=""00701""",,')
     done = filled(course, table, result(course, "x", canvas="501"))
     assert cells(done.text)[3][5] == "70"
@@ -139,7 +139,7 @@ def test_numbers_that_a_spreadsheet_has_changed(course: Course) -> None:
     assert "converted 1 of the IDs" in done.warnings[0]
 
 
-def test_strangers_are_told_and_get_no_row(course: Course) -> None:
+def test_unlisted_students_get_a_warning_and_no_row(course: Course) -> None:
     """Canvas could match an extra row to another student with the same name."""
     done = filled(
         course,
@@ -182,13 +182,13 @@ def test_the_labs_column_is_found(course: Course, title: str, found: bool) -> No
         assert "no column for Lab 1" in done.warnings[0]
 
 
-def test_columns_that_may_both_be_meant(course: Course) -> None:
+def test_ambiguous_columns_are_rejected(course: Course) -> None:
     text = "Student,ID,Section,Lab 1 (7),lab1 (8)\nIva,1,S1,,\n"
     with pytest.raises(GraderError, match=r"'Lab 1 \(7\)' or 'lab1 \(8\)'; choose one"):
         filled(course, text)
 
 
-def test_other_points_in_canvas_are_told(course: Course) -> None:
+def test_different_points_in_canvas_cause_a_warning(course: Course) -> None:
     done = filled(course, TABLE.replace("70.00", "100.00"))
     assert (
         "is worth 100 points in the roster, but Lab 1: The ring is worth 70"
@@ -209,7 +209,7 @@ def test_other_points_in_canvas_are_told(course: Course) -> None:
         (TABLE.encode("cp1252") + b"\x81\n", "line 8 .*cannot be decoded; save it as"),
     ],
 )
-def test_an_unreadable_roster_is_one_sentence(
+def test_an_unreadable_roster_gives_a_one_line_error(
     course: Course, data: str | bytes, words: str
 ) -> None:
     with pytest.raises(GraderError, match=words) as error:
@@ -217,6 +217,6 @@ def test_an_unreadable_roster_is_one_sentence(
     assert "\n" not in str(error.value)
 
 
-def test_a_roster_that_is_not_there() -> None:
+def test_a_missing_roster() -> None:
     with pytest.raises(GraderError, match="cannot read the roster nowhere.csv"):
         roster.read(Path("nowhere.csv"))

@@ -10,9 +10,9 @@ import pytest
 
 from grader.common.students import Source, person
 from grader.common.submission import Submission
-from grader.intake.file_names import known, meant
+from grader.intake.file_names import lab_file_names, match_lab_file
 from grader.intake.read_submission import read_submission
-from grader.intake.source_text import essence, plain
+from grader.intake.source_text import canonical_form, decode_source
 from grader.tests.conftest import Course
 from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab
 from labs.course.syllabus import chosen, parse, starter_of
@@ -44,11 +44,11 @@ RING, OTHER = "ring.c", frozenset({"siblings.c", "ring.c", "load.c", "client.c"}
         " ring .c",
     ],
 )
-def test_renamed_files_are_known(course: Course, name: str) -> None:
-    assert meant(name, OTHER) == RING
-    taken = handed_in(course, {name: WORK})
-    assert taken.files == {RING: WORK}
-    (remark,) = taken.remarks
+def test_renamed_files_are_recognized(course: Course, name: str) -> None:
+    assert match_lab_file(name, OTHER) == RING
+    submission = submit(course, {name: WORK})
+    assert submission.files == {RING: WORK}
+    (remark,) = submission.remarks
     assert "was used as ring.c" in remark
 
 
@@ -57,11 +57,11 @@ def test_renamed_files_are_known(course: Course, name: str) -> None:
     ["sibling.c", "string.c", "ring.h", "ring.o", "ring.txt", "ring_old.c"]
     + ["test_ring.c", "ring_load.c", "ring.c~", "quorum_ring.c", "ring.c.orig"],
 )
-def test_other_names_are_not_taken_for_it(name: str) -> None:
-    assert meant(name, OTHER) is None
+def test_unrelated_names_do_not_match(name: str) -> None:
+    assert match_lab_file(name, OTHER) is None
 
 
-def handed_in(
+def submit(
     course: Course, files: dict[str, bytes], lab: Lab | None = None
 ) -> Submission:
     folder = course.submissions / "ada"
@@ -73,11 +73,13 @@ def handed_in(
 
 
 @pytest.fixture
-def roomy(course: Course) -> Lab:
+def large_lab(course: Course) -> Lab:
     return replace(course.lab, limits=replace(course.lab.limits, source_kb=256))
 
 
-def test_work_is_preferred_to_the_starter(course: Course, roomy: Lab) -> None:
+def test_a_modified_file_is_preferred_to_the_starter(
+    course: Course, large_lab: Lab
+) -> None:
     starter = (STARTER / RING).read_bytes()
     saved = b"\xef\xbb\xbf// mine\r\n" + starter.replace(b"\n", b"\r\n\r\n")
     # Simulates the starter of an older release.
@@ -92,60 +94,63 @@ def test_work_is_preferred_to_the_starter(course: Course, roomy: Lab) -> None:
             {f"starter/{RING}": untouched, "ring.c": WORK},
             {f"a/{RING}": untouched, "b/ring.c": WORK},
         ):
-            assert handed_in(course, files, roomy).files == {RING: WORK}
-        taken = handed_in(course, {RING: untouched}, roomy)
-        assert taken.untouched and not taken.refusal
+            assert submit(course, files, large_lab).files == {RING: WORK}
+        submission = submit(course, {RING: untouched}, large_lab)
+        assert submission.untouched and not submission.refusal
 
 
-def test_a_core_starter_of_an_earlier_release_is_known(course: Course) -> None:
+def test_a_core_starter_from_an_earlier_release_is_recognized(course: Course) -> None:
     """The provided code in that starter has private names that have since changed."""
     lab = load_lab(find_lab("lab3"))
     released = (Path(__file__).parent / "golden/released-vclock.c.txt").read_bytes()
     work = released.replace(b"return DYN_ETODO;", b"return DYN_OK;", 1)
     files = {name: (STARTER / name).read_bytes() for name in lab.files}
-    assert handed_in(course, files | {"vclock.c": released}, lab).untouched
-    assert not handed_in(course, files | {"vclock.c": work}, lab).untouched
+    assert submit(course, files | {"vclock.c": released}, lab).untouched
+    assert not submit(course, files | {"vclock.c": work}, lab).untouched
 
 
 @pytest.mark.parametrize("track, parts", [("core", ""), ("core", "A"), ("full", "A")])
-def test_starters_of_other_courses_are_known(
+def test_starters_for_other_tracks_are_recognized(
     course: Course, track: str, parts: str
 ) -> None:
     lab = chosen(load_lab(find_lab("lab1")), parse(track, parts))
     starter = starter_of(lab, RING)
-    assert handed_in(course, {RING: starter.encode()}, lab).untouched
-    begun = starter.replace("return DYN_ETODO;", "return DYN_ENOMEM;", 1).encode()
-    assert not handed_in(course, {RING: begun}, lab).untouched
+    assert submit(course, {RING: starter.encode()}, lab).untouched
+    started = starter.replace("return DYN_ETODO;", "return DYN_ENOMEM;", 1).encode()
+    assert not submit(course, {RING: started}, lab).untouched
 
 
-def test_nobody_guesses(course: Course) -> None:
-    taken = handed_in(course, {"ring (1).c": b"int a;", "ring (2).c": b"int b;"})
-    assert taken.refusal is not None and "named ring.c" in taken.refusal
-    assert "'ring (1).c'" in taken.refusal and "'ring (2).c'" in taken.refusal
-    taken = handed_in(course, {"ring (1).c": b"int a;", "ring (2).c": b"int a; // 2"})
-    assert taken.files == {RING: b"int a;"}
-    taken = handed_in(course, {"ring.c": b"int a;", "ring (2).c": b"int b;"})
-    assert taken.files == {RING: b"int a;"}
-    assert "'ring (2).c' differs and was ignored" in taken.remarks[0]
-    taken = handed_in(course, {"ring_old.c": b"int a;", "readme.txt": b""})
+def test_ambiguous_files_are_refused_or_reported(course: Course) -> None:
+    submission = submit(course, {"ring (1).c": b"int a;", "ring (2).c": b"int b;"})
+    assert submission.refusal is not None and "named ring.c" in submission.refusal
+    assert "'ring (1).c'" in submission.refusal and "'ring (2).c'" in submission.refusal
+    submission = submit(course, {"ring (1).c": b"int a;", "ring (2).c": b"int a; // 2"})
+    assert submission.files == {RING: b"int a;"}
+    submission = submit(course, {"ring.c": b"int a;", "ring (2).c": b"int b;"})
+    assert submission.files == {RING: b"int a;"}
+    assert "'ring (2).c' differs and was ignored" in submission.remarks[0]
+    submission = submit(course, {"ring_old.c": b"int a;", "readme.txt": b""})
     assert (
-        taken.refusal is not None
-        and "If you meant to submit 'ring_old.c'" in taken.refusal
+        submission.refusal is not None
+        and "If you meant to submit 'ring_old.c'" in submission.refusal
     )
 
 
 def test_a_repository_of_all_labs(course: Course) -> None:
     """The student improved ring.c for lab 2, so each lab must use its own copy."""
     files = {"lab1/ring.c": b"int a;", "lab2/ring.c": b"int b;", "lab2/quorum.c": b"q"}
-    assert handed_in(course, files).files == {RING: b"int a;"}
+    assert submit(course, files).files == {RING: b"int a;"}
     second = replace(course.lab, id="lab2", files=("quorum.c",), needs=(RING,))
-    taken = handed_in(course, files, second)
-    assert (taken.files, taken.earlier) == ({"quorum.c": b"q"}, {RING: b"int b;"})
+    submission = submit(course, files, second)
+    assert (submission.files, submission.earlier) == (
+        {"quorum.c": b"q"},
+        {RING: b"int b;"},
+    )
 
 
-def test_files_of_a_lab_with_several(course: Course, roomy: Lab) -> None:
+def test_a_lab_with_several_files(course: Course, large_lab: Lab) -> None:
     names = ("quorum.c", "register.c")
-    lab = replace(roomy, files=names)
+    lab = replace(large_lab, files=names)
     starter = {name: (STARTER / name).read_bytes() for name in names}
     both = dict.fromkeys(names, b"int work;")
     for files in (
@@ -154,29 +159,29 @@ def test_files_of_a_lab_with_several(course: Course, roomy: Lab) -> None:
         {"Quorum.c": b"int work;", "register-2.c": b"int work;"},
         {**{f"s/{n}": d for n, d in starter.items()}, **both},
     ):
-        assert handed_in(course, files, lab).files == both
+        assert submit(course, files, lab).files == both
     # Only one file was modified, and it is outside the starter folder.
     files = {**{f"starter/{n}": d for n, d in starter.items()}, "quorum.c": b"int q;"}
-    taken = handed_in(course, files, lab)
-    assert taken.files == {**starter, "quorum.c": b"int q;"}
+    submission = submit(course, files, lab)
+    assert submission.files == {**starter, "quorum.c": b"int q;"}
     # The same work is also in an older kit, whose starter has different includes.
     older = re.sub(rb'#include "dynamo/.*\n', b"", starter["register.c"], count=1)
     assert older != starter["register.c"]
     kits = {"old/quorum.c": b"int q;", "old/register.c": older}
     kits |= {"new/quorum.c": b"int q;", "new/register.c": starter["register.c"]}
-    taken = handed_in(course, kits, lab)
-    assert taken.files["quorum.c"] == b"int q;" and not taken.refusal
-    taken = handed_in(course, {"quorum.c": b"int q;"}, lab)
-    assert taken.refusal is not None and taken.refusal.startswith(
+    submission = submit(course, kits, lab)
+    assert submission.files["quorum.c"] == b"int q;" and not submission.refusal
+    submission = submit(course, {"quorum.c": b"int q;"}, lab)
+    assert submission.refusal is not None and submission.refusal.startswith(
         "register.c is missing"
     )
-    assert not taken.absent
-    taken = handed_in(course, {"essay.txt": b""}, lab)
-    assert str(taken.refusal).startswith("quorum.c, register.c are missing. ")
+    assert not submission.absent
+    submission = submit(course, {"essay.txt": b""}, lab)
+    assert str(submission.refusal).startswith("quorum.c, register.c are missing. ")
 
 
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
-def test_the_whole_folder_of_a_lab(course: Course, lab: Lab) -> None:
+def test_submitting_the_whole_project_folder(course: Course, lab: Lab) -> None:
     """Kit files with similar names, such as ring_model.cc, must not be selected."""
     kit = [*ROOT.glob(f"labs/{lab.slug}/*.c"), *ROOT.glob(f"tests/{lab.slug}/*.cc")]
     kit += [*ROOT.glob("tests/harness/**/*.cc"), *ROOT.glob("tests/check/*.cc")]
@@ -186,12 +191,12 @@ def test_the_whole_folder_of_a_lab(course: Course, lab: Lab) -> None:
     works: list[dict[str, bytes]] = [{}, {lab.files[0]: own}]
     for work in (*works, dict.fromkeys(lab.files, own)):
         mine = {f"dynamo/starter/{n}": d for n, d in {**starter, **work}.items()}
-        taken = handed_in(course, {**files, **mine}, lab)
-        assert taken.files == {**starter, **work} and not taken.remarks
+        submission = submit(course, {**files, **mine}, lab)
+        assert submission.files == {**starter, **work} and not submission.remarks
     # A file renamed by a browser is still found among all the kit's files.
     mine[f"dynamo/starter/{Path(lab.files[0]).stem} (1).c"] = own
     del mine[f"dynamo/starter/{lab.files[0]}"]
-    assert handed_in(course, {**files, **mine}, lab).files == taken.files
+    assert submit(course, {**files, **mine}, lab).files == submission.files
 
 
 TEXT = "// Müller’s ring\nint ring;\n"
@@ -212,14 +217,14 @@ TEXT = "// Müller’s ring\nint ring;\n"
         TEXT.replace("\n", "\r\n").encode("cp1252"),
     ],
 )
-def test_text_is_read_as_it_was_saved(course: Course, data: bytes) -> None:
-    taken = handed_in(course, {RING: data})
-    assert taken.files == {RING: TEXT.encode()}
-    again = handed_in(course, taken.files)
-    assert again.hash == taken.hash  # decoding is idempotent
+def test_text_encodings_are_detected(course: Course, data: bytes) -> None:
+    submission = submit(course, {RING: data})
+    assert submission.files == {RING: TEXT.encode()}
+    again = submit(course, submission.files)
+    assert again.hash == submission.hash  # decoding is idempotent
 
 
-def test_plain_files_stay_as_they_are() -> None:
+def test_plain_files_are_unchanged() -> None:
     for data in (
         b"",
         TEXT.encode(),
@@ -227,58 +232,66 @@ def test_plain_files_stay_as_they_are() -> None:
         b"\f\tint a;\x1a",
         b"/* \xc3\xa9 */",
     ):
-        assert plain(RING, data) == data
+        assert decode_source(RING, data) == data
 
 
 @pytest.mark.parametrize(
     "data",
     [bytes(500), WORK + bytes(100), b"{\\rtf1 int}", b"%PDF-1.4", bytes(range(256))],
 )
-def test_what_is_no_text_is_one_sentence(course: Course, data: bytes) -> None:
-    taken = handed_in(course, {RING: data})
-    assert taken.refusal is not None and "'ring.c' is not a text file" in taken.refusal
-    assert taken.refusal.count(". ") == 1 and not taken.absent
+def test_binary_files_are_refused(course: Course, data: bytes) -> None:
+    submission = submit(course, {RING: data})
+    assert (
+        submission.refusal is not None
+        and "'ring.c' is not a text file" in submission.refusal
+    )
+    assert submission.refusal.count(". ") == 1 and not submission.absent
 
 
-def test_comments_and_white_space_say_nothing() -> None:
+def test_canonical_form_ignores_comments_and_whitespace() -> None:
     same = [
         b'int a = \'"\'; char *b = "/* \\" */";',
         b'/* x */ int a\r\n\t= \'"\'; // y\nchar *b = "/* \\" */"; /* open',
         b'int a = \'"\'; char *b =\\\n "/* \\" */";',
     ]
-    assert len({essence(data) for data in same}) == 1
-    assert essence(b'"a b"') != essence(b'"ab"') != essence(b"'ab'")
-    assert essence(b"a / b") != essence(b"a // b")
+    assert len({canonical_form(data) for data in same}) == 1
+    assert (
+        canonical_form(b'"a b"') != canonical_form(b'"ab"') != canonical_form(b"'ab'")
+    )
+    assert canonical_form(b"a / b") != canonical_form(b"a // b")
 
 
 @pytest.mark.parametrize(
     "piece", [b"/*", b'"', b"'", b'\\"', b"//", b"\\\n", b"\r", b" "]
 )
-def test_no_text_takes_long_to_compare(piece: bytes) -> None:
+def test_canonical_form_takes_linear_time(piece: bytes) -> None:
     """The run time must be linear in the size of the text."""
 
     def spent(count: int) -> float:
-        begun = time.process_time()
-        essence(plain(RING, piece * count))
-        return time.process_time() - begun
+        started = time.process_time()
+        canonical_form(decode_source(RING, piece * count))
+        return time.process_time() - started
 
     assert spent(200_000) < 1 + 100 * spent(20_000)
 
 
-def test_every_file_of_the_labs_is_only_itself() -> None:
-    assert len(known()) > 20
-    for name in known():
-        assert meant(name, known()) == name
+def test_lab_file_names_do_not_match_each_other() -> None:
+    assert len(lab_file_names()) > 20
+    for name in lab_file_names():
+        assert match_lab_file(name, lab_file_names()) == name
         stem = name.removesuffix(".c")
-        assert meant(f"{stem} (1).c", known()) == name
-        assert {meant(f"{stem}s.c", known()), meant(f"{stem[:-1]}.c", known())} <= {
+        assert match_lab_file(f"{stem} (1).c", lab_file_names()) == name
+        assert {
+            match_lab_file(f"{stem}s.c", lab_file_names()),
+            match_lab_file(f"{stem[:-1]}.c", lab_file_names()),
+        } <= {
             None,
             f"{stem}s.c",
             f"{stem[:-1]}.c",
         }
 
 
-def test_the_folder_is_ours_to_read(course: Course, tmp_path: Path) -> None:
+def test_an_unreadable_folder_raises_oserror(course: Course, tmp_path: Path) -> None:
     """An I/O error is not the student's fault, so it must not become a refusal."""
     gone = Source(person("ada"), tmp_path / "gone")
     with pytest.raises(OSError):

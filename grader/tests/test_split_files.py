@@ -18,7 +18,7 @@ from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import functions
 from grader.results.result import load
-from grader.tests.classes import FORMS, Pupil, zipped
+from grader.tests.classes import EXPORT_WRITERS, FakeStudent, zipped
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded
 from labs.course.lab import ROOT, find_lab, load_lab, with_split
@@ -32,7 +32,7 @@ SPLIT = {
 OWN = {"notes.h": b"", "walk.c": b"int other;", "quorum_x.c": b"int other;"}
 
 
-def handed_in(course: Course, works: dict[str, bytes], **more: Any) -> Submission:
+def submit(course: Course, works: dict[str, bytes], **more: Any) -> Submission:
     shutil.rmtree(course.submissions, ignore_errors=True)
     for name, data in works.items():
         path = course.submissions / "ada" / name
@@ -42,56 +42,59 @@ def handed_in(course: Course, works: dict[str, bytes], **more: Any) -> Submissio
     return read_submission(ada, replace(course.lab, **more))
 
 
-def test_they_come_along(course: Course) -> None:
+def test_helper_files_are_accepted(course: Course) -> None:
     for place in ("", "lab1/starter/"):
         files = {f"{place}{name}": data for name, data in (SPLIT | OWN).items()}
-        taken = handed_in(course, files)
-        assert (taken.files, taken.remarks) == (SPLIT, ())
-        assert handed_in(course, {"lab1.zip": zipped([*files.items()])}) == taken
+        submission = submit(course, files)
+        assert (submission.files, submission.remarks) == (SPLIT, ())
+        assert submit(course, {"lab1.zip": zipped([*files.items()])}) == submission
 
 
-@pytest.mark.parametrize("write", FORMS.values(), ids=FORMS)
-def test_every_platform_delivers_them(
-    course: Course, write: Callable[[Path, list[Pupil]], Path]
+@pytest.mark.parametrize("write", EXPORT_WRITERS.values(), ids=EXPORT_WRITERS)
+def test_helper_files_are_accepted_from_every_platform(
+    course: Course, write: Callable[[Path, list[FakeStudent]], Path]
 ) -> None:
     """Covers resubmitted files as well, to which Canvas appends a number."""
 
-    class Splitting(Pupil):
+    class Splitting(FakeStudent):
         @property
         def upload(self) -> list[tuple[str, bytes]]:
-            if self.way == "again":
+            if self.packaging == "again":
                 return [(n.replace(".", "-1."), data) for n, data in SPLIT.items()]
             return [*SPLIT.items()]
 
-    pupils: list[Pupil] = [Splitting(1, "Okafor", "Ben"), Splitting(2, "Wang", "Li")]
-    pupils[1] = replace(pupils[1], way="again")
-    sources = find_submissions(write(course.root / "download", pupils)).sources
+    students: list[FakeStudent] = [
+        Splitting(1, "Okafor", "Ben"),
+        Splitting(2, "Wang", "Li"),
+    ]
+    students[1] = replace(students[1], packaging="again")
+    sources = find_submissions(write(course.root / "download", students)).sources
     assert len(sources) == 2
     for source in sources:
-        taken = read_submission(source, course.lab)
-        assert taken.refusal is None
+        submission = read_submission(source, course.lab)
+        assert submission.refusal is None
         # A header is also kept under its uploaded name.
-        names = set(taken.files) - {"ring_walk-1.h"}
+        names = set(submission.files) - {"ring_walk-1.h"}
         assert names == set(SPLIT)
-        assert all(taken.files[name] == data for name, data in SPLIT.items())
+        assert all(submission.files[name] == data for name, data in SPLIT.items())
 
 
-def test_a_renamed_file_is_no_split_one(course: Course) -> None:
+def test_a_renamed_lab_file_is_not_a_helper(course: Course) -> None:
     starter = (ROOT / "starter/ring.c").read_bytes()
     alone = RING.partition(b"\n")[2]
-    assert handed_in(course, {"ring_quinn.c": alone}).files == {"ring.c": alone}
+    assert submit(course, {"ring_quinn.c": alone}).files == {"ring.c": alone}
     limits = replace(course.lab.limits, source_kb=256)
     files = {"ring.c": starter, "ring_quinn.c": alone}
-    assert handed_in(course, files, limits=limits).files == {"ring.c": alone}
+    assert submit(course, files, limits=limits).files == {"ring.c": alone}
     # A helper file next to the starter is not mistaken for a renamed ring.c.
     files = {"ring.c": starter, "ring_walk.c": SPLIT["ring_walk.c"]}
-    assert handed_in(course, files, limits=limits).files == files
+    assert submit(course, files, limits=limits).files == files
 
 
-def test_a_forgotten_header_is_asked_for(course: Course) -> None:
+def test_a_missing_helper_header_causes_a_refusal(course: Course) -> None:
     """A submission that lacks a required helper header is refused instead of scoring
     zero."""
-    refusal = handed_in(course, {"ring.c": RING}).refusal
+    refusal = submit(course, {"ring.c": RING}).refusal
     assert refusal is not None and refusal.startswith("'ring_walk.h', which ring.c ")
     for text in (
         b'#ifdef MINE\n#include "ring_debug.h"\n#endif\nint a;',
@@ -99,15 +102,15 @@ def test_a_forgotten_header_is_asked_for(course: Course) -> None:
         b'/*\n#include "ring_debug.h"\n*/ // \\\n#include "ring_debug.h"\n',
         b'#include "helper.h"\n',  # not a helper name; the build reports it
     ):
-        assert handed_in(course, {"ring.c": text}).files == {"ring.c": text}
+        assert submit(course, {"ring.c": text}).files == {"ring.c": text}
     for text in (
         b'/* a */ # /* b */ include/**/"ring_debug.h"',
         b'#if A\n#if B\n#endif\n#else\n#endif\n#inc\\\nlude "ring_debug.h"\r\n',
     ):
-        assert "ring_debug.h" in (handed_in(course, {"ring.c": text}).refusal or "")
+        assert "ring_debug.h" in (submit(course, {"ring.c": text}).refusal or "")
 
 
-def test_the_reference_may_be_tried_by_its_own_names(course: Course) -> None:
+def test_copies_of_the_reference_get_its_helper_files(course: Course) -> None:
     """Instructors submit a copy of solution/ring.c to check that grading works."""
     for lab_id in ("lab1", "lab3"):
         lab = load_lab(find_lab(lab_id))
@@ -116,72 +119,72 @@ def test_the_reference_may_be_tried_by_its_own_names(course: Course) -> None:
         files = {name: (ROOT / "solution" / name).read_bytes() for name in names}
         assert len(files) > len(lab.files)
         copied = {name: files[name] for name in lab.files}
-        taken = handed_in(course, copied, **more)
-        assert taken.files == files and "reference" in taken.remarks[0]
+        submission = submit(course, copied, **more)
+        assert submission.files == files and "reference" in submission.remarks[0]
         sources = {n: data for n, data in files.items() if n.endswith(".c")}
-        assert handed_in(course, sources, **more).files == files
+        assert submit(course, sources, **more).files == files
         for own in ({lab.files[-1]: b"int mine;"}, {"ring_mine.c": b"int mine;"}):
             both = copied | own
-            taken = handed_in(course, both, **more)
-            assert not set(taken.files) - set(both)
+            submission = submit(course, both, **more)
+            assert not set(submission.files) - set(both)
 
 
-def test_which_one_is_the_labs_shows_in_its_functions(course: Course) -> None:
+def test_the_lab_file_is_identified_by_its_functions(course: Course) -> None:
     files = {"ring_quinn.c": RING} | {n: d for n, d in SPLIT.items() if n != "ring.c"}
-    assert handed_in(course, files).files == SPLIT
+    assert submit(course, files).files == SPLIT
     twice = {"ring (1).c": RING, "ring_two.c": RING + b"int two;"}
-    assert "differ" in (handed_in(course, twice).refusal or "")
+    assert "differ" in (submit(course, twice).refusal or "")
 
 
-def test_a_forgotten_copy_harms_nobody(course: Course) -> None:
+def test_a_leftover_copy_is_harmless(course: Course) -> None:
     """The build ignores unused helper files, both locally and in the grader."""
     old = {"ring_old.c": b"int ring_join(", "ring_old (2).c": b"int x;"}
-    taken = handed_in(course, SPLIT | old)
-    assert taken.files == SPLIT | {"ring_old.c": old["ring_old.c"]}
+    submission = submit(course, SPLIT | old)
+    assert submission.files == SPLIT | {"ring_old.c": old["ring_old.c"]}
 
 
-def test_they_count_as_the_submission(course: Course) -> None:
-    first = handed_in(course, SPLIT)
+def test_helper_files_affect_the_submission_hash(course: Course) -> None:
+    first = submit(course, SPLIT)
     other = SPLIT | {"ring_walk.c": SPLIT["ring_walk.c"].replace(b"0", b"1")}
-    assert handed_in(course, other).hash != first.hash
+    assert submit(course, other).hash != first.hash
 
 
 def test_copies_in_other_folders(course: Course) -> None:
     """Helpers are found next to an identical ring.c, but conflicting helpers cause a
     refusal."""
     files = {f"src/{name}": data for name, data in SPLIT.items()}
-    assert handed_in(course, files | {"ring.c": RING}).files == SPLIT
+    assert submit(course, files | {"ring.c": RING}).files == SPLIT
     other = {f"b/{name}": data + b"int b;" for name, data in SPLIT.items()}
     other["b/ring.c"] = RING
     files = {f"a/{name}": data for name, data in SPLIT.items()}
-    assert "Several folders" in (handed_in(course, files | other).refusal or "")
+    assert "Several folders" in (submit(course, files | other).refusal or "")
 
 
 def test_limits(course: Course) -> None:
     large = {"ring_table.c": b"int table;" + b" " * 9000}
-    taken = handed_in(course, SPLIT | large)
-    assert taken.files == SPLIT
-    assert taken.remarks == (
+    submission = submit(course, SPLIT | large)
+    assert submission.files == SPLIT
+    assert submission.remarks == (
         "'ring_table.c' was ignored: 'ring_table.c' is larger than 8 KB.",
     )
     many = {f"ring_{number}.c": b"int x;" for number in range(60)}
-    refusal = handed_in(course, SPLIT | many).refusal
+    refusal = submit(course, SPLIT | many).refusal
     assert refusal is not None and "More than 50 files" in refusal
 
 
-def test_files_of_earlier_labs_have_them_too(course: Course) -> None:
+def test_helper_files_from_earlier_labs_are_accepted(course: Course) -> None:
     """Helpers are kept even if the reference ring.c is used, because other files may
     depend on them."""
     lab: dict[str, Any] = {"files": ("quorum.c",), "needs": ("ring.c",)}
     quorum = {"quorum.c": b"int q;", "quorum_count.c": b"int c;"}
     parts = {name: data for name, data in SPLIT.items() if name != "ring.c"}
-    taken = handed_in(course, SPLIT | quorum, **lab)
-    assert (taken.files, taken.earlier) == (quorum | parts, {"ring.c": RING})
-    taken = handed_in(course, parts | quorum, **lab)
-    assert (taken.files, taken.earlier) == (quorum | parts, {})
+    submission = submit(course, SPLIT | quorum, **lab)
+    assert (submission.files, submission.earlier) == (quorum | parts, {"ring.c": RING})
+    submission = submit(course, parts | quorum, **lab)
+    assert (submission.files, submission.earlier) == (quorum | parts, {})
 
 
-def test_definitions_are_seen() -> None:
+def test_function_definitions_are_detected() -> None:
     text = b"""
     /* int no(void) { } */ int declared(int a);
     static int own(int (*f)(int), char c) { if (called(c)) { return '{'; } }
@@ -193,7 +196,7 @@ def test_definitions_are_seen() -> None:
     assert functions(text) == {b"own", b"ring_open"}
 
 
-def test_what_was_built_is_listed(course: Course) -> None:
+def test_the_result_lists_the_files_that_were_built(course: Course) -> None:
     """Uses the real kit, which links only the helper files that are needed."""
     lab = load_lab(find_lab("lab1"))
     folder = course.submissions / "ada"
@@ -209,16 +212,16 @@ def test_what_was_built_is_listed(course: Course) -> None:
     assert "ring_measures.c" in ada.files and "ring_old.c" not in ada.files
 
 
-def test_a_students_page_names_them(course: Course) -> None:
+def test_student_page_lists_helper_files(course: Course) -> None:
     result = graded(course.lab)
     result.files = ["ring.c"]
     assert view(result, course.lab).needs == []
     result.files.append("ring_walk.c")
-    (said,) = view(result, course.lab).needs
-    assert said.sentence == "Graded: ring.c, ring_walk.c."
+    (notice,) = view(result, course.lab).needs
+    assert notice.message == "Graded: ring.c, ring_walk.c."
 
 
-def test_gradescope_gets_the_references(tmp_path: Path) -> None:
+def test_gradescope_package_includes_reference_helpers(tmp_path: Path) -> None:
     """Only files from earlier labs are packaged, for students who lack their own."""
     for name in ("ring.c", "ring_walk.c", "ring_walk.h", "quorum_x.c", "quorum.c"):
         (tmp_path / "solution").mkdir(exist_ok=True)

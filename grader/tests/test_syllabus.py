@@ -49,23 +49,23 @@ def points(out: Path) -> str:
     return (out / "gradebook.csv").read_text("utf-8-sig").splitlines()[1].split(",")[-1]
 
 
-def test_parts_are_kept_with_the_results(
+def test_parts_are_stored_with_the_results(
     project: Course, capsys: pytest.CaptureFixture[str]
 ) -> None:
     project.hand_in("ada")
     folder = str(project.submissions)
     call(project, "grade", folder, "--parts=a")
-    said = capsys.readouterr().out
-    assert "Lab 1: The ring (full course, part A): 1 submission" in said
+    message = capsys.readouterr().out
+    assert "Lab 1: The ring (full course, part A): 1 submission" in message
     assert {test.name for test in project.result("ada").tests} == {
         "Ring.Opens",
         "Ring.Finds",
         "Ring.SecretlyMinimal",
     }
     assert (project.result("ada").max, points(project.out)) == (40, "40")
-    for words in (["collect"], ["grade", folder], ["regrade"], ["report"]):
-        call(project, *words)
-        assert "stored" in capsys.readouterr().out or words != ["grade", folder]
+    for args in (["collect"], ["grade", folder], ["regrade"], ["report"]):
+        call(project, *args)
+        assert "stored" in capsys.readouterr().out or args != ["grade", folder]
         assert (project.result("ada").max, points(project.out)) == (40, "40")
     call(project, "grade", folder, "--track=full")
     assert (project.result("ada").max, points(project.out)) == (70, "70")
@@ -73,28 +73,30 @@ def test_parts_are_kept_with_the_results(
 
 
 @pytest.mark.parametrize(
-    "words, said",
+    "args, message",
     [
         (["--parts=C"], "lab1 has no part 'C'; its parts are A, B"),
         (["--track=short"], "there is no track 'short'; there are core and full"),
     ],
 )
-def test_bad_choices_are_refused(
-    project: Course, words: list[str], said: str, capsys: pytest.CaptureFixture[str]
+def test_unknown_parts_and_tracks_are_rejected(
+    project: Course, args: list[str], message: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     project.hand_in("ada")
-    assert call(project, "grade", str(project.submissions), *words) == 2
-    assert said in capsys.readouterr().err
+    assert call(project, "grade", str(project.submissions), *args) == 2
+    assert message in capsys.readouterr().err
     assert not project.out.exists()
 
 
-@pytest.mark.parametrize("words", [[], ["--track=full"]])
-def test_a_labs_own_file_is_left_alone(project: Course, words: list[str]) -> None:
+@pytest.mark.parametrize("args", [[], ["--track=full"]])
+def test_a_hand_written_lab_toml_is_not_modified(
+    project: Course, args: list[str]
+) -> None:
     """The results folder may contain a lab.toml that the grader did not write."""
     project.hand_in("ada")
     project.out.mkdir()
     own = project.lab.path.read_bytes()
     (project.out / "lab.toml").write_bytes(own)
-    call(project, "grade", str(project.submissions), *words)
+    call(project, "grade", str(project.submissions), *args)
     assert project.result("ada").max == 70
     assert (project.out / "lab.toml").read_bytes() == own

@@ -19,7 +19,7 @@ from labs.course.lab import Lab
 
 
 @dataclass
-class Count:
+class OutcomeCounts:
     """The outcomes of one test across many submissions."""
 
     passed: int = 0
@@ -39,24 +39,24 @@ class Count:
                 self.ms.append(test.ms)
 
 
-def _counts(lab: Lab, results: list[Result]) -> dict[str, Count]:
+def _counts(lab: Lab, results: list[Result]) -> dict[str, OutcomeCounts]:
     """Returns the statistics of each test of a lab, by test name."""
-    counts = {test.name: Count() for test in lab.tests}
+    counts = {test.name: OutcomeCounts() for test in lab.tests}
     for result in results:
         for test in filter(None, result.tests_of(lab)):
             counts[test.name].add(test)
     return counts
 
 
-def attention(entry: Entry) -> list[str]:
+def review_reasons(entry: Entry) -> list[str]:
     """Returns the reasons why an instructor should review a graded submission."""
-    result, why = entry.result, []
+    result, reasons = entry.result, []
     if result is None:
         return []
     if result.status == Status.REFUSED:
-        why.append(f"refused and counted as 0: {result.note}")
+        reasons.append(f"refused and counted as 0: {result.note}")
     kinds = Counter(test.kind for test in result.tests_of(entry.lab) if test)
-    for kind, words in (
+    for kind, description in (
         (Kind.HANG, "hangs or is far too slow"),
         (Kind.TIME, "exceeded the total time limit"),
         (Kind.MEMORY, "ran out of memory"),
@@ -65,19 +65,19 @@ def attention(entry: Entry) -> list[str]:
         (Kind.FORBIDDEN, "made a forbidden system call"),
     ):
         if count := kinds[kind]:
-            why.append(f"{words} ({count} test{'s' if count > 1 else ''})")
+            reasons.append(f"{description} ({count} test{'s' if count > 1 else ''})")
     if result.build is not None and result.build.status == BuildStatus.COMPILE_ERROR:
-        why.append("does not build")
+        reasons.append("does not build")
     if result.build is not None and result.build.status == BuildStatus.REFUSED:
-        why.append(f"breaks a rule: {result.build.rule}")
-    why += [
+        reasons.append(f"breaks a rule: {result.build.rule}")
+    reasons += [
         f"the reference version of {need.file} was used: {need.why}"
         for need in result.needs
         if need.log
     ]
     if result.untouched:
-        why.append("submitted the unmodified starter")
-    return why
+        reasons.append("submitted the unmodified starter")
+    return reasons
 
 
 @dataclass(frozen=True)
@@ -99,7 +99,7 @@ def logs_of(lab: Lab, out: Path) -> Logs:
 
 
 @dataclass(frozen=True)
-class Table:
+class TableContext:
     """Class-wide data needed to render the rows of the submissions table."""
 
     slowest: int  # the longest grading time, in ms
@@ -108,25 +108,27 @@ class Table:
 
 def table_context(
     students: Sequence[Row], books: Sequence[Book], out: Path | None
-) -> Table:
-    """Builds the Table. If the overview's folder `out` is given, rows link to logs."""
+) -> TableContext:
+    """Builds the context. If the output folder `out` is given, rows link to logs."""
     slowest = max((row.spent_ms for row in students), default=0) or 1
-    return Table(slowest, {b.lab.id: logs_of(b.lab, out) for b in books} if out else {})
+    return TableContext(
+        slowest, {b.lab.id: logs_of(b.lab, out) for b in books} if out else {}
+    )
 
 
 @dataclass
-class Facts:
+class Statistics:
     """The statistics for a set of students."""
 
     # Test outcomes, by lab ID and test name.
-    counts: dict[str, dict[str, Count]] = field(default_factory=dict)
+    counts: dict[str, dict[str, OutcomeCounts]] = field(default_factory=dict)
     # Reasons to review a submission, by lab ID and the student's file name.
-    odd: dict[tuple[str, str], list[str]] = field(default_factory=dict)
+    to_review: dict[tuple[str, str], list[str]] = field(default_factory=dict)
     rows: Markup = Markup()  # rendered rows of the submissions table
 
 
-def collect_statistics(students: Sequence[Row], table: Table) -> Facts:
-    found = Facts(rows=render("submissions.html", rows=students, table=table))
+def collect_statistics(students: Sequence[Row], table: TableContext) -> Statistics:
+    found = Statistics(rows=render("submissions.html", rows=students, table=table))
     graded: dict[Lab, list[Result]] = {}
     for row in students:
         for entry in row.entries:
@@ -134,25 +136,25 @@ def collect_statistics(students: Sequence[Row], table: Table) -> Facts:
                 continue
             results = [r for r in (entry.result, *entry.others) if r.counts]
             graded.setdefault(entry.lab, []).extend(results)
-            if why := attention(entry):
-                found.odd[entry.lab.id, row.student.file] = why
-    for lab, several in graded.items():
-        found.counts[lab.id] = _counts(lab, several)
+            if reasons := review_reasons(entry):
+                found.to_review[entry.lab.id, row.student.file] = reasons
+    for lab, lab_results in graded.items():
+        found.counts[lab.id] = _counts(lab, lab_results)
     return found
 
 
-def together(parts: Iterable[Facts]) -> Facts:
+def merge_statistics(parts: Iterable[Statistics]) -> Statistics:
     """Merges the statistics of several batches, which must be in row order."""
-    whole = Facts()
+    merged = Statistics()
     for part in parts:
-        whole.odd.update(part.odd)
-        whole.rows += part.rows
+        merged.to_review.update(part.to_review)
+        merged.rows += part.rows
         for lab, counts in part.counts.items():
-            sums = whole.counts.setdefault(lab, {})
+            sums = merged.counts.setdefault(lab, {})
             for name, count in counts.items():
-                total = sums.setdefault(name, Count())
+                total = sums.setdefault(name, OutcomeCounts())
                 total.passed += count.passed
                 total.judged += count.judged
                 total.kinds.update(count.kinds)
                 total.ms += count.ms
-    return whole
+    return merged

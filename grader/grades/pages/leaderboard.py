@@ -14,8 +14,8 @@ from grader.grades.pages.templating import environment
 from grader.results.result import Measure, Result
 from grader.results.version import grading_seed_of
 
-SHOWN = 40  # width of the name column in the terminal
-APART = "with different random inputs (regrade the whole class to compare)"
+NAME_WIDTH = 40  # width of the name column in the terminal
+OTHER_INPUTS_NOTE = "with different random inputs (regrade the whole class to compare)"
 
 
 @dataclass(frozen=True)
@@ -28,21 +28,23 @@ class Place:
 @dataclass(frozen=True)
 class Board:
     measure: Measure  # any student's measure; provides the name, unit and direction
-    apart: bool  # whether a larger group of students had different random inputs
+    other_inputs: bool  # whether a larger group of students had different random inputs
     places: list[Place]
 
 
 Entries = list[tuple[Measure, str]]  # (measure, student's name or code)
 
 
-def _board(entries: Entries, apart: bool) -> Board:
+def _board(entries: Entries, other_inputs: bool) -> Board:
     sign = 1 if entries[0][0].best == "least" else -1
     values = sorted(sign * measure.value for measure, _ in entries)
     places = [
         Place(values.index(sign * measure.value) + 1, who, measure.value)
         for measure, who in entries
     ]
-    return Board(entries[0][0], apart, sorted(places, key=lambda p: (p.rank, p.who)))
+    return Board(
+        entries[0][0], other_inputs, sorted(places, key=lambda p: (p.rank, p.who))
+    )
 
 
 def has_measures(results: Sequence[Result]) -> bool:
@@ -57,15 +59,17 @@ def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
     for row in rows:
         for result in row.results:
             who = result.submission[:12] if codes else row.student.name
-            luck = (result.lab_version, grading_seed_of(result))
+            inputs = (result.lab_version, grading_seed_of(result))
             for test in result.tests if result.counts else ():
                 for measure in test.measures:
-                    by_luck = found.setdefault(measure.title, {})
-                    by_luck.setdefault(luck, []).append((measure, who))
+                    by_inputs = found.setdefault(measure.title, {})
+                    by_inputs.setdefault(inputs, []).append((measure, who))
     return [
-        _board(entries, apart=index > 0)
-        for by_luck in found.values()
-        for index, entries in enumerate(sorted(by_luck.values(), key=len, reverse=True))
+        _board(entries, other_inputs=index > 0)
+        for by_inputs in found.values()
+        for index, entries in enumerate(
+            sorted(by_inputs.values(), key=len, reverse=True)
+        )
     ]
 
 
@@ -73,12 +77,16 @@ def text(boards: Sequence[Board]) -> Iterator[str]:
     for index, board in enumerate(boards):
         if index > 0:
             yield ""
-        yield board.measure.title + (f", {APART}" if board.apart else "")
+        yield board.measure.title + (
+            f", {OTHER_INPUTS_NOTE}" if board.other_inputs else ""
+        )
         for place in board.places:
-            who = one_line(place.who, SHOWN)
-            yield f"  {place.rank:>4}  {who:<{SHOWN}}  {number(place.value):>10}"
+            who = one_line(place.who, NAME_WIDTH)
+            yield f"  {place.rank:>4}  {who:<{NAME_WIDTH}}  {number(place.value):>10}"
 
 
 def page(boards: Sequence[Board], title: str) -> str:
     template = environment().get_template("leaderboard.html")
-    return template.render(title=title, boards=boards, apart=APART)
+    return template.render(
+        title=title, boards=boards, other_inputs_note=OTHER_INPUTS_NOTE
+    )

@@ -10,8 +10,8 @@ from typing import Any, Sequence
 from grader.common.text import number, visible
 from grader.grades.class_results import Book, Row, label, rows
 from grader.grades.pages.class_statistics import (
-    Count,
-    Facts,
+    OutcomeCounts,
+    Statistics,
     collect_statistics,
     table_context,
 )
@@ -21,7 +21,7 @@ from grader.results.statuses import Status
 from grader.results.version import chosen_seed
 from labs.course.lab import Lab
 
-BARS_MOST = 13
+MAX_BARS = 13
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,7 @@ def histogram(
         size * 10**power
         for power in range(100)
         for size in (1, 2, 5)
-        if size * 10**power * BARS_MOST >= highest
+        if size * 10**power * MAX_BARS >= highest
     )
     counts = [0] * max(1, ceil(highest / points))
     for score in scores:
@@ -68,7 +68,7 @@ class TestRate:
     part: str
     points: float
     passed: int
-    seen: int
+    judged: int
     kinds: str
     ms: float
 
@@ -76,15 +76,15 @@ class TestRate:
 
     @property
     def percent(self) -> int:
-        return round(100 * self.passed / self.seen) if self.seen else 0
+        return round(100 * self.passed / self.judged) if self.judged else 0
 
 
-def rates(lab: Lab, counts: dict[str, Count]) -> list[TestRate]:
+def rates(lab: Lab, counts: dict[str, OutcomeCounts]) -> list[TestRate]:
     table = []
     for test in lab.tests:
-        count = counts.get(test.name, Count())
+        count = counts.get(test.name, OutcomeCounts())
         kinds = sorted(count.kinds.items(), key=lambda item: (-item[1], item[0]))
-        text = ", ".join(f"{kind} {times}" for kind, times in kinds)
+        text = ", ".join(f"{kind} {n}" for kind, n in kinds)
         table.append(
             TestRate(
                 test.name,
@@ -100,7 +100,7 @@ def rates(lab: Lab, counts: dict[str, Count]) -> list[TestRate]:
     return table
 
 
-def missing(result: Result) -> str:
+def _missing_grade_reason(result: Result) -> str:
     """Explains why a submission has no grade and how to fix it. Returns an empty string
     if it has a grade."""
     if result.status == Status.REFUSED and not result.zero:
@@ -116,7 +116,7 @@ def missing(result: Result) -> str:
 
 
 @dataclass(frozen=True)
-class LabClass:
+class LabSummary:
     """The overview's data for one lab."""
 
     lab: Lab
@@ -127,7 +127,7 @@ class LabClass:
     versions: list[tuple[str, str]]
 
 
-def _lab_class(book: Book, counts: dict[str, Count]) -> LabClass:
+def _lab_summary(book: Book, counts: dict[str, OutcomeCounts]) -> LabSummary:
     results = book.results
     complete = [result for result in results if result.counts]
     scores = [result.score for result in complete]
@@ -139,7 +139,7 @@ def _lab_class(book: Book, counts: dict[str, Count]) -> LabClass:
         "median": median(scores) if scores else None,
         "seconds": median(ran) if ran else None,
     }
-    return LabClass(
+    return LabSummary(
         book.lab,
         numbers,
         histogram(scores, book.lab.points),
@@ -150,31 +150,31 @@ def _lab_class(book: Book, counts: dict[str, Count]) -> LabClass:
 
 
 @dataclass(frozen=True)
-class Need:
+class ReviewItem:
     """A submission that the instructor should review."""
 
     row: Row
     lab: Lab
     result: Result  # the newest result
-    why: list[str]
-    stays: Result | None = None  # an earlier grade that still counts
+    reasons: list[str]
+    earlier: Result | None = None  # an earlier grade that still counts
 
 
-def _ungraded(rows: list[Row]) -> list[Need]:
+def _ungraded(rows: list[Row]) -> list[ReviewItem]:
     """Returns the submissions without a grade. Refused submissions come first, because
     they require action from the instructor."""
     found = []
     for row in rows:
         for entry in row.entries:
             pairs = [(entry.result, None), (entry.newer, entry.result)]
-            for result, stays in pairs:
-                if result is not None and (why := missing(result)):
-                    found.append(Need(row, entry.lab, result, [why], stays))
+            for result, earlier in pairs:
+                if result is not None and (reason := _missing_grade_reason(result)):
+                    found.append(ReviewItem(row, entry.lab, result, [reason], earlier))
     order = (Status.REFUSED, Status.INFRA_ERROR, Status.PENDING)
-    return sorted(found, key=lambda need: order.index(need.result.status))
+    return sorted(found, key=lambda item: order.index(item.result.status))
 
 
-def _alike(rows: list[Row]) -> dict[tuple[str, str], list[str]]:
+def _identical(rows: list[Row]) -> dict[tuple[str, str], list[str]]:
     """Groups the names of students who submitted identical files, by lab ID and
     submission hash. Unmodified starters are ignored."""
     found: dict[tuple[str, str], list[str]] = {}
@@ -194,25 +194,27 @@ def _others(names: list[str], name: str) -> str:
     return ", ".join(others[:3]) + more
 
 
-def _odd(rows: list[Row], odd: dict[tuple[str, str], list[str]]) -> list[Need]:
+def _to_review(
+    rows: list[Row], to_review: dict[tuple[str, str], list[str]]
+) -> list[ReviewItem]:
     """Returns the graded submissions that the instructor should review."""
     found = []
-    alike = _alike(rows)
+    identical = _identical(rows)
     for row in rows:
         for entry in row.entries:
-            if entry.result is None or missing(entry.result):
+            if entry.result is None or _missing_grade_reason(entry.result):
                 continue
-            why = list(odd.get((entry.lab.id, row.student.file), []))
+            reasons = list(to_review.get((entry.lab.id, row.student.file), []))
             if entry.others:
                 scores = ", ".join(number(other.score) for other in entry.others)
-                why.append(
+                reasons.append(
                     f"submitted more than once; the other submissions scored {scores}"
                 )
-            if names := alike.get((entry.lab.id, entry.result.submission)):
+            if names := identical.get((entry.lab.id, entry.result.submission)):
                 same = _others(names, row.student.name)
-                why.append(f"submitted the same files as {same}")
-            if why:
-                found.append(Need(row, entry.lab, entry.result, why))
+                reasons.append(f"submitted the same files as {same}")
+            if reasons:
+                found.append(ReviewItem(row, entry.lab, entry.result, reasons))
     return found
 
 
@@ -221,22 +223,26 @@ def overview_page(
     warnings: Sequence[str] = (),
     canvas: str = "",
     students: list[Row] | None = None,
-    known: Facts | None = None,
+    statistics: Statistics | None = None,
 ) -> str:
     """Renders the overview. The rows and statistics are computed unless the caller
     provides them."""
     students = rows(books) if students is None else students
-    known = known or collect_statistics(students, table_context(students, books, None))
+    statistics = statistics or collect_statistics(
+        students, table_context(students, books, None)
+    )
     return (
         environment()
         .get_template("overview.html")
         .render(
             title=label([book.lab for book in books]),
-            classes=[_lab_class(b, known.counts.get(b.lab.id, {})) for b in books],
-            submissions=known.rows,
+            classes=[
+                _lab_summary(b, statistics.counts.get(b.lab.id, {})) for b in books
+            ],
+            submissions=statistics.rows,
             levels=sorted({r.level for b in books for r in b.results if r.level}),
             ungraded=_ungraded(students),
-            odd=_odd(students, known.odd),
+            to_review=_to_review(students, statistics.to_review),
             warnings=warnings,
             canvas=canvas,
         )

@@ -17,17 +17,17 @@ from grader.common.errors import StoreError
 from grader.grades.class_results import Book, Row, rows
 from grader.grades.gradebook import canvas_instructions
 from grader.grades.pages.class_statistics import (
-    Facts,
-    Table,
+    Statistics,
+    TableContext,
     collect_statistics,
     table_context,
-    together,
+    merge_statistics,
 )
 from grader.grades.pages.overview import overview_page
 from grader.grades.pages.student_page import student_page
 from grader.results.result import write_whole
 
-SHARE = 50  # the number of students per batch of work for a worker process
+BATCH_SIZE = 50  # the number of students per batch of work for a worker process
 
 
 def _write(row: Row, folder: Path) -> None:
@@ -38,20 +38,22 @@ def _write(row: Row, folder: Path) -> None:
         write_whole(target, page, wait=False)
 
 
-_given: tuple[Sequence[Row], Path, Table]  # set by each worker's initializer
+_worker_state: tuple[
+    Sequence[Row], Path, TableContext
+]  # set by each worker's initializer
 
 
-def _begin(students: Sequence[Row], folder: Path, table: Table) -> None:
-    global _given
-    _given = students, folder, table
+def _init_worker(students: Sequence[Row], folder: Path, table: TableContext) -> None:
+    global _worker_state
+    _worker_state = students, folder, table
 
 
-def _write_share(begin: int) -> Facts:
-    students, folder, table = _given
-    share = [row.with_tests() for row in students[begin : begin + SHARE]]
-    for row in share:
+def _write_batch(start: int) -> Statistics:
+    students, folder, table = _worker_state
+    batch = [row.with_tests() for row in students[start : start + BATCH_SIZE]]
+    for row in batch:
         _write(row, folder)
-    return collect_statistics(share, table)
+    return collect_statistics(batch, table)
 
 
 def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) -> Path:
@@ -62,20 +64,20 @@ def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) ->
     except OSError as error:
         raise StoreError(f"cannot write to {folder}: {error.strerror}") from None
     students = rows(books)
-    given = students, folder, table_context(students, books, out)
-    shares = range(0, len(students), SHARE)
-    jobs = min(len(os.sched_getaffinity(0)), len(shares))
+    state = students, folder, table_context(students, books, out)
+    batches = range(0, len(students), BATCH_SIZE)
+    jobs = min(len(os.sched_getaffinity(0)), len(batches))
     if jobs < 2:
-        _begin(*given)
-        known = together(map(_write_share, shares))
+        _init_worker(*state)
+        statistics = merge_statistics(map(_write_batch, batches))
     else:
         gc.freeze()  # stop the garbage collector from rescanning the results
         fork = get_context("fork")  # workers inherit the rows without pickling
-        with ProcessPoolExecutor(jobs, fork, _begin, given) as pool:
-            known = together(pool.map(_write_share, shares))
+        with ProcessPoolExecutor(jobs, fork, _init_worker, state) as pool:
+            statistics = merge_statistics(pool.map(_write_batch, batches))
     overview = out / "overview.html"
     canvas = canvas_instructions([book.lab for book in books], out)
-    page = overview_page(books, warnings, canvas, students, known)
+    page = overview_page(books, warnings, canvas, students, statistics)
     write_whole(overview, page.encode("utf-8"))
     return overview
 

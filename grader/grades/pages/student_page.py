@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from grader.grades.class_results import Entry, Row, label
 from grader.grades.pages.templating import environment
-from grader.grades.visibility import Shown, ShownStatus, View, reason, view
+from grader.grades.visibility import ShownTest, ShownStatus, View, reason, view
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from labs.course.lab import Lab, Part
@@ -19,7 +19,7 @@ class PartView:
     """One part of a lab, with the student's test results."""
 
     part: Part
-    tests: list[Shown]
+    tests: list[ShownTest]
 
     @property
     def score(self) -> float:

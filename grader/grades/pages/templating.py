@@ -46,6 +46,6 @@ def environment() -> jinja2.Environment:
     return environment
 
 
-def render(name: str, **about: Any) -> markupsafe.Markup:
+def render(name: str, **context: Any) -> markupsafe.Markup:
     """Renders a template as a page fragment."""
-    return markupsafe.Markup(environment().get_template(name).render(**about))
+    return markupsafe.Markup(environment().get_template(name).render(**context))

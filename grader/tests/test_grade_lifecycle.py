@@ -14,7 +14,7 @@ import pytest
 from grader.cli.parser import main
 from grader.common.options import Options
 from grader.common.students import Student
-from grader.grades import class_results as courses
+from grader.grades import class_results
 from grader.grades import diff, gradescope_results, outdated
 from grader.grades.pages import overview
 from grader.grades.pages.student_page import student_page
@@ -39,14 +39,16 @@ def gradebook(course: Course) -> dict[str, str]:
         return {line[0]: line[5] for line in csv.reader(file)}
 
 
-def test_what_is_refused_has_no_grade(course: Course, capsys: Any) -> None:
+def test_a_refused_submission_has_no_grade(course: Course, capsys: Any) -> None:
     course.hand_in("ada", "Ring.Finds fail")
     refuse(course, "bob")
     assert call(course, "grade", str(course.submissions)) == 0
-    said = capsys.readouterr().out
-    assert "2 handed in, 1 graded, 1 needs you." in said and "--zero-refused" in said
+    output = capsys.readouterr().out
+    assert (
+        "2 handed in, 1 graded, 1 needs you." in output and "--zero-refused" in output
+    )
     why = course.result("bob").note
-    assert "bob  no grade" in said and f"refused: {why[:60]}" in said
+    assert "bob  no grade" in output and f"refused: {why[:60]}" in output
     assert gradebook(course)["bob"] == "" and gradebook(course)["ada"] == "60"
     page = (course.out / "overview.html").read_text()
     first, rest = page.index("Without a grade"), page.index("Histogram")
@@ -61,7 +63,7 @@ def test_what_is_refused_has_no_grade(course: Course, capsys: Any) -> None:
 
 
 @pytest.mark.parametrize("more", [{}, {"again": True}, {"only_handed_in": True}])
-def test_a_refused_submission_replaces_no_grade(
+def test_a_refusal_does_not_replace_a_grade(
     course: Course, more: dict[str, bool]
 ) -> None:
     course.hand_in("ada", "Ring.Finds fail")
@@ -71,13 +73,13 @@ def test_a_refused_submission_replaces_no_grade(
     tally = course.grade(**more)
     assert [r.status for r in tally.results.values()] == ["refused"]
     assert (course.out / "results/ada.json").read_bytes() == stored
-    books = courses.read([course.lab], course.out, zero_refused=True)
-    assert courses.rows(books)[0].score == 60
+    books = class_results.read([course.lab], course.out, zero_refused=True)
+    assert class_results.rows(books)[0].score == 60
     newer = load(next_path(course.out / "results/ada.json"))
     assert newer and newer.note
     for page in (
         overview.overview_page(books),
-        student_page(*courses.rows(books)),
+        student_page(*class_results.rows(books)),
     ):
         assert newer.note in page
     # Restore the submission that was graded.
@@ -87,7 +89,7 @@ def test_a_refused_submission_replaces_no_grade(
     assert not next_path(course.out / "results/ada.json").exists()
 
 
-def test_refusals_of_earlier_versions_are_no_grades(course: Course) -> None:
+def test_refusals_stored_by_earlier_releases_are_not_grades(course: Course) -> None:
     refuse(course, "ada")
     course.grade()
     path = course.out / "results/ada.json"
@@ -95,7 +97,7 @@ def test_refusals_of_earlier_versions_are_no_grades(course: Course) -> None:
     assert "remarks" not in table and "canvas" not in table["student"]
     del table["folder"]
     path.write_text(json.dumps(table | {"complete": True, "score": 0}))
-    (row,) = courses.rows(courses.read([course.lab], course.out))
+    (row,) = class_results.rows(class_results.read([course.lab], course.out))
     assert not row.counts
     (course.submissions / "ada.zip").unlink()
     course.hand_in("ada")
@@ -103,19 +105,19 @@ def test_refusals_of_earlier_versions_are_no_grades(course: Course) -> None:
     assert (course.result("ada").score, course.result("ada").history) == (70, [])
 
 
-def test_the_starter_is_a_grade_with_a_remark(course: Course) -> None:
+def test_the_starter_is_graded_with_a_remark(course: Course) -> None:
     starter = ROOT / "starter/ring.c"
     course.hand_in("ada", starter.read_text())
     course.grade()
     assert course.result("ada").remarks == [STARTER]
-    books = courses.read([course.lab], course.out)
+    books = class_results.read([course.lab], course.out)
     assert "submitted the unmodified starter" in overview.overview_page(books)
-    (row,) = courses.rows(books)
+    (row,) = class_results.rows(books)
     assert STARTER in student_page(row)
     assert gradescope_results.results_json(row)["output"] == STARTER
 
 
-def test_only_the_late_ones_are_graded_and_all_stay(course: Course) -> None:
+def test_grading_late_submissions_keeps_other_grades(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds fail")
     course.hand_in("bob")
     call(course, "grade", str(course.submissions))
@@ -130,7 +132,7 @@ def test_only_the_late_ones_are_graded_and_all_stay(course: Course) -> None:
     assert len(gradebook(course)) == 2 + len(want)
 
 
-def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
+def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) -> None:
     """A late submission is regraded from its own folder, and is not replaced by the
     student's earlier submission."""
     for name in ("ada", "bob"):
@@ -143,12 +145,13 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
     assert "Warning" not in capsys.readouterr().out
     (course.root / "kit/allowed-symbols.txt").write_text("memcpy\nmemcmp\n")
     assert call(course, "collect") == 0
-    said = capsys.readouterr().err
+    output = capsys.readouterr().err
     command = f"python3 -m grader regrade --lab {course.lab.path} --out {course.out}"
     assert (
-        "2 of 2 grades for Lab 1: The ring are out of date: they were computed" in said
+        "2 of 2 grades for Lab 1: The ring are out of date: they were computed"
+        in output
     )
-    assert said.strip().endswith(f"run: {command}")
+    assert output.strip().endswith(f"run: {command}")
     call(course, "report")
     assert command in (course.out / "overview.html").read_text()
     # Bob's new submission is refused, so his old grade is kept and regraded later.
@@ -159,8 +162,8 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
     call(course, "grade", str(late))  # only part of the class
     assert "1 of 2 grades" in capsys.readouterr().out
     assert call(course, "regrade") == 0
-    said = capsys.readouterr().out
-    assert "1 handed in, 1 graded." in said and "Warning" not in said
+    output = capsys.readouterr().out
+    assert "1 handed in, 1 graded." in output and "Warning" not in output
     ada = course.result("ada")
     assert [test.name for test in ada.tests if not test.passed] == ["Lists.Walk"]
     refused = load(next_path(course.out / "results/bob.json"))
@@ -171,18 +174,18 @@ def test_old_grades_are_told_and_made_anew(course: Course, capsys: Any) -> None:
         del table["folder"]
         old = {"grader": "1.0+old", "seed": default_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))
-    (book,) = courses.read([course.lab], course.out)
+    (book,) = class_results.read([course.lab], course.out)
     assert outdated.find(book, Options()).seed is None  # no seed was specified
     call(course, "collect")
-    said = capsys.readouterr().err
-    assert "a different version of the grader" in said
+    output = capsys.readouterr().err
+    assert "a different version of the grader" in output
     command = f"grader grade --lab {course.lab.path} --out {course.out} FOLDER"
-    assert f"run: python3 -m {command}, where FOLDER contains" in said
+    assert f"run: python3 -m {command}, where FOLDER contains" in output
     assert call(course, "regrade") == 1  # nothing could be regraded
     assert "are out of date" in capsys.readouterr().out
 
 
-def test_another_seed_is_told(course: Course, capsys: Any) -> None:
+def test_a_different_seed_is_reported(course: Course, capsys: Any) -> None:
     for name in ("ada", "bob", "eve"):
         course.hand_in(name)
     call(course, "grade", str(course.submissions), "--seed=7")
@@ -196,7 +199,7 @@ def test_another_seed_is_told(course: Course, capsys: Any) -> None:
     assert "No grade is out of date." in capsys.readouterr().out
 
 
-def test_gradescope_tells_at_once_why(course: Course) -> None:
+def test_gradescope_shows_the_reason_for_a_refusal(course: Course) -> None:
     folder = course.root / "autograder"
     (folder / "submission").mkdir(parents=True)
     (folder / "submission/notes.txt").write_text("ring.c follows")
@@ -219,15 +222,15 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
     capsys.readouterr()
     for _ in range(2):
         assert call(course, "collect", f"--roster={roster}", f"--to={roster}") == 0
-        said = capsys.readouterr()
-        assert said.out == f"{roster}: 1 grade for 2 students\n" and said.err == ""
+        output = capsys.readouterr()
+        assert output.out == f"{roster}: 1 grade for 2 students\n" and output.err == ""
     assert roster.read_text("utf-8").splitlines()[1:] == [
         '"Ferro, Iva",1,iferro,S1,60',
         '"Tan, Wei",2,wtan,S1,EX',
     ]
 
 
-def test_a_pipe_is_written_into_and_not_replaced(course: Course) -> None:
+def test_a_pipe_is_written_to_and_not_replaced(course: Course) -> None:
     course.hand_in("ada")
     course.grade()
     pipe = course.root / "pipe"
@@ -239,7 +242,7 @@ def test_a_pipe_is_written_into_and_not_replaced(course: Course) -> None:
     assert pipe.is_fifo()
 
 
-def test_two_gradings_are_compared_by_student(course: Course, capsys: Any) -> None:
+def test_diff_matches_students_across_runs(course: Course, capsys: Any) -> None:
     """A student is matched even if the submission has a different name in each run."""
     for place, name, score in (("old", "iferro", 10), ("new", "Iva Ferro", 0)):
         found = graded(course.lab, None if score else {"Ring.Finds": "no"})
@@ -250,8 +253,8 @@ def test_two_gradings_are_compared_by_student(course: Course, capsys: Any) -> No
         )
     places = [str(course.root / place) for place in ("old", "new")]
     assert main(["diff", f"--lab={course.lab.path}", *places]) == 0
-    said = capsys.readouterr().out
-    assert "Iva Ferro: 70 -> 60  (-10)" in said and "absent" not in said
+    output = capsys.readouterr().out
+    assert "Iva Ferro: 70 -> 60  (-10)" in output and "absent" not in output
 
 
 def _folder(path: Path) -> Path:
@@ -259,7 +262,9 @@ def _folder(path: Path) -> Path:
     return path
 
 
-def test_what_holds_nothing_of_any_lab_is_told(course: Course, capsys: Any) -> None:
+def test_submissions_without_any_lab_files_are_reported(
+    course: Course, capsys: Any
+) -> None:
     (course.submissions / "bob").mkdir(parents=True)
     (course.submissions / "ANN").mkdir()
     course.hand_in("ann", "no build")
@@ -275,12 +280,12 @@ def test_what_holds_nothing_of_any_lab_is_told(course: Course, capsys: Any) -> N
             shutil.copy(judge, judge.with_name(f"lab2-{suite}{end}"))
     words = ["grade", f"--lab={other / 'lab.toml'}", str(course.submissions)]
     assert call(course, *words) == 0
-    said = "ANN, bob handed in no file of any lab"
-    assert said in capsys.readouterr().out
-    assert said in (course.out / "overview.html").read_text()
+    output = "ANN, bob handed in no file of any lab"
+    assert output in capsys.readouterr().out
+    assert output in (course.out / "overview.html").read_text()
 
 
-def test_students_with_the_same_files_are_named(course: Course) -> None:
+def test_identical_submissions_are_reported(course: Course) -> None:
     """Also checks that the links to logs work for names with special characters."""
     for name in ("ada", "bob o'neil", "cyd"):
         course.hand_in(name, f"# {name[-1] == 'd'}")
@@ -293,14 +298,17 @@ def test_students_with_the_same_files_are_named(course: Course) -> None:
     assert all((course.out / unquote(link)).is_file() for link in links)
 
 
-def test_only_names_those_who_are_meant(course: Course, capsys: Any) -> None:
+def test_only_option_suggests_names(course: Course, capsys: Any) -> None:
     for name in ("baker", "bakerbea"):
         course.hand_in(name)
-    for only, told in (("bea", "similar names: bakerbea"), ("zoe", "baker, bakerbea")):
+    for only, expected in (
+        ("bea", "similar names: bakerbea"),
+        ("zoe", "baker, bakerbea"),
+    ):
         assert call(course, "grade", str(course.submissions), f"--only={only}") != 0
-        assert told in capsys.readouterr().err
+        assert expected in capsys.readouterr().err
 
 
-def test_diff_names_the_maximum_where_it_changed() -> None:
+def test_diff_shows_the_maximum_if_it_changed() -> None:
     old, new = diff.Grade(100, {"A.One": 60}, 100), diff.Grade(99, {"A.One": 59}, 99)
     assert next(diff.lines({("a", "Ada"): (old, new)})) == "Ada: 100 of 100 -> 99 of 99"
