@@ -113,7 +113,7 @@ def find(book: Book, options: Options) -> Outdated:
 
 def warning(old: Outdated, out_dir: Path) -> Advice:
     """Returns a warning with the number of outdated grades, the reasons and the fix.
-    `place` is the lab's results folder."""
+    `out_dir` is the lab's results folder."""
     lab = old.lab
     flags = class_results.flags([lab], out_dir)
     regrade_command = shlex.join([*COMMAND, "regrade", *flags])

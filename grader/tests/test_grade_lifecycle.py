@@ -280,9 +280,9 @@ def test_submissions_without_any_lab_files_are_reported(
             shutil.copy(judge, judge.with_name(f"lab2-{suite}{end}"))
     words = ["grade", f"--lab={other / 'lab.toml'}", str(course.submissions)]
     assert call(course, *words) == 0
-    output = "ANN, bob handed in no file of any lab"
-    assert output in capsys.readouterr().out
-    assert output in (course.out / "overview.html").read_text()
+    warning = "ANN, bob handed in no file of any lab"
+    assert warning in capsys.readouterr().out
+    assert warning in (course.out / "overview.html").read_text()
 
 
 def test_identical_submissions_are_reported(course: Course) -> None:
