@@ -67,8 +67,8 @@ GRADED_TEST(
     };
     fail("ring_open", [&] { return StudentOpen(t, Tokens(2)); });
     FailEachAllocationInWalks(t, twin.ring, unchanged);
-    // A call may succeed despite a failed allocation. It must then return the
-    // same result as usual.
+    // A call may succeed despite a failed allocation, but its result must then
+    // match that of a call in which no allocation fails.
     fail("ring_shares", [&] { return twin.ring.Shares(2, 3, &shares); });
     std::vector<double> expected_shares;
     t.ExpectCode(DYN_OK, twin.ring.Shares(2, 3, &expected_shares),

@@ -230,7 +230,7 @@ GRADED_TEST(BadInput, NullPointersAreRefused,
     ExpectNullsRefused(t, false);
 }
 
-// A caller keeps using its previous result after an error, so a failed call
+// A caller may keep using its previous result after an error, so a failed call
 // must not overwrite that result.
 GRADED_TEST(Results, AreAllThatIsWritten,
             "A function writes only its results. It writes nothing if it "
@@ -246,7 +246,7 @@ GRADED_TEST(Results, AreAllThatIsWritten,
 
     for (const node_id member : {1, 2})
         t.ExpectCode(DYN_OK, one.Join(member, 1), "ring_join");
-    // Calls with a larger output array than they need.
+    // Test calls whose output array is larger than necessary.
     one.MemberCount(9, &list);
     ExpectRestUntouched(t, one.OnlyResults(), "ring_members");
     for (const size_t skip : {0, 1, 2}) {
@@ -255,7 +255,7 @@ GRADED_TEST(Results, AreAllThatIsWritten,
     }
     t.ExpectCode(DYN_OK, one.Shares(1, 9, &shares), "ring_shares");
     ExpectRestUntouched(t, one.OnlyResults(), "ring_shares");
-    // Calls that fail.
+    // Test calls that fail.
     for (const ring_config &config :
          {ring_config{static_cast<ring_strategy>(4), 4, 8, 1}, Tokens(0)}) {
         StudentOpen(t, config, &only);

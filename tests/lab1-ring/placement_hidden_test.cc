@@ -210,8 +210,8 @@ GRADED_PROPERTY(
                  std::to_string(nth) + " in this call failed",
              CodeName(code));
     twin.ring.ExpectMembers(code == DYN_OK ? after.Members() : before[0]);
-    // The call coped with the failed allocation, so the change must be
-    // complete.
+    // The call succeeded despite the failed allocation, so the change must have
+    // been applied in full.
     if (code == DYN_OK) {
         twin.model = after;
         if (after.Size() == 0)
@@ -235,8 +235,8 @@ GRADED_PROPERTY(Determinism, SameCallsGiveTheSameAnswers, 14,
                 "No result depends on memory addresses or uninitialised "
                 "memory.")
 {
-    // Favour strategy 3, whose random choices make it the most likely to be
-    // nondeterministic.
+    // Favour strategy 3, because its random choices are the most likely source
+    // of nondeterminism.
     const ring_config config = t.Choose(2) == 0
                                    ? ChooseConfig(t, RING_PARTITIONS)
                                    : ChooseAnyConfig(t);

@@ -69,9 +69,9 @@ void GetAll(RealTest &store, node_id through, node_id failed)
     }
 }
 
-// Nodes that compute different owners cannot find each other's keys. The test
-// stores the same number of keys on each node, so every fault makes some keys
-// unavailable.
+// If nodes disagree about a key's owner, a key written through one node cannot
+// be read through another. The test stores the same number of keys on each
+// node, so every fault makes some keys unavailable.
 GRADED_REAL(
     RealRing, LosesOnlyTheKeysOfAFailedNode,
     "In a running cluster, each key is stored only on its owner's disk. A "

@@ -52,8 +52,8 @@ class RingModel
     }
 
     // Returns the walk of a position, which lists all members in order. The
-    // model does not assign partitions itself, so strategy 3 needs the
-    // student's table of owners in `owners`.
+    // model does not assign partitions, so under strategy 3 the caller must
+    // pass the student's table of owners as `owners`.
     Nodes Walk(Position at, const Nodes &owners = {}) const;
     Nodes Walk(Position at, size_t n, const Nodes &owners = {}) const;
     uint32_t PartitionOf(Position at) const;

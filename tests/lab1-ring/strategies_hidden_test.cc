@@ -19,9 +19,9 @@ GRADED_PROPERTY(
     "where s = Q * weight / sum of weights. A join or leave moves as few "
     "partitions as possible.")
 {
-    // With nine partitions, the shares are 1.5, 3 and 4.5. Rounding down leaves
-    // one partition over. Regardless of the join order, it must not go to the
-    // node whose share is exactly 3.
+    // With nine partitions, the shares are 1.5, 3 and 4.5, so rounding down
+    // leaves one partition unassigned. Regardless of the join order, that
+    // partition must not go to the node whose share is exactly 3.
     std::vector<uint32_t> weights = {1, 2, 3};
     do {
         Twin exact(t, Partitions(9));
@@ -32,8 +32,8 @@ GRADED_PROPERTY(
     } while (std::next_permutation(weights.begin(), weights.end()));
     ring_config config = ChooseConfig(t, RING_PARTITIONS);
 
-    // Often use so few partitions that a heavy node's join would push a light
-    // node's share below 1.
+    // Favour small partition counts, with which a heavy node's join can push a
+    // light node's share below 1.
     config.partitions =
         static_cast<uint32_t>(t.Between(1, t.Choose(2) == 0 ? 60 : 10));
     Twin twin(t, config);
@@ -50,8 +50,9 @@ GRADED_PROPERTY(
     }
 }
 
-// If a node's partitions were always followed by those of the same neighbour,
-// that neighbour would take over the node's entire load when it fails.
+// If every partition of a node were followed by a partition of the same
+// neighbour, that neighbour would have to take over the entire load when the
+// node fails.
 GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
             "Each node's partitions are scattered around the circle. Nearly "
             "every pair of nodes owns adjacent partitions somewhere, and few "

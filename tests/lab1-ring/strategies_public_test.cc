@@ -16,7 +16,8 @@ GRADED_PROPERTY(RingPartition, IsTheShareOfTheTopmost32Bits, 40,
         t, t.Choose(2) == 0 ? RING_TOKENS_PARTITIONS : RING_PARTITIONS);
     uint32_t seen;
 
-    if (t.Choose(6) == 0) // rarely, because a large table is slow to build
+    // Choose this case rarely, because a large table is slow to build.
+    if (t.Choose(6) == 0)
         config.partitions =
             RING_PARTITIONS_MAX - static_cast<uint32_t>(t.Choose(1000));
     StudentRing ring(t, config);
@@ -346,8 +347,8 @@ GRADED_TEST(Results, OfPartitionsAreAllThatIsWritten,
     three.Encode(30);
     ExpectNoResult(t, three.OnlyResults(),
                    "ring_encode with a buffer that is too small");
-    // Try one corruption that a decoder detects immediately and one that it
-    // detects only at the end.
+    // Try one input that a decoder can reject immediately, and another whose
+    // defect appears only at the end.
     std::string bytes = three.Encode();
     StudentDecode(t, bytes.substr(0, bytes.size() - 1), "truncated", &only);
     ExpectNoResult(t, only, "ring_decode of corrupt input");

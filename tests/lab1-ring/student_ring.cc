@@ -254,9 +254,9 @@ Nodes StudentRing::Members()
     return nodes;
 }
 
-// Checks that a successful call stored its result. A failing call must not
-// write any output (err.h), but that is only recorded here. Dedicated tests
-// check it, so that one bug does not fail many tests.
+// Checks that a successful call stored its result. A failed call must not write
+// any output (err.h), but this function only records whether it did. Dedicated
+// tests check that rule, so that a single bug does not fail many tests.
 void StudentRing::CheckStored(int code, bool untouched,
                               const std::string &function)
 {
@@ -558,8 +558,8 @@ int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
 void FailEachAllocationInWalks(Trial &t, StudentRing &ring,
                                const std::function<void()> &unchanged)
 {
-    // Try positions all around the circle, so that a wrong result cannot happen
-    // to match the owner every time.
+    // Try positions all around the circle, so that an incorrect result cannot
+    // match the real owner every time by chance.
     for (uint64_t eighth = 0; eighth < 8; eighth++) {
         const Position at = {eighth << 61, 1};
         node_id node = 0;

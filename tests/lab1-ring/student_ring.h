@@ -52,8 +52,8 @@ class StudentRing
 
     int Join(node_id node, uint32_t weight);
     int JoinAt(node_id node, const std::vector<Position> &tokens);
-    // If `count` exceeds tokens.size(), the remaining tokens all have the same
-    // position.
+    // If `count` exceeds tokens.size(), the list is padded with tokens that all
+    // have the same position.
     int JoinAt(node_id node, const std::vector<Position> &tokens,
                uint64_t count);
     int Leave(node_id node);
@@ -85,8 +85,8 @@ class StudentRing
     int Moved(StudentRing &after, size_t n, const std::vector<Position> &keys,
               struct ring_moved *moved);
 
-    // Returns true if the last call wrote nothing except its results. For a
-    // call that failed, this means that it wrote nothing at all (err.h).
+    // Returns true if the last call wrote nothing except its results. A failed
+    // call must not have written anything (err.h).
     bool OnlyResults() const
     {
         return only_results_;
@@ -124,7 +124,8 @@ class StudentRing
 void FailEachAllocationInWalks(Trial &t, StudentRing &ring,
                                const std::function<void()> &unchanged);
 
-// The remaining proxies take no ring, or accept invalid arguments.
+// The remaining proxies wrap calls that do not take a ring, or whose arguments
+// may be invalid.
 Position StudentPosition(Trial &t, const std::string &key);
 Position StudentToken(Trial &t, uint64_t seed, node_id node, uint32_t index);
 // Calls ring_open, closes the ring immediately, and returns the error code.

@@ -1,6 +1,6 @@
 // twin_model.h: runs the student's ring and the reference model side by side.
-// Also declares the input generators and checks that several parts of the lab
-// share.
+// Also declares the input generators and checks that are shared by several
+// parts of the lab.
 #pragma once
 
 #include "lab1-ring/ring_model.h"
@@ -15,8 +15,8 @@ namespace judge
 // Checks that only members own partitions, and that each member's partition
 // count is within its quota (strategy 3).
 void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners);
-// Checks that no more partitions changed owner between the two tables than the
-// current quotas require. Does nothing if either table is empty.
+// Checks that the change from `before` to `after` reassigns no more partitions
+// than the current quotas require. Does nothing if either table is empty.
 void CheckMoves(Trial &t, const RingModel &model, const Nodes &before,
                 const Nodes &after);
 
@@ -88,8 +88,9 @@ constexpr uint64_t kOverflowingCount = uint64_t{1} << 62;
 // validates the count.
 void ExpectTooMany(Trial &t, int code, const std::string &of);
 
-// These functions check that a call did not write past its results, and that a
-// failed call wrote nothing, respectively. Pass OnlyResults() as `holds`.
+// ExpectRestUntouched checks that a call did not write past its results.
+// ExpectNoResult checks that a failed call wrote nothing. Pass OnlyResults() as
+// `holds`.
 void ExpectRestUntouched(Trial &t, bool holds, const std::string &call);
 void ExpectNoResult(Trial &t, bool holds, const std::string &call);
 

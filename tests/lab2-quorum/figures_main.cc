@@ -181,8 +181,8 @@ json AllOf(const Arguments &arguments)
             const quorum_sizes sizes = {kN, r, w, 0};
             json of = {{"r", r}, {"w", w}};
 
-            // Student code may allocate memory, but no node is running here to
-            // own it. Provide a temporary heap.
+            // Student code may allocate memory, but there is no running node
+            // here to own the allocations, so provide a temporary heap.
             direct_heap *const heap = direct_heap_open();
             direct_heap_enter(heap);
             Progress("predictions", sizes);

@@ -1,6 +1,6 @@
-// figures_measure.h: measures the student's register in simulated clusters. The
-// measurements are how often the first get after a put is fresh, the latencies
-// of both operations, and which operations succeed while nodes are down.
+// figures_measure.h: measures the student's register in simulated clusters. It
+// records how often the first get after a put is fresh, the latencies of both
+// operations, and which operations succeed while nodes are down.
 //
 // Puts and gets are coordinated by nodes that are not replicas of the key.
 // Every message therefore crosses the network, as in the model of staleness.h.

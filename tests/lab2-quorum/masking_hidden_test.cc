@@ -89,8 +89,8 @@ GRADED_WORLD(Masking, PutsGoOnAfterSomeThatWereBrokenOff, 4, 0,
     setup.liars = {{4, kLies[t.Choose(4)]}};
     World world(t, setup);
     PutNow(&world, 0, "x", "a", 120, rule);
-    // Leave three replicas each holding a value that no other replica has, with
-    // a different counter.
+    // Use interrupted puts to leave three replicas with three different values
+    // and counters.
     for (uint32_t node = 0; node < 3; node++) {
         for (uint32_t times = 0; times <= node; times++) {
             StartStalledPut(&world, setup, node, "x",

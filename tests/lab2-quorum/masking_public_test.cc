@@ -52,8 +52,8 @@ GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
     world.Close();
 }
 
-// Catches an implementation that accepts quorum sizes with which Byzantine
-// nodes can outvote or block the correct nodes.
+// Catches an implementation that accepts quorum sizes that let Byzantine nodes
+// outvote or block the correct nodes.
 GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
             "open returns DYN_EINVAL unless N, R, W and f satisfy both "
             "masking_safe and masking_live.")
@@ -96,7 +96,8 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     const uint32_t reader = 3, liar = 4;
     std::vector<int> puts;
 
-    setup.retry_ms = 1000; // leaves time to read before the puts are retried
+    // Leave enough time for a get before the puts are retried.
+    setup.retry_ms = 1000;
     setup.give_up_ms = 20000;
     setup.liars = {{liar, lies[t.Choose(3)]}};
     World world(t, setup);
@@ -131,8 +132,8 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     world.Close();
 }
 
-// Catches an implementation that adopts the highest counter in any reply, and
-// so runs out of counters when a Byzantine node reports 2^64 - 1.
+// Catches an implementation that adopts the highest counter in any reply. Its
+// counter overflows when a Byzantine node reports 2^64 - 1.
 GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
              "A Byzantine replica cannot inflate a put's counter by "
              "reporting a forged version, and the put still waits for W "

@@ -50,8 +50,8 @@ GRADED_REAL(
     const node_id alone = node_id(t.Between(1, 3));
     const node_id second = alone % 3 + 1, third = second % 3 + 1;
 
-    // Slow down the links, so that a put that is acknowledged too early has not
-    // yet reached the majority.
+    // Slow down the links, so that a prematurely acknowledged put is still in
+    // flight to the majority when the partition starts.
     store.Slow(alone, kTickMs);
     store.Put(alone, "x", "a");
     store.Isolate({alone});
@@ -63,7 +63,7 @@ GRADED_REAL(
                          "a request times out if its coordinator cannot "
                          "reach a quorum");
     store.Heal();
-    // The only quorum now includes the replica that missed "b".
+    // The only available quorum now includes the replica that missed "b".
     store.Pause(second);
     store.Get(alone, "x");
     store.Put(third, "x", "d");

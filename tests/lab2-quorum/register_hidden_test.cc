@@ -42,8 +42,8 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         JoinTo(&world, other, replicas);
         GetNow(&world, other, key, first, 120, rule);
         PutNow(&world, other, key, second, 120, rule);
-        // The coordinator is not a replica, so it cannot form a quorum of two
-        // together with a single replica.
+        // The coordinator is not a replica, so it must not count towards the
+        // quorum of two. A single replica is not enough.
         const int put = StartStalledPut(&world, setup, other, key,
                                         "broken off " + first, {replicas[2]});
         world.Quiet(300);
@@ -54,8 +54,9 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         ExpectPending(&world, get, "a get waits for R replicas");
         world.Quiet(setup.give_up_ms);
         JoinAll(&world);
-        // Do not check the value that is read. The interrupted put may have a
-        // higher version than this put and reappear.
+        // Do not check the value that the get returns. The interrupted put may
+        // have a higher version than this put, in which case its value may
+        // reappear.
         PutNow(&world, other, key, second, 120, rule);
         const int last = world.Invoke(others[0], false, key, "");
         world.Quiet(120);
@@ -65,10 +66,10 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
     world.Close();
 }
 
-// Issues gets through each replica while it can reach only one other replica,
-// so that the caller can check that they agree. The coordinator may contact the
-// reachable replica only on a retry. The get then needs two round trips, at up
-// to 21 ms per message.
+// Issues gets through each replica while only one other replica is reachable,
+// so that the caller can check that the results agree. The coordinator might
+// not contact the reachable replica until it retries. The get then needs two
+// round trips, at up to 21 ms per message.
 void ReadInPairs(World *world, const Setup &setup,
                  const std::vector<uint32_t> &replicas)
 {
@@ -244,7 +245,7 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
 }
 
 // Catches an implementation that reserves only about a thousand operation
-// numbers per restart, and reuses numbers if it runs more operations than that.
+// numbers per restart, and reuses numbers once that range is exhausted.
 GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
             "After a restart, a node ignores replies to requests that it "
             "sent before the crash, no matter how many requests it had sent.")
@@ -341,8 +342,8 @@ GRADED_WORLD(Register, HoldsWhatItAcknowledged, 8, 0,
     Setup setup = RegisterOf(3, 3, 2, 2);
     Load load;
 
-    // Crash a replica right after it has replied, which discards everything
-    // that it has not made durable.
+    // Crash a replica right after it has replied, so that it loses all state
+    // that is not durable yet.
     {
         World world(t, simple);
 

@@ -94,8 +94,8 @@ staleness_outcome OutcomeOf(const quorum_sizes &sizes,
     });
     order.resize(sizes.r);
 
-    // A get can first become fresh only at time 0, or at a time when its
-    // request reaches a replica at the same moment as the value.
+    // A get can first become fresh only at time 0, or at a start time for which
+    // its request and the put's value reach some replica simultaneously.
     std::vector<uint64_t> candidates = {0};
     for (const staleness_delays &of : delays) {
         const uint64_t asked = outcome.put_us + of.read_us;

@@ -240,8 +240,8 @@ Facts StudentFacts(Trial &t, const quorum_sizes &sizes)
     return facts;
 }
 
-// Like OneNumber, but does not fail the test if a failed call wrote to its
-// output. Reports that through *only_results instead.
+// Like OneNumber, but if a failed call wrote to its output, sets *only_results
+// to false instead of failing the test.
 static int NumberOf(Trial &t, const json &answer, const std::string &function,
                     uint64_t *number, bool *only_results)
 {

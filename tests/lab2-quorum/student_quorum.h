@@ -17,7 +17,8 @@ extern "C" {
 namespace judge
 {
 
-using Facts = struct ::quorum_facts; // a function has the same name
+// `struct` is required because a function is also named quorum_facts.
+using Facts = struct ::quorum_facts;
 
 // Formats a decision as a constant such as "QUORUM_REACHED", an error name, or
 // a number.
@@ -63,9 +64,9 @@ class StudentQuorum
 };
 
 // The functions below set *only_results to true if the call wrote nothing
-// except its results. For a call that failed, this means that it wrote nothing
-// at all (err.h). Only dedicated tests check the flag, so that one bug does not
-// fail many tests.
+// except its results. A failed call must not have written anything (err.h).
+// Only dedicated tests check the flag, so that a single bug does not fail many
+// tests.
 
 // Calls quorum_open with possibly invalid arguments, closes the quorum
 // immediately, and returns the error code.

@@ -38,8 +38,8 @@ int StudentMany(Trial &t, const quorum_sizes &sizes, const Legs &legs,
                 uint64_t *generator, size_t count,
                 std::vector<staleness_outcome> *outcomes);
 
-// These two functions pass outcomes whose fresh_after_us fields have the given
-// values.
+// These two functions call staleness_fresh and staleness_wait on outcomes that
+// have the given fresh_after_us values.
 double StudentFresh(Trial &t, const std::vector<uint32_t> &fresh_after,
                     uint64_t t_us);
 int StudentWait(Trial &t, const std::vector<uint32_t> &fresh_after,

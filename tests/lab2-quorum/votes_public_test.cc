@@ -69,8 +69,8 @@ GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
     twin.CompareCounts();
 }
 
-// Without this decision, a client would wait until its timeout for a quorum
-// that can no longer be reached.
+// Without QUORUM_IMPOSSIBLE, a client would have to wait for its timeout even
+// though the quorum can no longer be reached.
 GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
                 "A quorum becomes impossible as soon as so many voters have "
                 "voted no that fewer than `needed` remain, and not before.")
@@ -142,7 +142,7 @@ GRADED_TEST(Quorum, KeepsItsDecision,
     impossible.CompareCounts();
 }
 
-// A coordinator uses this list to decide which nodes to retry.
+// A coordinator uses this list to decide which requests to resend.
 GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
                 "quorum_silent returns the number of voters that have not "
                 "voted, and stores as many of them as fit, in the order of "
@@ -223,7 +223,7 @@ GRADED_PROPERTY(QuorumFacts, SayHowManyNodesMayBeDown, 40,
     const Facts facts = StudentFacts(t, sizes);
     uint32_t down[3] = {0, 0, 0};
 
-    // Remove nodes one at a time for as long as enough remain.
+    // Remove nodes one at a time until too few would remain.
     for (uint32_t left = sizes.n - 1; left >= sizes.r; left--)
         down[0]++;
     for (uint32_t left = sizes.n - 1; left >= sizes.w; left--)
@@ -347,7 +347,8 @@ GRADED_PROPERTY(MaskingChoose, IsRightForAnyReplies, 60,
     CompareChoice(t, ChooseReplies(t, 9), static_cast<uint32_t>(t.Choose(4)));
 }
 
-// A value that no correct replica has reported may never have been written.
+// If no correct replica reports a value, that value may never have been
+// written.
 GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
             "masking_choose returns DYN_EUNAVAILABLE if no (version, value) "
             "pair is vouched for by f + 1 distinct nodes.")

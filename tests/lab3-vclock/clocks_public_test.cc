@@ -107,7 +107,8 @@ GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
 }
 
 // If a merged context omits part of the history, a put can fail to supersede
-// versions that it has read, or get the same clock as another version.
+// versions that its client has read. The new version can also get the same
+// clock as an existing version.
 GRADED_PROPERTY(ClockMerge, IsTheLeastUpperBound, 100,
                 "For each node, a merge keeps the entry with the higher "
                 "counter. If the counters are equal, it keeps the later "

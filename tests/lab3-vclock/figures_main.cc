@@ -22,12 +22,12 @@ namespace
 using nlohmann::json;
 
 const uint32_t kCrowds[] = {1, 2, 3, 4, 6, 8, 12, 16};
-// Mean think time between a client's rounds when the number of clients is
-// varied.
+// Mean think time between a client's rounds, in the experiment that varies the
+// number of clients.
 constexpr uint32_t kBusyMs = 20;
 const uint32_t kPausesMs[] = {3, 10, 30, 100, 300, 1000, 3000};
-// Multiplier for the number of rounds when the think time is varied, because
-// conflicts are rare in those runs.
+// The experiment that varies the think time runs this many times more rounds,
+// because conflicts are rare in it.
 constexpr uint64_t kLowLoadMultiplier = 5;
 
 struct Arguments {

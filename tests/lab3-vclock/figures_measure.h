@@ -27,8 +27,9 @@ struct Crowd {
 
 struct Measured {
     uint64_t puts = 0; // acknowledged puts
-    uint64_t lost = 0; // puts that were neither read at the end nor superseded
-    uint64_t gets = 0; // gets issued by clients
+    // puts that were not superseded but are missing from the final reads
+    uint64_t lost = 0;
+    uint64_t gets = 0;              // gets issued by clients
     std::vector<uint64_t> versions; // versions[i]: gets that returned i values
 };
 

@@ -63,9 +63,9 @@ HUNT(Race, LosesAWrite, 16, 3000, "race",
 constexpr uint32_t kReplicas = 12;
 
 // Runs a random number of rounds. In each round, some clients get the key
-// concurrently, and then each puts it through its own node. One node may be
-// isolated for several rounds. Finally, reads through each node in turn until
-// the violation appears.
+// concurrently, and then each client puts the key through a different node. One
+// node may be isolated for several rounds. After the last round, reads the key
+// through each node in turn until the violation appears.
 void RunRounds(Trial &t, World *world, const std::string &pattern)
 {
     const uint64_t rounds = t.Choose(kReplicas + 2);
@@ -123,8 +123,8 @@ HUNT(TruncatedStore, MakesAFalseConflict, 4, 3000, "part-d",
 }
 
 // This search succeeds only if truncation drops the new version's own entry,
-// which siblings.h forbids. In that case, about one run in 50 to 300 loses a
-// write.
+// which siblings.h forbids. With that bug, between one run in 50 and one in 300
+// loses a write.
 HUNT(TruncatedStore, LosesAWrite, 4, 600, "part-d",
      "Every acknowledged put is either returned by later gets or superseded "
      "by a client that had read it.")

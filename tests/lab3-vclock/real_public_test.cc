@@ -17,8 +17,8 @@ Finding LosesNothing(const History &history)
 }
 
 // Catches an implementation that picks a winner among siblings, which silently
-// drops one client's write. Also catches one that never discards superseded
-// versions, so that siblings accumulate.
+// drops one client's write. Also catches an implementation that never discards
+// superseded versions and lets siblings accumulate.
 GRADED_REAL(
     RealStore, KeepsSiblingsUntilAClientReconcilesThem,
     "Concurrent puts to real nodes become siblings. The siblings survive "
@@ -96,8 +96,8 @@ GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
     const int read = store.Get(other, "x");
     store.Crash(stale);
     store.Put(other, "x", value, read);
-    // A coordinator may keep retrying an acknowledged put. Restart it, so that
-    // only read repair can update the stale replica.
+    // A coordinator may keep retrying an acknowledged put. Restart the
+    // coordinator, so that only read repair can update the stale replica.
     store.KillAndRestart({other});
     store.Restart(stale);
     store.Get(other, "x");

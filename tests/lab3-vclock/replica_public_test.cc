@@ -50,7 +50,7 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
     ask.kind = MESSAGE_ASK_VERSIONS;
     const std::string held = node.Ask(9, ask, rule).versions;
     // If the new entry is the oldest, the put may be rejected. DYN_OK with an
-    // unchanged set is also accepted, for the reason given at OutcomesOfPut.
+    // unchanged set is also accepted (see OutcomesOfPut).
     if (time_ms > kNowMs && held == model.Bytes()) {
         t.Expect(code == DYN_EEXIST || code == DYN_OK,
                  rule + ", returns DYN_OK or DYN_EEXIST", CodeName(code));
@@ -148,9 +148,9 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     forward.context = "damaged";
     expect(forward, DYN_ECORRUPT);
     forward.context.clear();
-    // Send operation 100, followed by as many later operations as the node must
-    // be able to track alongside it. Hold back operation 101 so that it arrives
-    // late.
+    // Send operation 100, and then enough later operations to fill the node's
+    // deduplication window (FORWARDS_KEPT). Hold back operation 101 so that it
+    // arrives late.
     for (uint64_t i = 0; i < FORWARDS_KEPT; i++) {
         forward.operation = i == 0 ? 100 : 101 + i;
         expect(forward, DYN_OK);
@@ -169,8 +169,8 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     if (!CanTruncate(t))
         return;
     ExpectTruncated(t, 500);
-    // Here the new entry is the oldest. If it were dropped, the new version
-    // would look no newer than the old version.
+    // Here the new entry is the oldest. If truncation dropped it, the new
+    // version would not supersede the old version.
     ExpectTruncated(t, 5000);
 }
 

@@ -75,8 +75,8 @@ GRADED_TEST(Siblings, HaveNoLimit, "A set may have any number of siblings.")
     t.ExpectCode(DYN_OK, merged.Merge(*back), "siblings_merge");
     ExpectVersions(t, merged, model,
                    "the decoded set, merged into an empty set");
-    // A clock may have more than ten entries if truncation is disabled or its
-    // limit is higher.
+    // A clock may have more than ten entries if truncation is disabled or the
+    // truncation limit is above ten.
     for (const size_t most : {0, 12}) {
         const StudentClock context(t, Truncated(all, 11));
         SiblingsModel expected;

@@ -109,7 +109,7 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
 }
 
 // If the context covers only one sibling, the client's next put fails to
-// supersede the other siblings that it has read.
+// supersede the other siblings, even though the client has read them.
 GRADED_PROPERTY(
     SiblingsContext, CoversAllThatIsReturned, 60,
     "The context that a get returns is the merge of the clocks of all "
@@ -163,7 +163,7 @@ GRADED_TEST(SiblingsPut, ReplacesWhatTheClientHasRead,
 }
 
 // Reusing a counter gives two writes the same clock. Each replica then keeps
-// only one of them, and not necessarily the same one.
+// only one of the writes, and different replicas may keep different writes.
 GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
             "A put's counter is one more than the coordinator's highest "
             "counter in the context and in all versions in the set.")
@@ -186,7 +186,7 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
     ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
 }
 
-// If truncation drops the new entry, the new version looks no newer than the
+// If truncation drops the new entry, the new version does not supersede the
 // versions that its client has read. The put is then acknowledged but lost.
 GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
             "Truncation keeps a put's new entry, even if it has the earliest "

@@ -75,8 +75,8 @@ void ExpectStoreSurvivesAllocationFailures(Trial &t, const Sets &sets)
     merge.versions = sets.encode(1, "b");
     forward.kind = MESSAGE_FORWARD;
     forward.value = "c";
-    // Returns a new key. The node is a replica of that key if and only if
-    // `held` is true.
+    // Returns a new key that the node replicates if `held` is true, and does
+    // not replicate otherwise.
     const auto next_key = [&](bool held) {
         for (;;) {
             const std::string key = "x" + std::to_string(++keys);
@@ -189,8 +189,9 @@ void ExpectPutToMany(Trial &t, const Sets &sets, uint32_t count, int code)
     node.Close();
 }
 
-// A key with more versions than fit in a reply could never be read again. A put
-// that is acknowledged but does not fit in the local store would be lost.
+// If a key had more versions than fit in a reply, it could never be read again.
+// If a node acknowledged a put that does not fit in its local store, the put
+// would be lost.
 void ExpectLimits(Trial &t, const Sets &sets)
 {
     ExpectOversizedGetFails(t, sets);
@@ -466,10 +467,10 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
         if (before == 1)
             before = answer.code;
     }
-    // Crash after 0, 1, 2, ... effects, until the node manages to reply. If the
-    // new version survives the crash, the record that the put was applied must
-    // survive too. A node that sends the set to itself replies from a later
-    // handler.
+    // Crash after 0, 1, 2, ... side effects, until the node manages to reply.
+    // If the new version survives the crash, the put's deduplication record
+    // must survive too. If the node sends the set to itself as a message, the
+    // reply comes from a later handler call.
     bool replied = false;
     for (size_t effects = 0; effects < 30 && !replied; effects++) {
         OwnedMessage forward;

@@ -81,10 +81,10 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
     world.Close();
 }
 
-// Catches an implementation that reuses a counter and so loses the later of two
-// puts. The earlier put may be lost, because the paper's clocks use a single
-// entry for both. Part E fixes that, and an implementation that already keeps
-// both puts here also passes.
+// Catches an implementation that reuses a counter and therefore loses the later
+// of two puts. Losing the earlier put is allowed, because the paper's clocks
+// use a single entry for both puts. Part E fixes that flaw, and an
+// implementation that already keeps both puts also passes this test.
 GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
              "After two puts with the same context through the same "
              "coordinator, a get returns the later put, and no value that "

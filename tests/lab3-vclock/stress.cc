@@ -39,8 +39,9 @@ struct Bounds {
     size_t turns;
 };
 
-// Runs schedules until one violates a rule, and prints the result. Returns true
-// if a violation is found exactly when `expected` is true.
+// Runs schedules until one of them violates a rule, and prints the result.
+// `expected` says whether a violation should be found. Returns true if the
+// outcome matches that expectation.
 bool Explore(const Bounds &bounds, bool expected)
 {
     Setup setup = StoreOf(bounds.program, 3, 3, 2, 2);

@@ -44,8 +44,8 @@ GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
                          "if the path contains the digit 16");
     replica.ExpectNoTree(1, range, std::string(33, '\0'),
                          "if the path has 33 digits");
-    // A path of the maximum length and a hash of the wrong size both get a
-    // reply.
+    // The node must still reply if the path has the maximum length or the hash
+    // has the wrong size.
     Digest other = {};
     MerkleNode deep;
     other[0] = 1;
@@ -178,8 +178,8 @@ GRADED_WORLD(
             all[key] = all.count(key) > 0 ? MergedSets(t, all[key], set) : set;
         }
     }
-    // Compare with each peer twice. Ranges in which only the peer holds keys
-    // are left to the peer's own comparisons.
+    // Compare with each peer twice. If only the peer holds keys in a range, it
+    // is up to the peer to start the comparison of that range.
     std::map<std::string, std::string> held = replica.holds;
     for (uint32_t round = 0; round < 2 * setup.nodes; round++) {
         const SentMessages sent = replica.RunRound();
@@ -256,8 +256,8 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
         std::to_string(more));
 }
 
-// Measures the traffic as one replica accumulates keys. Its peer has missing
-// keys, different versions and extra keys.
+// Measures the traffic as one replica accumulates keys. The peer lacks some of
+// those keys, has different versions of others, and has some extra keys.
 GRADED_WORLD(
     Comparison, GrowsWithTheDifferenceAndNotWithTheRange, 1, 0,
     "The traffic between two replicas grows with the number of differing "

@@ -470,7 +470,7 @@ ByteBudget BudgetOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
     ask.kind = MESSAGE_ASK_TREE;
     tree.kind = leaf.kind = MESSAGE_TREE;
     ask_key.kind = MESSAGE_ASK_VERSIONS;
-    key.kind = MESSAGE_MERGE; // "versions" has the same fields
+    key.kind = MESSAGE_MERGE; // a "versions" message has the same fields
     for (OwnedMessage *message : {&ask, &tree, &leaf, &ask_key, &key}) {
         message->operation = UINT64_MAX;
         message->range.resize(4 * n);
@@ -481,8 +481,9 @@ ByteBudget BudgetOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
     leaf.tree.resize(3 + MERKLE_LEAF_MAX * (2 + key_size + 16));
     key.versions.resize(set_size);
     // At each depth, at most `differ` subtrees differ, and each is requested
-    // once. Positions are hashes, so once there are as many subtrees as keys,
-    // we assume that no subtree has more than MERKLE_LEAF_MAX keys.
+    // once. Positions are uniformly distributed hashes, so at the first depth
+    // with as many subtrees as keys, assume that no subtree has more than
+    // MERKLE_LEAF_MAX keys.
     for (bool deepest = false; !deepest; subtrees *= 16) {
         deepest = subtrees >= count;
         budget.trees += std::min(subtrees, differ) *

@@ -23,7 +23,8 @@ namespace judge
 // The IDs of a range's owners, in ascending order.
 using Owners = std::vector<node_id>;
 
-// Return the owners of a key's range, and the name of a range.
+// OwnersOf returns the owners of a key's range. RangeName returns the name of
+// the range that has the given owners.
 Owners OwnersOf(const Setup &setup, const std::string &key);
 std::string RangeName(const Owners &owners);
 // Formats a list of owners, such as "1, 2 and 5".
@@ -43,8 +44,8 @@ class Replica
     std::vector<std::string> KeysOf(const Owners &owners, size_t count) const;
     // Sends the node a "merge", as another replica would.
     void Merge(const std::string &key, const std::string &set);
-    // Sends the node SetNumber(i) for ManyKey(i), for `count` values of i
-    // starting at `first`. The node must not hold any of these keys yet.
+    // Sends the node `count` keys, numbered from `first`. Key ManyKey(i) gets
+    // the set SetNumber(i). The node must not hold any of these keys yet.
     void MergeMany(uint64_t first, uint64_t count);
     // Returns the set that the node reports in reply to "versions?".
     std::string Held(const std::string &key);
@@ -89,7 +90,7 @@ class Replica
         std::set<std::string> keys; // the keys that were requested
     };
     using Trees = std::map<Owners, MerkleModel>;
-    // Acts as the node's peer, which holds the sets in *holds. Replies to
+    // Acts as a peer of the node that holds the sets in *holds. Replies to
     // `sent` and to all later requests until the node stops sending. *trees
     // caches the peer's trees, which are built on demand and kept up to date.
     Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,

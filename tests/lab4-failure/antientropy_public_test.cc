@@ -184,7 +184,7 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
         all[key] = all.count(key) > 0 ? MergedSets(t, all[key], set) : set;
     const MerkleModel before = TreeOf(replica->setup, owners, replica->holds);
     SentMessages sent = replica->RunRound();
-    // Peers are chosen round-robin, so skip ahead to the peer that we want.
+    // Peers are chosen round-robin, so skip ahead to `peer`.
     for (uint32_t others = replica->setup.nodes - 1;
          others > 1 && !sent.empty() && sent[0].first != peer; others--) {
         replica->ExpectNothing(
@@ -417,7 +417,7 @@ GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
     world.Close();
 }
 
-// Without eventual consistency, a replica can stay stale forever.
+// Without anti-entropy, a replica can stay stale forever.
 GRADED_WORLD(
     Replicas, AgreeInTheEndWhateverFails, 8, 80,
     "Soon after all faults have ended, all replicas of every key hold the "

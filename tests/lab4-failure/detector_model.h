@@ -30,8 +30,8 @@ class DetectorModel
                              const std::vector<node_id> &seen);
     std::optional<uint64_t> Next(std::optional<uint64_t> seen);
     // Returns the time of the node's next probe. The node must have an
-    // outstanding request, and must never have been slow enough to allow an
-    // adaptive timeout.
+    // outstanding request, and none of its earlier replies may have been slow
+    // enough to permit an adaptive timeout.
     uint64_t ProbeOf(node_id node) const
     {
         return pending_.at(node).first_ms;
@@ -60,8 +60,8 @@ void ExpectDetector(Trial &t, const StudentDetector &seen,
                     DetectorModel *expected, const std::vector<node_id> &nodes,
                     uint64_t now_ms);
 
-// Checks detector_due against the model. Both then treat the returned nodes as
-// probed.
+// Checks detector_due against the model. Afterwards, both the detector and the
+// model treat the returned nodes as probed.
 void ExpectDue(Trial &t, StudentDetector *seen, DetectorModel *expected,
                uint64_t now_ms, size_t capacity);
 

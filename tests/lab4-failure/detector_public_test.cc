@@ -117,8 +117,8 @@ GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
         twin.Check({1}, now);
         twin.Due(now);
     }
-    // The interval starts when detector_due returns the node, not when the
-    // probe became due.
+    // The interval is measured from when detector_due returns the node, not
+    // from when the probe became due.
     twin.Due(2900);
     twin.Due(2950);
     twin.Due(3199);
@@ -137,8 +137,8 @@ GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
     twin.Due(150, 2);
     twin.Due(160, 2);
     twin.Due(160, 2);
-    // The nodes that were probed first become due again before the last node
-    // does.
+    // The nodes that were probed first become due again before the node that
+    // was probed last.
     twin.Due(255, 3);
     twin.Due(400, 1);
     twin.Due(400, 4);

@@ -27,8 +27,8 @@ namespace
 
 using nlohmann::json;
 
-// Above this number of keys, repair is measured on trees instead of complete
-// nodes.
+// With more keys than this, repair is measured on standalone Merkle trees
+// instead of complete nodes.
 constexpr uint64_t kMaxKeysOnNodes = 100000;
 const uint64_t kKeys[] = {1000, 10000, 100000, 1000000};
 const uint32_t kNodes[] = {10, 30, 100, 300, 1000};
@@ -129,8 +129,9 @@ json Scales(const Arguments &arguments)
     return list;
 }
 
-// Measures gossip. Part F comes last, so a failure here is recorded in the
-// output and does not prevent the other figures from being drawn.
+// Measures gossip. Students implement part F last, so a failure here is only
+// recorded in the output and does not prevent the other figures from being
+// drawn.
 json GossipRuns(const Arguments &arguments)
 {
     json list = json::array();
@@ -161,8 +162,8 @@ json GossipRuns(const Arguments &arguments)
 
 json AllOf(const Arguments &arguments)
 {
-    // Run the largest simulation first, so that the measured peak memory usage
-    // is its own.
+    // Run the largest simulation first, so that the other simulations do not
+    // affect its measured peak memory usage.
     const json scales = Scales(arguments), gossip_runs = GossipRuns(arguments),
                repairs = Repairs(arguments), outages = Outages(arguments);
 

@@ -1,5 +1,5 @@
 // figures_measure.h: measures, in virtual time, how a student's store behaves
-// when nodes fail and what the repair costs afterwards.
+// when nodes fail, and the cost of the subsequent repair.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +10,16 @@
 namespace judge
 {
 
-// Each function throws std::runtime_error with an explanation if the store
-// fails at the operation being measured.
+// Each function throws std::runtime_error with an explanation if the operation
+// being measured fails.
 
 // ---- Repair: two replicas compare one range ----
 
 struct Repair {
     uint64_t keys = 0, differ = 0;
     uint64_t bytes = 0; // encoded size of all messages
-    uint64_t trees = 0; // the share of `bytes` in "tree?" and "tree"
+    // the part of `bytes` used by "tree?" and "tree" messages
+    uint64_t trees = 0;
     uint64_t naive = 0; // the cost of sending every key and hash instead
     bool whole = true;  // true for complete nodes, false for merkle.h alone
 };
@@ -41,8 +42,10 @@ extern const uint64_t kOutageMs; // duration of the whole experiment
 extern const uint64_t kInTimeMs; // deadline for a timely reply
 
 struct SecondStats {
-    uint64_t asked = 0, in_time = 0; // all operations, and timely successes
-    uint64_t gets = 0, stale = 0;    // successful gets, and the stale ones
+    // number of operations, and how many succeeded within the deadline
+    uint64_t asked = 0, in_time = 0;
+    // number of successful gets, and how many of them were stale
+    uint64_t gets = 0, stale = 0;
 };
 
 // Returns statistics for each second, covering the operations that started in
@@ -53,10 +56,11 @@ std::vector<SecondStats> Outage(bool sloppy, uint64_t seed);
 
 struct Recovery {
     uint64_t nodes = 0;
-    uint64_t missed = 0;    // number of keys to recover
-    uint64_t ms = 0;        // time from restart until all keys have arrived
-    uint64_t bytes = 0;     // bytes sent by all nodes during that time
-    uint64_t own_bytes = 0; // the share of `bytes` sent to or by this node
+    uint64_t missed = 0; // number of keys to recover
+    uint64_t ms = 0;     // time from restart until all keys have arrived
+    uint64_t bytes = 0;  // bytes sent by all nodes during that time
+    // the part of `bytes` that this node sent or received
+    uint64_t own_bytes = 0;
 };
 struct Scale {
     Recovery hints;       // recovery of the puts missed while down

@@ -290,8 +290,8 @@ void ExpectSettled(World *world, const Setup &setup,
     constexpr uint64_t kHandoffTimeoutMs = 10 * 1000;
     const std::vector<uint32_t> members = ExpectViewsAgree(world, setup);
 
-    // Allow time for data that is still in flight to former owners to be passed
-    // on to the new owners.
+    // Some data may still be in flight to former owners. Allow time for them to
+    // pass it on to the new owners.
     ExpectWithin(
         world, setup.give_up_ms + 2 * kHandoffTimeoutMs + ConvergenceMs(setup),
         5 * setup.sync_ms, [&] {

@@ -30,11 +30,12 @@ std::string HashOf(const ViewModel &view);
 struct GossipNode {
     GossipNode(Trial &trial, const Setup &setup, node_id self);
 
-    // Submit an administrator's command to the node and check its reply.
+    // These methods submit an administrator's command to the node and check its
+    // reply.
     void Joins(node_id who, uint32_t weight = 1);
     void Leaves(node_id who);
-    // Send the node a "view?" or a "view", and return the gossip messages that
-    // it sends in response.
+    // These methods send the node a "view?" or a "view", and return the gossip
+    // messages that it sends in response.
     SentMessages Ask(node_id from, const std::string &hash);
     SentMessages SendView(node_id from, const std::string &bytes);
     // Advances time by `times` gossip rounds and returns the gossip messages
@@ -48,8 +49,8 @@ struct GossipNode {
     // expected view.
     void ExpectView(const SentMessages &sent, node_id to,
                     const std::string &when);
-    // Check that the node reports the expected view when asked, and that its
-    // store holds that view, respectively.
+    // ExpectReportsView checks that the node reports the expected view when
+    // queried. ExpectStored checks that the node's store holds that view.
     void ExpectReportsView(const std::string &when);
     void ExpectStored(const std::string &when);
 
@@ -66,8 +67,8 @@ struct GossipNode {
 std::string ViewStoreKey();
 // Returns the number of gossip rounds allowed for a change to reach all nodes.
 uint64_t MaxGossipRounds(uint32_t nodes);
-// Submit a command to the node with index `receiver` in a healthy cluster, and
-// check that it succeeds.
+// These functions submit a command to the node with index `receiver` in a
+// healthy cluster, and check that the command succeeds.
 void SayJoins(World *world, uint32_t receiver, node_id who);
 void SayLeaves(World *world, uint32_t receiver, node_id who);
 // Runs the simulation until all nodes have the same view, for at most

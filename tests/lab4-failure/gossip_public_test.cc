@@ -220,8 +220,8 @@ void ExpectComparisonCompletes(Trial &t)
 }
 
 // Counts the messages in which the node hands off one of `keys` to a node with
-// ID `first` or higher. The other nodes reply to every ping and confirm the
-// view that it names.
+// ID `first` or higher. The other nodes reply to every ping, confirming the
+// view that the ping refers to.
 size_t CountHandoffs(GossipNode *subject, const std::set<std::string> &keys,
                      node_id first)
 {
@@ -305,8 +305,8 @@ GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
     subject.node.Close();
 }
 
-// If a node sends a change before storing it, a crash can leave other nodes
-// with a change that this node has lost.
+// If a node sends a change before storing it and then crashes, its peers have a
+// change that the node no longer knows about.
 GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
              "A node stores its view before sending it, so a power failure "
              "at any point cannot lose a change that the node has sent.")

@@ -12,8 +12,8 @@ namespace
 // ---- Part C ----
 
 // A node that has used up its actor IDs must keep any hint that contains its
-// last ID. If it wrapped around to the first ID, its new dots would collide
-// with its old dots.
+// last ID. Wrapping around to the first ID would make the node's new dots
+// collide with its old dots.
 void ExpectActorIdExhaustion(Trial &t)
 {
     const Setup setup = SloppyStoreOf(6, 3, 2, 1);
@@ -125,8 +125,9 @@ void ExpectNoHintAfterAllAcks(Trial &t)
     node.Close();
 }
 
-// The same node can be the target for two owners in turn. Every target has then
-// replied, but no node holds the put for the second owner.
+// The same node can be the target first for one owner and then for another. It
+// can then appear that every target has replied, although no node holds the put
+// for the second owner.
 GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
              "When a put finishes, each owner of the key has either "
              "acknowledged it or has a hint waiting on some node. The "

@@ -52,8 +52,8 @@ std::vector<MerkleNode> ChildrenOf(const MerkleNode &node);
 // Returns the subtree at the given depth that contains `key`.
 MerkleNode NodeOfKey(const std::string &key, uint32_t depth);
 
-// Return the key (such as "key-17") and the value that merkle_put_many uses for
-// a number.
+// These functions return the key (such as "key-17") and the value that
+// merkle_put_many generates for `number`.
 std::string ManyKey(uint64_t number);
 std::string ManyStored(uint64_t number, uint64_t edition);
 
@@ -80,7 +80,8 @@ struct MerkleTwin {
 };
 
 // The result of a top-down comparison of two trees. In ExchangeAll, the peer
-// describes each requested subtree and `ours` compares it.
+// describes each requested subtree, and `ours` compares that description with
+// its own subtree.
 struct Exchange {
     std::vector<std::string> keys; // the keys that differ
     uint64_t bytes = 0;            // total size of all descriptions

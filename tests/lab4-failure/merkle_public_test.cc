@@ -210,7 +210,8 @@ GRADED_PROPERTY(
 
     if (keys > 0)
         ours.PutMany(0, keys, 1);
-    // The other tree is either nearly identical or has an unrelated size.
+    // The other tree is either nearly identical to ours or has an independently
+    // chosen size.
     const uint64_t same = t.Choose(2) == 0 ? keys : sizes[t.Choose(8)];
     if (same > 0)
         theirs.PutMany(0, same, 1);
@@ -341,8 +342,8 @@ GRADED_PROPERTY(
     }
 }
 
-// A replica that missed one write out of a hundred thousand must not be sent
-// all of them.
+// A replica that missed one write out of 100,000 must not be sent the entire
+// data set.
 GRADED_TEST(
     MerkleExchange, CostsWhatDiffers,
     "The size of an exchange grows with the number of differing keys, and "

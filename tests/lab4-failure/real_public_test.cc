@@ -79,8 +79,8 @@ GRADED_REAL(
     std::vector<node_id> running;
 
     store.Put(survivor, key, value);
-    // After retry_ms, the coordinator stores a hint for the replica that no
-    // node acknowledged.
+    // After retry_ms, the coordinator stores a hint for the owner whose copy of
+    // the put was never acknowledged.
     store.Advance(2 * setup.retry_ms);
     for (const node_id node : store.Nodes())
         if (store.IsRunning(node))

@@ -101,9 +101,9 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
     world.Close();
 }
 
-// If a fallback node does not itself suspect the owner that it replaces, it is
-// not among its own targets. Catches an implementation that then fails a put
-// even though W nodes have stored it.
+// If a fallback node does not suspect the owner that it replaces, the fallback
+// node is missing from its own list of targets. Catches an implementation that
+// fails the put in that case, even though W nodes have stored the value.
 GRADED_WORLD(StandIn, CountsItself, 1, 0,
              "A fallback node that coordinates a put replies once W nodes "
              "have stored the put, counting its own copy.")
@@ -147,9 +147,9 @@ GRADED_WORLD(
     const node_id gone = list[t.Choose(3)], stand_in = list[3];
     const std::string set = SetOf({{list[4], 1, "a"}});
     LoneNode lone(t, NodeOf(setup, list[5]));
-    // Plays the other nodes. `gone` never replies, the fallback node has no
-    // versions, and every other node has the set. The coordinator need not
-    // contact all of them at once.
+    // Simulates the replies of the other nodes. `gone` never replies, the
+    // fallback node has no versions, and every other node has the set. The
+    // coordinator need not contact all of them at once.
     std::set<node_id> asked;
     SentMessages repairs;
     const auto answer = [&](SentMessages sent) {

@@ -83,9 +83,9 @@ Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
 
 uint64_t ConvergenceMs(const Setup &setup)
 {
-    // Allows enough comparisons for each replica to compare with every other
-    // replica twice, which three replicas need in order to converge. Before
-    // that, the failure detectors must notice the nodes that have recovered.
+    // Three replicas converge once each has been compared with every other
+    // replica twice, so allow enough rounds for that. Also allow time for the
+    // failure detectors to notice the nodes that have recovered.
     return (3 * setup.nodes + 4) * setup.sync_ms + RecoveryDetectionMs(setup);
 }
 
@@ -317,8 +317,8 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
                                  const std::vector<AdminCommand> &commands)
 {
     constexpr uint64_t kHandoffTimeoutMs = 60 * 1000;
-    // The most that a clock can be set back (see StrikeSkew). Probes are
-    // delayed by the same amount.
+    // The maximum amount by which a clock can be set back (see StrikeSkew).
+    // Setting a clock back delays probes by the same amount.
     constexpr uint64_t kSetBackMs = 3000;
 
     setup.read_at_the_end = false;

@@ -67,10 +67,12 @@ class StudentView : public StudentThing
     int Join(node_id by, node_id node, uint32_t weight);
     int Leave(node_id by, node_id node);
     int Merge(const StudentView &from);
-    // Return the total count, and store as many entries as fit in `capacity`.
+    // These methods return the total count and store at most `capacity`
+    // entries.
     uint64_t ListChanges(uint64_t capacity, Changes *changes) const;
     uint64_t ListMembers(uint64_t capacity, std::vector<node_id> *nodes) const;
-    // Return all entries. `count` is the expected number of entries.
+    // These methods return all entries. `count` is the expected number of
+    // entries.
     Changes AllChanges(size_t count) const;
     std::vector<node_id> AllMembers(size_t count) const;
 

@@ -13,8 +13,8 @@ namespace
 
 // ---- Part F: changes ----
 
-// If a change had a lower stamp than a change that its node already knew about,
-// the older change would override the newer one.
+// If a new change could get a lower stamp than a change that is already in the
+// view, the older change would override the new change.
 GRADED_TEST(View, StampsWhatIsSaidAfterAllThatIsKnown,
             "The first change in a view gets stamp 1. Each later change gets "
             "one more than the highest stamp in the view, regardless of "
@@ -86,8 +86,8 @@ GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
         two.Merge(one);
         two.ExpectChanges("after node 5 has rejoined");
     }
-    // A join and a leave get the same stamp, because each follows one other
-    // change on its own node.
+    // A join and a leave get the same stamp, because each is the second change
+    // in the view of the node that issues it.
     for (const auto &[first, second] :
          {std::pair<node_id, node_id>{3, 9}, {9, 3}}) {
         ViewTwin one(t), two(t);
@@ -145,7 +145,7 @@ GRADED_TEST(ViewMembers, AreListedAsFarAsThereIsRoom,
 
 // ---- Part F: merging ----
 
-// Issues a random valid join or leave, at node `by`, for one of the nodes 5 to
+// Makes node `by` issue a random valid join or leave for one of the nodes 5 to
 // 8.
 void IssueRandomChange(Trial &t, ViewTwin *view, node_id by)
 {
@@ -288,7 +288,7 @@ GRADED_PROPERTY(ViewRing, IsMadeByTheChangesInTheirOrder, 40,
     views[0].ExpectChanges("after view_ring");
 }
 
-// If view_ring failed instead, a single join that does not fit would leave the
+// If view_ring failed on a rejected change, a single bad join would leave the
 // cluster without a ring.
 GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
             "view_ring skips any join or leave that the ring rejects, and "

@@ -140,9 +140,9 @@ SharedDiskResult SimulateSharedDisk(Trial &t, StudentAdmission *admission,
                                     const SharedDiskConfig &disk_config)
 {
     SharedDiskResult shared;
-    uint64_t free_us = 0; // when the disk will have drained its queue
+    uint64_t free_us = 0; // the time at which the disk's queue becomes empty
     uint64_t begun = 0;   // number of slices started
-    // When each task's current slice finishes.
+    // The finish time of each task's current slice.
     std::vector<uint64_t> busy_us(disk_config.tasks, 0);
     // The finish time and latency of each foreground request in progress.
     std::queue<std::pair<uint64_t, uint64_t>> ending;

@@ -63,7 +63,7 @@ struct AdmissionTwin {
 // The results of SimulateSharedDisk. The latencies are those of the foreground
 // requests.
 struct SharedDiskResult : Latencies {
-    // when the last slice finishes, or 0 if it never started
+    // finish time of the last slice, or 0 if that slice never started
     uint64_t done_us = 0;
 };
 

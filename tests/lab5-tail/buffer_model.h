@@ -26,7 +26,8 @@ class BufferModel
     int Written();
     std::optional<uint64_t> Answer();
     uint64_t AtRisk() const;
-    // Explain the results of Next and Answer, for failure messages.
+    // These methods explain the results of Next and Answer for failure
+    // messages.
     std::string WhyNext() const;
     std::string WhyAnswer() const;
 
@@ -38,7 +39,8 @@ class BufferModel
     };
     struct Object {
         std::vector<PutRecord> puts;
-        // The number of puts covered by started writes and by finished writes.
+        // The number of puts whose write has started, and the number whose
+        // write has finished.
         size_t begun = 0, written = 0;
         bool IsDirty() const
         {

@@ -185,7 +185,8 @@ GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
                 "that buffer_at_risk counted.")
 {
     StudentBuffer buffer(t, 4);
-    // Each map holds a put number plus one for each key, so that 0 means none.
+    // Each map stores a put number plus one for each key, so that 0 can mean
+    // "no put".
     std::map<std::string, uint64_t> disk, durable_acked, buffered_acked;
     std::vector<std::string> keys; // the key of each put, by put number
     std::optional<Stored> writing;

@@ -65,7 +65,7 @@ GRADED_TEST(ClientGet, MayBeOneOfAThousand,
     client.Coordinator(3);
 }
 
-// The client must copy each view, because it only borrows the view's arrays for
+// The client must copy each view, because the view's arrays are valid only for
 // the duration of the call.
 GRADED_PROPERTY(ClientView, MayGrowAndShrink, 20,
                 "Each new view may have more or fewer nodes and replicas "

@@ -29,7 +29,8 @@ class ClientModel
     int Answered(uint64_t get, uint32_t node, bool *over);
     int GiveUp(uint64_t get);
     int Coordinator(uint32_t partition, uint32_t *node) const;
-    // Explain the results of Ask and Coordinator, for failure messages.
+    // These methods explain the results of Ask and Coordinator for failure
+    // messages.
     std::string WhyAsk() const;
     std::string WhyCoordinator(uint32_t partition) const;
 
@@ -49,14 +50,17 @@ class ClientModel
 
     ClientConfig config_;
     std::optional<StoreView> view_;
-    // Maps each missing node to whether a poll was sent after it was marked.
+    // For each missing node, whether a poll has been sent since the node was
+    // marked missing.
     std::map<uint32_t, bool> missing_;
     std::optional<uint64_t> last_poll_us_;
     bool poll_answered_ = false;
     uint64_t next_ = 0;
     std::map<uint64_t, PendingGet> gets_; // gets in progress
     std::map<uint32_t, uint32_t>
-        preferred_; // partition -> latest node to reply first
+        // Maps each partition to the first responder of its latest answered
+        // get.
+        preferred_;
 };
 
 // Applies each call to both the student's client and the model, and compares

@@ -145,7 +145,7 @@ GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
     hedge.ExpectLatency();
     hedge.ExpectFirst();
     // A failed hedge_begin must not add credit. With a budget of 600, counting
-    // this read twice would pay for a hedged request.
+    // this read twice would add enough credit for a hedged request.
     HedgeTwin low_budget(t, {950000, 50, 600});
     uint64_t first = 0;
     FailEach(

@@ -55,7 +55,7 @@ class HedgeModel
   private:
     struct Read {
         uint64_t begun_us, due_us;
-        std::vector<uint32_t> replicas; // the first two replicas, at most
+        std::vector<uint32_t> replicas; // only the first two replicas are kept
         bool asked = false;             // whether the hedged request was sent
         bool answered[2] = {false, false};
     };

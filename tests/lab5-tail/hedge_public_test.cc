@@ -100,7 +100,7 @@ GRADED_TEST(HedgeBudget, IsNotSavedForEver,
         hedge.Begin(100 * i, {1, 2});
     hedge.AskAll(5000);
     hedge.Next();
-    // No fraction of a request above the cap may have been saved either.
+    // Check that no fractional credit above the cap was saved either.
     hedge.Begin(6000, {1, 2});
     hedge.AskAll(7000);
 }
@@ -259,7 +259,7 @@ GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
     hedge.Begin(100, {0, 1});
     hedge.Answer(2, 0, 110);
     hedge.Coordinator();
-    // Read two keys that have no replica in common at the same time.
+    // Concurrently read two keys that have no replica in common.
     hedge.Begin(200, {1, 2, 3});
     hedge.Begin(200, {7, 8, 9});
     hedge.Answer(3, 1, 210);
@@ -305,7 +305,7 @@ GRADED_TEST(HedgeTail, IsNotFedByItself,
             "requests stay within their budget.")
 {
     std::mt19937_64 rng(6);
-    // When each replica will have drained its queue.
+    // The time at which each replica's queue becomes empty.
     std::vector<uint64_t> free_us(3, 0);
     const Workload workload = {
         2000, 1000, [&](uint64_t, uint32_t replica, uint64_t now_us) {

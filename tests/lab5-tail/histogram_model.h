@@ -42,8 +42,8 @@ class HistogramModel
     // Returns whether `bytes` is the valid encoding of some histogram.
     static bool IsValidEncoding(const std::string &bytes);
 
-    // Returns the smallest recorded latency that at most the fraction `slower`
-    // of pages exceed, where each page makes `calls` calls.
+    // Returns the smallest recorded latency that is exceeded by at most the
+    // fraction `slower` of pages. Each page makes `calls` calls.
     uint64_t Page(uint32_t calls, double slower) const;
     // Returns the fraction of requests in buckets above the bucket that
     // contains `us`.

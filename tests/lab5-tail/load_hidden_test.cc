@@ -64,7 +64,8 @@ GRADED_TEST(LoadMemory, ChangesNothingWhereThereIsNone,
             return StudentLoad::Open(t, {0, 100, 10, 20}, &opened);
         },
         [] {});
-    // The generator from the successful call must be fully functional.
+    // The generator that the successful load_open returned must be fully
+    // functional.
     t.Expect(opened->Due(0).has_value(), "request 0 is sent at 0 us",
              "nothing to send (DYN_ENOENT)");
     t.ExpectCode(DYN_OK, opened->Answered(0, 50), "load_answered");

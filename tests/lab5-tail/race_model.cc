@@ -322,7 +322,7 @@ class RaceSimulation
     std::priority_queue<ReplicaAnswer, std::vector<ReplicaAnswer>,
                         std::greater<>>
         in_flight_;
-    std::map<uint64_t, Get> gets_; // gets that still have replies to come
+    std::map<uint64_t, Get> gets_; // gets with outstanding replies
     std::vector<uint64_t> busy_ = std::vector<uint64_t>(store_.Nodes());
     std::optional<uint64_t> next_us_;
     RaceResult result_;

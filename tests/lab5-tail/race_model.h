@@ -34,8 +34,8 @@ class RaceStore
     // Queues a request at a node and returns the time of the reply. `now_us`
     // must not decrease from one call to the next.
     uint64_t ReplyTime(uint64_t get, uint32_t node, uint64_t now_us);
-    // Returns the total time for which a node was paused during an interval in
-    // the past.
+    // Returns the total time that a node spent paused between `from_us` and
+    // `to_us`. The interval must be in the past.
     uint64_t PausedUs(uint32_t node, uint64_t from_us, uint64_t to_us) const;
 
   private:
@@ -43,8 +43,9 @@ class RaceStore
         uint64_t at_us = 0, for_us = 0;
     };
     struct Node {
-        uint64_t state;       // PRNG state for generating pauses
-        uint64_t free_us = 0; // when the node will have drained its queue
+        uint64_t state; // PRNG state for generating pauses
+        // the time at which the node's queue becomes empty
+        uint64_t free_us = 0;
         // All pauses so far. The last entry is the current or the next pause.
         std::vector<Pause> pauses;
     };

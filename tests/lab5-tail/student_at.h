@@ -1,4 +1,5 @@
-// student_at.h: formats the time that ends a step in a failure report.
+// student_at.h: formats the timestamp at the end of each step in a failure
+// report.
 #pragma once
 
 #include <cstdint>

@@ -29,12 +29,13 @@ class StudentBuffer : public StudentThing
                     std::optional<StudentBuffer> *buffer = nullptr);
 
     int Put(const Stored &object, bool durable, uint64_t *put);
-    // Return nullopt for DYN_ENOENT. Any other error fails the test.
+    // These methods return nullopt for DYN_ENOENT. Any other error fails the
+    // test.
     std::optional<std::string> Get(const std::string &key) const;
     std::optional<Stored> Next();
     std::optional<uint64_t> Answer();
-    // Calls buffer_written, and checks that the key and value borrowed from
-    // buffer_next were still intact.
+    // Calls buffer_written, and checks that the key and value returned by
+    // buffer_next stayed unchanged until this call.
     int Written();
     uint64_t AtRisk() const;
 

@@ -31,7 +31,8 @@ class StudentHedge : public StudentThing
 
     int Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
               uint64_t *read);
-    // Return nullopt for DYN_ENOENT. Any other error fails the test.
+    // These methods return nullopt for DYN_ENOENT. Any other error fails the
+    // test.
     std::optional<HedgedRequest> Due(uint64_t now_us);
     std::optional<uint64_t> Next() const;
     int Answered(uint64_t read, uint32_t replica, uint64_t now_us);

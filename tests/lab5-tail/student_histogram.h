@@ -39,9 +39,9 @@ class StudentHistogram : public StudentThing
     static int Decode(Trial &t, const std::string &bytes,
                       std::optional<StudentHistogram> *histogram);
     // Copies a histogram that belongs to a load generator or hedge object,
-    // using histogram_open and histogram_merge. `owner` is the object's handle,
-    // and `second` selects the second of the two histograms that the host's
-    // `function` provides.
+    // using histogram_open and histogram_merge. `owner` is the object's handle.
+    // The host's `function` provides two histograms, and `second` selects
+    // between them.
     static StudentHistogram Of(Trial &t, const std::string &function, int owner,
                                bool second, const std::string &text);
 

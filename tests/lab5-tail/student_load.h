@@ -29,7 +29,8 @@ class StudentLoad : public StudentThing
     static int Open(Trial &t, const load_config &config,
                     std::optional<StudentLoad> *load = nullptr);
 
-    // Return nullopt for DYN_ENOENT. Any other error fails the test.
+    // These methods return nullopt for DYN_ENOENT. Any other error fails the
+    // test.
     std::optional<Departure> Due(uint64_t now_us);
     std::optional<uint64_t> Next() const;
     int Answered(uint32_t connection, uint64_t now_us);

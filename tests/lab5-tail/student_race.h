@@ -19,8 +19,8 @@ namespace judge
 class StudentRace : public StudentThing
 {
   public:
-    // The requests that the client sends after an event, and the time at which
-    // it wants to be woken up next.
+    // The requests that the client sends after an event, and the client's next
+    // wake-up time.
     struct Requests {
         struct Ask {
             uint64_t get;
