@@ -233,9 +233,9 @@ GRADED_TEST(BadInput, NullPointersAreRefused,
 // A caller may keep using its previous result after an error, so a failed call
 // must not overwrite that result.
 GRADED_TEST(Results, AreAllThatIsWritten,
-            "A function writes only its results. It writes nothing if it "
-            "fails, and it leaves the unused elements of an output array "
-            "untouched.")
+            "A function writes nothing except its results. It leaves the "
+            "unused elements of an output array untouched, and writes "
+            "nothing at all if it fails.")
 {
     StudentRing empty(t, Tokens(2)), one(t, Tokens(2));
     struct ring_moved moved;

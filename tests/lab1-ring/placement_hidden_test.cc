@@ -153,7 +153,8 @@ void CheckSteps(Trial &t, const ring_config &config)
             break;
         walked.insert(walked.end(), some.begin(), some.end());
         t.Expect(walked.size() <= twin.model.Size(),
-                 "no more nodes than there are members", Show(walked));
+                 "the walk contains no more nodes than the ring has members",
+                 Show(walked));
     }
     const Nodes expected = twin.model.Walk(at, owners);
     t.Expect(walked == expected, Show(expected), Show(walked));

@@ -55,9 +55,9 @@ GRADED_TEST(RingOpen, TakesWhatIsInRangeAndRefusesTheRest,
 
 GRADED_TEST(
     RingJoin, RefusesBadWeightsAndMembers,
-    "ring_join rejects a weight outside 1 .. RING_WEIGHT_MAX, a node with "
-    "more than RING_TOKENS_MAX tokens, and a node that is already a member. "
-    "A rejected join changes nothing.")
+    "ring_join rejects a weight outside 1 .. RING_WEIGHT_MAX, a node that "
+    "would have more than RING_TOKENS_MAX tokens, and a node that is already "
+    "a member. A rejected join changes nothing.")
 {
     Twin twin(t, Tokens(65)), light(t, Tokens(1));
 
@@ -102,8 +102,8 @@ GRADED_TEST(RingLeave, RefusesStrangersAndSecondLeaves,
 
 GRADED_PROPERTY(RingMembers, AreListedInAscendingOrder, 20,
                 "ring_members returns the number of members and stores their "
-                "IDs in ascending order. If they do not all fit, it stores "
-                "the smallest IDs.")
+                "IDs in ascending order. If the array is too small, it "
+                "stores only the smallest IDs.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
@@ -220,8 +220,8 @@ GRADED_TEST(PreferenceList, RefusesZeroAndMoreNodesThanThereAre,
 GRADED_PROPERTY(
     Successors, GoOnWhereThePreferenceListEnds, 40,
     "ring_successors returns the nodes that follow the first `skip` nodes of "
-    "the walk, so that a coordinator can skip nodes that are down (section "
-    "4.6).")
+    "the walk. A coordinator uses them to replace nodes that are down "
+    "(section 4.6).")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
@@ -242,8 +242,8 @@ GRADED_PROPERTY(
 // A coordinator that skips failed nodes keeps calling ring_successors until it
 // gets an empty list.
 GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
-            "If the ring has `skip` members or fewer, ring_successors "
-            "returns DYN_OK and no nodes, no matter how large `skip` is.")
+            "If the ring has at most `skip` members, ring_successors returns "
+            "DYN_OK and an empty list, no matter how large `skip` is.")
 {
     StudentRing ring(t, Tokens(2));
     Nodes seen;
@@ -310,15 +310,15 @@ void CheckChurn(Trial &t, bool join)
 }
 
 GRADED_PROPERTY(Churn, OnlyTheJoiningNodeGainsKeys, 40,
-                "Under strategy 1, the joining node is the only node that a "
-                "join adds to any preference list (section 6.2).")
+                "Under strategy 1, a join adds only the joining node to "
+                "preference lists, never any other node (section 6.2).")
 {
     CheckChurn(t, true);
 }
 
 GRADED_PROPERTY(Churn, OnlyTheLeavingNodeLosesKeys, 40,
-                "Under strategy 1, the leaving node is the only node that a "
-                "leave removes from any preference list (section 6.2).")
+                "Under strategy 1, a leave removes only the leaving node "
+                "from preference lists, never any other node (section 6.2).")
 {
     CheckChurn(t, false);
 }

@@ -54,8 +54,8 @@ GRADED_PROPERTY(
 // neighbour, that neighbour would have to take over the entire load when the
 // node fails.
 GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
-            "Each node's partitions are scattered around the circle. Nearly "
-            "every pair of nodes owns adjacent partitions somewhere, and few "
+            "Each node's partitions are scattered around the circle. Almost "
+            "any two nodes are neighbours somewhere on the circle, and few "
             "adjacent partitions have the same owner.")
 {
     constexpr uint32_t kNodes = 10, kPartitions = 1000;
@@ -84,8 +84,8 @@ GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
                  "the same owner (about 100 is typical)",
                  std::to_string(runs));
         t.Expect(successors.size() >= 80,
-                 "nearly all of the 90 ordered pairs of nodes own adjacent "
-                 "partitions somewhere",
+                 "nearly all of the 90 ordered pairs of nodes are neighbours "
+                 "somewhere on the circle",
                  std::to_string(successors.size()));
     }
 }
@@ -262,7 +262,8 @@ GRADED_TEST(Table, RefusesTablesThatBreakARule,
          Forge(UINT32_MAX, 1, {{1, 1}}, {1}), DYN_ECORRUPT},
         {"a table that claims 2^32 - 1 members",
          Forge(4, UINT32_MAX, {{1, 1}}, {1, 1, 1, 1}), DYN_ECORRUPT},
-        {"a table whose member count overflows a 32-bit size in bytes",
+        {"a table with so many members that its size in bytes overflows 32 "
+         "bits",
          Forge(4, (1u << 29) + 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1}),
          DYN_ECORRUPT},
         {"a table whose member count is too low by one",

@@ -262,8 +262,8 @@ GRADED_PROPERTY(Table, IsEncodedAsTheContractSays, 25,
 }
 
 GRADED_TEST(Table, SaysHowMuchRoomItNeeds,
-            "If the buffer is too small, ring_encode stores the required "
-            "length and writes nothing else.")
+            "If the buffer is too small, ring_encode reports the required "
+            "length and writes nothing to the buffer.")
 {
     StudentRing ring(t, Partitions(5)), one(t, Tokens(2)),
         two(t, ring_config{RING_TOKENS_PARTITIONS, 2, 5, 1});
@@ -317,8 +317,8 @@ GRADED_PROPERTY(Table, DecodesToTheRingThatWasEncoded, 25,
 // A node that rejects a new table keeps using the old table, so a failed call
 // must not overwrite its output arguments.
 GRADED_TEST(Results, OfPartitionsAreAllThatIsWritten,
-            "The partition functions write only their results, and write "
-            "nothing if they fail.")
+            "The partition functions write nothing except their results, and "
+            "nothing at all if they fail.")
 {
     StudentRing one(t, Tokens(2)), three(t, Partitions(5));
     uint32_t partition;

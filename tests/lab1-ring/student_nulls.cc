@@ -100,7 +100,7 @@ void ExpectNullsRefused(Trial &t, bool partition_functions)
             t.ExpectCode(call.expected, seen, call.text);
         else
             t.Expect(seen == call.expected,
-                     std::string(call.text) + " gives " +
+                     std::string(call.text) + " returns " +
                          std::to_string(call.expected),
                      std::to_string(seen));
     }

@@ -56,11 +56,11 @@ void CompareDistributions(Trial &t, const std::string &what,
     for (const uint64_t time : seen)
         counts[time]++;
     for (const auto &[time, count] : counts)
-        t.Expect(
-            expected.count(time) > 0,
-            what + " is a value that some combination of the samples produces",
-            std::to_string(time) + " us, " + std::to_string(count) +
-                " times, but no combination of the samples produces it");
+        t.Expect(expected.count(time) > 0,
+                 what + " is a value that can result from some combination of "
+                        "the samples",
+                 std::to_string(time) + " us, " + std::to_string(count) +
+                     " times, but no combination of the samples produces it");
     for (const auto &[time, probability] : expected) {
         cumulative += probability;
         share += static_cast<double>(counts[time]) /

@@ -52,7 +52,8 @@ GRADED_TEST(StalenessOnce, IsAsPlayedByHand,
 // consistency, as well as the put and get latencies.
 GRADED_PROPERTY(StalenessOnce, SaysWhenAGetIsFresh, 80,
                 "A get is fresh if at least one of the first r replicas to "
-                "reply received the value no later than the get's request.")
+                "reply had already received the value when the get's request "
+                "arrived, or received both at the same time.")
 {
     const quorum_sizes sizes = ChooseStalenessSizes(t, 5);
     // Usually use a small range of delays, which produces many ties. Sometimes

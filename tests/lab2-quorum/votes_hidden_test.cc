@@ -214,7 +214,7 @@ GRADED_TEST(MaskingChoose, CountsANodeOnce,
 
 GRADED_PROPERTY(MaskingCounter, IsRightForAnyReplies, 40,
                 "For any set of replies, masking_counter returns the highest "
-                "counter that f + 1 distinct nodes have reached.")
+                "counter that f + 1 distinct nodes have reached or exceeded.")
 {
     std::vector<RegisterReply> replies(t.Choose(9));
 

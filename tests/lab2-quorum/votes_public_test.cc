@@ -72,8 +72,9 @@ GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
 // Without QUORUM_IMPOSSIBLE, a client would have to wait for its timeout even
 // though the quorum can no longer be reached.
 GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
-                "A quorum becomes impossible as soon as so many voters have "
-                "voted no that fewer than `needed` remain, and not before.")
+                "A quorum becomes impossible exactly when the no votes leave "
+                "fewer than `needed` voters that have voted yes or could "
+                "still do so.")
 {
     const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
@@ -145,8 +146,8 @@ GRADED_TEST(Quorum, KeepsItsDecision,
 // A coordinator uses this list to decide which requests to resend.
 GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
                 "quorum_silent returns the number of voters that have not "
-                "voted, and stores as many of them as fit, in the order of "
-                "`voters`.")
+                "voted. It stores as many of them as fit in the array, in "
+                "the order of `voters`.")
 {
     const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
@@ -341,8 +342,9 @@ void ExpectNothingWritten(Trial &t, bool only, const char *function)
 }
 
 GRADED_PROPERTY(MaskingChoose, IsRightForAnyReplies, 60,
-                "For any set of replies, masking_choose picks the "
-                "highest-versioned pair that f + 1 distinct nodes vouch for.")
+                "For any set of replies, masking_choose picks the pair with "
+                "the highest version among those that f + 1 distinct nodes "
+                "vouch for.")
 {
     CompareChoice(t, ChooseReplies(t, 9), static_cast<uint32_t>(t.Choose(4)));
 }

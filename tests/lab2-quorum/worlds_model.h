@@ -35,8 +35,8 @@ Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f);
 
 // Starts a put that stalls in its write phase, and returns its operation ID.
 // The coordinator completes the version query, but its "store" messages reach
-// only itself and the nodes in `reached`. The other links stay cut until the
-// caller restores them.
+// only the coordinator and the nodes in `reached`. The other links stay cut
+// until the caller restores them.
 //
 // The order in which the coordinator contacts the replicas does not matter. The
 // other nodes are paused until it has queried them all, and the links are cut

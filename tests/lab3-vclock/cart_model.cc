@@ -112,7 +112,8 @@ std::vector<Cart> CartsOf(Trial &t, const cart_history &history)
                           number = "write " + std::to_string(i);
         Cart cart;
 
-        t.Expect(write.read >> i == 0, number + " has read only earlier writes",
+        t.Expect(write.read >> i == 0,
+                 number + " depends only on earlier writes",
                  "its `read` mask includes the write itself or a later write");
         t.Expect(write.item <= 255, number + " has an item ID in 0 .. 255",
                  std::to_string(write.item));

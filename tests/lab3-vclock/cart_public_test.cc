@@ -185,9 +185,9 @@ GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
 }
 
 GRADED_TEST(Resurfacing, BringsBackADeletedItem,
-            "cart_resurfacing builds a history in which a removal descends "
-            "from every addition of an item, and yet the item is in the "
-            "final merged cart.")
+            "cart_resurfacing builds a history in which a removed item "
+            "reappears in the final merged cart, even though the removal "
+            "descends from every addition of that item.")
 {
     cart_history history;
 

@@ -49,8 +49,8 @@ GRADED_TEST(Clock, CountsTheWritesOfEachNode,
 }
 
 GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
-            "vclock_pairs returns the number of entries, and stores as many "
-            "of them as fit, in ascending order of node ID.")
+            "vclock_pairs returns the number of entries. It stores as many "
+            "of them as fit in the array, in ascending order of node ID.")
 {
     StudentClock clock(t);
     std::vector<vclock_pair> pairs;
@@ -85,9 +85,9 @@ GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
 // Treating concurrent versions as ordered loses a write. Treating ordered
 // versions as concurrent makes clients reconcile conflicts that do not exist.
 GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
-                "a <= b if no node has a higher counter in a than in b. A "
-                "node with no entry has counter 0, and timestamps are "
-                "ignored.")
+                "Clock a is before or equal to clock b if no node has a "
+                "higher counter in a than in b. A node with no entry has "
+                "counter 0, and timestamps are ignored.")
 {
     const Clock a = ChooseClock(t, 3, 2), b = ChooseClock(t, 3, 2);
     const StudentClock x(t, a), y(t, b);
@@ -294,8 +294,7 @@ GRADED_TEST(Truncation, MakesAFalseConflict,
 
         t.Expect(history.first < history.second &&
                      DescendsFrom(history, history.second, history.first),
-                 "`second` has read the version of `first`, or a descendant of "
-                 "that version",
+                 "`second` descends from `first`, directly or indirectly",
                  "write " + std::to_string(history.second) +
                      " does not descend from write " +
                      std::to_string(history.first));

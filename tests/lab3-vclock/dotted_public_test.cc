@@ -74,9 +74,8 @@ GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
 // A version that has been superseded on one replica must be removed from the
 // other replica too, and must never reappear.
 GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
-            "If a set's clock covers a version's dot but the set does not "
-            "contain that version, the version has been superseded, and a "
-            "merge drops it.")
+            "If a set lacks a version whose dot is covered by the set's "
+            "clock, that version has been superseded and a merge drops it.")
 {
     DottedTwin a(t), b(t), old(t);
 
@@ -102,8 +101,8 @@ GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
 // Simulates several replicas that merge each other's sets, and clients that put
 // with possibly stale contexts.
 GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 150,
-                "A merge keeps a version that is in only one of the two sets "
-                "if the other set's clock does not cover its dot.")
+                "If only one of two sets contains a version, a merge keeps "
+                "that version unless the other set's clock covers its dot.")
 {
     std::vector<DottedTwin> replicas;
     std::vector<Clock> contexts = {{}};

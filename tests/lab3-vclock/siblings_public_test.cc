@@ -165,8 +165,8 @@ GRADED_TEST(SiblingsPut, ReplacesWhatTheClientHasRead,
 // Reusing a counter gives two writes the same clock. Each replica then keeps
 // only one of the writes, and different replicas may keep different writes.
 GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
-            "A put's counter is one more than the coordinator's highest "
-            "counter in the context and in all versions in the set.")
+            "A put's counter is one more than the highest counter that the "
+            "coordinator has in the context or in any version in the set.")
 {
     SetTwin twin(t);
 

@@ -336,8 +336,8 @@ GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
 GRADED_WORLD(StoreSizes, MayBeAny, 20, 0,
              "If R + W > N, no acknowledged put is lost. Otherwise, a get "
              "may miss a put, but it still returns only values that were "
-             "written, with no duplicates and no value alongside one that "
-             "supersedes it.")
+             "written, and none of them is duplicated or superseded by "
+             "another returned value.")
 {
     const bool overlap = t.Choose(2) == 0;
     Setup setup = overlap ? DrawOverlapping(t, "vclock", 5)
@@ -437,8 +437,8 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
 
         if (forward.operation > highest[from]) {
             t.Expect(made,
-                     "DYN_OK, because a number higher than all earlier "
-                     "numbers from the same sender identifies a new put",
+                     "DYN_OK, because the operation number is higher than "
+                     "any earlier number from this sender, so the put is new",
                      CodeName(answer.code));
             highest[from] = forward.operation;
         }
@@ -488,9 +488,8 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
         (void)node.Ask(others[0] + 1, forward, rule);
         if (once != before)
             ExpectBytes(t, held_now(), once,
-                        "the set is unchanged when \"forward\" is "
-                        "retransmitted after a crash that preserved the new "
-                        "version");
+                        "if the new version survived a crash, a "
+                        "retransmitted \"forward\" leaves the set unchanged");
     }
     node.Close();
 }

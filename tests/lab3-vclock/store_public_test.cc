@@ -87,8 +87,8 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
 // implementation that already keeps both puts also passes this test.
 GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
              "After two puts with the same context through the same "
-             "coordinator, a get returns the later put, and no value that "
-             "either put has superseded.")
+             "coordinator, a get returns the value of the later put. It does "
+             "not return any value that either put superseded.")
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
     World world(t, setup);
@@ -288,9 +288,9 @@ void ExpectRetryIntervals(Trial &t)
 
 GRADED_WORLD(
     Store, AsksAgain, 3, 0,
-    "Every retry_ms, the coordinator sends one retry to each replica that "
-    "has not replied. A forwarded put is retransmitted only to the replica "
-    "that it was first forwarded to.")
+    "Every retry_ms, the coordinator resends its request once to each "
+    "replica that has not replied. A forwarded put is resent only to the "
+    "replica that was originally chosen for it.")
 {
     ExpectRetryIntervals(t);
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
@@ -442,8 +442,8 @@ void ExpectGetStateFreed(Trial &t)
                 ? "a late reply to a get that completed long ago triggers no "
                   "messages, because the coordinator has discarded the get's "
                   "state"
-                : "a replica that replies late, but within retry_ms of the "
-                  "reply to the client, is sent the versions that it lacks",
+                : "a stale replica is still repaired if it replies within "
+                  "retry_ms after the get has completed",
             std::to_string(sent) + " messages were sent");
         node.Close();
     }
@@ -451,10 +451,10 @@ void ExpectGetStateFreed(Trial &t)
 
 // Read repair delivers the puts that a replica missed while it was unreachable.
 GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 3, 0,
-             "After a get, every replica that lacks a version is sent that "
-             "version, even if it replies late or is itself the coordinator. "
-             "The coordinator discards the get's state soon after it replies "
-             "to the client.")
+             "After a get, missing versions are sent to every stale replica, "
+             "including the coordinator and replicas that reply late. The "
+             "coordinator discards the get's state soon after it replies to "
+             "the client.")
 {
     ExpectGetStateFreed(t);
     const Setup setup = StoreOf("vclock", 4, 3, 1, 1);
@@ -557,7 +557,7 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
 
         world.Quiet(40);
         ExpectAnswer(&world, op, DYN_OK, rule,
-                     "The test built the put's context, which is " +
+                     "The put used this context, built by the test: " +
                          ShowBytes(context));
         clock[node + 1].counter++;
         const int get = GetValues(&world, 0, "x", {ValueName(i)}, 20, rule);

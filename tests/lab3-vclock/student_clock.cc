@@ -239,7 +239,8 @@ int StudentHistory(Trial &t, const std::string &function, uint64_t most,
     ExpectUntouched(t, code, AnswerBool(answer, 1), function);
     for (size_t i = 0; i < writes; i++)
         t.Expect(history->writes[i].read >> i == 0,
-                 "write " + std::to_string(i) + " has read only earlier writes",
+                 "write " + std::to_string(i) +
+                     " depends only on earlier writes",
                  "its `read` mask includes the write itself or a later write");
     t.Expect(history->count <= VCLOCK_WRITES_MAX &&
                  history->first < history->count &&

@@ -17,8 +17,8 @@ namespace
 // ---- Part E ----
 
 GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
-             "A node does not reply to \"tree?\" if the range or path is "
-             "invalid, or unless both it and the sender own the range.")
+             "A node replies to \"tree?\" only if the range and path are "
+             "valid and both the node and the sender own the range.")
 {
     const Setup setup = SyncedStoreOf(5, 3, 2, 2);
     Replica replica(t, setup, 2);
@@ -29,7 +29,7 @@ GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
                   SetNumber(1));
     replica.ExpectNoTree(4, range, "", "if the sender does not own the range");
     replica.ExpectNoTree(3, RangeName({1, 3, 4}), "",
-                         "if it does not own the range");
+                         "if the receiver does not own the range");
     replica.ExpectNoTree(1, RangeName({1, 2}), "",
                          "if the range has too few owners");
     replica.ExpectNoTree(1, RangeName({1, 2, 3, 4}), "",
@@ -406,8 +406,8 @@ GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 3, 0,
 // A coordinator that has lost its disk has no record of the puts that it has
 // applied.
 GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
-             "If a put was forwarded to a node before the node lost its "
-             "disk, a retry of that put is not applied a second time.")
+             "If a node loses its disk after applying a forwarded put, it "
+             "does not apply a retry of that put.")
 {
     Setup setup = RepairedStoreOf(5, 3, 2, 2);
     setup.sync_ms = 0; // disable anti-entropy

@@ -90,7 +90,7 @@ class Replica
         std::set<std::string> keys; // the keys that were requested
     };
     using Trees = std::map<Owners, MerkleModel>;
-    // Acts as a peer of the node that holds the sets in *holds. Replies to
+    // Acts as the node's peer, using *holds as the peer's data. Replies to
     // `sent` and to all later requests until the node stops sending. *trees
     // caches the peer's trees, which are built on demand and kept up to date.
     Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,

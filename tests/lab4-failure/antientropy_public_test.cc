@@ -66,8 +66,8 @@ GRADED_WORLD(
 
 GRADED_WORLD(Tree, IsDescribedUnlessItIsTheSame, 1, 0,
              "A node replies to \"tree?\" with an empty description if the "
-             "hash matches its own. A node that has no keys in a range "
-             "describes an empty tree.")
+             "hash in the request matches its own hash. A node that has no "
+             "keys in a range describes an empty tree.")
 {
     const Setup setup = SyncedStoreOf(5, 3, 2, 2);
     Replica replica(t, setup, 3);

@@ -63,8 +63,8 @@ GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
 // A busy coordinator sends requests to a dead node constantly. If each request
 // restarted the timeout, the failure would never be detected.
 GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
-            "The timeout runs from the oldest outstanding request to a node. "
-            "Later requests do not restart it.")
+            "The timeout is measured from the oldest outstanding request to "
+            "a node. Later requests do not restart it.")
 {
     DetectorTwin twin(t, {100, 50, 400});
 

@@ -147,7 +147,7 @@ struct Tree {
     Tree()
     {
         if (merkle_open(&tree) != DYN_OK)
-            throw std::runtime_error("merkle_open fails");
+            throw std::runtime_error("merkle_open failed");
     }
     ~Tree()
     {
@@ -161,7 +161,7 @@ struct Tree {
         const std::string set = SetOfEdition(edition);
 
         if (merkle_put(tree, Slice(key), Slice(set)) != DYN_OK)
-            throw std::runtime_error("merkle_put fails");
+            throw std::runtime_error("merkle_put failed");
     }
 };
 
@@ -198,7 +198,7 @@ Repair RunComparison(const Tree &first, const Tree &second,
             merkle_hash(second.tree, &node, &theirs) != DYN_OK ||
             merkle_describe(second.tree, &node, buffer, sizeof buffer,
                             &length) != DYN_OK)
-            throw std::runtime_error("merkle_hash or merkle_describe fails");
+            throw std::runtime_error("merkle_hash or merkle_describe failed");
         ask.kind = MESSAGE_ASK_TREE;
         answer.kind = MESSAGE_TREE;
         ask.operation = answer.operation = ++operation;
@@ -209,7 +209,7 @@ Repair RunComparison(const Tree &first, const Tree &second,
             answer.tree = std::string(buffer, buffer + length);
             if (merkle_compare(first.tree, &node, buffer, length,
                                &difference) != DYN_OK)
-                throw std::runtime_error("merkle_compare fails");
+                throw std::runtime_error("merkle_compare failed");
         }
         Add(ask, &sum);
         Add(answer, &sum);

@@ -13,8 +13,8 @@ namespace
 // ---- Part F ----
 
 GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
-             "Whatever bytes arrive in a \"view\", the node's own view stays "
-             "valid and loses no changes.")
+             "No matter what bytes a \"view\" message contains, the node's "
+             "own view stays valid and loses no changes.")
 {
     GossipNode subject(t, GossipStoreOf(6, 4), 3);
     ViewModel theirs = subject.view;
@@ -74,7 +74,8 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
 // when a single request or message exhausts its memory.
 GRADED_TEST(Membership, BearsThatThereIsNoMemory,
             "If an allocation fails, the node either replies DYN_ENOMEM or "
-            "manages without the memory. It keeps running and leaks nothing.")
+            "completes the request anyway. It keeps running and leaks "
+            "nothing.")
 {
     const Setup setup = GossipStoreOf(4, 3);
     OwnedMessage hint, versions, tree, ask, view;
@@ -151,8 +152,8 @@ GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
 
 GRADED_WORLD(
     Membership, LosesNothingOnManyNodes, 3, 0,
-    "Nine nodes, of which three join and two leave, with every kind of "
-    "fault: what was acknowledged is there in the end.")
+    "No acknowledged put is lost in a nine-node cluster in which three nodes "
+    "join and two leave while every kind of fault occurs.")
 {
     Setup setup = GossipStoreOf(9, 6);
     std::vector<AdminCommand> commands;

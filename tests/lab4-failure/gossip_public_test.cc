@@ -19,8 +19,8 @@ namespace
 // A node that starts with a different view than the others places keys on the
 // wrong nodes.
 GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
-             "A new node starts with the view in which all seeds have "
-             "joined, even if it is not a seed itself.")
+             "Every new node, whether or not it is a seed, starts with a "
+             "view in which all seeds have joined.")
 {
     for (const node_id self : {1, 3, 5}) {
         GossipNode subject(t, GossipStoreOf(5, 3), self);
@@ -169,9 +169,9 @@ GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
 }
 
 GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
-             "A node that receives a \"view\" merges it and stores the "
-             "result. It replies only if the result contains changes that "
-             "the message lacked.")
+             "A node merges each \"view\" that it receives into its own view "
+             "and stores the result. It replies only if the result contains "
+             "changes that the message lacked.")
 {
     GossipNode subject(t, GossipStoreOf(6, 4), 2);
     ViewModel theirs = subject.view;
@@ -180,9 +180,8 @@ GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
                           "after receiving an identical view");
     (void)theirs.Join(1, 5, 1);
     subject.view.Merge(theirs);
-    subject.ExpectNothing(
-        subject.SendView(1, theirs.Bytes()),
-        "after receiving a view that contains all of its changes and more");
+    subject.ExpectNothing(subject.SendView(1, theirs.Bytes()),
+                          "after receiving a strict superset of its own view");
     subject.ExpectStored("after receiving a view with new changes");
     subject.ExpectReportsView("after receiving a view with new changes");
 
@@ -212,9 +211,9 @@ void ExpectComparisonCompletes(Trial &t)
     replica.Merge("a", SetNumber(1));
     (void)replica.ActAsPeer(1, &theirs, replica.RunRound());
     t.Expect(replica.Held("b") == theirs["b"],
-             "an anti-entropy comparison during which the view does not "
-             "change fetches the peer's versions of \"b\" (does gossip_take "
-             "set *changed to false when the view is unchanged?)",
+             "if the view does not change during an anti-entropy comparison, "
+             "the node fetches the peer's versions of \"b\" (does "
+             "gossip_take set *changed to false when the view is unchanged?)",
              "the node does not hold the peer's versions of \"b\"");
     replica.node.Close();
 }
@@ -271,13 +270,12 @@ GRADED_WORLD(
     for (node_id who = 4; who <= 8; who++)
         (void)theirs.Join(1, who, 20);
     subject.view.Merge(theirs);
-    subject.ExpectNothing(
-        subject.SendView(1, theirs.Bytes()),
-        "after receiving a view that contains all of its changes and more");
+    subject.ExpectNothing(subject.SendView(1, theirs.Bytes()),
+                          "after receiving a strict superset of its own view");
     t.Expect(
         CountHandoffs(&subject, keys, 4) > 0,
-        "within 10 times handoff_ms of learning that nodes 4 to 8 have "
-        "joined, the node hands off some of its 20 keys to them",
+        "within 10 * handoff_ms of learning that nodes 4 to 8 have joined, "
+        "the node hands off some of its 20 keys to them",
         "no key was handed off (does gossip_take set *changed to true when "
         "the view gains changes?)");
     subject.node.Close();
@@ -325,8 +323,7 @@ GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
         if (replied) {
             subject.view.Merge(theirs);
             subject.ExpectReportsView(
-                "after a crash that immediately followed its "
-                "reply with the merged view");
+                "after crashing right after it replied with the merged view");
         }
         subject.node.Close();
     }

@@ -130,8 +130,9 @@ void ExpectNoHintAfterAllAcks(Trial &t)
 // for the second owner.
 GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
              "When a put finishes, each owner of the key has either "
-             "acknowledged it or has a hint waiting on some node. The "
-             "coordinator stops retrying the put once it has replied.")
+             "acknowledged the put or has a hint waiting on some node. The "
+             "coordinator stops retrying the put after replying to the "
+             "client.")
 {
     ExpectNoHintAfterAllAcks(t);
     const Setup setup = SloppyStoreOf(5, 3, 2, 2);
@@ -155,8 +156,8 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
             t.Expect(!answered || message.operation >> 63 != 0 ||
                          (message.kind != MESSAGE_MERGE &&
                           message.kind != MESSAGE_HINT),
-                     "the coordinator stops retrying a put once it has "
-                     "replied",
+                     "the coordinator stops retrying a put after replying to "
+                     "the client",
                      "the put was sent to node " + std::to_string(to) +
                          " after the reply");
             if (to == gone || to == list[4])

@@ -59,7 +59,8 @@ GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
                     {put});
     store.ExpectValues(
         store.Get(survivor, key), values,
-        "a get returns a put that the same nodes have acknowledged");
+        "a get returns the value of a put that was acknowledged by the nodes "
+        "that the get reads from");
 }
 
 // If a hint is not persisted, or is never sent, its owner never receives the

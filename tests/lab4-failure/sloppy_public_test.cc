@@ -18,8 +18,8 @@ namespace
 // ---- Part B ----
 
 GRADED_TEST(SloppyTargets, AreTheOwnersWhileAllIsWell,
-            "If no owner is suspected, each of the first N nodes of the "
-            "preference list is its own target.")
+            "If no owner is suspected, the targets are the first N nodes of "
+            "the preference list, and no fallback node is used.")
 {
     ExpectTargets(t, {3, 1, 4, 2, 5}, {false, false, false, false, false}, 3);
     ExpectTargets(t, {3, 1, 4, 2, 5}, {false, false, false, true, true}, 3);
@@ -78,7 +78,8 @@ GRADED_TEST(BadInput, SloppyTargetsRefuseWhatIsOutOfRange,
 // nodes are failing.
 GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
              "A put succeeds as long as any W healthy nodes are reachable, "
-             "and a get returns the value as long as any R are reachable.")
+             "and a get returns the value as long as any R healthy nodes are "
+             "reachable.")
 {
     const Setup setup = HintlessStoreOf(7, 3, 2, 2);
     World world(t, setup);
@@ -135,8 +136,8 @@ GRADED_WORLD(StandIn, CountsItself, 1, 0,
 GRADED_WORLD(
     StandIn, IsRepairedByAHint, 1, 0,
     "If a fallback node lacks versions that other nodes have, read repair "
-    "sends them as a hint for the owner. If the fallback node does not "
-    "reply, it becomes suspected.")
+    "sends it those versions as a hint for the owner. If the fallback node "
+    "does not reply, the coordinator starts to suspect it.")
 {
     const Setup setup = HintlessStoreOf(6, 3, 2, 1);
     Setup full_list = setup;

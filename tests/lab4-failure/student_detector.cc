@@ -144,7 +144,7 @@ void ExpectDetectorNullsRefused(Trial &t)
                       "detector_suspects", json::array({nullptr, 1, 0})),
         0);
     t.Host().Answered(suspected ? "true" : "false");
-    t.Expect(!suspected, "detector_suspects(NULL, ...) gives false", "true");
+    t.Expect(!suspected, "detector_suspects(NULL, ...) returns false", "true");
 }
 
 } // namespace judge

@@ -261,7 +261,7 @@ void ViewTwin::ExpectChanges(const std::string &when) const
     const std::vector<node_id> seen = view.AllMembers(members.size());
     t->Expect(seen == members,
               "the members of " + of + ": " + ShowNodes(members) +
-                  "\nThe members result from these changes: " + Show(right),
+                  "\nThese members follow from the changes " + Show(right),
               ShowNodes(seen));
 }
 

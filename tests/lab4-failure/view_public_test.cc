@@ -193,7 +193,7 @@ GRADED_PROPERTY(ViewMerge, HasTheChangesOfBoth, 60,
 GRADED_PROPERTY(
     ViewMerge, IsTheSameInAnyOrder, 40,
     "Views with the same changes have the same members, encoding and hash, "
-    "regardless of the order in which the changes arrived and of duplicates.")
+    "no matter in which order or how many times the changes arrived.")
 {
     const size_t count = t.Between(2, 4);
     std::vector<ViewTwin> sources;
@@ -413,7 +413,8 @@ GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
           followed({5, 1, 8, VIEW_JOIN, 4})},
          {"with equal stamps and `by` fields but descending nodes",
           followed({5, 2, 6, VIEW_LEAVE, 0})},
-         {"with two changes that differ only in their descending weights",
+         {"with two changes that differ only in weight and are in descending "
+          "order",
           followed({5, 2, 7, VIEW_JOIN, 2})},
          {"with a leave before a join that has the same stamp, `by` and node",
           ViewBytesOf({{6, 2, 7, VIEW_LEAVE, 0}, {6, 2, 7, VIEW_JOIN, 3}})}},

@@ -61,8 +61,8 @@ void AdmissionModel::AdvanceTo(uint64_t period)
                         ? "; with `patience` set to 0, every period gets at "
                           "least one slice"
                         : "; the " + std::to_string(config_.patience) +
-                              " previous periods had no slices, which is the "
-                              "starvation limit";
+                              " previous periods had no slices, so the "
+                              "starvation limit has been reached";
         }
         starved_periods_ = slices_ == 0 ? starved_periods_ + 1 : 0;
     }

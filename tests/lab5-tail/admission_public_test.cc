@@ -27,9 +27,9 @@ GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
 }
 
 GRADED_TEST(Admission, HalvesThemWhenItIsNot,
-            "If the monitored percentile of the requests in its window "
-            "exceeds the threshold, a period gets half as many slices as the "
-            "previous period.")
+            "A period gets half as many slices as the previous period if the "
+            "configured latency percentile in its window exceeds the "
+            "threshold.")
 {
     AdmissionTwin admission(t, {0, 100, 1, 500000, 1000, 20, 5});
 
@@ -112,9 +112,9 @@ GRADED_TEST(AdmissionSlices, BeginOnceEach,
 }
 
 GRADED_TEST(AdmissionPatience, IsNotWithoutEnd,
-            "No matter how slow foreground requests are, a period gets one "
-            "slice after `patience` periods with none, so background work "
-            "never starves.")
+            "After `patience` periods with no slices, the next period gets "
+            "one slice no matter how slow foreground requests are, so "
+            "background work never starves.")
 {
     AdmissionTwin admission(t, {0, 100, 1, 500000, 50, 8, 3});
     AdmissionTwin eager(t, {0, 100, 1, 500000, 50, 8, 0});

@@ -181,8 +181,8 @@ GRADED_TEST(BufferRisk, IsWhatWasAnsweredAndIsNotOnTheDisk,
 GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
                 "After a crash at any point, the disk holds every "
                 "acknowledged durable put, or a later put of the same key. "
-                "The objects that lose an acknowledged put are exactly those "
-                "that buffer_at_risk counted.")
+                "buffer_at_risk counts exactly the objects that lose an "
+                "acknowledged put in the crash.")
 {
     StudentBuffer buffer(t, 4);
     // Each map stores a put number plus one for each key, so that 0 can mean

@@ -49,7 +49,8 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
 }
 
 GRADED_TEST(ClientGet, MayBeOneOfAThousand,
-            "The client can track a thousand concurrent gets by their numbers.")
+            "The client can track a thousand concurrent gets, each "
+            "identified by its number.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 

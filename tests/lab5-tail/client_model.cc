@@ -144,8 +144,8 @@ std::string ClientModel::WhyCoordinator(uint32_t partition) const
                        ShowNodes(ReplicasOf(partition)) + "; " +
                        (preferred == preferred_.end()
                             ? "no get of this partition has received a reply"
-                            : "the most recent first reply to a get of this "
-                              "partition came from node " +
+                            : "the first reply to this partition's latest "
+                              "answered get came from node " +
                                   std::to_string(preferred->second));
 
     for (const auto &[node, asked] : missing_)

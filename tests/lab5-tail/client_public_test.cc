@@ -30,8 +30,8 @@ GRADED_TEST(Client, AsksForAViewInItsTime,
 }
 
 GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
-            "When a node is marked missing, the client polls for a view "
-            "immediately, but only once, because a node can be down and "
+            "When a node is marked missing, the client immediately polls for "
+            "a view. It does so only once, because a node can be down and "
             "still be a member.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
@@ -196,8 +196,8 @@ GRADED_TEST(ClientGet, GoesOnWhereItBegan,
 }
 
 GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
-            "A put goes to the replica that most recently was the first to "
-            "reply to a get of its partition, unless that replica is missing.")
+            "A put goes to the replica that replied first to the partition's "
+            "latest answered get, unless that replica is missing.")
 {
     ClientTwin client(t, {{1}, 2, 1000, 100});
 
@@ -224,9 +224,9 @@ GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
 
 GRADED_TEST(
     ClientPut, IsCoordinatedByAReplicaOfToday,
-    "The client remembers a partition's preferred coordinator while that "
-    "node is missing or is not a replica, and uses it again once it is an "
-    "available replica.")
+    "The client remembers a partition's preferred coordinator even while "
+    "that node is missing or is no longer a replica. Once the node is an "
+    "available replica again, the client resumes using it.")
 {
     ClientTwin client(t, {{1}, 1, 1000, 100});
     const StoreView original = RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3);

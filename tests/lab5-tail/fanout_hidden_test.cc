@@ -9,9 +9,9 @@ namespace
 // ---- Part G ----
 
 GRADED_TEST(FanoutPercentile, IsFinerThanAMillionth,
-            "fanout_percentile is accurate even if a page makes so many "
-            "calls that the required percentile of calls cannot be expressed "
-            "in millionths.")
+            "fanout_percentile stays accurate when a page makes so many "
+            "calls that the corresponding per-call percentile is too precise "
+            "to express in millionths.")
 {
     HistogramTwin call(t);
 

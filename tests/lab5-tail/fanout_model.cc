@@ -49,7 +49,8 @@ void ExpectPagesOver(const HistogramTwin &call, uint32_t calls, uint64_t us)
     t.Expect(std::fabs(share - right) <= right * 1e-6,
              "a fraction of " + ShowReal(right, 10) + " of " + Pages(calls) +
                  " take longer than " + std::to_string(us) +
-                 " us, because each call does so with probability " +
+                 " us, because the probability that a single call takes that "
+                 "long is " +
                  ShowReal(slow_calls, 6),
              ShowReal(share, 10));
 }
@@ -82,7 +83,7 @@ void ExpectBudget(Trial &t, uint32_t calls, uint32_t per_million)
     const double pages = PagesOf(slow / 1e6, calls);
     const double more = PagesOf((slow + 1.0) / 1e6, calls);
     t.Expect(slow <= 1000000 && pages <= limit * (1 + kRounding),
-             "a budget of slow calls per million that makes at most " +
+             "a budget (slow calls per million) that makes at most " +
                  ShowShare(per_million) + " of " + Pages(calls) + " slow",
              std::to_string(slow) + ", which makes " +
                  ShowReal(100 * pages, 6) + " % of the pages slow");

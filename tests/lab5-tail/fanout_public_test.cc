@@ -44,9 +44,9 @@ GRADED_TEST(FanoutOver, IsExactWhereHardlyAnyPageIsSlow,
 }
 
 GRADED_TEST(FanoutPercentile, IsThatOfTheSlowestCall,
-            "A page finishes with its slowest call, so a percentile of the "
-            "page latency corresponds to a higher percentile of the call "
-            "latency.")
+            "A page finishes when its slowest call finishes, so a percentile "
+            "of the page latency corresponds to a higher percentile of the "
+            "call latency.")
 {
     HistogramTwin call(t), one(t), days(t);
 

@@ -57,7 +57,8 @@ GRADED_TEST(
 
 GRADED_TEST(
     Hedge, HasAnyNumberOfReadsUnderWay,
-    "A hedge object can track a thousand concurrent reads by their numbers.")
+    "A hedge object can track a thousand concurrent reads, each identified "
+    "by its number.")
 {
     HedgeTwin hedge(t, {950000, 5000, 500});
 

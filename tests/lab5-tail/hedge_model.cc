@@ -241,25 +241,24 @@ void HedgeTwin::Coordinator() const
     };
 
     t->Expect(replica == right,
-              right
-                  ? show(right) +
-                        ", which most recently was the first to reply to a read"
-                  : "DYN_ENOENT, because no read has received a reply",
+              right ? show(right) +
+                          ", which replied first to the latest answered read"
+                    : "DYN_ENOENT, because no read has received a reply",
               show(replica));
 }
 
 void HedgeTwin::ExpectLatency() const
 {
     ExpectTimes(*t, seen.Latency(), model.Latency(), "hedge_latency",
-                "from the start of each read until its first reply, or until "
-                "it was abandoned");
+                "from the start of each read until the first reply arrived "
+                "or the read was abandoned");
 }
 
 void HedgeTwin::ExpectFirst() const
 {
     ExpectTimes(*t, seen.First(), model.First(), "hedge_first",
-                "from the start of each read until its first replica "
-                "replied, or until it was abandoned");
+                "from the start of each read until its first replica replied "
+                "or the read was abandoned");
 }
 
 // ---- Simulated workloads ----

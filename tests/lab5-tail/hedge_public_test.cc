@@ -16,9 +16,9 @@ namespace
 const uint32_t kFullBudget = 1000; // one hedged request per read
 
 GRADED_TEST(Hedge, AsksASecondReplicaAfterTheDelay,
-            "A read that has no reply when its delay expires queries its "
-            "second replica exactly once. A read that has a reply sends no "
-            "hedged request.")
+            "If a read has received no reply when its delay expires, it "
+            "queries its second replica exactly once. If it has received a "
+            "reply, it sends no hedged request.")
 {
     HedgeTwin hedge(t, {950000, 500, kFullBudget});
 
@@ -210,8 +210,8 @@ GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
 }
 
 GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
-            "An abandoned read is recorded with the time that it waited, so "
-            "that a replica that never replies does not appear fast.")
+            "An abandoned read is recorded with the time spent waiting. "
+            "Otherwise, a replica that never replies would appear fast.")
 {
     HedgeTwin hedge(t, {950000, 50, kFullBudget});
 
@@ -235,9 +235,9 @@ GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
 // different replica, which may lack the value that was read or may not hold the
 // key at all.
 GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
-            "hedge_coordinator returns the replica that most recently was "
-            "the first to reply to a read. That replica should coordinate "
-            "the following write.")
+            "hedge_coordinator returns the replica that replied first to the "
+            "latest answered read. That replica should coordinate the "
+            "following write.")
 {
     HedgeTwin hedge(t, {950000, 50, kFullBudget});
 

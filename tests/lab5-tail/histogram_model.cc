@@ -229,7 +229,7 @@ void HistogramTwin::ExpectPercentile(uint32_t per_million) const
         name + " is " + std::to_string(right) +
             (right < 100
                  ? " us exactly, because 1 % of that is less than 1 us"
-                 : " us, give or take " + std::to_string(right / 100) + " us"),
+                 : " us, plus or minus " + std::to_string(right / 100) + " us"),
         std::to_string(us) + " us");
     t->Expect(us >= model.Min() && us <= model.Max(),
               name + " lies between the minimum, " +

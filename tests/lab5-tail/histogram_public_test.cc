@@ -95,8 +95,9 @@ GRADED_TEST(Histogram, TakesTheSameTimeForAnyNumbers,
 // Alerts are based on the slowest request in a thousand, so an off-by-one error
 // in the rank can change the result drastically.
 GRADED_TEST(HistogramPercentile, IsTheShortestTimeThatEnoughDoNotExceed,
-            "A percentile is the smallest recorded latency such that at "
-            "least the given fraction of all requests took no longer.")
+            "A percentile is the smallest recorded latency L such that at "
+            "least the given fraction of all requests have a latency of L or "
+            "less.")
 {
     HistogramTwin ten(t), thousand(t), two(t), million(t);
 

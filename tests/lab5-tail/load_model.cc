@@ -134,7 +134,7 @@ void LoadTwin::ExpectLatency() const
 void LoadTwin::ExpectService() const
 {
     ExpectTimes(*t, seen.Service(), model.Service(), "load_service",
-                "from the sending of each request to its reply");
+                "from each request's send time to its reply");
 }
 
 } // namespace judge

@@ -57,8 +57,9 @@ void ReportOtherMetrics(Trial &t, const RaceResult &result)
 
 GRADED_PROPERTY(
     Race, AsksEachGetOfNodesThatHoldIt, 20,
-    "A get queries only replicas of its key, each at most once, and none "
-    "after the first reply. race_next reports the time of the next query.")
+    "A get queries only replicas of its key, queries each replica at most "
+    "once, and sends no more queries after the first reply. race_next "
+    "reports the time of the next query.")
 {
     const uint64_t gets = 1 + t.Choose(100), every_us = t.Choose(300);
 
@@ -95,9 +96,9 @@ GRADED_RACE(Race, CutsTheTail,
 
 GRADED_RACE(
     Race, KeepsAllNodesBusy,
-    "With 100 concurrent users, at least 25 % more gets per second complete "
-    "within 25 ms than with a baseline client that queries only the first "
-    "replica.")
+    "With 100 concurrent users, goodput (gets per second that complete "
+    "within 25 ms) is at least 25 % higher than for a baseline client that "
+    "queries only the first replica.")
 {
     const auto [baseline, seen] = RunBoth(t, kClosedLoop);
     const auto rate = [](const RaceResult &result) {

@@ -169,8 +169,8 @@ GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
 GRADED_REAL(
     RealLoad, ShowsAPauseInTheHighPercentiles,
     "If a real node is paused for 500 ms of a one-second run, the slowest "
-    "tenth of the requests have a latency of at least 400 ms. The service "
-    "times hide this.")
+    "tenth of the requests have a latency of at least 400 ms, even though "
+    "the 90th percentile service time stays low.")
 {
     StudentLoad load(t, kLoad);
     Nodes nodes(1);
@@ -257,8 +257,9 @@ GRADED_REAL(
 // paused, every read needs a hedged request, so exactly half of the reads must
 // complete.
 GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
-            "While its first replica is paused, a read gets its reply from a "
-            "second real node, but only as often as the budget allows.")
+            "If a read's first replica is paused, a hedged request to a "
+            "second real node completes the read, provided that the budget "
+            "allows the request.")
 {
     constexpr uint64_t kReads = 20;
     StudentHedge hedge(t, {950000, kTickUs, 500});

@@ -179,7 +179,7 @@ void ExpectHedgeNullsRefused(Trial &t)
         const bool non_null = AnswerBool(answer, 2);
 
         t.Host().Answered(non_null ? "a histogram" : "NULL");
-        t.Expect(!non_null, text + " gives NULL", "a histogram");
+        t.Expect(!non_null, text + " returns NULL", "a histogram");
     }
 }
 
