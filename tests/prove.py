@@ -1,8 +1,8 @@
-"""Runs everything that `make test` proves, as many steps at a time as there are cores.
+"""Runs the steps of `make test`, `make test-all` and `make test-more` in parallel.
 
-Each step's output goes to build/prove/STEP.log; the end of it is shown when the
-step fails. Skipped tests are listed by reason below their step, and count neither as
-passed nor as failed. The last line is `N passed, N failed`, over all steps.
+Each step's output goes to build/prove/STEP.log, and the end of the log is printed if
+the step fails. Skipped tests are listed by reason below their step, and do not count as
+passed or failed. The last line, `N passed, N failed`, gives the totals for all steps.
 
     python3 -m tests.prove [--jobs N] [--steps lint,mutants]
 """
@@ -33,19 +33,19 @@ from labs.course.lab import SUITES, Lab, all_labs
 
 ROOT = Path(__file__).resolve().parents[1]
 LABS = all_labs()
-THOROUGH = os.environ.get("THOROUGH") == "1"  # `make test-more`
+THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 MORE = (
     "mutants,mechanical,courses,alternatives,optimised,traces,figures,grader,"
     "handouts,lint,soak"
 )
-# Names that steps had before.
+# Maps former step names, which are still accepted, to the current names.
 OLDER = {
     "cluster": "runtime",
     "conformance3": "conformance-lab3",
     "conformance4": "conformance-lab4",
     "figures-lent": "figures",
 }
-# The grader's tests that are slow or need system services. `make test` omits them.
+# Grader tests that are slow or need system services. `make test` omits them.
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
     for name in ("attacks", "plugin", "sandbox", "scheduler", "setup", "slurm")
@@ -55,29 +55,31 @@ PYTHON = "/usr/bin/python3"
 
 Counts = tuple[int, int]  # passed, failed
 
-groups: set[int] = set()  # of processes, of the steps that run
+groups: set[int] = set()  # process group IDs of the running steps
 starting = threading.Lock()
 
 
 @dataclass(frozen=True)
 class Step:
-    """A command, and how to count the tests it ran."""
+    """A command, and a function that counts its passed and failed tests."""
 
     name: str
     command: list[str]
     count: Callable[[Path, int], Counts]
-    cores: int = 1  # that it keeps busy; 0: it mostly waits
-    asked_for: bool = False  # `make test` has no time for it
+    cores: int = 1  # number of cores that the step keeps busy; 0 if it mostly waits
+    asked_for: bool = False  # too slow to run unless it is selected by name
 
 
 def by_status(_log: Path, status: int) -> Counts:
-    """The step is one test."""
+    """Counts the whole step as one test, which passes if the exit status is 0."""
     return (1, 0) if status == 0 else (0, 1)
 
 
 def by_junit(log: Path, status: int) -> Counts:
-    """Counts from the JUnit report of pytest or GoogleTest. A missing report counts as
-    one failure."""
+    """Counts the tests in the JUnit report of pytest or GoogleTest.
+
+    A missing report counts as one failure.
+    """
     report = log.with_suffix(".xml")
     if not report.exists():
         return 0, 1
@@ -91,7 +93,7 @@ def by_junit(log: Path, status: int) -> Counts:
 
 
 def by_results(log: Path, status: int) -> Counts:
-    """The judges' JSON Lines."""
+    """Counts the verdicts in the step's JSON Lines results file."""
     passed = failed = 0
     results = log.with_suffix(".jsonl")
     if results.exists():
@@ -106,7 +108,7 @@ def by_results(log: Path, status: int) -> Counts:
 
 
 def skip_reason(skipped: ElementTree.Element) -> str:
-    """The reason in a <skipped> element of a JUnit report, on one line."""
+    """Returns the reason in a JUnit <skipped> element as a single line."""
     reason = skipped.get("message", "")
     if reason == "collection skipped":  # pytest skipped a whole module
         with contextlib.suppress(ValueError, SyntaxError):
@@ -117,7 +119,7 @@ def skip_reason(skipped: ElementTree.Element) -> str:
 
 
 def skip_summary(log: Path) -> list[str]:
-    """Output lines with the number of tests that a step skipped for each reason."""
+    """Returns one line per skip reason, with the number of tests skipped."""
     report = log.with_suffix(".xml")
     if not report.exists():
         return []
@@ -136,8 +138,10 @@ def skip_summary(log: Path) -> list[str]:
 
 
 def pytest(name: str, paths: str, jobs: int, cores: int | None = None) -> Step:
-    """Runs pytest on space-separated paths with `jobs` workers. Tests that share an
-    expensive fixture stay on one worker by declaring an xdist_group."""
+    """Returns a step that runs pytest on space-separated paths with `jobs` workers.
+
+    Tests that share an expensive fixture declare an xdist_group to stay on one worker.
+    """
     spread = ["-n", str(jobs), "--dist=loadgroup"] if jobs > 1 else []
     return Step(
         name,
@@ -149,13 +153,13 @@ def pytest(name: str, paths: str, jobs: int, cores: int | None = None) -> Step:
 
 
 def gtest(name: str, command: list[str], cores: int = 1) -> Step:
-    """A program of GoogleTest's."""
+    """Returns a step that runs a GoogleTest program."""
     report = f"--gtest_output=xml:{LOGS / name}.xml"
     return Step(name, command + [report], by_junit, cores)
 
 
 def reference(lab: Lab) -> Step:
-    """Both suites of a lab on the reference solution."""
+    """Returns a step that runs both of a lab's suites on the reference solution."""
     hosts = "build/hosts/solution"
     judge = ["sh", "labs/scripts/run-judges.sh", ""]
     judge += [f"build/judge/{lab.id}-{suite}" for suite in SUITES]
@@ -165,7 +169,7 @@ def reference(lab: Lab) -> Step:
 
 
 def conformance(lab: Lab) -> Step:
-    """The scripts of a lab's programs in every world."""
+    """Returns a step that runs a lab's conformance scripts on every cluster type."""
     hosts = "build/hosts/solution"
     command = ["build/judge/conformance-test", "--node=build/dynamo-node"]
     command += [f"--direct={hosts}/{lab.id}-conformance"]
@@ -175,8 +179,10 @@ def conformance(lab: Lab) -> Step:
 
 
 def figures(lab: Lab) -> Step:
-    """Whether the curves of the reference are what they must be. `make test-more` draws
-    them as most students do, whose files of earlier labs are the reference's objects.
+    """Returns a step that checks the reference solution's figures for a lab.
+
+    `make test-more` links the prebuilt reference objects for earlier labs, as most
+    students do.
     """
     program = f"build/hosts/solution/{lab.id}-figures"
     if THOROUGH and lab.needs:
@@ -187,7 +193,10 @@ def figures(lab: Lab) -> Step:
 
 
 def mechanical(jobs: int) -> Step:
-    """Small changes of the reference: a sample of them, or hundreds a lab."""
+    """Returns the mutation testing step.
+
+    It tests a small sample, or hundreds of mutants per lab under `make test-more`.
+    """
     if not THOROUGH:
         return pytest("mechanical", "tests/solutions/mechanical", jobs)
     return Step(
@@ -200,8 +209,11 @@ def mechanical(jobs: int) -> Step:
 
 
 def steps(jobs: int) -> list[Step]:
-    """Everything, with `jobs` workers for each step that can use several. Quick steps
-    come first, then the longest, and short ones fill the cores at the end."""
+    """Returns all steps, giving `jobs` workers to each step that can run in parallel.
+
+    The quick steps come first, followed by the longest ones. The remaining short steps
+    come last, to fill idle cores.
+    """
     system = " ".join(GRADER_SYSTEM_TESTS)
     without_system = " ".join(f"--ignore={path}" for path in GRADER_SYSTEM_TESTS)
     return [
@@ -216,7 +228,7 @@ def steps(jobs: int) -> list[Step]:
         pytest("load", "tests/kit/load", jobs, cores=0),
         pytest("judge", "tests/kit/harness", jobs, cores=0),
         pytest("project", "tests/kit/project", 1),
-        # Some attacks hang until their timeout, so this needs a second worker.
+        # Some attacks hang until they time out, so this step needs a second worker.
         pytest("grader-system", system, max(2, jobs), cores=0 if THOROUGH else jobs),
         pytest("traces", "tests/kit/conformance", jobs),
         pytest("mutants", "tests/solutions/mutants", jobs),
@@ -245,8 +257,8 @@ def steps(jobs: int) -> list[Step]:
 
 
 def end_all(number: int, _frame: FrameType | None) -> None:
-    """On a signal: no step goes on by itself, and none begins."""
-    starting.acquire()  # for good
+    """Signal handler that kills all running steps and exits."""
+    starting.acquire()  # never released, so no new step can start
     for group in list(groups):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(group, signal.SIGKILL)
@@ -255,7 +267,7 @@ def end_all(number: int, _frame: FrameType | None) -> None:
 
 
 def run(step: Step) -> Counts:
-    """Runs one step and tells how it went."""
+    """Runs one step, prints its summary, and returns its counts."""
     log = LOGS / f"{step.name}.log"
     for product in LOGS.glob(f"{step.name}.*"):
         product.unlink()
@@ -277,7 +289,7 @@ def run(step: Step) -> Counts:
     passed, failed = step.count(log, status)
     took = time.monotonic() - started
     told = f"  {step.name:<14}{passed:5} passed {failed:4} failed {took:7.1f} s"
-    # Of all processes that somebody waited for: what there is to save.
+    # The CPU time includes every descendant process that was waited for.
     told += f"{used.ru_utime + used.ru_stime:8.1f} s of a core"
     told = "\n".join([told, *skip_summary(log)])
     if failed:
@@ -289,7 +301,7 @@ def run(step: Step) -> Counts:
 
 
 def run_all(chosen: list[Step], jobs: int) -> list[Counts]:
-    """They begin in their order, each as soon as there are cores for it."""
+    """Starts the steps in order, each as soon as enough cores are free."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, end_all)
     free = threading.Semaphore(jobs)
@@ -305,15 +317,18 @@ def run_all(chosen: list[Step], jobs: int) -> list[Counts]:
         running = []
         for step in chosen:
             cores = min(step.cores, jobs)
-            for _ in range(cores):  # nobody else takes any
+            for _ in range(cores):  # only this thread acquires, so it cannot deadlock
                 free.acquire()
             running.append(pool.submit(run_and_free, step, cores))
         return [each.result() for each in running]
 
 
 def named(all_steps: list[Step], names: str) -> list[Step]:
-    """Returns the steps with these comma-separated names. A prefix such as `figures`
-    selects the whole group. Raises ValueError for an unknown name."""
+    """Returns the steps selected by a comma-separated list of names.
+
+    A prefix such as `figures` selects the whole group. Raises ValueError for an unknown
+    name.
+    """
     wanted = {OLDER.get(name, name) for name in names.split(",")}
     aliases = {step.name: {step.name, step.name.split("-")[0]} for step in all_steps}
     if unknown := wanted.difference(*aliases.values()):
@@ -329,8 +344,8 @@ def main() -> int:
     parser.add_argument("--steps", help="run only these comma-separated steps")
     parser.add_argument("--skip", help="omit these comma-separated steps")
     options = parser.parse_args()
-    # Each worker prepares its own fixtures. So a complete run is quicker with two steps
-    # at a time, each on half of the cores.
+    # Each worker sets up its own fixtures, so a full run is faster with two steps at a
+    # time, each using half of the cores.
     every = steps(options.jobs if options.steps else max(1, options.jobs // 2))
     try:
         if options.steps:

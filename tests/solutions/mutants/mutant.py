@@ -1,20 +1,24 @@
-"""A wrong solution: the reference with the edits of one LAB/NAME.toml.
+"""Loads mutants, builds them and runs the graded tests on them.
 
-    story       the mistake, as a student makes it, and what it does to a store
-    caught_by   the tests that must fail; the first is the one that is for it
-    refused     instead: a part of the sentence with which the kit refuses it
-    random      optional: why a failure need not come again with the same seed
-    handout     optional: "always" if the handout shows its failure, "more" if only
-                `make test-more` has time to compare the two
-    explored    optional: why the few cases of grading miss it; it is looked for
-                as `make test-LAB` does, by trying many cases in one process
-    slow        optional: true if it takes seconds to judge; `make test` then prefers
-                another one that fails the same tests
-    [[edit]]    file (any of the lab's), find (occurs exactly once), replace
+A mutant is a deliberately incorrect solution: the reference solution plus the edits in
+a file LAB/NAME.toml. The file has these keys:
 
-`make test` judges one mutant for each graded test, `make test-more` all mutants.
-What was built and judged is kept in build/mutants until the kit, a judge, the lab, the
-reference or the mutant changes.
+    story       a description of the mistake and its effect on the store
+    caught_by   the tests that must fail, starting with the one that targets the bug
+    refused     replaces caught_by if the build must reject the mutant: a substring
+                of the expected error message
+    random      optional: why the same seed may not reproduce the failure
+    handout     optional: "always" if the handout shows this mutant's failure report,
+                or "more" if it does but only `make test-more` checks the report
+    explored    optional: why the few cases that grading runs miss the bug; the
+                explorer then runs many cases in one process, as in `make test-LAB`
+    slow        optional: true if the tests take seconds; `make test-all` then prefers
+                another mutant that fails the same tests
+    [[edit]]    file (any of the lab's files), find (must occur exactly once), replace
+
+`make test-all` checks enough mutants to make every graded test fail at least once, and
+`make test-more` checks all mutants. Builds and results are cached in build/mutants
+until the kit, a judge, the lab, the reference solution or the mutant changes.
 """
 
 from __future__ import annotations
@@ -43,10 +47,10 @@ from tests.solutions.mutants.workbench import (
 HERE = Path(__file__).resolve().parent
 NAMES = sorted(f"{path.parent.name}-{path.stem}" for path in HERE.glob("*/*.toml"))
 LABS = sorted({name.split("-")[0] for name in NAMES})
-# The graded tests must catch a mutant on their own, since students' code does not have
+# The graded tests must catch a mutant on their own, because student code does not have
 # the reference solution's assertions.
 NO_ASSERTIONS = "#define NDEBUG\n"
-AGAIN_EVERY = 8  # of so many mutants `make test` plays the failure of one once more
+AGAIN_EVERY = 8  # `make test-all` replays the failure of one in this many mutants
 AGAIN = re.compile(r"SEED=(0x[0-9a-f]+) CASE=(\d+)")
 
 
@@ -69,19 +73,19 @@ class Mutant:
 
 @dataclass(frozen=True)
 class Evaluation:
-    """What became of one host: also what is kept as JSON."""
+    """The result of building and testing one host. It is cached as JSON."""
 
-    build_status: int  # build-host.sh's exit code
+    build_status: int  # exit status of build-host.sh
     build_output: str
     results: list[Result]
-    # The kind of the first test's failure when what it printed to repeat it was run;
-    # empty: it has not failed, or printed nothing.
+    # The failure kind after rerunning the first test with the seed and case that it
+    # printed. Empty if the test was not rerun, or if it passed the second time.
     replay_kind: str = ""
 
 
 @cache
 def load(name: str) -> Mutant:
-    """The mutant lab1-close-leaks is lab1/close-leaks.toml."""
+    """Loads a mutant by name: lab1-close-leaks comes from lab1/close-leaks.toml."""
     data = tomllib.loads((HERE / f"{name.replace('-', '/', 1)}.toml").read_text())
     return Mutant(
         name,
@@ -97,21 +101,25 @@ def load(name: str) -> Mutant:
 
 
 def edited(mutant: Mutant) -> dict[str, str]:
-    """Returns the text of each file that the mutant changes, by name."""
+    """Returns the contents of each file that the mutant changes, keyed by file name."""
     return apply_edits(f"{mutant.name}.toml", mutant.edits, mutant.lab)
 
 
 @cache
 def selected_mutants(lab_id: str) -> dict[str, list[str]]:
-    """The lab's mutants that are judged, each with the tests that must catch it: all,
-    or so many that each graded test has one to fail, and those that the kit refuses."""
+    """Maps each of the lab's mutants that will be checked to the tests that must fail.
+
+    With THOROUGH=1, all mutants are selected. Otherwise the selection has enough
+    mutants to cover every graded test, plus the mutants that the build must reject.
+    """
     mutants = [load(name) for name in NAMES if name.startswith(f"{lab_id}-")]
     if THOROUGH:
         return {mutant.name: mutant.caught_by for mutant in mutants}
     tests: dict[str, list[str]] = {each.name: [] for each in mutants if each.refused}
     missing = {test for each in mutants for test in each.caught_by}
     while missing:
-        # Who fails the most that are left; the first of equals that are not slow.
+        # Greedy set cover: pick the mutant that fails the most uncovered tests. Break
+        # ties in favour of mutants that are not slow.
         best = max(
             mutants,
             key=lambda each: (len(missing & set(each.caught_by)), not each.slow),
@@ -122,7 +130,7 @@ def selected_mutants(lab_id: str) -> dict[str, list[str]]:
 
 
 def required_tests(mutant: Mutant) -> list[str]:
-    """The tests that must catch it."""
+    """Returns the tests that must catch the mutant."""
     return selected_mutants(mutant.lab.id).get(mutant.name, mutant.caught_by)
 
 
@@ -134,16 +142,16 @@ def fingerprint(lab_id: str) -> str:
 
 @dataclass(frozen=True)
 class JudgeRequest:
-    """What is to be looked at, and how."""
+    """The source files to build and the tests to run on them."""
 
     lab: Lab
-    texts: dict[str, str]  # of the lab's files that are not the reference's
-    tests: list[str] | None  # None: all
+    texts: dict[str, str]  # files that replace the reference solution's, by name
+    tests: list[str] | None  # None means all tests
     explored: bool = False
     replay: bool = False
 
     def key(self) -> str:
-        """Of what was kept of an earlier look: all that it depends on."""
+        """Returns the cache key, a digest of all inputs that affect the result."""
         digest = hashlib.sha256(fingerprint(self.lab.id).encode())
         for file in self.lab.sources:
             text = self.texts.get(file) or reference_text(file)
@@ -154,7 +162,8 @@ class JudgeRequest:
 
 
 def evaluate_cached(request: JudgeRequest, out: Path) -> Evaluation:
-    """What becomes of a host; from out/judged.json where nothing has changed."""
+    """Builds and tests a host, or returns the cached result from out/judged.json if no
+    input has changed."""
     key = request.key()
     store = out / "judged.json"
     with file_lock(out / "lock"):
@@ -196,13 +205,13 @@ def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
         explorer=explorer,
         seed=seed,
         case=case,
-        shrink_s=0,  # it is enough that it fails
+        shrink_s=0,  # only the failure kind is needed
     )
     return replace(judged, replay_kind=once_more[first.test].kind)
 
 
 def evaluate(name: str) -> Evaluation:
-    """What became of a mutant."""
+    """Builds and tests the named mutant, using the cache if possible."""
     mutant = load(name)
     request = JudgeRequest(
         mutant.lab,

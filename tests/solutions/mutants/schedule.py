@@ -1,10 +1,9 @@
-"""How long a failure is: the events of the run that a failing test has saved.
+"""Measures the length of a failure by counting the events in its trace.
 
-An event is a run of one of a node's handlers: it opens, gets a client's request
-or a message, or its timer goes off. Those count that lead to the failure: up to
-the last moment at which an operation that the violation names began or was
-answered. What the run did besides, after that, is not needed to see it. Of a
-violation that names no operation everything counts.
+An event is one call to a node's handler: for startup, a client request, a message or a
+timer. Counting stops at the last invocation or return of an operation named in the
+violation, because later events are not needed to understand the failure. If the
+violation names no operation, all events are counted.
 """
 
 from __future__ import annotations
@@ -12,11 +11,11 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-HANDLERS = ("open", "request", "recv", "fire")  # labs/trace/schema.md
+HANDLERS = ("open", "request", "recv", "fire")  # see labs/trace/schema.md
 
 
 def count_events(trace: Path) -> int | None:
-    """The number of events; None where the test runs no cluster."""
+    """Returns the number of events, or None if the test did not save a trace."""
     if not trace.exists():
         return None
     lines = [json.loads(line) for line in trace.read_text().splitlines()]

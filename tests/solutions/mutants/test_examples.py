@@ -1,7 +1,8 @@
-"""The failure that a handout shows is what the judge says today.
+"""Checks that the failure reports in the handouts match the judge's current output.
 
-Each is a mutant's. After a change of words, ANEW=1 writes them anew; then read the text
-around them in handouts/*.md, which names events by their numbers.
+Each report comes from a mutant. After changing the judge's messages, run this test with
+ANEW=1 to regenerate the reports. Then review the surrounding text in handouts/*.md,
+which refers to events by number.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from tests.solutions.mutants.workbench import THOROUGH
 SHOWN = ("always", "more") if THOROUGH else ("always",)
 EXAMPLES = [name for name in NAMES if load(name).handout in SHOWN]
 AGAIN = re.compile(r"T=(\S+)(?: SEED=(\S+) CASE=(\d+))?\n")
-SIMPLE_S = 60  # enough for all that can be taken away, on any machine
+SIMPLE_S = 60  # long enough to finish shrinking on any machine
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
@@ -39,7 +40,7 @@ def test_the_example_is_what_is_said(name: str, tmp_path: Path) -> None:
         lab, tmp_path, [test], seed=seed or "0x1", case=case, shrink_s=SIMPLE_S
     )[test]
     assert result.verdict == "failed"
-    # As a student has it.
+    # Replace the temporary paths with the paths that a student would see.
     folder = "build/hosts/starter/failures"
     said = result.message.replace(
         f"file://{tmp_path}/steps", f"file:///home/you/dynamo-{lab.id}/{folder}"

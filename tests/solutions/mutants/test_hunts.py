@@ -1,6 +1,7 @@
-"""What students are sent to find is found, and only where it is.
+"""Checks that each of lab 3's searches finds its anomaly only in code that has it.
 
-A hunt (hunts_test.cc of a lab) goes well when a run breaks its rule.
+A search (see the lab's hunts_test.cc) succeeds when it finds a run that violates its
+rule.
 """
 
 from __future__ import annotations
@@ -21,9 +22,9 @@ HUNTS = [
     "TruncatedStore.MakesAFalseConflict",
     "TruncatedStore.LosesAWrite",
 ]
-# Those with twelve nodes take half a minute.
+# Searches on twelve nodes take half a minute.
 LARGE = HUNTS[1:2] if THOROUGH else []
-RACE_EVENTS = 12  # of the race when it has been made simple, at most
+RACE_EVENTS = 12  # maximum length of the race after shrinking
 
 
 def hunted(hunt: str, out: Path, *flags: str) -> workbench.Result:
@@ -33,7 +34,7 @@ def hunted(hunt: str, out: Path, *flags: str) -> workbench.Result:
 
 
 def link(folder: Path) -> Path:
-    """A folder with the reference's host, for results of its own."""
+    """Symlinks the reference host into the test's own results folder."""
     (folder / "host").symlink_to(ROOT / "build/hosts/solution/lab3/host")
     return folder
 
@@ -93,7 +94,7 @@ def test_a_program_that_is_not_written_yet_is_no_find(tmp_path: Path) -> None:
 def test_truncation_loses_a_write_only_with_its_own_pair(tmp_path: Path) -> None:
     seen = hunted(HUNTS[2], link(tmp_path), "--seed=0x1", "--cases=40")
     assert (seen.verdict, seen.kind) == ("failed", "not found"), seen.message
-    # This one drops the pair of a new version as any other.
+    # This solution's truncation can drop even the clock entry of the new version.
     out, lab = tmp_path / "lists", lab_of("lab3")
     out.mkdir()
     folder = ROOT / "tests/solutions/alternatives/lab3-lists"

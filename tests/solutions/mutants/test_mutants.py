@@ -1,6 +1,6 @@
-"""The graded tests are tested: each wrong solution here must fail the test for it.
+"""Checks that the graded tests catch every mutant.
 
-A mutant is a file LAB-NAME.toml; mutant.py says what stands in it.
+Each mutant is defined by a file LAB/NAME.toml, whose format is described in mutant.py.
 """
 
 from __future__ import annotations
@@ -23,8 +23,8 @@ from tests.solutions.mutants.workbench import THOROUGH, WORK
 
 CHOSEN = [name for lab in LABS for name in selected_mutants(lab)]
 
-EVENTS_FEW = 20  # events that a student reads at one sitting
-EVENTS_FEW_IN = {"lab2": 25}  # so many mutants at least are told in as few
+EVENTS_FEW = 20  # a student can easily read a failure of this length
+EVENTS_FEW_IN = {"lab2": 25}  # minimum number of mutants with a short failure
 
 
 def test_every_mutant_still_fits() -> None:
@@ -59,7 +59,7 @@ def test_mutant_is_caught(name: str) -> None:
 
 @pytest.mark.parametrize("name", CHOSEN)
 def test_failure_comes_again(name: str) -> None:
-    """The command that a student is given shows the same failure."""
+    """The rerun command in a failure report must reproduce the failure."""
     found = evaluate(name)
     if found.replay_kind:
         first = required_tests(load(name))[0]
@@ -72,9 +72,9 @@ def test_failure_comes_again(name: str) -> None:
 
 @pytest.mark.parametrize("lab", LABS)
 def test_every_graded_test_is_needed(lab: str) -> None:
-    """A test that no mistake fails earns its points from everybody."""
+    """Every graded test must catch a mutant. Otherwise its points may be free."""
     needed: set[str] = set()
-    # From the end: other workers come from the beginning.
+    # Iterate in reverse to avoid waiting for other workers, which start at the front.
     for name in reversed(CHOSEN):
         if name.startswith(f"{lab}-"):
             needed |= {r.test for r in evaluate(name).results if r.verdict == "failed"}
@@ -85,7 +85,7 @@ def test_every_graded_test_is_needed(lab: str) -> None:
 @pytest.mark.skipif(not THOROUGH, reason="make test-more has all of them")
 @pytest.mark.parametrize("lab", EVENTS_FEW_IN)
 def test_failures_of_clusters_are_short(lab: str) -> None:
-    """What is left of a failure when it has been made simple can be read."""
+    """Shrunk failures must be short enough for a student to read."""
     lengths: dict[str, int] = {}
     for name in reversed(CHOSEN):
         if name.startswith(f"{lab}-"):

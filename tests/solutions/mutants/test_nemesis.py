@@ -1,7 +1,7 @@
-"""The script that a failing seed prints does it again.
+"""Checks that the fault script saved by a failing test reproduces the failure.
 
-The failing case is played once more from its *.nemesis alone, with another seed: with
-the clients that stand in it, and the same faults. It must break the same rule.
+The failing case is replayed with a different seed, using only the client operations and
+faults in its .nemesis file. The replay must violate the same rule.
 """
 
 from __future__ import annotations
@@ -15,7 +15,8 @@ from tests.solutions.mutants import workbench
 from tests.solutions.mutants.mutant import evaluate, load
 from tests.solutions.mutants.workbench import WORK
 
-# A mutant, a test that fails for it, and what its script must speak of.
+# Each entry is a mutant, a test that catches it, and a word that the saved script must
+# contain.
 FAILURES = [
     ("lab2-register-begins-anew", "Register.IsLinearizableWhileNodesCrash", "crash"),
     ("lab2-register-trusts-agreement", "RegisterSizes.MayBeAnyThatOverlap", ""),
@@ -27,7 +28,7 @@ FAILURES = [
 
 
 def rule(message: str) -> str:
-    """The rule that a failure is about, and the one that was found broken."""
+    """Returns the start of a failure report, which states the violated rule."""
     return message.split("  Seen ")[0]
 
 

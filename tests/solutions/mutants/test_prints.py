@@ -1,8 +1,8 @@
-"""What a student prints in a handler is told where it was printed.
+"""Checks that a handler's printf output appears in the timeline of a failure report.
 
-Whole nodes run in worlds, where a printf among a thousand events is of no use by
-itself. Addresses are printed here, which are others in each process: a node that prints
-them does the same as one that does not.
+A simulation has thousands of events, so output is useful only next to the event that
+produced it. The handlers in these tests print addresses, which differ between
+processes. Such output must not affect the result of a test.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ HANDLER = re.compile(
     r"^void \w+_(on_message|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M
 )
 PRINT = '\n    printf("at %p\\n", (void *)env);\n    fprintf(stderr, "and so on\\n");'
-# A mutant, its file in which each handler prints, and a test that fails for it.
+# Each entry is a mutant and the file whose handlers get print statements.
 FAILURES = [
     ("lab2-register-answers-before-storing", "register.c"),
     ("lab4-handoff-drops-what-it-sends", "handoff.c"),

@@ -1,4 +1,4 @@
-"""Counting the events of a failure."""
+"""Tests counting the events in the trace of a failure."""
 
 from __future__ import annotations
 

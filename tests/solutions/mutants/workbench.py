@@ -1,7 +1,7 @@
-"""Builds a lab's files into a host and has the judges of the lab look at it.
+"""Builds a lab's source files into a host and runs the lab's judges on it.
 
-Used by the tests of the mutants and of the alternatives. Everything made lies
-in build/, nothing is written beside the sources.
+The tests in tests/solutions share this module. It writes nothing to the source
+directories.
 """
 
 from __future__ import annotations
@@ -25,16 +25,17 @@ from tests.solutions.mutants.schedule import count_events
 
 KIT = ROOT / "build" / "kit"
 JUDGES = ROOT / "build" / "judge"
-HOSTS = ROOT / "build" / "hosts" / "solution"  # as `make ready` builds them
-# As `make test-more` says: also what `make test` leaves out for the time it takes.
+HOSTS = ROOT / "build" / "hosts" / "solution"  # built by `make ready`
+# Set by `make test-more` to enable the checks that are too slow for `make test-all`.
 THOROUGH = os.environ.get("THOROUGH") == "1"
 WORK = ROOT / "build" / "mutants"
-# The reference, with one file for each of a lab's, as students have them.
+# The reference solution, with its split files merged to match the students' layout.
 REFERENCE = WORK / "solution"
 HERE = Path(__file__).resolve().parent
-SEED = "0x1"  # fixed: a run of the tests today is the run of tomorrow
-# Seconds for making a failure simpler, where nobody asks how short it became. It is
-# asked of lab 2 (test_failures_of_clusters_are_short), which has as many as a student.
+SEED = "0x1"  # fixed so that results are reproducible
+# Time limit for shrinking a failure under `make test-more`, in seconds (default: 1).
+# Lab 2 gets the same limit as students do, because test_cluster_failures_are_short
+# checks the length of its shrunk failures.
 SHRINK_S = {"lab2": 20}
 
 
@@ -44,13 +45,13 @@ def shrink_timeout_s(lab: Lab) -> int:
 
 @dataclass(frozen=True)
 class Result:
-    """How one graded test ended, as the judge wrote it."""
+    """The result of one graded test, as reported by the judge."""
 
     test: str
     verdict: str
     kind: str
     message: str
-    events: int | None  # of the run in which it failed; None: it ran no cluster
+    events: int | None  # length of the failing run, or None if there is no trace
 
 
 def judge_of(lab: Lab, suite: str) -> Path:
@@ -58,13 +59,18 @@ def judge_of(lab: Lab, suite: str) -> Path:
 
 
 def explorer_of(lab: Lab) -> Path:
-    """What a student's objects are linked with to explore; not all labs have it."""
+    """Returns the object file that is linked with student code to build the explorer.
+
+    Not every lab has an explorer.
+    """
     return JUDGES / f"{lab.id}-direct.o"
 
 
 def world_tests(lab: Lab, suite: str, real: bool = False) -> dict[str, str]:
-    """The source code of each test that only runs a simulated cluster, by name. With
-    `real`, the tests on real processes are included."""
+    """Maps the name of each test that runs only on a simulated cluster to its source.
+
+    If `real` is true, tests that run on real processes are included too.
+    """
     macros = "WORLD|SCHEDULES|REAL" if real else "WORLD|SCHEDULES"
     found = {}
     for path in sorted((ROOT / "tests" / lab.slug).glob(f"*{suite}_test.cc")):
@@ -80,7 +86,7 @@ def world_tests(lab: Lab, suite: str, real: bool = False) -> dict[str, str]:
 
 
 def require_built(lab: Lab) -> None:
-    """Stops with the mend where the kit or a judge has not been made."""
+    """Raises an error with build instructions if the kit or a judge is missing."""
     for made in (KIT / "build-host.sh", *(judge_of(lab, suite) for suite in SUITES)):
         if not made.exists():
             raise FileNotFoundError(
@@ -89,8 +95,12 @@ def require_built(lab: Lab) -> None:
 
 
 def fingerprint(lab: Lab) -> str:
-    """Changes when the kit, a judge, the lab or the machinery here does, but not when
-    they are built again or copied to another place."""
+    """Returns a digest of the kit, the judges, lab.toml and this folder's helper
+    modules.
+
+    The digest depends on file contents, so rebuilding or moving the tree does not
+    change it.
+    """
     digest = hashlib.sha256(lab.path.read_bytes())
     for part in sorted(HERE.glob("*.py")):
         if not part.name.startswith("test_"):
@@ -111,18 +121,20 @@ def reference_text(name: str) -> str:
 
 @cache
 def reference(name: str) -> Path:
-    """The reference's file of this name."""
+    """Returns the path of a merged reference file, writing it if it is out of date."""
     path, text = REFERENCE / name, reference_text(name)
     if not path.exists() or path.read_text("utf-8") != text:
         path.parent.mkdir(parents=True, exist_ok=True)
-        part = path.with_suffix(f".{os.getpid()}")  # others may read the file
+        # Write to a temporary file and rename it, because other workers may be reading.
+        part = path.with_suffix(f".{os.getpid()}")
         part.write_text(text, "utf-8")
         part.rename(path)
     return path
 
 
 def sources(lab: Lab, folder: Path) -> list[Path]:
-    """What a host is built from: the folder's files, else the reference's."""
+    """Returns a host's source files, taken from `folder` if they exist there and from
+    the reference solution otherwise."""
     paths = []
     for name in lab.sources:
         own = folder / name
@@ -132,7 +144,7 @@ def sources(lab: Lab, folder: Path) -> list[Path]:
 
 @contextmanager
 def file_lock(path: Path) -> Iterator[None]:
-    """Among several workers one builds, the others wait for it."""
+    """Holds an exclusive lock on `path`, so that only one worker builds at a time."""
     path.parent.mkdir(parents=True, exist_ok=True)
     with path.open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -146,8 +158,10 @@ def run_build_script(
     kit: Path = KIT,
     beside: Path | None = None,
 ) -> tuple[int, str]:
-    """build-host.sh's exit code, and what it said. It reuses the objects that hosts in
-    the folder `beside` have of the same files."""
+    """Runs build-host.sh and returns its exit status and output.
+
+    The script reuses matching object files from the hosts in the directory `beside`.
+    """
     done = subprocess.run(
         ["sh", kit / "build-host.sh", kit, out, lab.id, *files],
         cwd=ROOT,
@@ -161,8 +175,8 @@ def run_build_script(
 
 @cache
 def reference_objects(lab_id: str) -> Path:
-    """Where the reference has been built; build-host.sh sees whether it is up to
-    date."""
+    """Builds the reference solution if it is out of date, and returns the build
+    directory."""
     lab = lab_of(lab_id)
     out = WORK / "references" / lab_id
     with file_lock(out / "lock"):
@@ -176,10 +190,11 @@ def reference_objects(lab_id: str) -> Path:
 def build(
     lab: Lab, folder: Path, out: Path, beside: Path | None = None
 ) -> tuple[int, str]:
-    """Builds a host as a student's is built: the exit code, and what was said.
+    """Builds a host the same way as for a student. Returns the exit status and output.
 
-    Most of its files are the reference's. Those are compiled once for all, and
-    build-host.sh, which goes by what an object was made from, takes them as its own.
+    Most source files come from the reference solution. They are compiled only once, and
+    their objects are copied to `out`. build-host.sh then finds that the copies are up
+    to date and does not recompile them.
     """
     reference = reference_objects(lab.id)
     objects = out / "compiled"
@@ -193,14 +208,14 @@ def build(
                 (objects / made.name).write_text(text)
             else:
                 shutil.copy2(made, objects / made.name)
-        # And what it links, which is newer than that.
+        # Also copy the final object file, which is the one that gets linked.
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
     return run_build_script(lab, sources(lab, folder), out, beside=beside)
 
 
 def link_explorer(lab: Lab, out: Path) -> Path:
-    """The program that explores, as the Makefile's rule %-direct links it."""
+    """Links the explorer as the Makefile's %-direct rule does, and returns its path."""
     if not explorer_of(lab).exists():
         raise FileNotFoundError(
             f"{explorer_of(lab).relative_to(ROOT)} is missing; run 'make ready' first."
@@ -212,20 +227,20 @@ def link_explorer(lab: Lab, out: Path) -> Path:
     libraries = ["-lgmock", "-lgtest", "-lcrypto", "-lmsgpuck", "-lpthread"]
     command: list[str | Path] = ["g++", "-fsanitize=address,undefined"]
     command += ["-Wl,--strip-debug"]
-    if shutil.which("ld.gold"):  # faster, but not a part of Debian 13's binutils
+    if shutil.which("ld.gold"):  # faster, but not included in Debian 13's binutils
         command += ["-fuse-ld=gold"]
     subprocess.run([*command, "-o", out / "direct", *objects, *libraries], check=True)
     return out / "direct"
 
 
 def clear_results(out: Path) -> None:
-    """So that what is read next is of the judges that run next."""
+    """Deletes the results and traces of earlier judge runs."""
     (out / "results.jsonl").unlink(missing_ok=True)
     shutil.rmtree(out / "steps", ignore_errors=True)
 
 
 def run_judge(lab: Lab, suite: str, out: Path, *flags: str) -> None:
-    """One judge on the host in `out`; it adds to the results there."""
+    """Runs one judge on the host in `out`, appending to the results in that folder."""
     done = subprocess.run(
         [
             judge_of(lab, suite),
@@ -249,7 +264,7 @@ def run_judge(lab: Lab, suite: str, out: Path, *flags: str) -> None:
 
 
 def read_results(out: Path) -> dict[str, Result]:
-    """What judges have written since the results were forgotten."""
+    """Returns the results written since the last clear_results(), by test name."""
     lines = (out / "results.jsonl").read_text().splitlines()
     return {
         line["test"]: Result(
@@ -275,8 +290,11 @@ def judge(
     nemesis: Path | None = None,
     shrink_s: int | None = None,
 ) -> dict[str, Result]:
-    """Runs tests (None: all) on the host in `out`; in worlds every second node on
-    the host `peers`, if there is one. `shrink_s`: instead of shrink_timeout_s()."""
+    """Runs `tests` on the host in `out`, or all tests if `tests` is None.
+
+    If `peers` is given, every second node of a simulated cluster runs on that host
+    instead. `shrink_s` overrides shrink_timeout_s().
+    """
     chosen = list(lab.suites) if tests is None else list(tests)
     if shrink_s is None:
         shrink_s = shrink_timeout_s(lab)
