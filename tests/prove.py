@@ -39,7 +39,7 @@ MORE = (
     "handouts,lint,soak"
 )
 # Maps former step names, which are still accepted, to the current names.
-OLDER = {
+FORMER_NAMES = {
     "cluster": "runtime",
     "conformance3": "conformance-lab3",
     "conformance4": "conformance-lab4",
@@ -56,7 +56,7 @@ PYTHON = "/usr/bin/python3"
 Counts = tuple[int, int]  # passed, failed
 
 groups: set[int] = set()  # process group IDs of the running steps
-starting = threading.Lock()
+start_lock = threading.Lock()
 
 
 @dataclass(frozen=True)
@@ -67,7 +67,7 @@ class Step:
     command: list[str]
     count: Callable[[Path, int], Counts]
     cores: int = 1  # number of cores that the step keeps busy; 0 if it mostly waits
-    asked_for: bool = False  # too slow to run unless it is selected by name
+    on_request: bool = False  # too slow to run unless it is selected by name
 
 
 def by_status(_log: Path, status: int) -> Counts:
@@ -142,10 +142,10 @@ def pytest(name: str, paths: str, jobs: int, cores: int | None = None) -> Step:
 
     Tests that share an expensive fixture declare an xdist_group to stay on one worker.
     """
-    spread = ["-n", str(jobs), "--dist=loadgroup"] if jobs > 1 else []
+    xdist = ["-n", str(jobs), "--dist=loadgroup"] if jobs > 1 else []
     return Step(
         name,
-        [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", *spread]
+        [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", *xdist]
         + [f"--junitxml={LOGS / name}.xml", *paths.split()],
         by_junit,
         jobs if cores is None else cores,
@@ -251,14 +251,14 @@ def steps(jobs: int) -> list[Step]:
             + ["--program=dynamo", "--minutes=5"],
             by_status,
             cores=jobs,
-            asked_for=True,
+            on_request=True,
         ),
     ]
 
 
-def end_all(number: int, _frame: FrameType | None) -> None:
+def kill_all(number: int, _frame: FrameType | None) -> None:
     """Signal handler that kills all running steps and exits."""
-    starting.acquire()  # never released, so no new step can start
+    start_lock.acquire()  # never released, so no new step can start
     for group in list(groups):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(group, signal.SIGKILL)
@@ -269,11 +269,11 @@ def end_all(number: int, _frame: FrameType | None) -> None:
 def run(step: Step) -> Counts:
     """Runs one step, prints its summary, and returns its counts."""
     log = LOGS / f"{step.name}.log"
-    for product in LOGS.glob(f"{step.name}.*"):
-        product.unlink()
+    for old_file in LOGS.glob(f"{step.name}.*"):
+        old_file.unlink()
     started = time.monotonic()
     with log.open("wb") as output:
-        with starting:
+        with start_lock:
             process = subprocess.Popen(
                 step.command,
                 cwd=ROOT,
@@ -283,27 +283,27 @@ def run(step: Step) -> Counts:
                 start_new_session=True,
             )
             groups.add(process.pid)
-        _, ended, used = os.wait4(process.pid, 0)
+        _, wait_status, usage = os.wait4(process.pid, 0)
         groups.remove(process.pid)
-        status = process.returncode = os.waitstatus_to_exitcode(ended)
+        status = process.returncode = os.waitstatus_to_exitcode(wait_status)
     passed, failed = step.count(log, status)
-    took = time.monotonic() - started
-    told = f"  {step.name:<14}{passed:5} passed {failed:4} failed {took:7.1f} s"
+    elapsed = time.monotonic() - started
+    summary = f"  {step.name:<14}{passed:5} passed {failed:4} failed {elapsed:7.1f} s"
     # The CPU time includes every descendant process that was waited for.
-    told += f"{used.ru_utime + used.ru_stime:8.1f} s of a core"
-    told = "\n".join([told, *skip_summary(log)])
+    summary += f"{usage.ru_utime + usage.ru_stime:8.1f} s of CPU"
+    summary = "\n".join([summary, *skip_summary(log)])
     if failed:
         text = log.read_text(encoding="utf-8", errors="replace").splitlines()
-        told += f"\n\n    the end of {log.relative_to(ROOT)}:\n"
-        told += "\n".join("    " + line for line in text[-60:]) + "\n"
-    print(told, flush=True)
+        summary += f"\n\n    last lines of {log.relative_to(ROOT)}:\n"
+        summary += "\n".join("    " + line for line in text[-60:]) + "\n"
+    print(summary, flush=True)
     return passed, failed
 
 
 def run_all(chosen: list[Step], jobs: int) -> list[Counts]:
     """Starts the steps in order, each as soon as enough cores are free."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, end_all)
+        signal.signal(number, kill_all)
     free = threading.Semaphore(jobs)
 
     def run_and_free(step: Step, cores: int) -> Counts:
@@ -329,30 +329,34 @@ def named(all_steps: list[Step], names: str) -> list[Step]:
     A prefix such as `figures` selects the whole group. Raises ValueError for an unknown
     name.
     """
-    wanted = {OLDER.get(name, name) for name in names.split(",")}
+    wanted = {FORMER_NAMES.get(name, name) for name in names.split(",")}
     aliases = {step.name: {step.name, step.name.split("-")[0]} for step in all_steps}
     if unknown := wanted.difference(*aliases.values()):
         known = ", ".join(aliases)
-        raise ValueError(f"no step {', '.join(sorted(unknown))}; there are {known}")
+        raise ValueError(
+            f"unknown step {', '.join(sorted(unknown))}; choose from {known}"
+        )
     return [step for step in all_steps if wanted & aliases[step.name]]
 
 
 def main() -> int:
     """Runs the selected steps. Returns 0 if nothing failed."""
-    parser = argparse.ArgumentParser(description="Run the checks of the kit.")
+    parser = argparse.ArgumentParser(description="Run the kit's tests and checks.")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--steps", help="run only these comma-separated steps")
     parser.add_argument("--skip", help="omit these comma-separated steps")
     options = parser.parse_args()
     # Each worker sets up its own fixtures, so a full run is faster with two steps at a
     # time, each using half of the cores.
-    every = steps(options.jobs if options.steps else max(1, options.jobs // 2))
+    all_steps = steps(options.jobs if options.steps else max(1, options.jobs // 2))
     try:
         if options.steps:
-            chosen = named(every, MORE if options.steps == "more" else options.steps)
+            chosen = named(
+                all_steps, MORE if options.steps == "more" else options.steps
+            )
         else:
-            chosen = [step for step in every if not step.asked_for]
-        skipped = named(every, options.skip) if options.skip else []
+            chosen = [step for step in all_steps if not step.on_request]
+        skipped = named(all_steps, options.skip) if options.skip else []
     except ValueError as error:
         parser.error(str(error))
     chosen = [step for step in chosen if step not in skipped]

@@ -50,8 +50,8 @@ LABS = sorted({name.split("-")[0] for name in NAMES})
 # The graded tests must catch a mutant on their own, because student code does not have
 # the reference solution's assertions.
 NO_ASSERTIONS = "#define NDEBUG\n"
-AGAIN_EVERY = 8  # `make test-all` replays the failure of one in this many mutants
-AGAIN = re.compile(r"SEED=(0x[0-9a-f]+) CASE=(\d+)")
+REPLAY_EVERY = 8  # `make test-all` replays the failure of one in this many mutants
+SEED_AND_CASE = re.compile(r"SEED=(0x[0-9a-f]+) CASE=(\d+)")
 
 
 @dataclass(frozen=True)
@@ -165,18 +165,18 @@ def evaluate_cached(request: JudgeRequest, out: Path) -> Evaluation:
     """Builds and tests a host, or returns the cached result from out/judged.json if no
     input has changed."""
     key = request.key()
-    store = out / "judged.json"
+    cache_file = out / "judged.json"
     with file_lock(out / "lock"):
-        if store.exists():
-            data: dict[str, Any] = json.loads(store.read_text())
+        if cache_file.exists():
+            data: dict[str, Any] = json.loads(cache_file.read_text())
             if data.pop("key") == key:
                 data["results"] = [Result(**each) for each in data["results"]]
                 return Evaluation(**data)
-        judged = build_and_judge(request, out)
-        part = store.with_suffix(".part")
-        part.write_text(json.dumps({"key": key, **asdict(judged)}, indent=1))
-        part.rename(store)
-        return judged
+        evaluation = build_and_judge(request, out)
+        temporary = cache_file.with_suffix(".part")
+        temporary.write_text(json.dumps({"key": key, **asdict(evaluation)}, indent=1))
+        temporary.rename(cache_file)
+        return evaluation
 
 
 def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
@@ -185,20 +185,20 @@ def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
     folder.mkdir(parents=True)
     for file, text in request.texts.items():
         (folder / file).write_text(text)
-    code, said = workbench.build(request.lab, folder, out)
+    code, output = workbench.build(request.lab, folder, out)
     if code != 0:
-        return Evaluation(code, said, [])
+        return Evaluation(code, output, [])
     explorer = workbench.link_explorer(request.lab, out) if request.explored else None
     results = workbench.judge(request.lab, out, request.tests, explorer=explorer)
-    judged = Evaluation(code, said, list(results.values()))
+    evaluation = Evaluation(code, output, list(results.values()))
     first = results.get(request.tests[0]) if request.replay and request.tests else None
     if first is None or first.verdict != "failed":
-        return judged
-    place = AGAIN.search(first.message)
-    if place is None:
-        return judged
-    seed, case = place.groups()
-    once_more = workbench.judge(
+        return evaluation
+    match = SEED_AND_CASE.search(first.message)
+    if match is None:
+        return evaluation
+    seed, case = match.groups()
+    replayed = workbench.judge(
         request.lab,
         out,
         [first.test],
@@ -207,7 +207,7 @@ def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
         case=case,
         shrink_s=0,  # only the failure kind is needed
     )
-    return replace(judged, replay_kind=once_more[first.test].kind)
+    return replace(evaluation, replay_kind=replayed[first.test].kind)
 
 
 def evaluate(name: str) -> Evaluation:
@@ -218,6 +218,7 @@ def evaluate(name: str) -> Evaluation:
         {file: NO_ASSERTIONS + text for file, text in edited(mutant).items()},
         required_tests(mutant),
         explored=bool(mutant.explored),
-        replay=not mutant.random and (THOROUGH or NAMES.index(name) % AGAIN_EVERY == 0),
+        replay=not mutant.random
+        and (THOROUGH or NAMES.index(name) % REPLAY_EVERY == 0),
     )
     return evaluate_cached(request, WORK / name)

@@ -20,33 +20,35 @@ from tests.solutions.mutants.workbench import THOROUGH
 
 SHOWN = ("always", "more") if THOROUGH else ("always",)
 EXAMPLES = [name for name in NAMES if load(name).handout in SHOWN]
-AGAIN = re.compile(r"T=(\S+)(?: SEED=(\S+) CASE=(\d+))?\n")
-SIMPLE_S = 60  # long enough to finish shrinking on any machine
+RERUN_COMMAND = re.compile(r"T=(\S+)(?: SEED=(\S+) CASE=(\d+))?\n")
+SHRINK_TIMEOUT_S = 60  # long enough to finish shrinking on any machine
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
-def test_the_example_is_what_is_said(name: str, tmp_path: Path) -> None:
+def test_example_matches_the_judge_output(name: str, tmp_path: Path) -> None:
     lab = load(name).lab
     example = ROOT / f"handouts/examples/{lab.id}-failure.txt"
     shown = example.read_text()
-    again = AGAIN.search(shown)
-    assert again is not None, example
-    test, seed, case = again.groups()
+    command = RERUN_COMMAND.search(shown)
+    assert command is not None, example
+    test, seed, case = command.groups()
 
     for file, text in edited(load(name)).items():
         (tmp_path / file).write_text(text)
     assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
     result = workbench.judge(
-        lab, tmp_path, [test], seed=seed or "0x1", case=case, shrink_s=SIMPLE_S
+        lab, tmp_path, [test], seed=seed or "0x1", case=case, shrink_s=SHRINK_TIMEOUT_S
     )[test]
     assert result.verdict == "failed"
     # Replace the temporary paths with the paths that a student would see.
     folder = "build/hosts/starter/failures"
-    said = result.message.replace(
+    message = result.message.replace(
         f"file://{tmp_path}/steps", f"file:///home/you/dynamo-{lab.id}/{folder}"
     ).replace(f"{tmp_path}/steps", folder)
-    told = shown.split("\n\n", 1)[0] + "\n\n" + said.rstrip() + "\n"
+    current = shown.split("\n\n", 1)[0] + "\n\n" + message.rstrip() + "\n"
     if os.environ.get("ANEW") == "1":
-        example.write_text(told)
+        example.write_text(current)
         return
-    assert told == shown, f"{example.relative_to(ROOT)} is old; see test_examples.py"
+    assert (
+        current == shown
+    ), f"{example.relative_to(ROOT)} is out of date; regenerate it with ANEW=1"

@@ -17,100 +17,106 @@ from tests.solutions.mutants import workbench
 from tests.solutions.mutants.mutant import edited, load
 from tests.solutions.mutants.workbench import THOROUGH, judge_of
 
-HUNTS = [
+SEARCHES = [
     "Race.LosesAWrite",
     "TruncatedStore.MakesAFalseConflict",
     "TruncatedStore.LosesAWrite",
 ]
 # Searches on twelve nodes take half a minute.
-LARGE = HUNTS[1:2] if THOROUGH else []
-RACE_EVENTS = 12  # maximum length of the race after shrinking
+LARGE = SEARCHES[1:2] if THOROUGH else []
+MAX_RACE_EVENTS = 12  # maximum length of the race after shrinking
 
 
-def hunted(hunt: str, out: Path, *flags: str) -> workbench.Result:
+def run_search(search: str, out: Path, *flags: str) -> workbench.Result:
     workbench.clear_results(out)
-    workbench.run_judge(lab_of("lab3"), "hunts", out, f"--gtest_filter={hunt}", *flags)
-    return workbench.read_results(out)[hunt]
+    workbench.run_judge(
+        lab_of("lab3"), "hunts", out, f"--gtest_filter={search}", *flags
+    )
+    return workbench.read_results(out)[search]
 
 
-def link(folder: Path) -> Path:
+def with_reference_host(folder: Path) -> Path:
     """Symlinks the reference host into the test's own results folder."""
     (folder / "host").symlink_to(ROOT / "build/hosts/solution/lab3/host")
     return folder
 
 
 @pytest.mark.parametrize(
-    ("hunt", "seed"),
-    [(HUNTS[0], seed) for seed in ("0x1", "0x2", "0x3")]
-    + [(hunt, "0x1") for hunt in LARGE],
+    ("search", "seed"),
+    [(SEARCHES[0], seed) for seed in ("0x1", "0x2", "0x3")]
+    + [(search, "0x1") for search in LARGE],
 )
-def test_is_found_on_the_reference(hunt: str, seed: str, tmp_path: Path) -> None:
+def test_is_found_on_the_reference(search: str, seed: str, tmp_path: Path) -> None:
     explorer = ROOT / "build/hosts/solution/lab3-direct"
-    found = hunted(hunt, link(tmp_path), f"--seed={seed}", f"--direct={explorer}")
+    found = run_search(
+        search, with_reference_host(tmp_path), f"--seed={seed}", f"--direct={explorer}"
+    )
     assert found.verdict == "found", found.message
-    assert f"make search-lab3 T={hunt} SEED={seed} CASE=" in found.message
-    if hunt == HUNTS[0]:
+    assert f"make search-lab3 T={search} SEED={seed} CASE=" in found.message
+    if search == SEARCHES[0]:
         assert found.events is not None
-        assert found.events <= RACE_EVENTS, found.message
+        assert found.events <= MAX_RACE_EVENTS, found.message
 
 
-def test_a_terminal_is_told_how_far_it_is(tmp_path: Path) -> None:
+def test_progress_is_shown_on_a_terminal(tmp_path: Path) -> None:
     lab = lab_of("lab3")
-    ours, theirs = os.openpty()
-    hunt = subprocess.Popen(
+    master, slave = os.openpty()
+    search = subprocess.Popen(
         [
             judge_of(lab, "hunts"),
-            f"--gtest_filter={HUNTS[2]}",
-            f"--host={link(tmp_path) / 'host'}",
+            f"--gtest_filter={SEARCHES[2]}",
+            f"--host={with_reference_host(tmp_path) / 'host'}",
             f"--direct={ROOT / 'build/hosts/solution/lab3-direct'}",
             f"--lab={lab.path}",
             f"--steps={tmp_path}",
             "--seed=0xa0dd4f83b8a4",  # case 267
         ],
         stdout=subprocess.DEVNULL,
-        stderr=theirs,
+        stderr=slave,
     )
-    os.close(theirs)
+    os.close(slave)
     try:
-        said = os.read(ours, 100).decode()
+        output = os.read(master, 100).decode()
     finally:
-        hunt.kill()
-        hunt.wait()
-        os.close(ours)
-    assert said.startswith("\r  run "), said
-    assert "of at most 600" in said
+        search.kill()
+        search.wait()
+        os.close(master)
+    assert output.startswith("\r  run "), output
+    assert "of at most 600" in output
 
 
-def test_a_program_that_is_not_written_yet_is_no_find(tmp_path: Path) -> None:
+def test_unimplemented_code_is_not_reported_as_found(tmp_path: Path) -> None:
     folder = ROOT / "starter"
-    code, said = workbench.build(lab_of("lab3"), folder, tmp_path)
-    assert code == 0, said
-    seen = hunted(HUNTS[0], tmp_path, "--seed=0x1")
-    assert seen.verdict == "failed", seen.message
-    assert "DYN_ETODO" in seen.message
+    code, output = workbench.build(lab_of("lab3"), folder, tmp_path)
+    assert code == 0, output
+    result = run_search(SEARCHES[0], tmp_path, "--seed=0x1")
+    assert result.verdict == "failed", result.message
+    assert "DYN_ETODO" in result.message
 
 
 @pytest.mark.skipif(not THOROUGH, reason="takes a minute; make test-more runs it")
-def test_truncation_loses_a_write_only_with_its_own_pair(tmp_path: Path) -> None:
-    seen = hunted(HUNTS[2], link(tmp_path), "--seed=0x1", "--cases=40")
-    assert (seen.verdict, seen.kind) == ("failed", "not found"), seen.message
+def test_write_is_lost_only_if_its_own_entry_is_truncated(tmp_path: Path) -> None:
+    result = run_search(
+        SEARCHES[2], with_reference_host(tmp_path), "--seed=0x1", "--cases=40"
+    )
+    assert (result.verdict, result.kind) == ("failed", "not found"), result.message
     # This solution's truncation can drop even the clock entry of the new version.
     out, lab = tmp_path / "lists", lab_of("lab3")
     out.mkdir()
     folder = ROOT / "tests/solutions/alternatives/lab3-lists"
-    code, said = workbench.build(lab, folder, out)
-    assert code == 0, said
+    code, output = workbench.build(lab, folder, out)
+    assert code == 0, output
     explorer = workbench.link_explorer(lab, out)
-    seen = hunted(HUNTS[2], out, "--seed=0x1", f"--direct={explorer}")
-    assert seen.verdict == "found", seen.message
+    result = run_search(SEARCHES[2], out, "--seed=0x1", f"--direct={explorer}")
+    assert result.verdict == "found", result.message
 
 
-@pytest.mark.parametrize("hunt", LARGE)
-def test_is_not_found_where_nothing_is_truncated(hunt: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize("search", LARGE)
+def test_is_not_found_without_truncation(search: str, tmp_path: Path) -> None:
     for file, text in edited(load("lab3-siblings-put-never-truncates")).items():
         (tmp_path / file).write_text(text)
-    code, said = workbench.build(lab_of("lab3"), tmp_path, tmp_path)
-    assert code == 0, said
-    seen = hunted(hunt, tmp_path, "--seed=0x1", "--cases=40")
-    assert (seen.verdict, seen.kind) == ("failed", "not found"), seen.message
-    assert "none of the 40 runs broke it" in seen.message
+    code, output = workbench.build(lab_of("lab3"), tmp_path, tmp_path)
+    assert code == 0, output
+    result = run_search(search, tmp_path, "--seed=0x1", "--cases=40")
+    assert (result.verdict, result.kind) == ("failed", "not found"), result.message
+    assert "none of the 40 runs broke it" in result.message

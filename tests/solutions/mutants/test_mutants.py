@@ -21,18 +21,18 @@ from tests.solutions.mutants.mutant import (
 )
 from tests.solutions.mutants.workbench import THOROUGH, WORK
 
-CHOSEN = [name for lab in LABS for name in selected_mutants(lab)]
+SELECTED = [name for lab in LABS for name in selected_mutants(lab)]
 
-EVENTS_FEW = 20  # a student can easily read a failure of this length
-EVENTS_FEW_IN = {"lab2": 25}  # minimum number of mutants with a short failure
+MAX_SHORT_EVENTS = 20  # a student can easily read a failure of this length
+MIN_SHORT_FAILURES = {"lab2": 25}  # minimum number of mutants with a short failure
 
 
 def test_every_mutant_still_fits() -> None:
     for name in NAMES:
-        assert edited(load(name)), f"{name}.toml has no edit."
+        assert edited(load(name)), f"{name}.toml has no edits."
 
 
-@pytest.mark.parametrize("name", CHOSEN)
+@pytest.mark.parametrize("name", SELECTED)
 def test_mutant_is_caught(name: str) -> None:
     mutant = load(name)
     found = evaluate(name)
@@ -40,33 +40,31 @@ def test_mutant_is_caught(name: str) -> None:
     if mutant.refused:
         assert (
             found.build_status == 2
-        ), f"{name}: the kit was to refuse it.\n{found.build_output}"
+        ), f"{name}: the build should have rejected it.\n{found.build_output}"
         assert mutant.refused in found.build_output, found.build_output
         return
     assert found.build_status == 0, f"{name} does not build:\n{found.build_output}"
-    assert (
-        not found.build_output
-    ), f"{name}: a compiler catches it too:\n{found.build_output}"
-    assert mutant.caught_by, f"{name}.toml names no test that catches it."
+    assert not found.build_output, f"{name} builds with warnings:\n{found.build_output}"
+    assert mutant.caught_by, f"{name}.toml lists no tests in caught_by."
     results = {result.test: result for result in found.results}
     for test in required_tests(mutant):
-        assert test in results, f"{name}: {test} is no graded test of lab.toml."
+        assert test in results, f"{name}: {test} is not a graded test in lab.toml."
         assert results[test].verdict == "failed", (
-            f"{name}: {test} was to fail; it ended '{results[test].verdict}'.\n"
-            f"{mutant.story}\n{results[test].message}"
+            f"{name}: {test} should have failed, but its verdict is "
+            f"'{results[test].verdict}'.\n{mutant.story}\n{results[test].message}"
         )
 
 
-@pytest.mark.parametrize("name", CHOSEN)
-def test_failure_comes_again(name: str) -> None:
+@pytest.mark.parametrize("name", SELECTED)
+def test_failure_is_reproducible(name: str) -> None:
     """The rerun command in a failure report must reproduce the failure."""
     found = evaluate(name)
     if found.replay_kind:
         first = required_tests(load(name))[0]
         result = next(each for each in found.results if each.test == first)
         assert found.replay_kind == result.kind, (
-            f"{name}: {first} failed ({result.kind}); again, with the SEED and CASE it "
-            f"printed, it gave '{found.replay_kind}'.\n{result.message}"
+            f"{name}: {first} failed with '{result.kind}', but rerunning it with the "
+            f"printed SEED and CASE gave '{found.replay_kind}'.\n{result.message}"
         )
 
 
@@ -75,26 +73,26 @@ def test_every_graded_test_is_needed(lab: str) -> None:
     """Every graded test must catch a mutant. Otherwise its points may be free."""
     needed: set[str] = set()
     # Iterate in reverse to avoid waiting for other workers, which start at the front.
-    for name in reversed(CHOSEN):
+    for name in reversed(SELECTED):
         if name.startswith(f"{lab}-"):
             needed |= {r.test for r in evaluate(name).results if r.verdict == "failed"}
     idle = [test for test in lab_of(lab).suites if test not in needed]
-    assert not idle, "No mutant fails " + ", ".join(idle)
+    assert not idle, "These tests catch no mutant: " + ", ".join(idle)
 
 
-@pytest.mark.skipif(not THOROUGH, reason="make test-more has all of them")
-@pytest.mark.parametrize("lab", EVENTS_FEW_IN)
-def test_failures_of_clusters_are_short(lab: str) -> None:
+@pytest.mark.skipif(not THOROUGH, reason="needs all mutants; run by make test-more")
+@pytest.mark.parametrize("lab", MIN_SHORT_FAILURES)
+def test_cluster_failures_are_short(lab: str) -> None:
     """Shrunk failures must be short enough for a student to read."""
     lengths: dict[str, int] = {}
-    for name in reversed(CHOSEN):
+    for name in reversed(SELECTED):
         if name.startswith(f"{lab}-"):
             events = [r.events for r in evaluate(name).results if r.events is not None]
             if events:
                 lengths[name] = min(events)
-    short = [name for name, events in lengths.items() if events <= EVENTS_FEW]
-    assert len(short) >= EVENTS_FEW_IN[lab], (
-        f"Only {len(short)} mutants fail in {EVENTS_FEW} events or fewer:\n"
+    short = [name for name, events in lengths.items() if events <= MAX_SHORT_EVENTS]
+    assert len(short) >= MIN_SHORT_FAILURES[lab], (
+        f"Only {len(short)} mutants fail in {MAX_SHORT_EVENTS} events or fewer:\n"
         + "\n".join(
             f"{events:6} {name}"
             for name, events in sorted(lengths.items(), key=lambda each: each[1])
@@ -116,5 +114,5 @@ def test_starter_scores_nothing(lab: str) -> None:
     ), f"The starter builds with warnings:\n{found.build_output}"
     assert len(found.results) == len(lab_of(lab).suites)
     for result in found.results:
-        assert result.verdict == "failed", f"The starter earns {result.test}."
+        assert result.verdict == "failed", f"The starter passes {result.test}."
         assert result.kind == "expectation", result.message

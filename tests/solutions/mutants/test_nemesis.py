@@ -33,7 +33,7 @@ def rule(message: str) -> str:
 
 
 @pytest.mark.parametrize(("name", "test", "word"), FAILURES)
-def test_the_script_of_a_failure_does_it_again(
+def test_saved_script_reproduces_the_failure(
     name: str, test: str, word: str, tmp_path: Path
 ) -> None:
     assert evaluate(name).build_status == 0
@@ -49,7 +49,9 @@ def test_the_script_of_a_failure_does_it_again(
     script = Path(shutil.copy(saved, tmp_path / "again.nemesis"))
     assert word in script.read_text(), script.read_text()
 
-    again = workbench.judge(lab, tmp_path, [test], seed="0x7777", nemesis=script)[test]
-    assert again.verdict == "failed", script.read_text() + first.message
-    assert again.kind == first.kind
-    assert rule(again.message) == rule(first.message)
+    replayed = workbench.judge(lab, tmp_path, [test], seed="0x7777", nemesis=script)[
+        test
+    ]
+    assert replayed.verdict == "failed", script.read_text() + first.message
+    assert replayed.kind == first.kind
+    assert rule(replayed.message) == rule(first.message)

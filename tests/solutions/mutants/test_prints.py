@@ -28,30 +28,30 @@ FAILURES = [
 ]
 
 
-def printing(text: str) -> str:
+def add_prints(text: str) -> str:
     text, count = HANDLER.subn(lambda match: match[0] + PRINT, text)
     assert count > 0
     return "#include <stdio.h>\n" + text
 
 
 @pytest.mark.parametrize(("name", "file"), FAILURES)
-def test_a_failure_tells_where_it_was(name: str, file: str, tmp_path: Path) -> None:
+def test_output_appears_in_the_timeline(name: str, file: str, tmp_path: Path) -> None:
     mutant = load(name)
-    (tmp_path / file).write_text(printing(edited(mutant)[file]))
+    (tmp_path / file).write_text(add_prints(edited(mutant)[file]))
     assert workbench.build(mutant.lab, tmp_path, tmp_path) == (0, "")
     test = mutant.caught_by[0]
     result = workbench.judge(mutant.lab, tmp_path, [test])[test]
     assert result.kind == "expectation", result.message
-    happened = result.message.split("  What happened\n")[1]
-    assert re.search(r"prints: at 0x[0-9a-f]+\n", happened), happened
-    assert "prints: and so on" in happened
+    timeline = result.message.split("  What happened\n")[1]
+    assert re.search(r"prints: at 0x[0-9a-f]+\n", timeline), timeline
+    assert "prints: and so on" in timeline
     assert "prints: at 0x" in (tmp_path / f"steps/{test}.jsonl").read_text()
 
 
-def test_an_address_that_is_printed_changes_nothing(tmp_path: Path) -> None:
+def test_printing_an_address_does_not_affect_results(tmp_path: Path) -> None:
     lab = lab_of("lab2")
     source = (ROOT / "solution/register.c").read_text()
-    (tmp_path / "register.c").write_text(printing(source))
+    (tmp_path / "register.c").write_text(add_prints(source))
     assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
     tests = None if THOROUGH else world_tests(lab, "public")
     results = workbench.judge(lab, tmp_path, tests)

@@ -30,12 +30,12 @@ def count(folder: Path, violation: dict[str, object]) -> int | None:
     return count_events(path)
 
 
-def test_handlers_count_up_to_the_last_named_answer(tmp_path: Path) -> None:
+def test_counting_stops_at_the_last_named_operation(tmp_path: Path) -> None:
     assert count(tmp_path, {"ops": [0]}) == 5
     assert count(tmp_path, {"ops": [1, 0]}) == 6
 
 
-def test_all_handlers_count_where_no_operation_is_named(tmp_path: Path) -> None:
+def test_all_events_count_if_no_operation_is_named(tmp_path: Path) -> None:
     assert count(tmp_path, {}) == 6
     assert count(tmp_path, {"ops": []}) == 6
 

@@ -87,10 +87,13 @@ def world_tests(lab: Lab, suite: str, real: bool = False) -> dict[str, str]:
 
 def require_built(lab: Lab) -> None:
     """Raises an error with build instructions if the kit or a judge is missing."""
-    for made in (KIT / "build-host.sh", *(judge_of(lab, suite) for suite in SUITES)):
-        if not made.exists():
+    for artifact in (
+        KIT / "build-host.sh",
+        *(judge_of(lab, suite) for suite in SUITES),
+    ):
+        if not artifact.exists():
             raise FileNotFoundError(
-                f"{made.relative_to(ROOT)} is missing; run 'make kit judges' first."
+                f"{artifact.relative_to(ROOT)} is missing; run 'make kit judges' first."
             )
 
 
@@ -162,7 +165,7 @@ def run_build_script(
 
     The script reuses matching object files from the hosts in the directory `beside`.
     """
-    done = subprocess.run(
+    process = subprocess.run(
         ["sh", kit / "build-host.sh", kit, out, lab.id, *files],
         cwd=ROOT,
         env={**os.environ, "BESIDE": str(beside or "")},
@@ -170,7 +173,7 @@ def run_build_script(
         text=True,
         errors="replace",
     )
-    return done.returncode, done.stdout + done.stderr
+    return process.returncode, process.stdout + process.stderr
 
 
 @cache
@@ -180,10 +183,10 @@ def reference_objects(lab_id: str) -> Path:
     lab = lab_of(lab_id)
     out = WORK / "references" / lab_id
     with file_lock(out / "lock"):
-        code, said = run_build_script(
+        code, output = run_build_script(
             lab, sources(lab, out / "nothing"), out, beside=out.parent
         )
-    assert code == 0, said
+    assert code == 0, output
     return out
 
 
@@ -202,12 +205,12 @@ def build(
     for path in sources(lab, folder):
         if path.parent != REFERENCE:
             continue
-        for made in (reference / "compiled").glob(f"{path.stem}.o*"):
-            if made.suffix in (".d", ".from"):
-                text = made.read_text().replace(str(reference), str(out))
-                (objects / made.name).write_text(text)
+        for artifact in (reference / "compiled").glob(f"{path.stem}.o*"):
+            if artifact.suffix in (".d", ".from"):
+                text = artifact.read_text().replace(str(reference), str(out))
+                (objects / artifact.name).write_text(text)
             else:
-                shutil.copy2(made, objects / made.name)
+                shutil.copy2(artifact, objects / artifact.name)
         # Also copy the final object file, which is the one that gets linked.
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
@@ -222,8 +225,8 @@ def link_explorer(lab: Lab, out: Path) -> Path:
         )
     objects: list[Path] = [explorer_of(lab), ROOT / "build/judge/harness/runner/main.o"]
     objects += map(Path, (out / "objects").read_text().split())
-    ours = KIT.glob(f"obj/{lab.id}-*/*.o")
-    objects += sorted(path for path in ours if not path.name.startswith("calls"))
+    lab_objects = KIT.glob(f"obj/{lab.id}-*/*.o")
+    objects += sorted(path for path in lab_objects if not path.name.startswith("calls"))
     libraries = ["-lgmock", "-lgtest", "-lcrypto", "-lmsgpuck", "-lpthread"]
     command: list[str | Path] = ["g++", "-fsanitize=address,undefined"]
     command += ["-Wl,--strip-debug"]
@@ -241,7 +244,7 @@ def clear_results(out: Path) -> None:
 
 def run_judge(lab: Lab, suite: str, out: Path, *flags: str) -> None:
     """Runs one judge on the host in `out`, appending to the results in that folder."""
-    done = subprocess.run(
+    process = subprocess.run(
         [
             judge_of(lab, suite),
             f"--host={out / 'host'}",
@@ -255,11 +258,11 @@ def run_judge(lab: Lab, suite: str, out: Path, *flags: str) -> None:
         text=True,
         errors="replace",
     )
-    if done.returncode not in (0, 1):
+    if process.returncode not in (0, 1):
         raise RuntimeError(
-            f"{judge_of(lab, suite).name} broke (exit {done.returncode}):\n"
-            + done.stdout[-2000:]
-            + done.stderr[-2000:]
+            f"{judge_of(lab, suite).name} exited with status {process.returncode}:\n"
+            + process.stdout[-2000:]
+            + process.stderr[-2000:]
         )
 
 
