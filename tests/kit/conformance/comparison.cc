@@ -19,7 +19,7 @@ std::string Padded(const std::string &text, int width)
                : text + std::string(wanted - text.size(), ' ');
 }
 
-// What a world told as its nth answer.
+// Returns the nth result in a transcript, or "-" if there is none.
 Result Nth(const Transcript &transcript, size_t nth)
 {
     return nth < transcript.told.size() ? transcript.told[nth] : "-";
@@ -33,7 +33,8 @@ bool Agree(const Action &action, const Transcripts &worlds, size_t nth)
     });
 }
 
-// "  ! 12  get "x" at node 1                     expected   "a""
+// Formats an action, as in:
+//     !  12  get "x" at node 1
 std::string Line(const char *mark, size_t number, const Action &action)
 {
     char head[32];

@@ -1,4 +1,4 @@
-// comparison.h: whether several worlds told the clients of a script the same.
+// comparison.h: compares the results of a script on several kinds of cluster.
 #pragma once
 
 #include "kit/conformance/play.h"
@@ -10,11 +10,12 @@
 namespace judge
 {
 
-// Each world's name and what came of the script there.
+// The name of each kind of cluster, with the script's transcript on it.
 using Transcripts = std::vector<std::pair<std::string, Transcript>>;
 
-// Empty if all told what the script expects. Else the script, action by action:
-// beside each what was told; where worlds differ, what each of them told.
+// Returns an empty string if every cluster produced the expected results.
+// Otherwise returns a listing of the script's actions and results, which shows
+// each cluster's result wherever there is a mismatch.
 std::string Differences(const Script &script, const Transcripts &worlds);
 
 } // namespace judge

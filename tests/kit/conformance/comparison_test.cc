@@ -1,4 +1,4 @@
-// comparison_test.cc: what is shown when worlds differ.
+// comparison_test.cc: tests the report of differences between clusters.
 #include "harness/base/violation.h"
 #include "kit/conformance/comparison.h"
 #include "kit/conformance/scripts.h"
@@ -29,7 +29,7 @@ TEST(Comparison, SaysNothingWhenAllToldWhatIsExpected)
     EXPECT_EQ("", Differences(Sample(), {{"one", right}, {"other", right}}));
 }
 
-// That two worlds are wrong in the same way makes neither right.
+// Two clusters that agree on a wrong result must also be reported.
 TEST(Comparison, ShowsWhatEachWorldTold)
 {
     const Transcript right = {{Done(), Value("a")}, ""};
@@ -65,7 +65,7 @@ TEST(Comparison, SaysWhyAWorldHasNoMoreToTell)
         HasSubstr("broke down"));
 }
 
-// Two values that look the same when they are cut.
+// These values are identical after truncation.
 TEST(Comparison, TellsLongValuesApart)
 {
     const std::string long_value(1000, 'v');

@@ -1,5 +1,5 @@
-// conformance_test.cc: the same operations and faults give clients the same in
-// the isolated, the direct and the real world.
+// conformance_test.cc: checks that the same operations and faults produce the
+// same results on isolated, direct and real clusters.
 #include "harness/base/options.h"
 #include "harness/scenario/real_stage.h"
 #include "kit/conformance/comparison.h"
@@ -14,7 +14,7 @@
 namespace judge
 {
 
-// GoogleTest would print its bytes.
+// Without this overload, GoogleTest would print the object's raw bytes.
 static void PrintTo(const Script &script, std::ostream *out)
 {
     *out << script.Name();
@@ -42,9 +42,9 @@ class Conformance : public testing::TestWithParam<Script>
 {
 };
 
-// A world that lets through what another refuses, loses what another keeps, or
-// places a key elsewhere: what students debug in one is not what happens in the
-// other.
+// Students debug in the simulator, so it must behave like a real cluster. Both
+// must reject the same requests, lose the same data, and place keys on the same
+// nodes.
 TEST_P(Conformance, ClientsAreToldTheSameInEveryWorld)
 {
     const Script &script = GetParam();

@@ -21,7 +21,7 @@ namespace
 
 constexpr size_t kOutputMost = 1 << 20; // bytes
 
-// Between fork and exec, so only system calls.
+// Runs between fork and exec, so it must use only system calls.
 [[noreturn]] void BecomeChild(pid_t judge, char *const *argv, int output)
 {
     const int null = open("/dev/null", O_RDONLY);
@@ -35,7 +35,7 @@ constexpr size_t kOutputMost = 1 << 20; // bytes
     _exit(125);
 }
 
-// All that it prints, until it ends or has been silent for too long.
+// Reads the child's output until end of file, a timeout, or the size limit.
 std::string ReadAll(int from)
 {
     const auto patience =
@@ -91,7 +91,7 @@ Transcript PlayDirectly(const Script &script, const std::string &program,
     close(ends[0]);
     if (pid < 0)
         throw InfraError(std::string("no process: ") + std::strerror(errno));
-    kill(pid, SIGKILL); // it has ended, or has to
+    kill(pid, SIGKILL); // in case the child is still running
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         continue;
     try {

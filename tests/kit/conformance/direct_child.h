@@ -1,5 +1,5 @@
-// direct_child.h: scripts played in the direct world, by a program of its own:
-// code under test never runs in the judge's process.
+// direct_child.h: runs a script on direct nodes. This needs a separate program,
+// because code under test must never run in the judge's process.
 #pragma once
 
 #include "kit/conformance/play.h"
@@ -7,7 +7,8 @@
 namespace judge
 {
 
-// Plays the script in a child process. The transcript also tells how the child ended.
+// Runs the script in a child process. If the child prints no valid transcript,
+// the result's `error` describes how it exited.
 Transcript PlayDirectly(const Script &script, const std::string &program,
                         uint64_t seed);
 

@@ -1,5 +1,5 @@
-// failure_scripts.cc: scripts for lab 4's store: stand-ins, hints, lost disks,
-// anti-entropy.
+// failure_scripts.cc: conformance scripts for the lab 4 store. They cover
+// fallback nodes, hints, lost disks and anti-entropy.
 #include "kit/conformance/scripts.h"
 
 #include "harness/world/scenes.h"
@@ -25,7 +25,7 @@ Setup Store(uint32_t nodes, uint32_t r, uint32_t w)
     return setup;
 }
 
-// Strict, and replicas compare what they hold.
+// Returns a setup with strict quorums and anti-entropy.
 Setup Synced(uint32_t nodes, uint32_t r, uint32_t w)
 {
     Setup setup = Store(nodes, r, w);
@@ -35,9 +35,9 @@ Setup Synced(uint32_t nodes, uint32_t r, uint32_t w)
     return setup;
 }
 
-// A key, and the nodes that hold it or stand in.
+// A set of keys, their owners, and the remaining nodes.
 struct Scene {
-    std::vector<std::string> keys; // all with the same owners
+    std::vector<std::string> keys; // all keys have the same owners
     std::vector<node_id> owners, others;
 };
 
@@ -69,7 +69,8 @@ std::vector<node_id> AllBut(const Setup &setup, node_id node)
     return others;
 }
 
-// Two of three owners are down, and a put needs two nodes. A get then asks the same three.
+// Two of the three owners are down, and W is 2. Puts and gets succeed only with
+// sloppy quorums, where they use the same fallback nodes.
 Script TwoOwnersDown(const std::string &name, Setup setup)
 {
     const Scene scene = SceneOf(setup, 2);
@@ -95,14 +96,15 @@ Script TwoOwnersDown(const std::string &name, Setup setup)
         script.Rest();
     for (const node_id owner : scene.owners)
         script.Get(owner, old, Value("a"));
-    if (!sloppy) // what came of the put is not known
+    if (!sloppy) // the outcome of the failed put is unknown
         return script;
     for (node_id node = 1; node <= setup.nodes; node++)
         script.Get(node, key, Values({"b", "c"}));
     return script;
 }
 
-// No owner at all: three others take it, and bring it home.
+// All owners are down. Three fallback nodes accept the puts, and later hand
+// them off to the owners.
 Script AllOwnersDown()
 {
     const Setup setup = Store(6, 2, 2);
@@ -124,7 +126,8 @@ Script AllOwnersDown()
     return script;
 }
 
-// What the node holds itself, asked while it is alone.
+// Checks a node's local data by reading from the node while it is partitioned
+// from all others.
 void AskAlone(Script *script, node_id node,
               const std::vector<std::string> &keys, const Result &expected)
 {
@@ -151,8 +154,8 @@ Script OwnerComesBack(const std::string &name, const Setup &setup)
     return script;
 }
 
-// It is paused, and others take its part; it hears of that later, and of what it was
-// asked itself.
+// An owner is paused, so a fallback node accepts the put for it. The owner must
+// receive the put after it resumes.
 Script OwnerStandsStill()
 {
     const Setup setup = Store(5, 1, 3);
@@ -167,8 +170,8 @@ Script OwnerStandsStill()
     return script;
 }
 
-// Both sides of a cut have nodes enough for all; what they took lies side by side when
-// all has come home.
+// Each side of the partition has enough nodes for a sloppy quorum. After
+// handoff, the two sides' puts are siblings.
 Script TwoSidesOfACut()
 {
     const Setup setup = Store(6, 2, 2);
@@ -194,8 +197,8 @@ Script TwoSidesOfACut()
     return script;
 }
 
-// By hints an owner gets what was put while it was away. What its disk held is gone,
-// unless replicas compare what they hold.
+// Hinted handoff restores only the puts that an owner missed while it was down.
+// The earlier contents of its lost disk are restored only by anti-entropy.
 Script ComesBackWithoutItsDisk(const std::string &name, const Setup &setup)
 {
     const Scene scene = SceneOf(setup, 2);
@@ -211,8 +214,9 @@ Script ComesBackWithoutItsDisk(const std::string &name, const Setup &setup)
     return script;
 }
 
-// It has forgotten how far it had counted: under its old name it would count again
-// from 1, and replace what it had put itself.
+// A node that loses its disk also loses its counter. If it kept its old actor
+// ID, it would count from 1 again, and its new puts would collide with its
+// earlier ones.
 Script CoordinatesWithoutItsDisk()
 {
     const Setup setup = Synced(3, 2, 2);

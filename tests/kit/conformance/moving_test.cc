@@ -1,4 +1,5 @@
-// moving_test.cc: what clients read while lab 4's nodes join and leave.
+// moving_test.cc: tests that reads stay correct while nodes join and leave the
+// lab 4 store.
 #include "check/causal.h"
 #include "harness/api/graded_test.h"
 #include "harness/base/options.h"
@@ -18,10 +19,10 @@ constexpr uint64_t kRuns = 3, kKeys = 30, kGets = 400;
 struct Moving {
     const char *name;
     uint32_t sloppy;
-    bool one_is_down; // R and W of the owners of each key still answer
+    bool one_is_down; // every key still has R and W live owners
 };
 
-// GoogleTest would print its bytes.
+// Without this overload, GoogleTest would print the object's raw bytes.
 void PrintTo(const Moving &moving, std::ostream *out)
 {
     *out << moving.name;
@@ -44,7 +45,8 @@ Setup StoreThatChanges(const Moving &moving)
     return setup;
 }
 
-// Joins and leaves, none of which waits for what the one before has set going.
+// Issues joins and leaves while clients read, without waiting for the previous
+// change to finish rebalancing.
 void ChangeWhileClientsRead(Trial &t, const Moving &moving)
 {
     const Setup setup = StoreThatChanges(moving);
@@ -72,7 +74,8 @@ void ChangeWhileClientsRead(Trial &t, const Moving &moving)
                 joins ? world.SayJoins(draw_node(), who)
                       : world.SayLeaves(draw_node(), who);
 
-            // A node that has not heard of the joins before may refuse.
+            // A node that has not yet learned of the earlier joins may reject
+            // the command, so retry it later.
             if (code != DYN_OK)
                 next--;
         }
@@ -93,7 +96,7 @@ class WhileKeysMove : public testing::TestWithParam<Moving>
 {
 };
 
-// Catches new owners that answer before they have been given what they own.
+// Catches a new owner that serves reads before it has received its keys.
 TEST_P(WhileKeysMove, GetsFindWhatWasAcknowledged)
 {
     for (uint64_t run = 0; run < kRuns; run++) {

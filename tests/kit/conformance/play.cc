@@ -13,11 +13,13 @@ namespace judge
 namespace
 {
 
-constexpr uint32_t kSettleMs = 200;  // simulated; far more than a message takes
-constexpr uint32_t kJitterUs = 3000; // of a simulated message
+// Simulated time to wait after each action; much longer than a message takes.
+constexpr uint32_t kSettleMs = 200;
+constexpr uint32_t kJitterUs = 3000; // maximum jitter of a simulated message
 constexpr uint64_t kRestUs = 300'000'000;
 
-// A real node's client port rejects other requests before the program sees them.
+// Returns true if the key and value sizes are valid. A real node rejects other
+// requests before they reach the program.
 bool HasValidSizes(const Action &action)
 {
     return !action.key.empty() && action.key.size() <= KEY_SIZE_MAX &&
@@ -145,8 +147,8 @@ class Player
     Stage &stage_;
     Transcript *transcript_;
     std::deque<int> begun_;
-    std::map<std::string, int> gets_; // by the name of their context
-    std::set<std::string> keys_;      // that were put
+    std::map<std::string, int> gets_; // operation numbers, by context name
+    std::set<std::string> keys_;      // all keys that have been written
 };
 
 } // namespace
@@ -189,7 +191,7 @@ Transcript Play(const Script &script, const std::function<Stage &()> &create,
     return transcript;
 }
 
-// ---- Between programs ----
+// ---- Serialisation ----
 
 std::string Encode(const Transcript &transcript)
 {

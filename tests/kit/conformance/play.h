@@ -1,4 +1,4 @@
-// play.h: one world in which a script is played, and what came of it.
+// play.h: runs a conformance script on one cluster and records the results.
 #pragma once
 
 #include "harness/scenario/stage.h"
@@ -12,24 +12,26 @@
 namespace judge
 {
 
-// What the clients of a script were told: one text for each action that has an
-// answer, in order. When the world broke down, fewer, and why.
+// The results of running a script. `results` has one entry for each action that
+// produces a result, in order. If the run was aborted, `results` is incomplete
+// and `error` gives the reason.
 struct Transcript {
     std::vector<Result> told;
     std::string broke;
 };
 
-// Runs the script on the stage that `create` returns. `finish` runs after the last action, and
-// throws a Violation if something failed that no client noticed.
+// Runs the script on the stage that `create` returns. `finish` is called after
+// the last action, and throws a Violation if there was a failure that no client
+// observed.
 Transcript Play(const Script &script, const std::function<Stage &()> &create,
                 const std::function<void()> &finish);
 
-// The same in the simulator, with isolated or direct nodes, whichever the program links. The
-// seed decides how long messages take.
+// Runs the script in the simulator, with isolated or direct nodes depending on
+// which kind is linked in. The seed determines the message latencies.
 Transcript PlaySimulated(const Script &script, uint64_t seed);
 
-// {"broke":"...","told":["..."]} in one line, and back. The second throws an
-// InfraError for anything else.
+// Converts a transcript to and from a single line of JSON. Decode throws an
+// InfraError if the line is not a valid transcript.
 std::string Encode(const Transcript &transcript);
 Transcript Decode(const std::string &line);
 

@@ -19,7 +19,8 @@ Result Nothing()
 
 Result Value(const std::string &value)
 {
-    // Long ones are cut when they are shown; they must differ all the same.
+    // Long values are truncated for display, so add a hash to keep them
+    // distinct.
     constexpr size_t kWhole = 60;
     std::string text = Quoted(value);
 
@@ -107,7 +108,7 @@ std::string Action::Show() const
     return "";
 }
 
-// ---- Writing one ----
+// ---- Building scripts ----
 
 Setup GivingUp(Setup setup)
 {

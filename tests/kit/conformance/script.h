@@ -1,9 +1,9 @@
-// script.h: what is asked of a cluster and done to it, one after the other, and
-// what its clients are told in any world.
+// script.h: conformance scripts. A script is a sequence of requests and faults,
+// together with the results that clients must see on every kind of cluster.
 //
-//     Script script("OverwrittenAtAnotherNode", RegisterOf(3, 3, 2, 2));
-//     script.Put(1, "x", "a").Put(2, "x", "b").Crash(2);
-//     script.Get(3, "x", Value("b"));
+//       Script script("OverwrittenAtAnotherNode", RegisterOf(3, 3, 2, 2));
+//       script.Put(1, "x", "a").Put(2, "x", "b").Crash(2);
+//       script.Get(3, "x", Value("b"));
 #pragma once
 
 #include "harness/base/contract.h"
@@ -15,59 +15,65 @@
 namespace judge
 {
 
-// What a client is told, as text, so that worlds in other programs can say it
-// and a difference can be read.
+// The result of a client operation. It is a string so that it can be passed
+// between processes and shown in a diff.
 using Result = std::string;
 
-Result Done();                          // of a put
-Result Nothing();                       // of a get: it was never written
-Result Value(const std::string &value); // of a get
-Result Values(const std::vector<std::string> &values); // in any order
-Result Code(int code); // the node answered an error
-Result Refused();      // at the door: it is no request, and no node is asked
-Result NoAnswer();     // the connection ended instead
+Result Done();                          // a put succeeded
+Result Nothing();                       // a get found no value
+Result Value(const std::string &value); // a get found one value
+// a get found these values, in any order
+Result Values(const std::vector<std::string> &values);
+Result Code(int code); // the node replied with an error
+Result Refused();      // the request is invalid and never reached a handler
+Result NoAnswer();     // the connection was closed without a reply
 
-// In the real world these pass on the wall clock. Where nobody gives up, no
-// machine is too slow; where somebody does, each time costs so long.
+// Values for give_up_ms, which is wall-clock time on a real cluster. Scripts
+// that expect no timeouts use kNeverMs, so that a slow machine cannot fail
+// them. The other scripts use kSoonMs, since they have to wait for each
+// timeout.
 constexpr uint32_t kNeverMs = 600'000, kSoonMs = 2'000;
 Setup GivingUp(Setup setup);
 const Result kUnavailable = Code(DYN_EUNAVAILABLE);
 
-// One thing that a script has done.
+// One step of a script.
 struct Action {
     enum class Kind {
         Put,
         Get,
-        Take, // the answer of the oldest operation that was only begun
+        Take, // collects the result of the oldest asynchronous operation
         Crash,
         Restart,
         RestartEmpty,
         Pause,
         Resume,
-        Cut, // one way
+        Cut, // cuts a link in one direction
         Join,
-        Rest, // waits
+        Rest, // waits for the replicas to converge
     };
 
     Kind kind = Kind::Get;
     node_id node = 0, to = 0;
     std::string key, value;
-    bool begun_only = false; // its answer is taken later
-    Result expected;         // of those that have an answer
-    // Of a get: a name for the context that it is told. Of a put: the name of the
-    // one that it carries, or kNoContext for bytes that are none; empty: nothing.
+    bool begun_only = false; // a later Take collects the result
+    Result expected;         // used only if HasResult()
+    // For a get, the name under which its context is saved. For a put, the name
+    // of the context to send, kNoContext to send an invalid context, or an
+    // empty string to send none.
     std::string context = {};
 
     bool HasAnswer() const;
-    std::string Show() const; // put "x" = "a" at node 1
+    std::string Show() const; // e.g. put "x" = "a" at node 1
 };
 
 inline const char kNoContext[] = "rubbish";
 
-// Nodes are numbered from 1. Whatever a script does, it does when the cluster
-// is quiet: nothing is on its way, and nothing is waited for but what a paused
-// node owes. Where replicas compare what they hold, none of that is ever so: there it
-// has to wait for rest, or ask what R and W nodes that overlap can tell.
+// Builds a script. Nodes are numbered from 1.
+//
+// Each action runs when the cluster is idle, which means that no messages are
+// in flight and only paused nodes have outstanding work. A cluster with
+// anti-entropy is never idle. Scripts for such a cluster must either call
+// AwaitConvergence or rely only on overlapping read and write quorums.
 class Script
 {
   public:
@@ -76,14 +82,16 @@ class Script
     Script &Put(node_id node, const std::string &key, const std::string &value,
                 const Result &expected = Done());
     Script &Get(node_id node, const std::string &key, const Result &expected);
-    // The get's context has a name from now on; the put carries that of one.
+    // GetAs saves the get's context under the name `context`. PutAfter sends
+    // the context that was saved under that name.
     Script &GetAs(const std::string &context, node_id node,
                   const std::string &key, const Result &expected);
     Script &PutAfter(const std::string &context, node_id node,
                      const std::string &key, const std::string &value,
                      const Result &expected = Done());
 
-    // Without waiting for the answer: at a paused node.
+    // These start an operation without waiting for its result, for use with a
+    // paused node. Take checks the result later.
     Script &BeginPut(node_id node, const std::string &key,
                      const std::string &value);
     Script &BeginGet(node_id node, const std::string &key);
@@ -91,15 +99,16 @@ class Script
 
     Script &Crash(node_id node);
     Script &Restart(node_id node);
-    Script &RestartEmpty(node_id node); // with its next disk
+    Script &RestartEmpty(node_id node); // restarts the node on a new disk
     Script &Pause(node_id node);
     Script &Resume(node_id node);
     Script &Cut(node_id from, node_id to);
     Script &Join(node_id from, node_id to);
-    // Lab 4's store: waits until every hint is home and all replicas of each key, or
-    // of this one, hold the same. All nodes have to be up.
+    // Waits until all hints have been delivered and the replicas agree on
+    // `key`, or on every key if `key` is empty. Requires the lab 4 store, with
+    // all nodes up.
     Script &Rest(const std::string &key = "");
-    // Both ways.
+    // These cut or restore the links in both directions.
     Script &CutOff(node_id node, const std::vector<node_id> &others);
     Script &JoinTo(node_id node, const std::vector<node_id> &others);
 

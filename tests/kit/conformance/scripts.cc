@@ -9,7 +9,8 @@ namespace judge
 namespace
 {
 
-// dynamo-node has every number in its range, also one that is ignored.
+// dynamo-node validates every ring parameter, even those that the strategy
+// ignores.
 constexpr ring_config kRing = {RING_TOKENS, 8, 64, 1};
 
 Setup Register(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
@@ -39,7 +40,7 @@ std::string AllBytes()
     return bytes;
 }
 
-// ---- Nothing fails ----
+// ---- No faults ----
 
 Script NothingIsNotEmpty(const std::string &name, const Setup &setup)
 {
@@ -89,7 +90,7 @@ Script ManyKeys()
     return script;
 }
 
-// ---- What is no request, and what just is one ----
+// ---- Invalid and borderline requests ----
 
 Script BadRequests()
 {
@@ -117,7 +118,7 @@ Script AnyBytes()
     return script;
 }
 
-// ---- Nodes fail ----
+// ---- Node failures ----
 
 Script OneNodeDown(const std::string &name, const Setup &setup)
 {
@@ -126,7 +127,7 @@ Script OneNodeDown(const std::string &name, const Setup &setup)
     script.Put(1, "x", "a").Crash(3);
     script.Get(2, "x", Value("a"));
     script.Put(1, "x", "b").Get(2, "x", Value("b"));
-    // It missed b, and must not pass on what it holds.
+    // Node 3 missed the put of "b", and must not return its stale value.
     script.Restart(3).Crash(1);
     script.Get(3, "x", Value("b")).Put(3, "x", "c");
     script.Restart(1).Get(1, "x", Value("c"));
@@ -160,7 +161,8 @@ Script AllNodesDown(const std::string &name, const Setup &setup)
     return script;
 }
 
-// A node that numbers its puts from 1 again has them taken for old ones.
+// If a node's numbering of puts started again from 1 after a crash, its new
+// puts would be mistaken for old ones.
 Script ANodeThatBeginsAgainAndAgain()
 {
     Script script("ANodeThatBeginsAgainAndAgain", Register(3, 3, 2, 2));
@@ -198,7 +200,7 @@ Script PausedNodeThatCrashes()
     return script;
 }
 
-// ---- The network fails ----
+// ---- Network failures ----
 
 Script MinorityAndMajority(const std::string &name, const Setup &setup)
 {
@@ -214,7 +216,7 @@ Script MinorityAndMajority(const std::string &name, const Setup &setup)
     return script;
 }
 
-// Node 1 is heard, but hears nothing; and the other way round.
+// First node 1 can send but not receive, and then it can receive but not send.
 Script DeafAndDumb()
 {
     Script script("DeafAndDumb", GivingUp(Register(3, 3, 2, 2)));
@@ -244,9 +246,9 @@ Script OneLinkCut()
     return script;
 }
 
-// ---- Sizes ----
+// ---- Quorum sizes ----
 
-// R + W <= N: what a node alone holds is what it answers, though it is old.
+// With R + W <= N, a partitioned node returns its own stale value.
 Script SmallQuorumsMiss()
 {
     Script script("SmallQuorumsMiss", Register(3, 3, 1, 1));
@@ -278,7 +280,7 @@ std::vector<node_id> Ids(const std::vector<uint32_t> &indexes)
     return ids;
 }
 
-// A key of which at most one of two nodes is a replica.
+// Returns a key that is replicated on at most one of the two given nodes.
 std::string KeyBeside(const Setup &setup, node_id one, node_id other)
 {
     for (int i = 0;; i++) {
@@ -292,7 +294,8 @@ std::string KeyBeside(const Setup &setup, node_id one, node_id other)
     }
 }
 
-// Every node forwards to the replicas, and nothing depends on the others.
+// Any node can coordinate a request, and the result depends only on the key's
+// replicas.
 Script FiveNodesThreeReplicas()
 {
     const Setup setup = GivingUp(Register(5, 3, 2, 2));

@@ -1,4 +1,5 @@
-// scripts.h: the scripts that must go the same way in every world.
+// scripts.h: the scripts that must produce the same results on every kind of
+// cluster.
 #pragma once
 
 #include "kit/conformance/script.h"
@@ -8,7 +9,8 @@
 namespace judge
 {
 
-// Each has a name of its own, of messages. Of lab 2's programs, lab 3's, and lab 4's.
+// Return the scripts for labs 2, 3 and 4, respectively. Every script has a
+// unique name.
 std::vector<Script> Scripts();
 std::vector<Script> VersionScripts();
 std::vector<Script> FailureScripts();

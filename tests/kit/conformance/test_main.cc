@@ -1,9 +1,10 @@
-// test_main.cc: the conformance tests.
+// test_main.cc: the entry point of the conformance tests.
 //
-//     conformance-test --node=PROGRAM --direct=PROGRAM --host=PROGRAM
-//                      --lab=FILE [--seed=N] [--gtest_...]
+//       conformance-test --node=PROGRAM --direct=PROGRAM --host=PROGRAM
+//                        --lab=FILE [--seed=N] [--gtest_...]
 //
-// --node: dynamo-node; --direct: conformance-direct; --host: the lab's host.
+// --node is the path of dynamo-node, --direct is the path of
+// conformance-direct, and --host is the path of the lab's host.
 #include "harness/api/graded_test.h"
 #include "harness/base/lab_file.h"
 #include "harness/base/options.h"

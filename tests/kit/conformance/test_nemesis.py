@@ -1,4 +1,5 @@
-"""The scripts that come with the kit: the reference stands them, the same way twice."""
+"""Checks that the reference passes the bundled fault scripts, and does so reproducibly.
+"""
 
 from __future__ import annotations
 
@@ -13,21 +14,23 @@ ROOT = Path(__file__).resolve().parents[3]
 SCRIPTS = sorted((ROOT / "tests/nemesis").glob("*.nemesis"))
 HOSTS = ROOT / "build/hosts/solution"
 SLUGS = {"lab3": "lab3-vclock", "lab4": "lab4-failure"}
-# Each draws crashes, cuts and the rest, and so can follow any that spares the disks.
+# These tests enable all network and node faults, so they can run any script that has no
+# disk faults.
 TESTS = [
     ("lab3", "Store.LosesNothingWhileNodesCrash"),
     ("lab4", "SloppyStore.LosesNothingWhateverFails"),
     ("lab4", "Replicas.AgreeInTheEndWhateverFails"),
 ]
 MEMBERSHIP = ("lab4", "Membership.LosesNothingWhateverFails")
-JOINS = "grow-and-shrink"  # the script in which nodes join, for MEMBERSHIP alone
+# Only MEMBERSHIP can run this script, because it adds nodes to the cluster.
+JOINS = "grow-and-shrink"
 PLAYED = [
     (*test, script)
     for script in SCRIPTS
     for test in [*TESTS, MEMBERSHIP]
     if script.stem != JOINS or test == MEMBERSHIP
 ]
-# In hosts of its own a run of lab 4 takes ten seconds.
+# A lab 4 run takes ten seconds with isolated nodes, so only a subset runs by default.
 PLAYED_TWICE = [
     (lab, test, script)
     for lab, test, script in PLAYED
@@ -38,7 +41,7 @@ CASES = 300 if THOROUGH else 60
 
 
 def run(lab: str, program: list[str], test: str, script: Path, *flags: str) -> str:
-    """What a program says on descriptor 3, where an explorer reports."""
+    """Runs a test with a fault script and returns the report from descriptor 3."""
     done = subprocess.run(
         ["sh", "-c", 'exec "$@" 3>&1 >&2', "sh", *program]
         + [f"--lab={ROOT / 'labs' / SLUGS[lab] / 'lab.toml'}", "--steps="]
@@ -97,7 +100,7 @@ def test_both_worlds_play_it_alike(
 
 
 def judged(test: str, script: Path) -> subprocess.CompletedProcess[str]:
-    """A public test of lab 3, run as by `make test-lab3 NEMESIS=...`."""
+    """Runs a public test of lab 3, as `make test-lab3 NEMESIS=...` does."""
     return subprocess.run(
         [ROOT / "build/judge/lab3-public", f"--host={HOSTS / 'lab3' / 'host'}"]
         + [f"--lab={ROOT / 'labs' / SLUGS['lab3'] / 'lab.toml'}", "--steps="]
@@ -128,7 +131,7 @@ def test_a_node_that_is_not_there_is_told(tmp_path: Path) -> None:
     assert sentence in done.stdout, done.stdout
 
 
-# Else a script seems to have done no harm where nobody looked at it.
+# A test that silently ignored the script would make the script look harmless.
 @pytest.mark.parametrize(
     ("test", "why"),
     [

@@ -1,4 +1,4 @@
-"""The same choices give the same trace: direct or isolated, once or again."""
+"""Checks that a seed always produces the same trace, on direct and isolated nodes."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ def direct_of(lab: str) -> Path:
     return HOSTS / f"{lab}-direct"
 
 
-# Only what does nothing but run a world can be run in the direct one (explore.h).
+# Direct nodes support only tests that do nothing but run a simulation (explore.h).
 def worlds(lab: str) -> list[str]:
-    """The public tests of a lab that run a cluster, and nothing else."""
+    """Returns the lab's public tests that only run a simulated cluster."""
     return [
         test
         for test, text in world_tests(lab_of(lab), "public").items()
         if text.startswith("GRADED_WORLD")
-        and "LoneNode" not in text  # that is no cluster
+        and "LoneNode" not in text  # a single node is not a cluster
         and not test.startswith("CartStore.")
     ]
 
@@ -56,7 +56,7 @@ def built() -> None:
 
 
 def run(lab: str, program: list[str], test: str, seed: int, trace: Path) -> list[str]:
-    """The lines of one run's trace; which world it was is left out."""
+    """Runs one case and returns the lines of its trace, without the "world" field."""
     done = subprocess.run(
         program
         + [f"--gtest_filter={test}", f"--lab={lab_of(lab).path}", f"--seed={seed}"]
@@ -84,7 +84,7 @@ def direct(lab: str, test: str, seed: int, folder: Path) -> list[str]:
 
 
 def check_same(one: list[str], other: list[str], what: str) -> None:
-    """Shows the first difference alone: traces are long."""
+    """Fails if the traces differ, and shows only the first difference."""
     for number, (before, after) in enumerate(zip(one, other), start=1):
         if before != after:
             pytest.fail(f"{what}, line {number}:\n  {before}  {after}", pytrace=False)
@@ -107,7 +107,7 @@ def test_a_seed_has_one_trace(lab: str, test: str, seed: int, tmp_path: Path) ->
     check_same(together, direct(lab, test, seed, tmp_path), "direct, once and again")
 
 
-# Were the seed not heeded, all of the above would say nothing.
+# The test above would pass trivially if the seed were ignored.
 def test_another_seed_has_another_trace(tmp_path: Path) -> None:
     test = "Register.IsLinearizableWhileNodesCrash"
     seeds = SEEDS["lab2"]

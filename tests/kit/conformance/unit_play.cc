@@ -1,4 +1,5 @@
-// unit_play.cc: the scripts, and what plays them in a simulated world, compiled as one.
+// unit_play.cc: unity build of the conformance scripts and the code that runs
+// them in the simulator.
 #include "failure_scripts.cc"
 #include "play.cc"
 #include "script.cc"

@@ -1,4 +1,4 @@
-// unit_tests.cc: the comparison of worlds, compiled as one.
+// unit_tests.cc: unity build of the conformance tests.
 #include "comparison.cc"
 #include "comparison_test.cc"
 #include "conformance_test.cc"

@@ -1,4 +1,5 @@
-// version_scripts.cc: scripts for stores with siblings and contexts.
+// version_scripts.cc: conformance scripts for stores with siblings and
+// contexts.
 #include "kit/conformance/scripts.h"
 
 #include "harness/world/scenes.h"
@@ -54,7 +55,7 @@ Script TwoWhoHaveReadTheSame(const std::string &name, const Setup &setup,
     return script;
 }
 
-// Nobody has read anything: all stay, those of one value too.
+// Puts without a context all become siblings, even if their values are equal.
 Script WhoHasReadNothing()
 {
     Script script("WhoHasReadNothing", Store("dvv", 3, 3, 2, 2));
@@ -103,7 +104,8 @@ Script TwoOfThreeDown()
     return script;
 }
 
-// Each side takes its own; when they meet, nothing is lost.
+// Each side of the partition accepts a put, and both values survive when the
+// partition heals.
 Script VersionsOfTwoSides()
 {
     Script script("VersionsTwoSidesOfACut", Store("dvv", 3, 3, 3, 1));
@@ -127,7 +129,7 @@ Script AllNodesDown()
         script.Crash(node);
     for (node_id node = 1; node <= 3; node++)
         script.Restart(node);
-    // The coordinator counts on from what it has stored.
+    // The coordinator must continue from the counter that it stored.
     script.PutAfter("a", 2, "x", "d").Get(1, "x", Values({"b", "c", "d"}));
     return script;
 }

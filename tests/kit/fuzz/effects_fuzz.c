@@ -1,7 +1,8 @@
-/* effects_fuzz.c: any bytes, read as the effects that a host process sends.
+/* effects_fuzz.c: a libFuzzer target for the decoder of the effect lists that a
+ * host process sends.
  *
- * What is read must keep to effects.h and encode to bytes that read as the
- * same. By libFuzzer. */
+ * Any input that decodes successfully must satisfy effects.h and survive an
+ * encode/decode round trip unchanged. */
 #include "dynamo/err.h"
 #include "env/effects_codec.h"
 

@@ -1,7 +1,9 @@
-/* message_fuzz.c: any bytes, read as a message, a request and a reply.
+/* message_fuzz.c: a libFuzzer target for the message, request and reply
+ * decoders.
  *
- * What is read must encode to bytes that read as the same: then nothing in it
- * depends on anything but what the decoder has checked. By libFuzzer. */
+ * Any input that decodes successfully must survive an encode/decode round trip
+ * unchanged. This shows that the result depends only on data that the decoder
+ * has validated. */
 #include "wire/wire.h"
 
 #include <stdlib.h>
@@ -15,7 +17,7 @@ static void must(int holds)
         abort();
 }
 
-/* A block of at least one byte, which the caller frees. */
+/* Allocates a buffer of at least one byte. The caller must free it. */
 static uint8_t *room_for(size_t size)
 {
     uint8_t *room = malloc(size > 0 ? size : 1);
@@ -39,7 +41,7 @@ static void try_message(struct slice bytes)
     if (message_decode(&first, bytes) != DYN_OK)
         return;
     must(strcmp(message_label(first.kind), "?") != 0);
-    /* Those are about no key. */
+    /* Only these kinds of message have no key. */
     must(first.key.size >= 1 || first.kind == MESSAGE_PING ||
          first.kind == MESSAGE_PONG || first.kind == MESSAGE_ASK_TREE ||
          first.kind == MESSAGE_TREE || first.kind == MESSAGE_ASK_VIEW ||

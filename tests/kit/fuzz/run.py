@@ -1,10 +1,10 @@
-"""Runs the fuzzers, each on a number of inputs, and says how they ended.
+"""Runs each fuzzer for a fixed number of inputs and reports the results.
 
-What a run finds interesting stays in build/fuzz/corpus/NAME, and the next goes on
-from there. An input that fails is kept as build/fuzz/NAME-crash-...; the program
-with that file as its argument runs it again.
+Interesting inputs are kept in build/fuzz/corpus/NAME, and later runs start from them. A
+failing input is saved as build/fuzz/NAME-crash-HASH. To reproduce the failure, pass
+that file to the fuzzer as an argument.
 
-    run.py --programs build/fuzz [--only message,world] [--runs 100000] [--seed 1]
+      run.py --programs build/fuzz [--only message,world] [--runs 100000] [--seed 1]
 """
 
 from __future__ import annotations
@@ -15,13 +15,13 @@ import subprocess
 import sys
 from pathlib import Path
 
-# How many inputs of `--runs` each takes: a world is a thousand times slower than
-# reading a message.
+# The fraction of `--runs` that each fuzzer gets. Simulating a cluster is about a
+# thousand times slower than decoding a message.
 SHARES = {"message": 1.0, "effects": 1.0, "world": 0.01}
 
 
 def corpus(programs: Path, name: str) -> Path:
-    """The folder of inputs to begin with; valid ones, where bytes mean something."""
+    """Returns a fuzzer's corpus folder, creating and seeding it if necessary."""
     folder = programs / "corpus" / name
     if not folder.exists():
         folder.mkdir(parents=True)
@@ -31,7 +31,7 @@ def corpus(programs: Path, name: str) -> Path:
 
 
 def fuzz(programs: Path, name: str, runs: int, seed: int) -> bool:
-    """Whether the fuzzer came to its end without a finding."""
+    """Runs one fuzzer, and returns True if it found no failures."""
     longest = 2000 if name == "world" else 4096
     command = [str(programs / name), f"-runs={runs}", f"-seed={seed}"]
     command += [f"-max_len={longest}", "-timeout=60", "-rss_limit_mb=4096"]
@@ -54,7 +54,7 @@ def fuzz(programs: Path, name: str, runs: int, seed: int) -> bool:
 
 
 def main() -> int:
-    """1 if anything was found."""
+    """Returns 1 if any fuzzer failed, and 0 otherwise."""
     parser = argparse.ArgumentParser(description="Run the fuzzers.")
     parser.add_argument("--programs", type=Path, required=True)
     parser.add_argument("--only", default=",".join(SHARES), help="names, with commas")

@@ -1,9 +1,10 @@
-/* seeds.c: what the fuzzers begin with: one valid example of everything.
+/* seeds.c: generates the fuzzers' seed corpus, with one valid example of each
+ * kind of input.
  *
- *     seeds message FOLDER    messages of every kind, requests, replies
- *     seeds effects FOLDER    effects of every kind, alone and together
+ *       seeds message FOLDER    messages of every kind, requests and replies
+ *       seeds effects FOLDER    effects of every kind, singly and as one list
  *
- * Writes FOLDER/0, FOLDER/1, ...; the folder has to exist. */
+ * Writes the files FOLDER/0, FOLDER/1 and so on. The folder must exist. */
 #include "dynamo/err.h"
 #include "env/effects_codec.h"
 #include "store/store.h"
@@ -80,7 +81,7 @@ static void write_messages(struct seeds *seeds)
     write_seed(seeds, room, reply_encode(&reply, room, sizeof room));
 }
 
-/* One of each kind. */
+/* Records one effect of each kind. */
 static void record(struct env *env)
 {
     const struct message message = {

@@ -1,9 +1,10 @@
-// world_fuzz.cc: any bytes, taken as the choices of a world: what clients do,
-// what befalls messages and nodes, or whichever message comes next.
+// world_fuzz.cc: a libFuzzer target that uses its input as the choices of a
+// simulation. The choices determine the client operations, and either the
+// faults or the delivery order.
 //
-// The reference register must be linearizable in each. By libFuzzer, which is led
-// by the code that a run reaches, the student's side of it included, to faults
-// that chance seldom finds.
+// The reference register must be linearizable in every run. Coverage feedback,
+// which includes the register's code, guides the fuzzer to combinations of
+// faults that random testing rarely finds.
 #include "check/linearizable.h"
 #include "harness/api/graded_test.h"
 #include "harness/base/options.h"

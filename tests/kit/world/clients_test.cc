@@ -1,4 +1,4 @@
-// clients_test.cc: what clients are recorded to have asked, and when.
+// clients_test.cc: tests simulated clients and the history of their operations.
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>
@@ -11,8 +11,8 @@ namespace
 
 TEST(Clients, AreRecordedInRealTimeOrder)
 {
-    // Else a checker takes two operations for concurrent of which one came
-    // first, or the other way round, and its verdict is worth nothing.
+    // The checkers rely on the history to decide which operations are
+    // concurrent. If the order were wrong, their verdicts would be meaningless.
     auto setup = ToldWorld(2);
     setup.faults.jitter_us = 3000;
     setup.read_at_the_end = true;
@@ -34,7 +34,8 @@ TEST(Clients, AreRecordedInRealTimeOrder)
             world.Run();
             history = world.Operations();
         });
-        std::map<int, uint64_t> returned; // of each client, the last
+        // each client's most recent return event
+        std::map<int, uint64_t> returned;
 
         ASSERT_EQ(history.size(), 17u);
         for (const TraceEvent &event : OfKind(trace, "invoke")) {
@@ -58,7 +59,7 @@ TEST(Clients, AreRecordedInRealTimeOrder)
 
 TEST(Clients, AreToldWhatTheNodeAnswers)
 {
-    // Else gets are judged by what nobody said.
+    // The history must record the values that the node actually returned.
     Trial trial(nullptr, Choices(1));
     World world(trial, ToldWorld(2));
 
@@ -79,7 +80,8 @@ TEST(Clients, AreToldWhatTheNodeAnswers)
 
 TEST(Clients, HearOnlyTheFirstAnswer)
 {
-    // Else an operation ends twice, and its client does two things at a time.
+    // Otherwise an operation would complete twice, and its client would have
+    // two operations in flight.
     Trial trial(nullptr, Choices(1));
     World world(trial, ToldWorld(2));
 
@@ -94,7 +96,7 @@ TEST(Clients, HearOnlyTheFirstAnswer)
 
 TEST(Clients, ThinkAsLongAsTheyWereToldTo)
 {
-    // Else clients that were to meet do not.
+    // Tests rely on these delays to make operations overlap.
     const Trace trace = TraceOf(
         Choices(1), OneClient(ToldWorld(1), {Tell(0, "timer 5 {reply}", 20),
                                              Tell(0, "reply", 30)}));
@@ -108,7 +110,8 @@ TEST(Clients, ThinkAsLongAsTheyWereToldTo)
 
 TEST(Clients, AskTheNextNodeWhenOneIsDown)
 {
-    // Else a crash stops all clients of the node, and less is tested.
+    // Otherwise a crash would stall all of the node's clients, and the run
+    // would test less.
     Trial trial(nullptr, Choices(1));
     World world(trial, ToldWorld(3));
 
@@ -123,7 +126,8 @@ TEST(Clients, AskTheNextNodeWhenOneIsDown)
 
 TEST(Clients, ReadEveryKeyThroughEveryNodeAtTheEnd)
 {
-    // Else what is lost in the end goes unseen.
+    // Without the final reads, a write that is lost late in the run would go
+    // undetected.
     auto setup = ToldWorld(2);
     setup.read_at_the_end = true;
     Trial trial(nullptr, Choices(1));
@@ -142,7 +146,7 @@ TEST(Clients, ReadEveryKeyThroughEveryNodeAtTheEnd)
                         {"x", 1}, {"x", 2}, {"y", 1}, {"y", 2}}));
 }
 
-// ---- Order::Chosen: the order of deliveries is a choice ----
+// ---- Order::Chosen: the delivery order is a choice ----
 
 Setup Chosen(uint32_t losses, uint32_t crashes)
 {
@@ -159,7 +163,8 @@ const char kThree[] =
 
 TEST(Chosen, ReachesEveryOrderOfDeliveries)
 {
-    // Else a race that shows in one order only is never run.
+    // Otherwise a race that needs one particular ordering would never be
+    // exercised.
     std::set<std::vector<std::string>> orders;
 
     for (uint64_t seed = 0; seed < 200; seed++)
@@ -174,10 +179,10 @@ TEST(Chosen, ReachesEveryOrderOfDeliveries)
 
 TEST(Chosen, KeepsToTheMostLossesAndCrashes)
 {
-    // Else a test that bears one crash is given two.
+    // Otherwise a test that tolerates only one crash could get two.
     for (uint32_t losses = 0; losses <= 2; losses++)
         for (uint32_t crashes = 0; crashes <= 2; crashes++) {
-            size_t lost = 0, crashed = 0; // in the worst case
+            size_t lost = 0, crashed = 0; // the maximum over all seeds
 
             for (uint64_t seed = 0; seed < 100; seed++) {
                 const Trace trace = TraceOf(

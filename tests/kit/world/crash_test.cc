@@ -1,4 +1,5 @@
-// crash_test.cc: what a crash takes, and what it must not.
+// crash_test.cc: tests which state a simulated crash destroys and which state
+// survives.
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>
@@ -9,7 +10,8 @@ namespace judge
 namespace
 {
 
-// One node that crashes, in its next handler, after 5 ms.
+// Returns a setup with a single crash, which occurs in the victim's first
+// handler after 5 ms.
 Setup OneCrash(uint32_t nodes = 1)
 {
     auto setup = ToldWorld(nodes);
@@ -31,7 +33,8 @@ bool IsEffect(const TraceEvent &event)
 
 TEST(Crash, ComesBetweenAnyTwoEffectsOfAHandler)
 {
-    // Else a node that must put before it answers is never caught in between.
+    // Otherwise a node that replies before it writes would never crash between
+    // the two steps.
     std::map<std::vector<std::string>, int> seen;
     const std::vector<std::string> all = {"note",   "put",    "send", "timer",
                                           "cancel", "delete", "reply"};
@@ -66,7 +69,7 @@ TEST(Crash, ComesBetweenAnyTwoEffectsOfAHandler)
 
 TEST(Crash, LeavesOnlyTheStore)
 {
-    // Else a node that keeps in memory what it must store passes.
+    // Otherwise a node that keeps durable state only in memory would pass.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(1));
         const std::string script = "count; dump; put boot dump; put a b; reply";
@@ -85,12 +88,13 @@ TEST(Crash, LeavesOnlyTheStore)
 
 TEST(Crash, LosesAnySuffixOfUnsyncedWritesAndNothingElse)
 {
-    // Else what was put but not yet sent or answered always survives, or is lost
-    // out of order, or more is lost than a disk may lose.
+    // A crash may lose the writes made since the last send or reply, starting
+    // with the most recent. It must not lose any others.
     std::map<std::string, int> held;
 
     for (uint64_t seed = 0; seed < 400; seed++) {
-        // The crash comes in a later handler; the second life tells what it has.
+        // The crash occurs in a later handler. After the restart, the node logs
+        // the contents of its store.
         const Trace trace = TraceOf(
             Choices(seed),
             OneClient(
@@ -111,7 +115,8 @@ TEST(Crash, LosesAnySuffixOfUnsyncedWritesAndNothingElse)
 
 TEST(Crash, ByTheTestLosesAllThatIsUnsynced)
 {
-    // Else tests that crash a node at a chosen moment prove nothing of syncs.
+    // Tests that crash a node at a specific point rely on this to detect a
+    // missing sync.
     Trial trial(nullptr, Choices(1));
     World world(trial, ToldWorld(1));
 
@@ -124,8 +129,9 @@ TEST(Crash, ByTheTestLosesAllThatIsUnsynced)
 
 TEST(Crash, KeepsWhatWasPutBeforeAnythingLeft)
 {
-    // Else an acknowledged write is lost through no fault of the node's, or the
-    // world is too kind to one that acknowledges first.
+    // Writes that precede a send or reply must survive, or a correct node would
+    // lose acknowledged data. Later writes must sometimes be lost, or a node
+    // that acknowledges too early would pass.
     int told = 0, answered = 0, lost_later = 0;
 
     for (uint64_t seed = 0; seed < 400; seed++) {
@@ -152,14 +158,14 @@ TEST(Crash, KeepsWhatWasPutBeforeAnythingLeft)
         answered += world.Operations()[0].returned != kNever;
         lost_later += stored.count("b") && !stored.count("c");
     }
-    EXPECT_GT(told, 10); // a crash came after the message had left
+    EXPECT_GT(told, 10); // some crashes occurred after the message was sent
     EXPECT_GT(answered, 10);
     EXPECT_GT(lost_later, 10);
 }
 
 TEST(Crash, LosesNothingThatWasSyncedHoweverOften)
 {
-    // Else a second crash takes what the first one left on the disk.
+    // A second crash must not lose writes that survived the first.
     auto setup = ToldWorld(2);
     setup.faults.strike = 300;
     setup.faults.strikes_most = 100;
@@ -175,7 +181,7 @@ TEST(Crash, LosesNothingThatWasSyncedHoweverOften)
                          "{}; del a; put b 3; put c 4}; send 2 {}; timer "
                          "900 {reply}"),
                  Tell(1, "reply", 900)}));
-        std::vector<Entries> states = {{}}; // after each write, of node 1
+        std::vector<Entries> states = {{}}; // node 1's store after each write
         size_t synced = 0;
 
         for (const TraceEvent &event : trace.events) {
@@ -203,8 +209,8 @@ TEST(Crash, LosesNothingThatWasSyncedHoweverOften)
 
 TEST(Crash, MakesPendingRequestsUnknownAndTheClientGoesOn)
 {
-    // Else clients wait for ever for a node that forgot them, or count a put
-    // that may have happened as refused.
+    // Otherwise a client would wait forever for a reply from a crashed node, or
+    // would treat a put that may have taken effect as failed.
     auto setup = OneCrash();
     Trial trial(nullptr, Choices(1));
     World world(trial, setup);
@@ -222,8 +228,8 @@ TEST(Crash, MakesPendingRequestsUnknownAndTheClientGoesOn)
 
 TEST(Crash, AbandonsRequestsInTheOrderInWhichTheyWereAsked)
 {
-    // Else the order is a hash table's, and the same case goes another way on
-    // another machine.
+    // If the order came from a hash table, the same case could run differently
+    // on another machine.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(1));
 
@@ -241,8 +247,8 @@ TEST(Crash, AbandonsRequestsInTheOrderInWhichTheyWereAsked)
 
 TEST(Crash, ThatComesLateIsAlsoFollowedByARestart)
 {
-    // Else a node that handles little is down for the rest of the faults: its
-    // crash comes after the restart that was meant for it.
+    // An idle node may not run a handler, and so may not crash, until after its
+    // planned restart time. It must still be restarted during the fault phase.
     for (uint64_t seed = 0; seed < 50; seed++) {
         const Trace trace = TraceOf(
             Choices(seed),

@@ -1,4 +1,4 @@
-// determinism_test.cc: a case that failed can be seen again.
+// determinism_test.cc: tests that simulated runs are reproducible.
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>
@@ -21,7 +21,8 @@ Faults AllFaults()
     return faults;
 }
 
-// Three nodes that talk for half a second, under every fault.
+// Runs three nodes that exchange messages for half a second, with network and
+// node faults enabled.
 void Talk(Trial &t, uint64_t *digest)
 {
     auto setup = ToldWorld(3);
@@ -41,8 +42,7 @@ void Talk(Trial &t, uint64_t *digest)
 
 TEST(Determinism, SameChoicesGiveTheSameTraceAndDigest)
 {
-    // Else a failure that is printed with its seed is not found again, and
-    // shrinking compares runs that have nothing to do with each other.
+    // Reproducing a failure from its seed and shrinking it both depend on this.
     std::set<std::string> traces;
     std::set<uint64_t> digests;
 
@@ -62,12 +62,12 @@ TEST(Determinism, SameChoicesGiveTheSameTraceAndDigest)
         digests.insert(first);
     }
     EXPECT_EQ(traces.size(), 20u);
-    EXPECT_GT(digests.size(), 10u); // times are not part of it
+    EXPECT_GT(digests.size(), 10u); // the digest does not include times
 }
 
 TEST(Determinism, TracingDoesNotChangeTheRun)
 {
-    // Else the trace that is made of a failing case shows another run.
+    // Otherwise the trace of a failing case would show a different run.
     for (uint64_t seed = 1; seed <= 20; seed++) {
         uint64_t traced = 0, silent = 0;
         Trial trial(nullptr, Choices(seed));
@@ -82,7 +82,8 @@ TEST(Determinism, TracingDoesNotChangeTheRun)
 
 TEST(Determinism, DigestSeesEveryEffect)
 {
-    // Else two processes that do different things pass for deterministic.
+    // Otherwise two runs with different effects could pass the determinism
+    // check.
     std::set<uint64_t> digests;
     const std::vector<std::string> scripts = {"reply",
                                               "put a b; reply",
@@ -111,7 +112,7 @@ TEST(Determinism, DigestSeesEveryEffect)
 
     for (const std::string &script : scripts)
         run({Tell(0, script)});
-    // Answers that differ in their values only.
+    // These replies differ only in their values.
     for (const char *const key : {"a", "b", "none"})
         run({Tell(0, "put a x; put b y; reply"), {false, key, "", 0, 0}});
 
@@ -120,8 +121,8 @@ TEST(Determinism, DigestSeesEveryEffect)
 
 TEST(Determinism, TwoLivesDrawDifferentRandomNumbers)
 {
-    // Else a node that names its operations at random gives an old name again
-    // after a crash, and is failed for what no real node would do.
+    // Otherwise a node that picks random operation numbers would reuse them
+    // after a crash, which would not happen on a real node.
     const Ran ran = RunOf(Choices(std::vector<uint64_t>{}), [](Trial &t) {
         World world(t, ToldWorld(2));
 
@@ -144,7 +145,7 @@ TEST(Determinism, TwoLivesDrawDifferentRandomNumbers)
 
 TEST(Determinism, AllZeroIsTheDullRun)
 {
-    // Else shrinking towards 0 brings faults in instead of taking them out.
+    // Shrinking moves choices towards 0, so choice 0 must never inject a fault.
     uint64_t digest = 0;
     const Trace trace = TraceOf(Choices(std::vector<uint64_t>{}),
                                 [&](Trial &t) { Talk(t, &digest); });

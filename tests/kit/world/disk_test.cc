@@ -1,5 +1,5 @@
-// disk_test.cc: disks that are lost, that are full, that fail: what that takes, and what
-// it must not.
+// disk_test.cc: tests the simulation of lost disks, full disks and failed
+// syncs.
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>
@@ -9,7 +9,8 @@ namespace judge
 namespace
 {
 
-// A look every 5 ms, each of which strikes; only at disks.
+// Returns a setup that injects a fault every 5 ms, up to `strikes` times. The
+// caller enables the disk faults that it needs.
 Setup DiskWorld(uint32_t nodes, uint32_t strikes)
 {
     auto setup = ToldWorld(nodes);
@@ -19,7 +20,8 @@ Setup DiskWorld(uint32_t nodes, uint32_t strikes)
     return setup;
 }
 
-// A node with "mark" in its store holds what `script` puts.
+// Sets Setup::held so that a node counts as holding the value `script` if its
+// store contains the key "mark".
 void HoldsByMark(Setup *setup, const std::string &script)
 {
     setup->held = [script](const NodeSetup &, const Entries &disk,
@@ -33,7 +35,7 @@ void HoldsByMark(Setup *setup, const std::string &script)
 
 TEST(LostDisk, TakesAllThatWasOnItAndTheNextOneIsEmpty)
 {
-    // Else what a node has after it is what it had before, or it does not know.
+    // After a wipe, the node must have an empty store and a higher disk number.
     auto setup = DiskWorld(1, 1);
     setup.faults.wipes = 1;
     HoldsByMark(&setup, "");
@@ -46,12 +48,14 @@ TEST(LostDisk, TakesAllThatWasOnItAndTheNextOneIsEmpty)
 
     EXPECT_EQ(world.DiskOf(0), 2u);
     EXPECT_EQ(world.Stored(0), Entries{});
-    EXPECT_TRUE(Succeeded(world.Operations().back())); // it is up again
+    // The node has restarted.
+    EXPECT_TRUE(Succeeded(world.Operations().back()));
 }
 
 TEST(LostDisk, IsNeverTheLastThatHoldsWhatWasAcknowledged)
 {
-    // Else the store is blamed for what no store can keep.
+    // No store can survive the loss of every copy, so the simulator must never
+    // wipe the last one.
     const std::string script = "put mark 1; send 2 {put mark 1}; reply";
     uint32_t lost = 0, holders = 0;
 
@@ -74,13 +78,13 @@ TEST(LostDisk, IsNeverTheLastThatHoldsWhatWasAcknowledged)
         holders += marks == 1;
     }
     EXPECT_GT(lost, 400u);
-    EXPECT_GT(holders, 100u); // copies were lost, and only the last one kept
+    EXPECT_GT(holders, 100u); // in many runs, only the last copy survived
 }
 
 TEST(LostDisk, IsNeverTheLastThatHoldsWhatMayYetBeAcknowledged)
 {
-    // Otherwise a node rightly acknowledges a put that no node holds any more: it was told
-    // that another holds it.
+    // Otherwise a correct coordinator could acknowledge a put after its only
+    // replica had been wiped.
     const std::string script = "send 2 {put mark 1}; timer 300 {reply}";
     uint32_t acknowledged = 0, lost = 0;
 
@@ -105,7 +109,8 @@ TEST(LostDisk, IsNeverTheLastThatHoldsWhatMayYetBeAcknowledged)
 
 TEST(LostDisk, MayBeOneWhoseValueWasReplacedElsewhere)
 {
-    // Else hardly any disk may be lost where clients go on to put.
+    // Otherwise hardly any disk could be wiped in a run where clients keep
+    // overwriting values.
     const std::string a = "times 1 {reply; note a}",
                       b = "times 1 {reply; note b}";
     auto setup = DiskWorld(2, 1);
@@ -137,8 +142,9 @@ TEST(LostDisk, MayBeOneWhoseValueWasReplacedElsewhere)
 
 TEST(LostDisk, TakesWithItWhatTheNodeHadSent)
 {
-    // Otherwise another node drops its copy because of one that was on that disk.
-    // One message that is on its way, and two that wait for nodes that are paused.
+    // Otherwise another node could delete its copy after a late acknowledgement
+    // from the wiped node. Here one message is in flight, and two are queued at
+    // paused nodes.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(4));
 
@@ -157,7 +163,8 @@ TEST(LostDisk, TakesWithItWhatTheNodeHadSent)
         EXPECT_EQ(world.Stored(1).count("told"), 0u);
         EXPECT_EQ(world.Stored(2).count("told"), 0u);
         EXPECT_EQ(world.Stored(3).count("told"), 0u);
-        EXPECT_EQ(world.Stored(0).count("told"), 1u); // sent to it
+        // Messages addressed to the wiped node are still delivered.
+        EXPECT_EQ(world.Stored(0).count("told"), 1u);
     });
 
     for (size_t i = 0; i < 3; i++)
@@ -166,7 +173,8 @@ TEST(LostDisk, TakesWithItWhatTheNodeHadSent)
 
 TEST(LostDisk, ComesSoOftenAtMostAndNotWhereNothingSaysWhoHoldsWhat)
 {
-    // Else a run runs out of disks, or acknowledged writes are lost unseen.
+    // Without the limit, a node could run out of disk numbers. Without
+    // Setup::held, a wipe could destroy the last copy of an acknowledged write.
     for (uint64_t seed = 0; seed < 50; seed++)
         for (const bool known : {false, true}) {
             auto setup = DiskWorld(3, 100);
@@ -183,7 +191,7 @@ TEST(LostDisk, ComesSoOftenAtMostAndNotWhereNothingSaysWhoHoldsWhat)
 
 TEST(LostDisk, IsNoneWhenAllChoicesAreTheDullOnes)
 {
-    // Else runs with lost disks do not shrink to those that matter.
+    // Otherwise shrinking could not remove irrelevant disk faults.
     auto setup = DiskWorld(2, 100);
     setup.faults.wipes = 2;
     setup.faults.full_disks = setup.faults.write_errors = true;
@@ -202,7 +210,7 @@ TEST(LostDisk, IsNoneWhenAllChoicesAreTheDullOnes)
 
 TEST(FullDisk, EndsWhoPutsAndNothingOfItIsDone)
 {
-    // Else a node that cannot store a put acknowledges it.
+    // Otherwise a node would acknowledge a put that it could not store.
     auto setup = DiskWorld(2, 100);
     setup.faults.full_disks = true;
     uint64_t ended = 0, served = 0;
@@ -214,7 +222,7 @@ TEST(FullDisk, EndsWhoPutsAndNothingOfItIsDone)
                               Tell(0, "put a 1; send 2 {}; reply"),
                               Tell(1, "reply", 600)}));
         bool full = false;
-        size_t done = 0; // in the handler that is on
+        size_t done = 0; // effects applied in the current handler
 
         for (const TraceEvent &event : trace.events) {
             if (event.n != 1u)
@@ -239,19 +247,20 @@ TEST(FullDisk, EndsWhoPutsAndNothingOfItIsDone)
         }
     }
     EXPECT_GT(ended, 20u);
-    EXPECT_GT(served, 20u); // a full disk can be read
+    EXPECT_GT(served, 20u); // reads still work on a full disk
 }
 
 TEST(FullDisk, HasRoomAgainInTheEnd)
 {
-    // Else an operation that must end cannot.
+    // Otherwise operations could not finish in the healing phase.
     for (uint64_t seed = 0; seed < 20; seed++) {
         auto setup = DiskWorld(1, 10000);
         setup.faults.full_disks = true;
         Trial trial(nullptr, Choices(seed));
         World world(trial, setup);
 
-        // It begins in the faults, and ends in the calm.
+        // The first operation starts in the fault phase and ends in the healing
+        // phase.
         world.Client(
             {Tell(0, "timer 20100 {reply}"), Tell(0, "put a 1; reply")});
         world.Run();
@@ -259,11 +268,11 @@ TEST(FullDisk, HasRoomAgainInTheEnd)
     }
 }
 
-// ---- Writes that fail ----
+// ---- Write errors ----
 
 TEST(WriteError, EndsTheNodeBeforeAnythingLeavesThatNeedsTheWrite)
 {
-    // Else what was acknowledged is not on the disk.
+    // Otherwise a node would acknowledge a write that is not on its disk.
     auto setup = DiskWorld(2, 100);
     setup.faults.write_errors = true;
     uint64_t failed = 0;
@@ -278,7 +287,8 @@ TEST(WriteError, EndsTheNodeBeforeAnythingLeavesThatNeedsTheWrite)
                           Tell(1, "reply", 600)});
             world.Run();
             const Entries &stored = world.Stored(0);
-            // The first needs a alone, the second both.
+            // The send requires "a" to be durable, and the reply requires both
+            // keys.
             if (Succeeded(world.Operations()[0])) {
                 EXPECT_EQ(stored.size(), 2u);
             }
@@ -296,7 +306,7 @@ TEST(WriteError, EndsTheNodeBeforeAnythingLeavesThatNeedsTheWrite)
 
 TEST(WriteError, TakesNothingThatWasSynced)
 {
-    // Else a node is blamed for what it had stored and synced.
+    // Otherwise a correct node would appear to lose durable data.
     auto setup = DiskWorld(1, 100);
     setup.faults.write_errors = true;
 

@@ -1,5 +1,5 @@
-// heap_test.cc: the heap of student code in a program that explores: what it may touch, and
-// what it may not.
+// heap_test.cc: tests the heap that student code uses on direct nodes,
+// including which bytes it poisons.
 #include <gtest/gtest.h>
 
 #include <cstring>
@@ -14,7 +14,8 @@ void *host_realloc(void *old, size_t size);
 int host_posix_memalign(void **out, size_t alignment, size_t size);
 void host_free(void *address);
 
-// In place of the sanitizer's, which world-test is not linked with.
+// Stubs for the AddressSanitizer functions, since world-test is not linked with
+// the sanitizer.
 void __asan_poison_memory_region(const volatile void *address, size_t size);
 void __asan_unpoison_memory_region(const volatile void *address, size_t size);
 }
@@ -63,7 +64,8 @@ class DirectHeap : public testing::Test
   protected:
     void SetUp() override
     {
-        // Chunks of earlier tests are marked again when they are closed.
+        // Chunks left over from earlier tests are poisoned again when this heap
+        // is closed.
         watched = true;
         heap_ = direct_heap_open();
         direct_heap_enter(heap_);
@@ -80,7 +82,7 @@ class DirectHeap : public testing::Test
 
 TEST_F(DirectHeap, LetsABlockBeTouchedUntilItIsFreed)
 {
-    // A heap that is closed has forbidden all that it gave.
+    // Closing a heap poisons all the memory that it allocated.
     host_malloc(1000);
     direct_heap_close(heap_);
     heap_ = direct_heap_open();
@@ -97,7 +99,8 @@ TEST_F(DirectHeap, LetsABlockBeTouchedUntilItIsFreed)
     EXPECT_FALSE(MayTouch(block));
     EXPECT_TRUE(MayTouch(next));
     EXPECT_EQ(direct_heap_held(heap_), 1u);
-    EXPECT_NE(host_malloc(13), block); // not before the heap is closed
+    // Freed memory is not reused until the heap is closed.
+    EXPECT_NE(host_malloc(13), block);
 }
 
 TEST_F(DirectHeap, KeepsWhatABlockHoldsAsItGrows)
@@ -119,7 +122,7 @@ TEST_F(DirectHeap, KeepsWhatABlockHoldsAsItGrows)
 
 TEST_F(DirectHeap, FillsNewBlocksAlikeWhateverEarlierRunsWrote)
 {
-    // Else a run that reads new memory is not found again.
+    // Otherwise a run that reads uninitialised memory could not be reproduced.
     watched = false;
     for (int run = 0; run < 3; run++) {
         for (size_t size = 1; size < 3000; size += 7) {
@@ -136,7 +139,7 @@ TEST_F(DirectHeap, FillsNewBlocksAlikeWhateverEarlierRunsWrote)
 
 TEST_F(DirectHeap, HasRoomForManyBlocks)
 {
-    watched = false; // that takes long
+    watched = false; // tracking every byte would be too slow here
     for (int i = 0; i < 100 * 1000; i++) {
         char *const block = static_cast<char *>(host_malloc(100));
 

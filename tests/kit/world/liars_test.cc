@@ -1,4 +1,5 @@
-// liars_test.cc: that liars lie as world.h says, in messages of the contract.
+// liars_test.cc: tests that each kind of Byzantine node behaves as world.h
+// specifies and sends well-formed messages.
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>
@@ -9,8 +10,8 @@ namespace judge
 namespace
 {
 
-// Nodes 1 and 2 say the same to all liars, one after the other: what the liars
-// send back, in order.
+// Makes nodes 1 and 2 take turns sending each of `requests` to every Byzantine
+// node. Returns the Byzantine nodes' replies in order.
 std::vector<TraceEvent> Answers(const std::vector<Lie> &lies,
                                 const std::vector<std::string> &said)
 {
@@ -40,19 +41,20 @@ const char kAskVersion[] = "1 0", kRead[] = "5 0";
 
 TEST(Liars, SayNothingWhenSilent)
 {
-    // Else a quorum is found that there should not be.
+    // Otherwise a silent node could count towards a quorum.
     EXPECT_TRUE(
         Answers({Lie::Silent}, {kAskVersion, "3 7 value", kRead}).empty());
 }
 
 TEST(Liars, ForgeWhatNobodyWroteAndAllTheSame)
 {
-    // Else forgers are outvoted by each other, and a vote that counts too few
-    // passes.
+    // Forgers must collude. If their replies differed, an implementation that
+    // requires too few matching replies would pass.
     const std::vector<TraceEvent> answers =
         Answers({Lie::Forge, Lie::Silent, Lie::Forge},
                 {"3 7 value", kAskVersion, kRead});
-    std::map<uint64_t, std::map<uint64_t, std::string>> said; // by operation
+    // by operation and node
+    std::map<uint64_t, std::map<uint64_t, std::string>> said;
 
     for (const TraceEvent &event : answers) {
         if (event.label == "stored") {
@@ -76,8 +78,8 @@ TEST(Liars, ForgeWhatNobodyWroteAndAllTheSame)
 
 TEST(Liars, EquivocateBetweenThoseThatAsk)
 {
-    // Else all that are lied to agree, and cannot find out.
-    std::map<uint64_t, std::set<std::string>> told; // to whom, what
+    // An equivocating node must give each requester a different reply.
+    std::map<uint64_t, std::set<std::string>> told; // versions, by recipient
 
     for (const TraceEvent &event :
          Answers({Lie::Equivocate}, {kAskVersion, kRead})) {
@@ -96,19 +98,22 @@ TEST(Liars, EquivocateBetweenThoseThatAsk)
 
 TEST(Liars, ReplayTheFirstVersionThatTheyWereGiven)
 {
-    // Else nobody tests against answers that were true once.
+    // Replaying tests an implementation against replies that are genuine but
+    // stale.
     const std::vector<TraceEvent> answers = Answers(
         {Lie::Replay}, {kRead, "3 7 first", "3 8 second", kRead, kAskVersion});
 
     ASSERT_EQ(answers.size(), 10u);
     for (size_t i = 0; i < 2; i++) {
-        EXPECT_EQ(answers[i].label, "value"); // it was given nothing yet
+        // the node has not received a version yet
+        EXPECT_EQ(answers[i].label, "value");
         EXPECT_FALSE(answers[i].version);
         EXPECT_FALSE(answers[i].value);
     }
     EXPECT_EQ(answers[2].label, "stored");
     EXPECT_EQ(answers[2].version, "7.1");
-    EXPECT_EQ(answers[4].label, "stored"); // and it is not
+    // a lie, as the node keeps only the first version
+    EXPECT_EQ(answers[4].label, "stored");
     EXPECT_EQ(answers[4].version, "8.1");
     for (size_t i = 6; i < 8; i++) {
         EXPECT_EQ(answers[i].label, "value");
@@ -121,18 +126,20 @@ TEST(Liars, ReplayTheFirstVersionThatTheyWereGiven)
 
 TEST(Liars, AnswerTheQuestionTheyWereAsked)
 {
-    // Else a node tells a lie by its form, which a careful liar would not allow.
+    // Otherwise an implementation could detect a lie by its form, which would
+    // not work against a careful attacker.
     for (const Lie lie : {Lie::Forge, Lie::Equivocate, Lie::Replay}) {
         const std::vector<TraceEvent> answers = Answers(
             {lie}, {"3 7 v", kAskVersion, kRead, "2 7", "4 7", "6 7 v"});
 
-        ASSERT_EQ(answers.size(), 6u); // none to an answer
+        // the last three are replies, and are ignored
+        ASSERT_EQ(answers.size(), 6u);
         for (size_t i = 0; i < answers.size(); i++) {
             EXPECT_EQ(answers[i].label,
                       std::vector<std::string>(
                           {"stored", "version", "value"})[i / 2]);
             EXPECT_EQ(answers[i].key, "k");
-            // The toy asks under the number of its request.
+            // The scripted program uses the request ID as the operation number.
             EXPECT_EQ(answers[i].operation, i / 2 * 3 + i % 2 + 1);
             EXPECT_EQ(answers[i].to, 1 + i % 2);
         }
@@ -141,7 +148,7 @@ TEST(Liars, AnswerTheQuestionTheyWereAsked)
 
 TEST(Liars, ServeNoClientAndAreNotReadAtTheEnd)
 {
-    // Else a client is lied to, which no quorum can prevent.
+    // No quorum can protect a client from a Byzantine coordinator.
     auto setup = ToldWorld(3);
     setup.liars[1] = Lie::Silent;
     setup.read_at_the_end = true;

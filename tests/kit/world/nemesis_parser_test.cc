@@ -1,4 +1,4 @@
-// nemesis_parser_test.cc: scripts are read, and wrong ones are told what is wrong.
+// nemesis_parser_test.cc: tests the fault script parser and its error messages.
 #include "harness/script/fault_script.h"
 
 #include <gtest/gtest.h>
@@ -22,7 +22,7 @@ std::string ErrorOf(const std::string &text)
 
 TEST(NemesisParser, ReadsEveryKindOfLine)
 {
-    // Else what the documentation shows is refused, or means something else.
+    // Checks that the documented syntax is accepted and parsed correctly.
     const Nemesis script = ParseNemesis(
         "# a comment\n"
         "\n"
@@ -98,7 +98,8 @@ TEST(NemesisParser, ReadsBackEveryWordThatItWrites)
 
 TEST(NemesisParser, SaysWhatIsWrongAndWhatWouldBeRight)
 {
-    // Else whoever mistypes a word looks for it in our source.
+    // An error message must be enough to fix the script without reading the
+    // parser's source.
     const std::pair<const char *, const char *> wrong[] = {
         {"\n\nkill 3",
          "f.nemesis:3: expected a command, not 'kill'; there are put, get, "
@@ -182,7 +183,8 @@ TEST(NemesisParser, SaysWhatIsWrongAndWhatWouldBeRight)
 
 TEST(NemesisParser, SurvivesAnyBytes)
 {
-    // Else a file that is no script at all ends the judge without a sentence.
+    // Arbitrary input must either parse or produce a printable error message.
+    // It must never crash the judge.
     const char *const words[] = {
         "at",     "from",    "to",    "every",  "crash",
         "cut",    "pause",   "slow",  "skew",   "wipe",

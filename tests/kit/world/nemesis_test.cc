@@ -1,4 +1,5 @@
-// nemesis_test.cc: a script does what it says, and what happened comes out as one.
+// nemesis_test.cc: tests that the simulator executes fault scripts, and that it
+// records the faults of a run as a script.
 #include "kit/world/toy_world.h"
 
 #include <algorithm>
@@ -15,7 +16,8 @@ std::shared_ptr<const Nemesis> Script(const std::string &text)
     return std::make_shared<const Nemesis>(ParseNemesis(text, "f.nemesis"));
 }
 
-// Nodes that send each other something all the time, for `ms`.
+// Returns a test body in which the nodes exchange messages continuously for
+// `ms` while the fault script runs.
 Body Busy(const std::string &script, uint32_t nodes = 3, uint32_t ms = 900)
 {
     return [=](Trial &t) {
@@ -39,7 +41,8 @@ Body Busy(const std::string &script, uint32_t nodes = 3, uint32_t ms = 900)
 
 const std::string kSays = "an administrator says: ";
 
-// "crash 3 at 120" and so on: what befell nodes and links, in order.
+// Returns the node and link events of the fault phase in order, as strings such
+// as "crash 3 at 120".
 std::vector<std::string> Befell(const Trace &trace)
 {
     std::vector<std::string> told;
@@ -89,7 +92,7 @@ TEST(Nemesis, EndsFaultsWithRestartResumeAndHeal)
 
 TEST(Nemesis, DoesEveryVerbWhenTheScriptSays)
 {
-    // Else a script that reads well tests something else.
+    // Each verb must inject the fault that it names, at the given time.
     EXPECT_EQ(Done("at 120 crash 3 for 200"),
               (Told{"crash 3 at 120", "open 3 at 320"}));
     EXPECT_EQ(Done("at 120 crash 3"), Told{"crash 3 at 120"});
@@ -131,21 +134,22 @@ TEST(Nemesis, DoesEveryVerbWhenTheScriptSays)
 
 TEST(Nemesis, HasEveryVerbDoneBySomething)
 {
-    // Else a verb that was added to the parser only ends the first run with it.
+    // Catches a verb that was added to the parser but not to the simulator.
     for (const NemesisVerb &verb : NemesisVerbs())
         EXPECT_NO_THROW(Done(verb.example, 5)) << verb.example;
 }
 
 TEST(Nemesis, GoesOnToItsEnd)
 {
-    // Else faults that come after the clients have finished never come.
+    // Faults that are scheduled after the last client operation must still be
+    // injected.
     EXPECT_EQ(Done("at 5000 crash 1 for 10\nat 6000 pause 2 for 1"),
               (Told{"crash 1 at 5000", "open 1 at 5010", "pause 2 at 6000"}));
 }
 
 TEST(Nemesis, GivesMessagesTheirChancesInTheirTimeOnly)
 {
-    // Else a quiet time in a script is not quiet.
+    // Messages that are sent outside the given intervals must be unaffected.
     const Trace trace =
         TraceOf(Choices(1), Busy("from 100 to 200 lose 1000\n"
                                  "from 300 to 400 copy 1000 by 3\n"
@@ -165,7 +169,8 @@ TEST(Nemesis, GivesMessagesTheirChancesInTheirTimeOnly)
 
 TEST(Nemesis, StrikesInItsTimeAndWithWhatItNames)
 {
-    // Else seeds can not be mixed with a script.
+    // A script can enable selected kinds of random fault for a limited
+    // interval.
     std::set<std::string> kinds;
 
     for (uint64_t seed = 1; seed <= 20; seed++)
@@ -189,7 +194,7 @@ TEST(Nemesis, StrikesInItsTimeAndWithWhatItNames)
 
 TEST(Nemesis, SameSeedAndScriptGiveTheSameTrace)
 {
-    // Else what a script found is not found again.
+    // Otherwise a failure that was found with a script could not be reproduced.
     const std::string script = "at 50 crash any for 100\n"
                                "from 0 to 800 lose 50 copy 50 delay 50\n"
                                "from 0 to 800 strike 100 crash cut pause\n";
@@ -201,7 +206,7 @@ TEST(Nemesis, SameSeedAndScriptGiveTheSameTrace)
 
 TEST(Nemesis, CrashesAMidHandlerAndKeepsWhatItSays)
 {
-    // Else no script can say what a crash between two effects does.
+    // Scripts need "after" and "keep" to reproduce a crash between two effects.
     const auto held = [](const std::string &how) {
         return Notes(TraceOf(Choices(1),
                              [&](Trial &t) {
@@ -229,7 +234,8 @@ TEST(Nemesis, CrashesAMidHandlerAndKeepsWhatItSays)
 
 TEST(Nemesis, RefusesANodeThatIsNotThere)
 {
-    // Else a script for five nodes seems to do no harm to three.
+    // Otherwise a script written for five nodes would appear to be harmless on
+    // three.
     try {
         Done("\nat 5 cut 1 from 2 4");
         ADD_FAILURE();
@@ -241,8 +247,9 @@ TEST(Nemesis, RefusesANodeThatIsNotThere)
 
 TEST(Nemesis, DoesOverAgainWhatHappenedInAnyRun)
 {
-    // Else the script that a failure prints shows another run. Here of every fault,
-    // nothing made simpler, and all messages with their delays; any disk may be lost.
+    // The script in a failure report must reproduce the run exactly. This test
+    // uses unshrunk runs with network, node and disk faults, in which every
+    // message has jitter and any disk may be wiped.
     Faults most;
     size_t befell = 0;
 

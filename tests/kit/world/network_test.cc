@@ -1,4 +1,5 @@
-// network_test.cc: what the simulated network does to messages, and how often.
+// network_test.cc: tests message loss, duplication, delays and partitions in
+// the simulated network.
 #include "kit/world/toy_world.h"
 
 #include <algorithm>
@@ -12,7 +13,8 @@ namespace
 
 constexpr uint64_t kMessages = 4000;
 
-// Node 1 sends so many messages to node 2, some at a time.
+// Returns a test body in which node 1 sends kMessages messages to node 2, in
+// batches.
 Body ManyMessages(const Faults &faults)
 {
     auto setup = ToldWorld(2);
@@ -23,7 +25,8 @@ Body ManyMessages(const Faults &faults)
                               "timer 500 {reply}")});
 }
 
-// How many messages of a thousand `is` true of.
+// Returns the fraction of messages that satisfy `predicate`, in parts per
+// thousand.
 double PerMille(const std::vector<Sent> &messages, bool (*is)(const Sent &))
 {
     return 1000.0 *
@@ -47,8 +50,8 @@ bool IsLate(const Sent &sent)
 
 TEST(Network, LosesCopiesAndDelaysAtTheGivenRates)
 {
-    // Else a test that asks for one fault in ten runs under none, or under so
-    // many that nothing ends.
+    // A rate that is too low would hide bugs, and a rate that is too high would
+    // keep operations from finishing.
     Faults faults;
     faults.loss = 100;
     faults.copy = 200;
@@ -59,7 +62,8 @@ TEST(Network, LosesCopiesAndDelaysAtTheGivenRates)
         Messages(TraceOf(Choices(1), ManyMessages(faults)));
 
     ASSERT_EQ(messages.size(), kMessages);
-    EXPECT_NEAR(PerMille(messages, IsLost), 100, 20); // four sigma
+    // four standard deviations
+    EXPECT_NEAR(PerMille(messages, IsLost), 100, 20);
     EXPECT_NEAR(PerMille(messages, IsCopied), 200, 26);
     EXPECT_NEAR(PerMille(messages, IsLate), 300, 30);
     for (const Sent &sent : messages) {
@@ -73,7 +77,7 @@ TEST(Network, LosesCopiesAndDelaysAtTheGivenRates)
 
 TEST(Network, DoesNothingWhoseRateIsZero)
 {
-    // Else a test under one kind of fault fails by another.
+    // Otherwise a test of one kind of fault could fail because of another.
     for (uint32_t kind = 0; kind < 4; kind++) {
         Faults faults;
         faults.loss = kind == 1 ? 500 : 0;
@@ -91,8 +95,7 @@ TEST(Network, DoesNothingWhoseRateIsZero)
 
 TEST(Network, JitterSpreadsMessagesAndReordersThem)
 {
-    // Else messages never overtake each other, and code that counts on their
-    // order passes.
+    // Without reordering, code that relies on FIFO delivery would pass.
     Faults faults;
     faults.jitter_us = 800;
     bool overtaken = false;
@@ -121,8 +124,8 @@ TEST(Network, JitterSpreadsMessagesAndReordersThem)
 
 TEST(Network, NeverLosesWhatANodeSendsItself)
 {
-    // Else a node that is its own replica is failed for a fault that no real
-    // network has.
+    // env.h guarantees that a message from a node to itself is delivered
+    // exactly once.
     auto setup = ToldWorld(2);
     setup.faults.loss = 700;
     setup.faults.copy = setup.faults.late = 150;
@@ -144,8 +147,8 @@ TEST(Network, NeverLosesWhatANodeSendsItself)
 
 TEST(Network, DropsWhatAFormerLifeSentItself)
 {
-    // Else a node hears from the life that it lost in the crash, as if its
-    // memory had survived. What it sent to others arrives all the same.
+    // Otherwise in-memory state could survive a crash inside a message from the
+    // node to itself. Messages to other nodes are still delivered.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(2));
 
@@ -163,7 +166,7 @@ TEST(Network, DropsWhatAFormerLifeSentItself)
 
 TEST(Network, LosesWhatIsSentToANodeThatIsDown)
 {
-    // Else a crash costs a node nothing of what was said meanwhile.
+    // Otherwise a crashed node would never miss any messages.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(2));
 
@@ -181,7 +184,8 @@ TEST(Network, LosesWhatIsSentToANodeThatIsDown)
 
 // ---- Cuts ----
 
-// All nodes send to all others; gives the pairs that got through.
+// Applies `cut`, makes every node send to every other node, and returns the
+// (sender, receiver) pairs whose messages arrived.
 std::set<std::pair<uint64_t, uint64_t>>
 Reached(const std::function<void(World *)> &cut)
 {
@@ -204,7 +208,7 @@ Reached(const std::function<void(World *)> &cut)
 
 TEST(Cuts, LoseOneWayOrBothAndNothingElse)
 {
-    // Else a partition leaks, or cuts off more than the test says.
+    // A cut must drop all messages in the given direction, and no others.
     using Pairs = std::set<std::pair<uint64_t, uint64_t>>;
 
     EXPECT_EQ(Reached([](World *) {}),
@@ -227,7 +231,7 @@ TEST(Cuts, LoseOneWayOrBothAndNothingElse)
 
 TEST(Cuts, DoNotTakeWhatIsOnItsWay)
 {
-    // Else a cut that comes between a question and its answer takes both.
+    // A cut affects only the messages that are sent after it begins.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(2));
 
@@ -241,7 +245,7 @@ TEST(Cuts, DoNotTakeWhatIsOnItsWay)
 
 TEST(Cuts, OfFateLoseExactlyWhatIsSentOnThem)
 {
-    // Else links stay cut after they were mended, or lose without being cut.
+    // A link must drop messages only between its "cut" and "join" events.
     auto setup = ToldWorld(3);
     setup.faults.strike = 200;
     setup.faults.cuts = setup.faults.one_way_cuts = true;
@@ -279,11 +283,12 @@ TEST(Cuts, OfFateLoseExactlyWhatIsSentOnThem)
     EXPECT_GT(mended, 20u);
 }
 
-// ---- Time ----
+// ---- Latency ----
 
 TEST(Latencies, AreThoseOfTheKindEachAsLikely)
 {
-    // Else what staleness.c predicts is compared with another network.
+    // Otherwise the predictions of staleness.c would be compared against the
+    // wrong latency distribution.
     auto setup = ToldWorld(2);
     setup.latencies_us[MESSAGE_STORE] = {500, 2000, 7000};
     setup.latencies_us[MESSAGE_READ] = {300};
@@ -307,7 +312,8 @@ TEST(Latencies, AreThoseOfTheKindEachAsLikely)
 
 TEST(Faults, AreDrawnBetweenNothingAndTheMost)
 {
-    // Else no case has only one kind of fault, or none has them at their worst.
+    // Some cases must have only one kind of fault, and some must reach the
+    // maximum rates.
     Faults most;
     most.loss = 10;
     most.strike = 4;

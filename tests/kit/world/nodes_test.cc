@@ -1,4 +1,4 @@
-// nodes_test.cc: nodes that stand still, are slow, or have another clock.
+// nodes_test.cc: tests paused nodes, slow nodes, clock skew and timers.
 #include "kit/world/toy_world.h"
 
 #include <algorithm>
@@ -9,7 +9,8 @@ namespace judge
 namespace
 {
 
-// One kind of fault, at 5 ms or so.
+// Returns a setup that injects up to `strikes` random faults of one kind, early
+// in the run.
 Setup Struck(uint32_t nodes, bool Faults::*kind, uint32_t strikes = 1)
 {
     Setup setup = ToldWorld(nodes);
@@ -24,7 +25,7 @@ Setup Struck(uint32_t nodes, bool Faults::*kind, uint32_t strikes = 1)
 
 TEST(Pause, HoldsEverythingBackAndLosesNothing)
 {
-    // Else a node that stood still is one that lost messages, or worked on.
+    // A paused node must neither lose events nor handle them.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(2));
 
@@ -54,15 +55,16 @@ TEST(Pause, HoldsEverythingBackAndLosesNothing)
         (event.text->rfind("ask", 0) == 0 ? asked : others)
             .push_back(*event.text);
     }
-    // Clients are no part of the network; each kind keeps its own order.
+    // Client requests bypass the network, so they are ordered separately from
+    // messages and timers.
     EXPECT_EQ(asked, (std::vector<std::string>{"ask a", "ask b", "ask c"}));
     EXPECT_EQ(others, (std::vector<std::string>{"a", "b", "timer", "c", "d"}));
 }
 
 TEST(Pause, EndsInACrashLikeAnythingElse)
 {
-    // Else the next life gets what was waiting at the door of the one before, or
-    // stands still too.
+    // A crash must discard the events that were queued during the pause, and
+    // the node must restart unpaused.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(2));
 
@@ -84,7 +86,8 @@ TEST(Pause, EndsInACrashLikeAnythingElse)
 
 TEST(Pause, OfFateIsKeptAndEnds)
 {
-    // Else pauses are only on the trace, or last for ever.
+    // A random pause must actually stop the node's handlers, and must
+    // eventually end.
     uint64_t pauses = 0;
 
     for (uint64_t seed = 0; seed < 20; seed++) {
@@ -112,7 +115,7 @@ TEST(Pause, OfFateIsKeptAndEnds)
 
 TEST(Slow, MakesTheMessagesOfANodeTakeTenTimesAsLong)
 {
-    // Else no node is ever late with everything, and nobody's patience is tried.
+    // Slow nodes are needed to exercise timeouts.
     const auto setup = Struck(3, &Faults::slow, 3);
     std::map<uint64_t, int> taken;
 
@@ -125,7 +128,8 @@ TEST(Slow, MakesTheMessagesOfANodeTakeTenTimesAsLong)
             world.Run();
         });
         std::vector<uint64_t> factor(4, 1);
-        std::map<uint64_t, uint64_t> expected; // when messages arrive
+        // arrival time, by message number
+        std::map<uint64_t, uint64_t> expected;
 
         for (const TraceEvent &event : trace.events) {
             if (event.kind == "slow") {
@@ -149,8 +153,8 @@ TEST(Slow, MakesTheMessagesOfANodeTakeTenTimesAsLong)
 
 TEST(Skew, ShiftsANodesClockButNeverBackwards)
 {
-    // Else a node that compares its own clock with itself is failed for what
-    // env.h rules out, or one that trusts others' clocks passes.
+    // env.h guarantees that a node's clock is monotonic. The clocks must also
+    // differ, or a node that relies on synchronised clocks would pass.
     int ahead = 0, behind = 0, held = 0;
 
     for (uint64_t seed = 0; seed < 40; seed++) {
@@ -194,7 +198,7 @@ TEST(Skew, ShiftsANodesClockButNeverBackwards)
 
 TEST(Timers, FireInTheOrderOfTheirTimes)
 {
-    // Else a node gives up before it has tried again.
+    // Otherwise a request could time out before its retry timer fires.
     const Trace trace = TraceOf(
         Choices(1),
         OneClient(
@@ -213,7 +217,7 @@ TEST(Timers, FireInTheOrderOfTheirTimes)
 
 TEST(Timers, NeverFireOnceCancelled)
 {
-    // Else a request that was answered is given up afterwards.
+    // Otherwise a request could time out after it has completed.
     const Trace trace = TraceOf(
         Choices(1),
         OneClient(
@@ -224,13 +228,14 @@ TEST(Timers, NeverFireOnceCancelled)
                      "{timer 1 {}; cancel 3}; timer 30 {cancel 4; reply}")}));
 
     EXPECT_EQ(Notes(trace, 1), std::vector<std::string>{"kept"});
-    EXPECT_EQ(OfKind(trace, "cancel").size(), 3u); // of those that there were
+    // Cancelling a timer that is not pending is not traced.
+    EXPECT_EQ(OfKind(trace, "cancel").size(), 3u);
 }
 
 TEST(Timers, OfAFormerLifeNeverFire)
 {
-    // Else what the node forgot in the crash comes back, under the number of a
-    // timer of the new life.
+    // Timer IDs are reused after a restart, so an old timer could be mistaken
+    // for a new one.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ToldWorld(1));
 
@@ -249,7 +254,8 @@ TEST(Timers, OfAFormerLifeNeverFire)
 
 TEST(Timers, ThatAreFarOffDoNotHoldTheRunUp)
 {
-    // Else a node that sets one for ever makes time overflow, or the end wait.
+    // A timer with a huge delay must neither overflow the clock nor delay the
+    // end of the run.
     const Trace trace = TraceOf(
         Choices(1),
         OneClient(ToldWorld(1), {Tell(0, "timer 18446744073709551615 {note x}; "

@@ -1,4 +1,5 @@
-// run_test.cc: the calm phase, and the rules of the house that a run enforces.
+// run_test.cc: tests the healing phase and the rules that the simulator
+// enforces in every run.
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>
@@ -9,10 +10,10 @@ namespace judge
 namespace
 {
 
-// ---- Calm ----
+// ---- Healing phase ----
 
-// Three nodes that talk, under everything, until they answer in the calm, which
-// begins after 20 seconds.
+// Runs three nodes that exchange messages under network and node faults. The
+// client's operation comes in the healing phase, which starts after 20 seconds.
 Trace IntoTheCalm(uint64_t seed)
 {
     Setup setup = ToldWorld(3);
@@ -31,7 +32,7 @@ Trace IntoTheCalm(uint64_t seed)
             world.Invoke(node, true, "k",
                          "put boot every 50 {send 1 {}; send 2 {}; send 3 {}}; "
                          "reply");
-        for (uint32_t node = 0; node < 3; node++) { // it begins for all of them
+        for (uint32_t node = 0; node < 3; node++) { // restart to run "boot"
             world.Crash(node);
             world.Restart(node);
         }
@@ -42,7 +43,8 @@ Trace IntoTheCalm(uint64_t seed)
 
 TEST(Calm, HealsEverythingThatWasBroken)
 {
-    // Else an operation that must end cannot, and the node is blamed.
+    // Otherwise a correct node could be blamed for an operation that cannot
+    // finish.
     for (uint64_t seed = 0; seed < 6; seed++) {
         const Trace trace = IntoTheCalm(seed);
         std::set<std::pair<uint64_t, uint64_t>> cut;
@@ -51,7 +53,7 @@ TEST(Calm, HealsEverythingThatWasBroken)
 
         for (const TraceEvent &event : trace.events) {
             if (event.time_us > calm_us)
-                break; // at once, not some time later
+                break; // the faults must end immediately
             if (event.kind == "cut")
                 cut.emplace(*event.from, *event.to);
             else if (event.kind == "join")
@@ -78,8 +80,8 @@ TEST(Calm, HealsEverythingThatWasBroken)
 
 TEST(Calm, KnowsNoFaults)
 {
-    // Else "in the calm every operation succeeds" is asked of a network that is
-    // not calm.
+    // Operations must succeed in the healing phase, which is fair only if that
+    // phase has no faults.
     uint64_t sent = 0, before = 0;
 
     for (uint64_t seed = 0; seed < 6; seed++) {
@@ -134,7 +136,8 @@ Violation Broken(const std::string &script)
 
 TEST(Rules, EveryOperationHasAnAnswer)
 {
-    // Else a node that hangs passes: what was never answered breaks no rule.
+    // Otherwise a node that hangs would pass, since a missing reply violates no
+    // consistency rule.
     const Violation broken = Broken("note nothing");
 
     EXPECT_EQ(broken.kind, ViolationKind::Expectation);
@@ -143,12 +146,14 @@ TEST(Rules, EveryOperationHasAnAnswer)
     EXPECT_EQ(broken.seen, "put 0 of \"k\", asked of node 1, has no answer 60 "
                            "seconds after everything was healed, and nothing "
                            "is left that could happen");
-    EXPECT_FALSE(ViolationOf("timer 59999 {reply}")); // late is not never
+    // A late reply is acceptable.
+    EXPECT_FALSE(ViolationOf("timer 59999 {reply}"));
 }
 
 TEST(Rules, NodesDoNotFloodTheNetwork)
 {
-    // Else a node that answers each message by two takes the judge's memory.
+    // Otherwise a node that sends two messages for each one it receives would
+    // exhaust the judge's memory.
     const Violation broken = Broken("times 60000 {send 2 {}}; reply");
 
     EXPECT_EQ(broken.kind, ViolationKind::Expectation);
@@ -159,7 +164,8 @@ TEST(Rules, NodesDoNotFloodTheNetwork)
 
 TEST(Rules, MessagesGoToMembers)
 {
-    // Else a wrong address looks like a lost message.
+    // Otherwise a message with an invalid recipient would look like a lost
+    // message.
     for (const char *to : {"0", "3", "4294967295"}) {
         const Violation broken =
             Broken(std::string("send ") + to + " {}; reply");
@@ -172,7 +178,7 @@ TEST(Rules, MessagesGoToMembers)
 
 TEST(Rules, ANodeSetsFewTimers)
 {
-    // Else one that forgets to cancel them takes the judge's memory.
+    // Otherwise a node that leaks timers would exhaust the judge's memory.
     const Violation broken = Broken("times 10001 {timer 5 {}}; reply");
 
     EXPECT_EQ(broken.expected, "a node has few timers at a time");
@@ -183,7 +189,7 @@ TEST(Rules, ANodeSetsFewTimers)
 
 TEST(Rules, RunsEnd)
 {
-    // Else a node that never rests hangs the judge.
+    // Otherwise a node that never becomes idle would hang the judge.
     const Violation broken = Broken("times 9 {every 1 {}}");
 
     EXPECT_EQ(broken.expected,
@@ -203,7 +209,7 @@ TEST(Rules, TimePasses)
 
 TEST(Rules, RepliesAreThoseOfTheContract)
 {
-    // Else what a client cannot read is taken for an answer.
+    // A malformed reply must not count as a response.
     const Violation broken = Broken("garble"), full = Broken("reply x");
 
     EXPECT_EQ(broken.expected, "a reply is one of the contract");
@@ -214,7 +220,8 @@ TEST(Rules, RepliesAreThoseOfTheContract)
 
 TEST(Rules, OpenSucceeds)
 {
-    // Else a node that refuses a right config is called down.
+    // Otherwise a node that rejects a valid configuration would merely appear
+    // to be down.
     auto setup = ToldWorld(1);
     setup.f = 1;
 
@@ -227,7 +234,7 @@ TEST(Rules, OpenSucceeds)
 
 TEST(Rules, OperationsSucceedInTheCalm)
 {
-    // Else a store that refuses everything passes.
+    // Otherwise a store that fails every request would pass.
     auto setup = ToldWorld(2);
     setup.program = "refuser";
     setup.read_at_the_end = true;
@@ -247,7 +254,8 @@ TEST(Rules, OperationsSucceedInTheCalm)
 
 TEST(Rules, PutsSucceedInTheEnd)
 {
-    // Else a store that takes none passes: it loses nothing.
+    // Otherwise a store that rejects every put would pass, since it never loses
+    // a write.
     auto setup = ToldWorld(1);
     setup.n = 1;
     setup.read_at_the_end = true;
@@ -267,7 +275,8 @@ TEST(Rules, PutsSucceedInTheEnd)
 
 TEST(Rules, AllMemoryIsFreedByClose)
 {
-    // Else leaks go unseen. A crash is none: it takes the whole heap.
+    // Leaks are detected when a node is closed. A crash discards the whole
+    // heap, so it does not count as a leak.
     EXPECT_EQ(Broken("forget; reply").kind, ViolationKind::Leak);
     EXPECT_FALSE(ViolationOf("timer 99999 {}; reply"));
     TraceOf(Choices(1), [](Trial &t) {
@@ -282,7 +291,7 @@ TEST(Rules, AllMemoryIsFreedByClose)
 
 TEST(Rules, ABreachIsMarkedOnTheTraceWhereItHappened)
 {
-    // Else the page of a failing case does not show where to look.
+    // The trace viewer uses this event to show where the failure occurred.
     const Ran ran =
         RunOf(Choices(1), OneClient(ToldWorld(2), {Tell(0, "send 9 {}", 7)}));
     const TraceEvent &last = ran.trace.events.back();
@@ -295,7 +304,9 @@ TEST(Rules, ABreachIsMarkedOnTheTraceWhereItHappened)
 
 TEST(Rules, OfSeveralWorldsTheLastToActIsShown)
 {
-    // Whichever of them ends first. A test stops in the one that breaks a rule.
+    // A test stops in the simulation that violates a rule, so the trace must
+    // come from the simulation that ran last, regardless of the order of
+    // destruction.
     for (const bool first_acts_last : {false, true}) {
         const Trace trace = TraceOf(Choices(1), [&](Trial &t) {
             World first(t, ToldWorld(1)), second(t, ToldWorld(2));

@@ -1,5 +1,5 @@
-// schedules_test.cc: that an odometer tries every schedule within its bound, and
-// breaks off only those that another one stands for.
+// schedules_test.cc: tests that the schedule enumerator covers every schedule
+// within its bound, and prunes only those that are equivalent to another.
 #include "harness/cases/schedule_enumerator.h"
 #include "kit/world/toy_world.h"
 
@@ -11,10 +11,9 @@ namespace judge
 namespace
 {
 
-// Two clients at the same time: what each tells its node is passed on to both
-// others, and comes back from there. Every step is noted where it happens. The
-// clients have their answers at the end, or, where that may be lost, when all is
-// quiet.
+// Runs two concurrent clients. Each client's node sends a message to both other
+// nodes, which reply, and every step is logged. The client's request completes
+// on one of these replies, or on a timer if losses or crashes are enabled.
 void Exchange(Trial &t, uint32_t losses, uint32_t crashes)
 {
     const bool by_timer = losses + crashes > 0;
@@ -40,8 +39,8 @@ Body Exchange(uint32_t losses, uint32_t crashes)
     return [=](Trial &t) { Exchange(t, losses, crashes); };
 }
 
-// What a run looks like to its nodes and clients: what each of them noticed, in
-// order, and which operations came after which.
+// Returns the observable behaviour of a run: the sequence of notes on each
+// node, and the real-time order of the client operations.
 std::string Noticed(const Trace &trace)
 {
     std::string text;
@@ -87,10 +86,11 @@ Explored ByOdometer(size_t turns, const Body &body)
     return explored;
 }
 
-// Without thinking: whatever list of so many turns, whether it is new or not.
+// Explores by brute force: runs every list of at most `turns` turns, without
+// pruning.
 Explored OneByOne(size_t turns, const Body &body)
 {
-    const uint64_t kTo = 7; // more than ever may come next
+    const uint64_t kTo = 7; // exceeds the number of ready events
     const size_t at_most = RunOf(Choices({}), body).choices.size() + 6;
     std::vector<std::vector<Turned>> lists = {{}};
     Explored explored;
@@ -101,7 +101,7 @@ Explored OneByOne(size_t turns, const Body &body)
         explored.runs++;
         explored.noticed.insert(
             Noticed(TraceOf(Choices(ChoicesOf(list)), body)));
-        // The first choices are the nodes' seeds.
+        // Skip the first three choices, which are the nodes' random seeds.
         for (size_t at = list.empty() ? 3 : list.back().at + 1;
              list.size() < turns && at < at_most; at++)
             for (uint64_t to = 1; to < kTo; to++) {
@@ -114,7 +114,8 @@ Explored OneByOne(size_t turns, const Body &body)
 
 TEST(Schedules, AreAllTriedThatAnybodyCanTellApart)
 {
-    // Else a bug is missed within the bound that is said to be explored.
+    // Otherwise the enumerator could miss a bug within the bound that it claims
+    // to cover.
     for (const size_t turns : {0u, 1u, 2u}) {
         const Explored all = OneByOne(turns, Exchange(0, 0)),
                        tried = ByOdometer(turns, Exchange(0, 0));
@@ -129,7 +130,8 @@ TEST(Schedules, WithCrashesAndLossesAreAllTriedToo)
     const Explored all = OneByOne(1, Exchange(1, 1)),
                    tried = ByOdometer(1, Exchange(1, 1));
 
-    // More than 7 things may come next here, so that the plain way misses some.
+    // A turn can have more than 7 alternatives here, so the brute-force search
+    // finds only a subset.
     for (const std::string &noticed : all.noticed)
         EXPECT_EQ(tried.noticed.count(noticed), 1u) << noticed;
     EXPECT_GT(all.noticed.size(), 10u);
@@ -137,7 +139,7 @@ TEST(Schedules, WithCrashesAndLossesAreAllTriedToo)
 
 TEST(Schedules, ThatNobodyCanTellApartAreNotAllRun)
 {
-    // Else exploring takes so long that nobody waits for it.
+    // Without pruning, exploration would be too slow to be useful.
     const Explored tried = ByOdometer(2, Exchange(0, 0));
 
     EXPECT_GT(tried.repeated, tried.runs / 4);
@@ -145,8 +147,9 @@ TEST(Schedules, ThatNobodyCanTellApartAreNotAllRun)
 
 TEST(Schedules, WithFewerTurnsComeFirst)
 {
-    // Else what is found first is not the simplest, and a state may be passed
-    // over that was reached with fewer turns to go.
+    // This order makes the first failure a minimal one. It also ensures that a
+    // state is first reached with the largest number of remaining turns, which
+    // pruning relies on.
     Odometer odometer(2);
     size_t turns = 0;
 
@@ -164,7 +167,7 @@ TEST(Schedules, WithFewerTurnsComeFirst)
 
 TEST(Schedules, AreRunAgainByTheirNumbers)
 {
-    // Else the command that a failure prints shows another run.
+    // Otherwise the command in a failure report would replay a different run.
     Odometer odometer(1);
 
     while (odometer.Next())
@@ -200,9 +203,9 @@ TEST(Schedules, HaveNumbersOfTheirOwn)
 
 TEST(Overtaken, MessagesComeAFewEventsLater)
 {
-    // Else it takes many turns to hold one message back for long enough to do
-    // harm, and a small bound finds nothing. Node 1 sends to 2 and to 3; the
-    // first is overtaken by the second, and by all that follows from that.
+    // A single turn must delay a message long enough to matter, or a small
+    // bound would find no bugs. Node 1 sends to nodes 2 and 3. The second
+    // message, and all the messages that it triggers, overtake the first.
     auto setup = ToldWorld(3);
 
     setup.order = Order::Chosen;
@@ -228,11 +231,11 @@ TEST(Overtaken, MessagesComeAFewEventsLater)
 
 TEST(Bytes, AreChoicesUntilTheyEnd)
 {
-    // Else a fuzzer's input is not what decides the run.
+    // The fuzzer's input must determine the run.
     const uint8_t bytes[] = {5, 0x34, 0x12, 200};
     Choices choices = Choices::OfBytes(bytes, sizeof bytes);
 
-    EXPECT_EQ(choices.Choose(1), 0u); // takes none
+    EXPECT_EQ(choices.Choose(1), 0u); // consumes no bytes
     EXPECT_EQ(choices.Choose(256), 5u);
     EXPECT_EQ(choices.Choose(65536), 0x1234u);
     EXPECT_EQ(choices.Choose(7), 200u % 7);

@@ -1,5 +1,5 @@
-// shrink_test.cc: mistakes that need a fault are found, and come out with that
-// fault and nothing else. The programs are those of toy_faulty.h.
+// shrink_test.cc: tests that a bug which needs one fault is found, and that
+// shrinking removes all other faults. The buggy programs are in toy_faulty.h.
 #include "check/linearizable.h"
 #include "harness/cases/shrink.h"
 #include "kit/world/toy_world.h"
@@ -12,7 +12,7 @@ namespace
 {
 
 constexpr uint64_t kCasesMost = 300;
-constexpr int kAttempts = 40000; // enough to end when nothing can be taken away
+constexpr int kAttempts = 40000; // enough for shrinking to reach a minimum
 
 Setup FaultyWorld(Trial &t, const std::string &program, uint32_t nodes)
 {
@@ -31,7 +31,7 @@ Setup FaultyWorld(Trial &t, const std::string &program, uint32_t nodes)
     return setup;
 }
 
-// Clients that put and get at random.
+// Adds two clients that issue random puts and gets.
 void AddLoad(Trial &t, World *world, uint64_t most)
 {
     uint64_t number = 0;
@@ -49,7 +49,8 @@ void AddLoad(Trial &t, World *world, uint64_t most)
     }
 }
 
-// The first case that breaks a rule, made as simple as could be.
+// Finds the first case that violates a rule, shrinks it, and returns the shrunk
+// run.
 Ran Simplest(const Body &body)
 {
     for (uint64_t seed = 1; seed <= kCasesMost; seed++) {
@@ -83,7 +84,7 @@ size_t CountOf(const Trace &trace, const char *kind)
     return OfKind(trace, kind).size();
 }
 
-// The faults of a run, as words.
+// Returns the names of the faults that occurred in a run.
 std::vector<std::string> FaultsOf(const Trace &trace)
 {
     std::vector<std::string> faults;
@@ -109,8 +110,8 @@ size_t HandlersOf(const Trace &trace)
 
 TEST(Shrinking, LeavesOneCrashToWhoAcknowledgesBeforeItPuts)
 {
-    // Else a student reads of 40 operations and 20 faults where one put, one
-    // crash and one get would do.
+    // The report should show one put, one crash and one get, rather than dozens
+    // of operations and faults.
     const Ran ran = Simplest([](Trial &t) {
         World world(t, FaultyWorld(t, "hasty", 1));
         AddLoad(t, &world, 5);
@@ -129,12 +130,12 @@ TEST(Shrinking, LeavesOneCrashToWhoAcknowledgesBeforeItPuts)
 
 TEST(Shrinking, LeavesOneCopyToWhoCountsTwice)
 {
-    // Else the one message that matters hides among many.
+    // The report should show only the duplicate that triggers the bug.
     const Ran ran = Simplest([](Trial &t) {
         World world(t, FaultyWorld(t, "adder", 2));
         AddLoad(t, &world, 5);
         world.Run();
-        world.Quiet(1000); // copies may still be on their way
+        world.Quiet(1000); // duplicates may still be in flight
         int puts = 0;
         for (const Operation &operation : world.Operations())
             puts += operation.is_put;
@@ -151,7 +152,8 @@ TEST(Shrinking, LeavesOneCopyToWhoCountsTwice)
 
 TEST(Shrinking, LeavesOneLostDisk)
 {
-    // Else a disk that was lost hides among crashes, and among others.
+    // The report should show a single wipe, without unrelated crashes or disk
+    // faults.
     const Ran ran = Simplest([](Trial &t) {
         auto setup = FaultyWorld(t, "told", 3);
         setup.faults.wipes = 3;
@@ -177,7 +179,7 @@ TEST(Shrinking, LeavesOneLostDisk)
 
 TEST(Shrinking, LeavesOneOneWayCutToThoseThatBothLead)
 {
-    // Else a cut of one direction looks like one of many faults together.
+    // The report should show that a single one-way cut triggers the bug.
     const Ran ran = Simplest([](Trial &t) {
         World world(t, FaultyWorld(t, "pair", 2));
         world.Client({{true, "x", "a", 0, 200 + uint32_t(t.Choose(200))}});

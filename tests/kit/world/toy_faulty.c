@@ -1,5 +1,5 @@
-/* toy_faulty.c: see toy_faulty.h. They share a state, of which each uses a
- * part, and most of their functions. */
+/* toy_faulty.c: implements toy_faulty.h. The programs share struct node and
+ * most of their handlers. */
 #include "toy_faulty.h"
 
 #include "dynamo/err.h"
@@ -12,8 +12,8 @@ enum { PING_MS = 10, RETIRE_MS = 30, TAKE_OVER_MS = 60, GIVE_UP_MS = 100 };
 
 struct node {
     node_id self;
-    uint64_t heard_ms; /* pair: when the other one last spoke */
-    bool silent;       /* pair: it was silent for too long */
+    uint64_t heard_ms; /* pair: time of the last message from the peer */
+    bool silent;       /* pair: the peer has timed out */
 };
 
 static struct slice text(const char *string)
@@ -37,7 +37,7 @@ static void send(struct env *env, node_id to, enum message_kind kind,
     env_send(env, to, &message);
 }
 
-/* Answers with what is stored under `key`. */
+/* Replies with the value stored under `key`, if any. */
 static void find(struct env *env, request_id request, struct slice key)
 {
     struct slice value;
@@ -75,7 +75,7 @@ static void no_message(struct node *node, struct env *env, node_id from,
     (void)message;
 }
 
-/* Too late for an answer. The timer's arg is the request. */
+/* Fails a request that has timed out. `arg` is the request ID. */
 static void give_up(struct node *node, struct env *env, timer_id timer,
                     int kind, uint64_t arg)
 {
@@ -95,7 +95,7 @@ static void hasty_request(struct node *node, struct env *env,
         find(env, request, asked->key);
         return;
     }
-    answer(env, request, DYN_OK); /* the mistake */
+    answer(env, request, DYN_OK); /* the bug: replies before the write */
     env_put(env, asked->key, asked->value);
 }
 
@@ -128,7 +128,7 @@ static void adder_message(struct node *node, struct env *env, node_id from,
     } else if (message->kind == MESSAGE_STORE) {
         if (env_get(env, text("sum"), &value) == DYN_OK && value.size == 1)
             sum = value.data[0];
-        sum++; /* the mistake: perhaps it was added before */
+        sum++; /* the bug: duplicate messages are counted too */
         env_put(env, text("sum"), (struct slice){&sum, 1});
         send(env, from, MESSAGE_STORED, message->operation);
     }
@@ -198,7 +198,9 @@ static void pair_timer(struct node *node, struct env *env, timer_id timer,
         node->silent = true;
         env_delete(env, text("leads"));
     } else if (node->self == 2 && silence_ms > TAKE_OVER_MS) {
-        node->silent = true; /* the mistake: node 1 may hear us */
+        /* The bug: node 2 assumes that node 1 has stepped down, but node 1 may
+         * still be receiving pings. */
+        node->silent = true;
         env_put(env, text("leads"), text("yes"));
     }
 }

@@ -1,25 +1,28 @@
-/* toy_faulty.h: three programs, each with one mistake that shows only under one
- * kind of fault, for tests of what finds it, and one that does nothing. */
+/* toy_faulty.h: buggy programs for testing the simulator. Three of them have a
+ * bug that only one kind of fault can trigger. The fourth fails every
+ * request. */
 #ifndef WORLD_TOY_FAULTY_H
 #define WORLD_TOY_FAULTY_H
 
 #include "dynamo/program.h"
 
-/* A store of one node that acknowledges a put before it puts: a crash between
- * the two loses what was acknowledged. */
+/* A single-node store that acknowledges a put before storing it. A crash
+ * between the two steps loses an acknowledged write. */
 extern const struct program hasty_program;
 
-/* Node 1 keeps, under "sum", how many puts there were. It is told of each by a
- * message and does not look whether it has had that: a copy counts twice. */
+/* Counts puts under the key "sum" on node 1. Each put is reported to node 1 in
+ * a message. Node 1 does not deduplicate messages, so a duplicate is counted
+ * twice. */
 extern const struct program adder_program;
 
-/* Two nodes tell each other every 10 ms that they live. Node 1 leads, as long as
- * it hears node 2; 30 ms of silence, and it gives up for ever. Node 2 leads, for
- * ever, after 60 ms of silence. Each that leads holds "leads" in its store. When
- * the link is cut from node 1 to node 2 only, both do. */
+/* Two nodes that exchange heartbeats every 10 ms. Node 1 starts as the leader,
+ * and steps down permanently after 30 ms without a heartbeat. Node 2 takes over
+ * permanently after 60 ms without a heartbeat. A leader has the key "leads" in
+ * its store. If the link is cut only from node 1 to node 2, both nodes end up
+ * as leaders. */
 extern const struct program pair_program;
 
-/* Answers DYN_EUNAVAILABLE to everything. */
+/* Replies to every request with DYN_EUNAVAILABLE. */
 extern const struct program refuser_program;
 
 #endif

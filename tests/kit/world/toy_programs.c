@@ -1,4 +1,4 @@
-/* toy_programs.c: the programs that a node of these tests can run. */
+/* toy_programs.c: the table of node programs for the simulator's tests. */
 #include "toy_faulty.h"
 #include "toy_told.h"
 

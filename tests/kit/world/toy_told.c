@@ -1,4 +1,4 @@
-/* toy_told.c: see toy_told.h. */
+/* toy_told.c: implements toy_told.h. */
 #include "toy_told.h"
 
 #include "dynamo/err.h"
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct later { /* a script that waits for a timer */
+struct later { /* a script that runs when a timer fires */
     struct later *next;
     timer_id timer;
     node_id from;
@@ -22,11 +22,11 @@ struct later { /* a script that waits for a timer */
 struct node {
     node_id self;
     uint64_t count;
-    struct later *waiting; /* owned, as are those behind it */
+    struct later *waiting; /* a linked list, owned by the node */
     void *forgotten;
 };
 
-/* Where a script runs. */
+/* The context in which a script runs. */
 struct run {
     struct node *node;
     struct env *env;
@@ -36,7 +36,7 @@ struct run {
 
 static void run_script(const struct run *run, struct slice script);
 
-/* ---- Reading scripts ---- */
+/* ---- Script parsing ---- */
 
 static struct slice text(const char *string)
 {
@@ -80,7 +80,7 @@ static struct slice rest(struct slice *in)
     return *in;
 }
 
-/* What is between the braces that the rest of a step is. */
+/* Returns the rest of a step without its enclosing braces. */
 static struct slice block(struct slice *in)
 {
     struct slice found = rest(in);
@@ -90,7 +90,8 @@ static struct slice block(struct slice *in)
     return (struct slice){found.data + 1, found.size - 2};
 }
 
-/* Takes the first step off a script: up to a ';' outside of all braces. */
+/* Removes the first step from a script and returns it. A step ends at the first
+ * ';' that is not inside braces. */
 static struct slice step(struct slice *script)
 {
     struct slice found = {script->data, 0};
@@ -184,7 +185,8 @@ static void note_number(struct env *env, const char *name, uint64_t value)
     env_note(env, "%s %llu", name, (unsigned long long)value);
 }
 
-/* Steps that look at something, or break a rule. */
+/* Runs a step that takes no arguments. These steps either log some state or
+ * deliberately violate a rule. */
 static void look(const struct run *run, struct slice name)
 {
     struct env *env = run->env;
@@ -217,7 +219,8 @@ static void say_any(const struct run *run, struct slice *in)
     say(run, (node_id)to, (int)kind, version, rest(in));
 }
 
-/* Steps with a script inside. */
+/* Runs a step that contains a nested script. Returns false if `name` is not
+ * such a step. */
 static bool run_inner(const struct run *run, struct slice name,
                       struct slice *in)
 {
@@ -263,7 +266,7 @@ static void run_step(const struct run *run, struct slice in)
         look(run, name);
 }
 
-/* Scripts nest no deeper than tests write them. */
+/* The recursion depth is bounded by the nesting of the tests' scripts. */
 static void run_script(const struct run *run, struct slice script)
 {
     while (script.size > 0)
@@ -321,7 +324,7 @@ static void told_timer(struct node *node, struct env *env, timer_id timer,
     while (*at != NULL && (*at)->timer != timer)
         at = &(*at)->next;
     it = *at;
-    if (it == NULL) /* the world made it up */
+    if (it == NULL) /* the simulator fired an unknown timer */
         env_note(env, "a timer that nobody set");
     if (it == NULL)
         return;

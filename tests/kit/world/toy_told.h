@@ -1,27 +1,31 @@
-/* toy_told.h: "told", a node that does what it is told, for tests of the world
- * around it.
+/* toy_told.h: the "scripted" program, a node that executes small scripts. The
+ * simulator's tests use it to produce any sequence of effects.
  *
- * A script is a row of steps, each an effect or a look at something, with ';'
- * between them; {...} is a script inside of one:
+ * A script is a sequence of steps separated by ';'. Braces enclose a nested
+ * script. The steps are:
  *
- *     put K V     del K       reply [TEXT]    note TEXT
- *     send N {…}              a message "store" to node N, which runs the script
- *     back {…}                the same, to whom the script's message came from
- *     say N KIND VERSION [V]  a message of any kind
- *     timer MS {…}            runs the script then; cancel T forgets timer T
- *     every MS {…}            runs it again and again
- *     times N {…}             runs it N times at once
- *     count                   notes how often this was done since the open
- *     now, random             notes env_now_ms, env_random
- *     dump                    notes what the store holds: "K=V K=V"
- *     garble                  a reply that no client can read
- *     forget                  a block that is never freed
+ *       put K V                 stores V under K
+ *       del K                   deletes K
+ *       reply [TEXT]            replies to the client
+ *       note TEXT               logs TEXT
+ *       send N {...}            sends the script to node N, which runs it
+ *       back {...}              sends the script back to the sender
+ *       say N KIND VERSION [V]  sends a message of any kind to node N
+ *       timer MS {...}          runs the script after MS milliseconds
+ *       every MS {...}          runs the script every MS milliseconds
+ *       cancel T                cancels timer T
+ *       times N {...}           runs the script N times immediately
+ *       count                   logs how often this step has run since open
+ *       now, random             logs the result of env_now_ms or env_random
+ *       dump                    logs the contents of the store as "K=V K=V"
+ *       garble                  sends a reply that cannot be decoded
+ *       forget                  leaks a block of memory
  *
- * Scripts are the values of puts and what is stored under "boot", which open
- * runs. `reply` answers the request that the script came with or from: a message
- * carries its number, so that a script may travel and come back. A get is
- * answered with what the store holds under its key. A config with f > 0 is
- * refused. */
+ * A put runs its value as a script, and open runs the script stored under
+ * "boot". Scripts travel between nodes in "store" messages, which carry the ID
+ * of the original request. A script can therefore return to the first node and
+ * use `reply` there. A get returns the value stored under its key. open rejects
+ * a configuration with f > 0. */
 #ifndef WORLD_TOY_TOLD_H
 #define WORLD_TOY_TOLD_H
 

@@ -36,7 +36,8 @@ Ran RunOf(Choices choices, const Body &body)
     }
     ran.choices = trial.TheChoices().Taken();
     ran.text = trial.TheTrace();
-    if (!ran.text.empty()) // the world could not begin
+    // the trace is empty if the simulation failed to start
+    if (!ran.text.empty())
         ran.trace = ReadTrace(ran.text);
     return ran;
 }
@@ -112,7 +113,8 @@ bool IsHandler(const TraceEvent &event)
 std::vector<Sent> Messages(const Trace &trace)
 {
     std::vector<Sent> messages;
-    std::map<uint64_t, size_t> index; // by number, copies' too
+    // Maps the number of each message or duplicate to an index into `messages`.
+    std::map<uint64_t, size_t> index;
 
     for (const TraceEvent &event : trace.events) {
         if (event.kind == "send") {

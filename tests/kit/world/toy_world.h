@@ -1,4 +1,4 @@
-// toy_world.h: what the tests of the world set up, and how they look at a run.
+// toy_world.h: helpers for setting up simulations and inspecting their traces.
 #pragma once
 
 #include "harness/base/violation.h"
@@ -13,47 +13,50 @@
 namespace judge
 {
 
-// Nodes that run "told" (toy_told.h), and no reads at the end.
+// Returns a setup in which the nodes run the "scripted" program (toy_told.h)
+// and the final reads are disabled.
 Setup ToldWorld(uint32_t nodes);
 
-// That a node is told to do `script` by a client, some time after the one before.
+// Returns a client operation that makes `node` run `script`. It starts
+// `after_ms` after the client's previous operation ends.
 ClientOperation Tell(uint32_t node, const std::string &script,
                      uint32_t after_ms = 0);
 
 using Body = std::function<void(Trial &)>;
 
-// What became of a run.
+// The outcome of a run.
 struct Ran {
     std::optional<Violation> violation;
     std::vector<uint64_t> choices;
-    std::string text; // the trace as it is written
+    std::string text; // the trace as JSON Lines
     Trace trace;
 };
 
 Ran RunOf(Choices choices, const Body &body);
-// One that must not break a rule.
+// Runs `body` and returns its trace. Throws if the run violates a rule.
 Trace TraceOf(Choices choices, const Body &body);
 
-// The whole run of one client's operations.
+// Returns a test body that runs a complete simulation with a single client.
 Body OneClient(const Setup &setup, std::vector<ClientOperation> operations);
 
-// ---- Looking at a trace ----
+// ---- Trace inspection ----
 
 std::vector<TraceEvent> OfKind(const Trace &trace, const std::string &kind);
 std::vector<TraceEvent> OfKind(const Trace &trace, const std::string &kind,
                                uint64_t node);
-// The texts of a node's notes, in order.
+// Returns the texts of a node's notes, in order.
 std::vector<std::string> Notes(const Trace &trace, uint64_t node);
-// The numbers in those that are "NAME NUMBER".
+// Returns the numbers in a node's notes of the form "NAME NUMBER".
 std::vector<uint64_t> Numbers(const Trace &trace, uint64_t node,
                               const std::string &name);
-bool IsHandler(const TraceEvent &event); // a message, a timer or a request
+// Returns true if the event starts a message, timer or request handler.
+bool IsHandler(const TraceEvent &event);
 
-// A message that a node sent, and what became of it.
+// A sent message and its outcome.
 struct Sent {
     TraceEvent send;
-    std::vector<uint64_t> received_us; // itself and its copies
-    std::optional<std::string> lost;   // why
+    std::vector<uint64_t> received_us; // arrival times, including duplicates
+    std::optional<std::string> lost;   // the reason, if the message was lost
     bool copied = false;
 };
 std::vector<Sent> Messages(const Trace &trace);

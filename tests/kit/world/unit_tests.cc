@@ -1,4 +1,4 @@
-// unit_tests.cc: the tests of simulated worlds, compiled as one.
+// unit_tests.cc: unity build of the simulator's tests.
 #include "clients_test.cc"
 #include "crash_test.cc"
 #include "determinism_test.cc"
