@@ -8,7 +8,7 @@ namespace judge
 namespace
 {
 
-constexpr int kActionWidth = 40, kWorldWidth = 10;
+constexpr int kActionWidth = 40, kNameWidth = 10;
 
 std::string Padded(const std::string &text, int width)
 {
@@ -22,15 +22,16 @@ std::string Padded(const std::string &text, int width)
 // Returns the nth result in a transcript, or "-" if there is none.
 Result Nth(const Transcript &transcript, size_t nth)
 {
-    return nth < transcript.told.size() ? transcript.told[nth] : "-";
+    return nth < transcript.results.size() ? transcript.results[nth] : "-";
 }
 
-bool Agree(const Action &action, const Transcripts &worlds, size_t nth)
+bool Agree(const Action &action, const Transcripts &clusters, size_t nth)
 {
-    return std::all_of(worlds.begin(), worlds.end(), [&](const auto &world) {
-        return nth >= world.second.told.size() ||
-               world.second.told[nth] == action.expected;
-    });
+    return std::all_of(clusters.begin(), clusters.end(),
+                       [&](const auto &world) {
+                           return nth >= world.second.results.size() ||
+                                  world.second.results[nth] == action.expected;
+                       });
 }
 
 // Formats an action, as in:
@@ -44,21 +45,20 @@ std::string Line(const char *mark, size_t number, const Action &action)
 }
 
 std::string Disagreement(size_t number, const Action &action,
-                         const Transcripts &worlds, size_t nth)
+                         const Transcripts &clusters, size_t nth)
 {
     const std::string indent(9, ' ');
     std::string text = Line("!", number, action) + "\n";
 
-    text += indent + Padded("expected", kWorldWidth) + action.expected + "\n";
-    for (const auto &[name, transcript] : worlds)
-        text +=
-            indent + Padded(name, kWorldWidth) + Nth(transcript, nth) + "\n";
+    text += indent + Padded("expected", kNameWidth) + action.expected + "\n";
+    for (const auto &[name, transcript] : clusters)
+        text += indent + Padded(name, kNameWidth) + Nth(transcript, nth) + "\n";
     return text;
 }
 
 } // namespace
 
-std::string Differences(const Script &script, const Transcripts &worlds)
+std::string Differences(const Script &script, const Transcripts &clusters)
 {
     std::string text;
     size_t number = 0, nth = 0;
@@ -66,31 +66,32 @@ std::string Differences(const Script &script, const Transcripts &worlds)
 
     for (const Action &action : script.Actions()) {
         number++;
-        if (!action.HasAnswer()) {
+        if (!action.HasResult()) {
             text += Line("", number, action) + "\n";
-        } else if (Agree(action, worlds, nth++)) {
+        } else if (Agree(action, clusters, nth++)) {
             text += Padded(Line("", number, action), kActionWidth + 9) +
                     action.expected + "\n";
         } else {
-            text += Disagreement(number, action, worlds, nth - 1);
+            text += Disagreement(number, action, clusters, nth - 1);
             differ = true;
         }
     }
-    for (const auto &[name, transcript] : worlds) {
-        if (!transcript.broke.empty())
+    for (const auto &[name, transcript] : clusters) {
+        if (!transcript.error.empty())
             text +=
-                "The " + name + " world broke down: " + transcript.broke + "\n";
-        else if (transcript.told.size() != nth)
-            text += "The " + name + " world told " +
-                    std::to_string(transcript.told.size()) +
-                    " answers; the script asks for " + std::to_string(nth) +
+                "The " + name + " run was aborted: " + transcript.error + "\n";
+        else if (transcript.results.size() != nth)
+            text += "The " + name + " run produced " +
+                    std::to_string(transcript.results.size()) +
+                    " results, but the script expects " + std::to_string(nth) +
                     "\n";
         else
             continue;
         differ = true;
     }
-    return differ ? script.Name() + ": clients are not told the same:\n" + text
-                  : "";
+    return differ
+               ? script.Name() + ": the results are not as expected:\n" + text
+               : "";
 }
 
 } // namespace judge

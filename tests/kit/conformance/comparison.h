@@ -16,6 +16,6 @@ using Transcripts = std::vector<std::pair<std::string, Transcript>>;
 // Returns an empty string if every cluster produced the expected results.
 // Otherwise returns a listing of the script's actions and results, which shows
 // each cluster's result wherever there is a mismatch.
-std::string Differences(const Script &script, const Transcripts &worlds);
+std::string Differences(const Script &script, const Transcripts &clusters);
 
 } // namespace judge

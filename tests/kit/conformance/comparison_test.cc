@@ -22,7 +22,7 @@ Script Sample()
     return script;
 }
 
-TEST(Comparison, SaysNothingWhenAllToldWhatIsExpected)
+TEST(Comparison, IsEmptyWhenAllResultsMatch)
 {
     const Transcript right = {{Done(), Value("a")}, ""};
 
@@ -30,12 +30,12 @@ TEST(Comparison, SaysNothingWhenAllToldWhatIsExpected)
 }
 
 // Two clusters that agree on a wrong result must also be reported.
-TEST(Comparison, ShowsWhatEachWorldTold)
+TEST(Comparison, ShowsEachClustersResult)
 {
     const Transcript right = {{Done(), Value("a")}, ""};
     const Transcript wrong = {{Done(), Nothing()}, ""};
 
-    EXPECT_EQ("Sample: clients are not told the same:\n"
+    EXPECT_EQ("Sample: the results are not as expected:\n"
               "      1  put \"x\" = \"a\" at node 1                 done\n"
               "      2  crash node 3\n"
               "  !   3  get \"x\" at node 2\n"
@@ -47,26 +47,27 @@ TEST(Comparison, ShowsWhatEachWorldTold)
               Differences(Sample(), {{"isolated", wrong}, {"real", wrong}}));
 }
 
-TEST(Comparison, SaysWhyAWorldHasNoMoreToTell)
+TEST(Comparison, ExplainsAnIncompleteTranscript)
 {
     const Transcript right = {{Done(), Value("a")}, ""};
-    const Transcript broken = {{Done()}, "crash node 3: it will not die"};
+    const Transcript broken = {{Done()}, "crash node 3: kill failed"};
     const std::string text =
         Differences(Sample(), {{"direct", right}, {"real", broken}});
 
-    EXPECT_THAT(text, HasSubstr("The real world broke down: crash node 3: it "
-                                "will not die\n"));
+    EXPECT_THAT(
+        text,
+        HasSubstr("The real run was aborted: crash node 3: kill failed\n"));
     EXPECT_THAT(text, testing::Not(HasSubstr("!")));
     EXPECT_THAT(Differences(Sample(), {{"real", {{Done()}, ""}}}),
-                HasSubstr("told 1 answers; the script asks for 2"));
+                HasSubstr("produced 1 results, but the script expects 2"));
     EXPECT_THAT(
         Differences(Sample(),
-                    {{"real", {{Done(), Value("a")}, "the cluster ends: !"}}}),
-        HasSubstr("broke down"));
+                    {{"real", {{Done(), Value("a")}, "cluster shutdown: !"}}}),
+        HasSubstr("was aborted"));
 }
 
 // These values are identical after truncation.
-TEST(Comparison, TellsLongValuesApart)
+TEST(Comparison, DistinguishesLongValues)
 {
     const std::string long_value(1000, 'v');
 
@@ -74,16 +75,16 @@ TEST(Comparison, TellsLongValuesApart)
     EXPECT_EQ(Value(long_value), Value(std::string(1000, 'v')));
 }
 
-TEST(Transcripts, PassFromProgramToProgram)
+TEST(Transcripts, RoundTripThroughJson)
 {
     const Transcript sent = {{Value(std::string("\0\xff\n", 3)), Nothing()},
                              "at \xff the end"};
     const Transcript got = Decode(Encode(sent));
 
-    EXPECT_EQ(sent.told, got.told);
-    EXPECT_THAT(got.broke, HasSubstr("the end"));
-    for (const char *line : {"", "no JSON", "{}", "[]", "{\"told\":1}",
-                             "{\"told\":[1],\"broke\":\"\"}"})
+    EXPECT_EQ(sent.results, got.results);
+    EXPECT_THAT(got.error, HasSubstr("the end"));
+    for (const char *line : {"", "not JSON", "{}", "[]", "{\"results\":1}",
+                             "{\"results\":[1],\"error\":\"\"}"})
         EXPECT_THROW(Decode(line), InfraError) << line;
 }
 

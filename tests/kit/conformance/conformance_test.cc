@@ -23,7 +23,7 @@ static void PrintTo(const Script &script, std::ostream *out)
 namespace
 {
 
-Transcript PlayReal(const Script &script)
+Transcript RunReal(const Script &script)
 {
     const Setup &cluster = script.Cluster();
     RealSetup setup = ClusterSetup();
@@ -33,7 +33,7 @@ Transcript PlayReal(const Script &script)
     setup.program = cluster.program;
     setup.nodes = cluster.nodes;
     setup.ring = cluster.ring;
-    return Play(
+    return RunScript(
         script, [&]() -> Stage & { return stage.emplace(setup); },
         [&] { stage->Cluster().ExpectAlive(); });
 }
@@ -45,14 +45,14 @@ class Conformance : public testing::TestWithParam<Script>
 // Students debug in the simulator, so it must behave like a real cluster. Both
 // must reject the same requests, lose the same data, and place keys on the same
 // nodes.
-TEST_P(Conformance, ClientsAreToldTheSameInEveryWorld)
+TEST_P(Conformance, ResultsMatchOnEveryKindOfCluster)
 {
     const Script &script = GetParam();
     const Options &options = TheOptions();
     const std::string differences = Differences(
-        script, {{"isolated", PlaySimulated(script, options.seed)},
-                 {"direct", PlayDirectly(script, options.direct, options.seed)},
-                 {"real", PlayReal(script)}});
+        script, {{"isolated", RunSimulated(script, options.seed)},
+                 {"direct", RunDirect(script, options.direct, options.seed)},
+                 {"real", RunReal(script)}});
 
     EXPECT_TRUE(differences.empty())
         << differences << "Again: --seed=" << options.seed;

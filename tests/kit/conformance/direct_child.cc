@@ -19,10 +19,10 @@ namespace judge
 namespace
 {
 
-constexpr size_t kOutputMost = 1 << 20; // bytes
+constexpr size_t kMaxOutput = 1 << 20; // bytes
 
 // Runs between fork and exec, so it must use only system calls.
-[[noreturn]] void BecomeChild(pid_t judge, char *const *argv, int output)
+[[noreturn]] void ExecChild(pid_t judge, char *const *argv, int output)
 {
     const int null = open("/dev/null", O_RDONLY);
 
@@ -38,28 +38,28 @@ constexpr size_t kOutputMost = 1 << 20; // bytes
 // Reads the child's output until end of file, a timeout, or the size limit.
 std::string ReadAll(int from)
 {
-    const auto patience =
+    const auto timeout =
         std::chrono::duration_cast<std::chrono::milliseconds>(kPatience);
     std::string text;
-    char room[4096];
+    char buffer[4096];
 
-    while (text.size() < kOutputMost) {
+    while (text.size() < kMaxOutput) {
         pollfd waiting = {from, POLLIN, 0};
-        const int ready = poll(&waiting, 1, static_cast<int>(patience.count()));
+        const int ready = poll(&waiting, 1, static_cast<int>(timeout.count()));
 
         if (ready < 0 && errno == EINTR)
             continue;
         if (ready <= 0)
-            return text + "\n(nothing more for too long)";
-        const ssize_t got = read(from, room, sizeof room);
+            return text + "\n(timed out waiting for more output)";
+        const ssize_t got = read(from, buffer, sizeof buffer);
         if (got <= 0)
             break;
-        text.append(room, static_cast<size_t>(got));
+        text.append(buffer, static_cast<size_t>(got));
     }
     return text;
 }
 
-std::string End(int status)
+std::string DescribeExit(int status)
 {
     return WIFSIGNALED(status)
                ? "signal " + std::to_string(WTERMSIG(status))
@@ -68,8 +68,8 @@ std::string End(int status)
 
 } // namespace
 
-Transcript PlayDirectly(const Script &script, const std::string &program,
-                        uint64_t seed)
+Transcript RunDirect(const Script &script, const std::string &program,
+                     uint64_t seed)
 {
     std::vector<std::string> words = {program, script.Name(),
                                       std::to_string(seed)};
@@ -81,23 +81,24 @@ Transcript PlayDirectly(const Script &script, const std::string &program,
         argv.push_back(word.data());
     argv.push_back(nullptr);
     if (pipe2(ends, O_CLOEXEC) != 0)
-        throw InfraError(std::string("no pipe: ") + std::strerror(errno));
+        throw InfraError(std::string("cannot create a pipe: ") +
+                         std::strerror(errno));
     const pid_t judge = getpid();
     const pid_t pid = fork();
     if (pid == 0)
-        BecomeChild(judge, argv.data(), ends[1]);
+        ExecChild(judge, argv.data(), ends[1]);
     close(ends[1]);
     const std::string output = pid > 0 ? ReadAll(ends[0]) : "";
     close(ends[0]);
     if (pid < 0)
-        throw InfraError(std::string("no process: ") + std::strerror(errno));
+        throw InfraError(std::string("cannot fork: ") + std::strerror(errno));
     kill(pid, SIGKILL); // in case the child is still running
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         continue;
     try {
         return Decode(output);
     } catch (const InfraError &) {
-        transcript.broke = program + " ended with " + End(status) +
+        transcript.error = program + " exited with " + DescribeExit(status) +
                            "; it printed: " + Tail(Printable(output), 12);
     }
     return transcript;

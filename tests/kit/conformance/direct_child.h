@@ -9,7 +9,7 @@ namespace judge
 
 // Runs the script in a child process. If the child prints no valid transcript,
 // the result's `error` describes how it exited.
-Transcript PlayDirectly(const Script &script, const std::string &program,
-                        uint64_t seed);
+Transcript RunDirect(const Script &script, const std::string &program,
+                     uint64_t seed);
 
 } // namespace judge

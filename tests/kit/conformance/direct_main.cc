@@ -21,14 +21,13 @@ int main(int argc, char **argv)
         if (script.Name() == argv[1]) {
             const uint64_t seed = std::strtoull(argv[2], nullptr, 0);
 
-            std::fputs(
-                judge::Encode(judge::PlaySimulated(script, seed)).c_str(),
-                stdout);
+            std::fputs(judge::Encode(judge::RunSimulated(script, seed)).c_str(),
+                       stdout);
             return 0;
         }
     std::fprintf(stderr,
-                 "conformance-direct: no script '%s'; build it and "
-                 "conformance-test from the same files\n",
+                 "conformance-direct: unknown script '%s'; build this "
+                 "program and conformance-test from the same sources\n",
                  argv[1]);
     return 3;
 }

@@ -36,27 +36,27 @@ Setup Synced(uint32_t nodes, uint32_t r, uint32_t w)
 }
 
 // A set of keys, their owners, and the remaining nodes.
-struct Scene {
+struct KeyGroup {
     std::vector<std::string> keys; // all keys have the same owners
     std::vector<node_id> owners, others;
 };
 
-Scene SceneOf(const Setup &setup, size_t keys = 1)
+KeyGroup KeyGroupOf(const Setup &setup, size_t keys = 1)
 {
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    Scene scene;
+    KeyGroup group;
 
-    for (int i = 0; scene.keys.size() < keys; i++) {
+    for (int i = 0; group.keys.size() < keys; i++) {
         const std::string key = i == 0 ? "x" : "x" + std::to_string(i);
 
         if (ReplicasOf(setup, key) == owners)
-            scene.keys.push_back(key);
+            group.keys.push_back(key);
     }
     for (const uint32_t owner : owners)
-        scene.owners.push_back(owner + 1);
+        group.owners.push_back(owner + 1);
     for (const uint32_t other : OthersThan(setup, owners))
-        scene.others.push_back(other + 1);
-    return scene;
+        group.others.push_back(other + 1);
+    return group;
 }
 
 std::vector<node_id> AllBut(const Setup &setup, node_id node)
@@ -73,28 +73,28 @@ std::vector<node_id> AllBut(const Setup &setup, node_id node)
 // sloppy quorums, where they use the same fallback nodes.
 Script TwoOwnersDown(const std::string &name, Setup setup)
 {
-    const Scene scene = SceneOf(setup, 2);
-    const std::string old = scene.keys[0], key = scene.keys[1];
+    const KeyGroup group = KeyGroupOf(setup, 2);
+    const std::string old = group.keys[0], key = group.keys[1];
     const bool sloppy = setup.sloppy != 0;
-    const auto Or = [sloppy](const Result &result) {
+    const auto IfSloppy = [sloppy](const Result &result) {
         return sloppy ? result : kUnavailable;
     };
     if (!sloppy)
         setup.give_up_ms = kSoonMs;
     Script script(name, setup);
 
-    script.Put(scene.owners[0], old, "a");
-    script.Crash(scene.owners[1]).Crash(scene.owners[2]);
-    script.Put(scene.owners[0], key, "b", Or(Done()));
-    script.Get(scene.owners[0], key, Or(Value("b")));
-    script.Get(scene.others[0], key, Or(Value("b")));
+    script.Put(group.owners[0], old, "a");
+    script.Crash(group.owners[1]).Crash(group.owners[2]);
+    script.Put(group.owners[0], key, "b", IfSloppy(Done()));
+    script.Get(group.owners[0], key, IfSloppy(Value("b")));
+    script.Get(group.others[0], key, IfSloppy(Value("b")));
     if (sloppy)
-        script.Put(scene.others[1], key, "c")
-            .Get(scene.others[0], key, Values({"b", "c"}));
-    script.Restart(scene.owners[1]).Restart(scene.owners[2]);
+        script.Put(group.others[1], key, "c")
+            .Get(group.others[0], key, Values({"b", "c"}));
+    script.Restart(group.owners[1]).Restart(group.owners[2]);
     if (sloppy)
-        script.Rest();
-    for (const node_id owner : scene.owners)
+        script.AwaitConvergence();
+    for (const node_id owner : group.owners)
         script.Get(owner, old, Value("a"));
     if (!sloppy) // the outcome of the failed put is unknown
         return script;
@@ -108,28 +108,29 @@ Script TwoOwnersDown(const std::string &name, Setup setup)
 Script AllOwnersDown()
 {
     const Setup setup = Store(6, 2, 2);
-    const Scene scene = SceneOf(setup);
+    const KeyGroup group = KeyGroupOf(setup);
     Script script("FailureAllOwnersDown", setup);
 
-    for (const node_id owner : scene.owners)
+    for (const node_id owner : group.owners)
         script.Crash(owner);
-    script.Put(scene.others[0], "x", "a").Get(scene.others[1], "x", Value("a"));
-    script.GetAs("a", scene.others[2], "x", Value("a"));
-    script.PutAfter("a", scene.others[1], "x", "b");
-    for (const node_id owner : scene.owners)
+    script.Put(group.others[0], "x", "a").Get(group.others[1], "x", Value("a"));
+    script.GetAs("a", group.others[2], "x", Value("a"));
+    script.PutAfter("a", group.others[1], "x", "b");
+    for (const node_id owner : group.owners)
         script.Restart(owner);
-    script.Rest();
-    for (const node_id other : scene.others)
+    script.AwaitConvergence();
+    for (const node_id other : group.others)
         script.Crash(other);
-    for (const node_id owner : scene.owners)
+    for (const node_id owner : group.owners)
         script.Get(owner, "x", Value("b"));
     return script;
 }
 
 // Checks a node's local data by reading from the node while it is partitioned
 // from all others.
-void AskAlone(Script *script, node_id node,
-              const std::vector<std::string> &keys, const Result &expected)
+void ExpectLocalValue(Script *script, node_id node,
+                      const std::vector<std::string> &keys,
+                      const Result &expected)
 {
     script->CutOff(node, AllBut(script->Cluster(), node));
     for (const std::string &key : keys)
@@ -139,34 +140,38 @@ void AskAlone(Script *script, node_id node,
 
 Script OwnerComesBack(const std::string &name, const Setup &setup)
 {
-    const Scene scene = SceneOf(setup, 3);
-    const node_id away = scene.owners[2];
+    const KeyGroup group = KeyGroupOf(setup, 3);
+    const node_id away = group.owners[2];
     Script script(name, setup);
 
-    script.Put(scene.owners[0], scene.keys[0], "a").Rest().Crash(away);
-    for (const std::string &key : scene.keys)
-        script.GetAs("of " + key, scene.owners[0], key,
-                     key == scene.keys[0] ? Value("a") : Nothing());
-    for (const std::string &key : scene.keys)
-        script.PutAfter("of " + key, scene.owners[1], key, "b");
-    script.Restart(away).Rest();
-    AskAlone(&script, away, scene.keys, Value("b"));
+    script.Put(group.owners[0], group.keys[0], "a")
+        .AwaitConvergence()
+        .Crash(away);
+    for (const std::string &key : group.keys)
+        script.GetAs("of " + key, group.owners[0], key,
+                     key == group.keys[0] ? Value("a") : Nothing());
+    for (const std::string &key : group.keys)
+        script.PutAfter("of " + key, group.owners[1], key, "b");
+    script.Restart(away).AwaitConvergence();
+    ExpectLocalValue(&script, away, group.keys, Value("b"));
     return script;
 }
 
 // An owner is paused, so a fallback node accepts the put for it. The owner must
 // receive the put after it resumes.
-Script OwnerStandsStill()
+Script OwnerIsPaused()
 {
     const Setup setup = Store(5, 1, 3);
-    const Scene scene = SceneOf(setup);
-    const node_id away = scene.owners[1];
-    Script script("FailureOwnerStandsStill", setup);
+    const KeyGroup group = KeyGroupOf(setup);
+    const node_id away = group.owners[1];
+    Script script("FailureOwnerIsPaused", setup);
 
-    script.Put(scene.owners[0], "x", "a").Rest();
-    script.GetAs("a", scene.owners[0], "x", Value("a")).Pause(away);
-    script.PutAfter("a", scene.owners[2], "x", "b").Resume(away).Rest();
-    AskAlone(&script, away, {"x"}, Value("b"));
+    script.Put(group.owners[0], "x", "a").AwaitConvergence();
+    script.GetAs("a", group.owners[0], "x", Value("a")).Pause(away);
+    script.PutAfter("a", group.owners[2], "x", "b")
+        .Resume(away)
+        .AwaitConvergence();
+    ExpectLocalValue(&script, away, {"x"}, Value("b"));
     return script;
 }
 
@@ -175,25 +180,27 @@ Script OwnerStandsStill()
 Script TwoSidesOfACut()
 {
     const Setup setup = Store(6, 2, 2);
-    const Scene scene = SceneOf(setup);
-    const node_id left = scene.owners[0], right = scene.owners[1];
-    const std::vector<node_id> lefts = {left, scene.others[0], scene.others[1]},
-                               rights = {right, scene.owners[2],
-                                         scene.others[2]};
+    const KeyGroup group = KeyGroupOf(setup);
+    const node_id left = group.owners[0], right = group.owners[1];
+    const std::vector<node_id> lefts = {left, group.others[0], group.others[1]},
+                               rights = {right, group.owners[2],
+                                         group.others[2]};
     Script script("FailureTwoSidesOfACut", setup);
 
-    script.Put(left, "x", "a").Rest().GetAs("a", right, "x", Value("a"));
+    script.Put(left, "x", "a")
+        .AwaitConvergence()
+        .GetAs("a", right, "x", Value("a"));
     for (const node_id node : lefts)
         script.CutOff(node, rights);
     script.PutAfter("a", left, "x", "b").PutAfter("a", right, "x", "c");
     for (const node_id node : lefts)
         script.JoinTo(node, rights);
-    script.Rest();
+    script.AwaitConvergence();
     for (node_id node = 1; node <= setup.nodes; node++)
         script.Get(node, "x", Values({"b", "c"}));
     script.GetAs("bc", left, "x", Values({"b", "c"}));
     script.PutAfter("bc", right, "x", "d")
-        .Get(scene.others[0], "x", Value("d"));
+        .Get(group.others[0], "x", Value("d"));
     return script;
 }
 
@@ -201,16 +208,19 @@ Script TwoSidesOfACut()
 // The earlier contents of its lost disk are restored only by anti-entropy.
 Script ComesBackWithoutItsDisk(const std::string &name, const Setup &setup)
 {
-    const Scene scene = SceneOf(setup, 2);
-    const node_id away = scene.owners[2];
+    const KeyGroup group = KeyGroupOf(setup, 2);
+    const node_id away = group.owners[2];
     Script script(name, setup);
 
-    script.Put(scene.owners[0], scene.keys[0], "a").Rest().Crash(away);
-    script.Put(scene.owners[0], scene.keys[1], "b");
-    script.RestartEmpty(away).Rest(setup.sync_ms > 0 ? "" : scene.keys[1]);
-    AskAlone(&script, away, {scene.keys[0]},
-             setup.sync_ms > 0 ? Value("a") : Nothing());
-    AskAlone(&script, away, {scene.keys[1]}, Value("b"));
+    script.Put(group.owners[0], group.keys[0], "a")
+        .AwaitConvergence()
+        .Crash(away);
+    script.Put(group.owners[0], group.keys[1], "b");
+    script.RestartEmpty(away).AwaitConvergence(
+        setup.sync_ms > 0 ? "" : group.keys[1]);
+    ExpectLocalValue(&script, away, {group.keys[0]},
+                     setup.sync_ms > 0 ? Value("a") : Nothing());
+    ExpectLocalValue(&script, away, {group.keys[1]}, Value("b"));
     return script;
 }
 
@@ -222,11 +232,14 @@ Script CoordinatesWithoutItsDisk()
     const Setup setup = Synced(3, 2, 2);
     Script script("FailureCoordinatesWithoutItsDisk", setup);
 
-    script.Put(1, "x", "a").Put(1, "x", "b").Rest().RestartEmpty(1);
-    script.Put(1, "x", "c").Rest();
+    script.Put(1, "x", "a").Put(1, "x", "b").AwaitConvergence().RestartEmpty(1);
+    script.Put(1, "x", "c").AwaitConvergence();
     script.GetAs("abc", 2, "x", Values({"a", "b", "c"}));
     script.PutAfter("abc", 1, "x", "d").Get(3, "x", Value("d"));
-    script.Rest().RestartEmpty(1).Put(1, "x", "e").Rest();
+    script.AwaitConvergence()
+        .RestartEmpty(1)
+        .Put(1, "x", "e")
+        .AwaitConvergence();
     for (node_id node = 1; node <= 3; node++)
         script.Get(node, "x", Values({"d", "e"}));
     return script;
@@ -243,9 +256,9 @@ std::vector<Script> FailureScripts()
         TwoOwnersDown("FailureOthersStandIn", Store(5, 2, 2)),
         TwoOwnersDown("FailureStrictRefuses", strict),
         AllOwnersDown(),
-        OwnerComesBack("FailureHintsComeHome", Store(5, 1, 2)),
+        OwnerComesBack("FailureHintedHandoff", Store(5, 1, 2)),
         OwnerComesBack("FailureAntiEntropyAlone", Synced(5, 1, 2)),
-        OwnerStandsStill(),
+        OwnerIsPaused(),
         TwoSidesOfACut(),
         ComesBackWithoutItsDisk("FailureHintsAfterALostDisk", Store(5, 1, 2)),
         ComesBackWithoutItsDisk("FailureAllAfterALostDisk", Synced(5, 1, 2)),

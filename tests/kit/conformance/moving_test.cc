@@ -16,19 +16,19 @@ namespace
 constexpr uint32_t kFirst = 4, kNodes = 8;
 constexpr uint64_t kRuns = 3, kKeys = 30, kGets = 400;
 
-struct Moving {
+struct Variant {
     const char *name;
     uint32_t sloppy;
     bool one_is_down; // every key still has R and W live owners
 };
 
 // Without this overload, GoogleTest would print the object's raw bytes.
-void PrintTo(const Moving &moving, std::ostream *out)
+void PrintTo(const Variant &variant, std::ostream *out)
 {
-    *out << moving.name;
+    *out << variant.name;
 }
 
-Setup StoreThatChanges(const Moving &moving)
+Setup DynamicMembershipSetup(const Variant &variant)
 {
     Setup setup;
 
@@ -36,7 +36,7 @@ Setup StoreThatChanges(const Moving &moving)
     setup.nodes = kNodes;
     setup.n = 3;
     setup.r = setup.w = 2;
-    setup.sloppy = moving.sloppy;
+    setup.sloppy = variant.sloppy;
     setup.handoff_ms = 200;
     setup.sync_ms = 1000;
     setup.gossip_ms = 300;
@@ -47,16 +47,16 @@ Setup StoreThatChanges(const Moving &moving)
 
 // Issues joins and leaves while clients read, without waiting for the previous
 // change to finish rebalancing.
-void ChangeWhileClientsRead(Trial &t, const Moving &moving)
+void ChangeWhileClientsRead(Trial &t, const Variant &variant)
 {
-    const Setup setup = StoreThatChanges(moving);
+    const Setup setup = DynamicMembershipSetup(variant);
     const std::vector<std::pair<node_id, bool>> changes = {
         {5, true}, {6, true}, {1, false}, {7, true}, {2, false}, {8, true}};
     World world(t, setup);
     const auto draw_node = [&] {
         const auto node = static_cast<uint32_t>(t.Choose(kNodes));
 
-        return moving.one_is_down && node == 2 ? 3 : node;
+        return variant.one_is_down && node == 2 ? 3 : node;
     };
 
     for (uint64_t i = 0; i < kKeys; i++)
@@ -64,7 +64,7 @@ void ChangeWhileClientsRead(Trial &t, const Moving &moving)
               world.Invoke(draw_node(), true, "key" + std::to_string(i),
                            ValueName(i)),
               setup.give_up_ms);
-    if (moving.one_is_down)
+    if (variant.one_is_down)
         world.Crash(2);
     size_t next = 0;
     for (uint64_t i = 0; i < kGets; i++) {
@@ -88,16 +88,16 @@ void ChangeWhileClientsRead(Trial &t, const Moving &moving)
     for (const Operation &operation : world.Operations())
         if (operation.code != DYN_OK)
             world.Break("operations succeed while the membership changes",
-                        Told(operation) + " does not");
+                        Told(operation) + " did not succeed");
     world.Close();
 }
 
-class WhileKeysMove : public testing::TestWithParam<Moving>
+class WhileKeysMove : public testing::TestWithParam<Variant>
 {
 };
 
 // Catches a new owner that serves reads before it has received its keys.
-TEST_P(WhileKeysMove, GetsFindWhatWasAcknowledged)
+TEST_P(WhileKeysMove, GetsReturnAcknowledgedWrites)
 {
     for (uint64_t run = 0; run < kRuns; run++) {
         const uint64_t seed = TheOptions().seed + run;
@@ -111,13 +111,13 @@ TEST_P(WhileKeysMove, GetsFindWhatWasAcknowledged)
     }
 }
 
-INSTANTIATE_TEST_SUITE_P(lab4, WhileKeysMove,
-                         testing::Values(Moving{"Strict", 0, false},
-                                         Moving{"Sloppy", 1, false},
-                                         Moving{"StrictAndOneIsDown", 0, true}),
-                         [](const testing::TestParamInfo<Moving> &info) {
-                             return info.param.name;
-                         });
+INSTANTIATE_TEST_SUITE_P(
+    lab4, WhileKeysMove,
+    testing::Values(Variant{"Strict", 0, false}, Variant{"Sloppy", 1, false},
+                    Variant{"StrictAndOneIsDown", 0, true}),
+    [](const testing::TestParamInfo<Variant> &info) {
+        return info.param.name;
+    });
 
 } // namespace
 } // namespace judge

@@ -16,7 +16,7 @@ namespace
 // Simulated time to wait after each action; much longer than a message takes.
 constexpr uint32_t kSettleMs = 200;
 constexpr uint32_t kJitterUs = 3000; // maximum jitter of a simulated message
-constexpr uint64_t kRestUs = 300'000'000;
+constexpr uint64_t kConvergenceTimeoutUs = 300'000'000;
 
 // Returns true if the key and value sizes are valid. A real node rejects other
 // requests before they reach the program.
@@ -26,10 +26,10 @@ bool HasValidSizes(const Action &action)
            action.value.size() <= VALUE_SIZE_MAX;
 }
 
-class Player
+class ScriptRunner
 {
   public:
-    Player(Stage &stage, Transcript *transcript)
+    ScriptRunner(Stage &stage, Transcript *transcript)
         : stage_(stage), transcript_(transcript)
     {
     }
@@ -42,10 +42,11 @@ class Player
             Request(action);
             break;
         case Action::Kind::Take:
-            if (begun_.empty())
-                throw InfraError("the script takes an answer to nothing");
-            transcript_->told.push_back(Answer(begun_.front()));
-            begun_.pop_front();
+            if (pending_.empty())
+                throw InfraError(
+                    "the script calls Take, but no operation is pending");
+            transcript_->results.push_back(AwaitResult(pending_.front()));
+            pending_.pop_front();
             break;
         case Action::Kind::Crash:
             stage_.Crash(action.node);
@@ -67,8 +68,8 @@ class Player
             stage_.SetCut(action.node, action.to,
                           action.kind == Action::Kind::Cut);
             break;
-        case Action::Kind::Rest:
-            Rest(action.key);
+        case Action::Kind::AwaitConvergence:
+            AwaitConvergence(action.key);
             break;
         }
         stage_.Settle();
@@ -80,7 +81,7 @@ class Player
         Operation operation;
 
         if (!HasValidSizes(action) && stage_.IsSimulated()) {
-            transcript_->told.push_back(Refused());
+            transcript_->results.push_back(Rejected());
             return;
         }
         operation.client = -1;
@@ -97,17 +98,17 @@ class Player
             gets_[action.context] = op;
         else if (HasValidSizes(action))
             keys_.insert(action.key);
-        if (action.begun_only) {
-            begun_.push_back(op);
+        if (action.asynchronous) {
+            pending_.push_back(op);
             return;
         }
-        const Result result = Answer(op);
-        transcript_->told.push_back(
-            !HasValidSizes(action) && result == Code(DYN_EINVAL) ? Refused()
+        const Result result = AwaitResult(op);
+        transcript_->results.push_back(
+            !HasValidSizes(action) && result == Code(DYN_EINVAL) ? Rejected()
                                                                  : result);
     }
 
-    Result Answer(int op)
+    Result AwaitResult(int op)
     {
         // An operation ends within give_up_ms. The margin is for slow machines.
         const uint64_t deadline_us =
@@ -118,7 +119,7 @@ class Player
             stage_.Advance(kTickMs);
         const Operation &operation = stage_.Operations().at(size_t(op));
         if (operation.returned == kNever)
-            return NoAnswer();
+            return NoReply();
         if (operation.code != DYN_OK)
             return Code(operation.code);
         if (operation.is_put)
@@ -126,9 +127,9 @@ class Player
         return operation.values.empty() ? Nothing() : Values(operation.values);
     }
 
-    void Rest(const std::string &key)
+    void AwaitConvergence(const std::string &key)
     {
-        const uint64_t deadline_us = stage_.NowUs() + kRestUs;
+        const uint64_t deadline_us = stage_.NowUs() + kConvergenceTimeoutUs;
         const std::vector<std::string> keys =
             key.empty() ? std::vector(keys_.begin(), keys_.end())
                         : std::vector{key};
@@ -138,55 +139,55 @@ class Player
             if (stage_.NowUs() > deadline_us)
                 throw Violation{
                     ViolationKind::Expectation,
-                    "all hints to be delivered, and all replicas to agree",
-                    problem};
+                    "all hints are delivered, and all replicas agree", problem};
             stage_.Advance(kSettleMs);
         }
     }
 
     Stage &stage_;
     Transcript *transcript_;
-    std::deque<int> begun_;
+    std::deque<int> pending_;
     std::map<std::string, int> gets_; // operation numbers, by context name
     std::set<std::string> keys_;      // all keys that have been written
 };
 
 } // namespace
 
-Transcript PlaySimulated(const Script &script, uint64_t seed)
+Transcript RunSimulated(const Script &script, uint64_t seed)
 {
     Trial trial(nullptr, Choices(seed));
     Setup setup = script.Cluster();
     std::optional<SimulatedStage> stage;
 
     setup.faults.jitter_us = kJitterUs;
-    return Play(
+    return RunScript(
         script,
         [&]() -> Stage & { return stage.emplace(trial, setup, kSettleMs); },
         [&] { stage->Close(); });
 }
 
-Transcript Play(const Script &script, const std::function<Stage &()> &create,
-                const std::function<void()> &finish)
+Transcript RunScript(const Script &script,
+                     const std::function<Stage &()> &create,
+                     const std::function<void()> &finish)
 {
     Transcript transcript;
-    std::string at = "the cluster begins";
+    std::string at = "cluster startup";
 
     try {
-        Player player(create(), &transcript);
+        ScriptRunner runner(create(), &transcript);
 
         for (const Action &action : script.Actions()) {
             at = action.Show();
-            player.Do(action);
+            runner.Do(action);
         }
-        at = "the cluster ends";
+        at = "cluster shutdown";
         finish();
     } catch (const Violation &violation) {
-        transcript.broke =
+        transcript.error =
             at + ": " + KindName(violation.kind) + ": " + violation.expected +
             (violation.expected.empty() ? "" : "; ") + violation.seen;
     } catch (const std::exception &error) {
-        transcript.broke = at + ": " + error.what();
+        transcript.error = at + ": " + error.what();
     }
     return transcript;
 }
@@ -195,8 +196,8 @@ Transcript Play(const Script &script, const std::function<Stage &()> &create,
 
 std::string Encode(const Transcript &transcript)
 {
-    const nlohmann::json line = {{"told", transcript.told},
-                                 {"broke", transcript.broke}};
+    const nlohmann::json line = {{"results", transcript.results},
+                                 {"error", transcript.error}};
 
     return line.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) +
            "\n";
@@ -208,11 +209,11 @@ Transcript Decode(const std::string &line)
         const nlohmann::json read = nlohmann::json::parse(line);
         Transcript transcript;
 
-        read.at("told").get_to(transcript.told);
-        read.at("broke").get_to(transcript.broke);
+        read.at("results").get_to(transcript.results);
+        read.at("error").get_to(transcript.error);
         return transcript;
     } catch (const nlohmann::json::exception &error) {
-        throw InfraError("what the other program said is no transcript: " +
+        throw InfraError("the child process printed an invalid transcript: " +
                          std::string(error.what()));
     }
 }

@@ -16,19 +16,20 @@ namespace judge
 // produces a result, in order. If the run was aborted, `results` is incomplete
 // and `error` gives the reason.
 struct Transcript {
-    std::vector<Result> told;
-    std::string broke;
+    std::vector<Result> results;
+    std::string error;
 };
 
 // Runs the script on the stage that `create` returns. `finish` is called after
 // the last action, and throws a Violation if there was a failure that no client
 // observed.
-Transcript Play(const Script &script, const std::function<Stage &()> &create,
-                const std::function<void()> &finish);
+Transcript RunScript(const Script &script,
+                     const std::function<Stage &()> &create,
+                     const std::function<void()> &finish);
 
 // Runs the script in the simulator, with isolated or direct nodes depending on
 // which kind is linked in. The seed determines the message latencies.
-Transcript PlaySimulated(const Script &script, uint64_t seed);
+Transcript RunSimulated(const Script &script, uint64_t seed);
 
 // Converts a transcript to and from a single line of JSON. Decode throws an
 // InfraError if the line is not a valid transcript.

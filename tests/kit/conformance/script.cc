@@ -21,10 +21,10 @@ Result Value(const std::string &value)
 {
     // Long values are truncated for display, so add a hash to keep them
     // distinct.
-    constexpr size_t kWhole = 60;
+    constexpr size_t kMaxShown = 60;
     std::string text = Quoted(value);
 
-    if (value.size() > kWhole)
+    if (value.size() > kMaxShown)
         text += " hash " + std::to_string(std::hash<std::string>()(value));
     return text;
 }
@@ -47,22 +47,22 @@ Result Code(int code)
     return dyn_error_name(code);
 }
 
-Result Refused()
+Result Rejected()
 {
-    return "refused";
+    return "rejected";
 }
 
-Result NoAnswer()
+Result NoReply()
 {
-    return "no answer";
+    return "no reply";
 }
 
-bool Action::HasAnswer() const
+bool Action::HasResult() const
 {
     switch (kind) {
     case Kind::Put:
     case Kind::Get:
-        return !begun_only;
+        return !asynchronous;
     case Kind::Take:
         return true;
     default:
@@ -74,7 +74,7 @@ std::string Action::Show() const
 {
     const std::string at = " node " + std::to_string(node);
     const std::string link = at + " to node " + std::to_string(to);
-    const std::string begin = begun_only ? "begin: " : "";
+    const std::string begin = asynchronous ? "begin: " : "";
 
     switch (kind) {
     case Kind::Put:
@@ -86,13 +86,13 @@ std::string Action::Show() const
                (context.empty() ? "" : " and its context " + context) + " at" +
                at;
     case Kind::Take:
-        return "the answer to what was begun";
+        return "collect the result of the oldest pending operation";
     case Kind::Crash:
         return "crash" + at;
     case Kind::Restart:
         return "restart" + at;
     case Kind::RestartEmpty:
-        return "restart without its disk" + at;
+        return "wipe and restart" + at;
     case Kind::Pause:
         return "pause" + at;
     case Kind::Resume:
@@ -101,8 +101,8 @@ std::string Action::Show() const
         return "cut" + link;
     case Kind::Join:
         return "join" + link;
-    case Kind::Rest:
-        return "wait until every hint is home and all replicas agree" +
+    case Kind::AwaitConvergence:
+        return "wait for hinted handoff to finish and the replicas to agree" +
                (key.empty() ? "" : " on " + Quoted(key));
     }
     return "";
@@ -110,7 +110,7 @@ std::string Action::Show() const
 
 // ---- Building scripts ----
 
-Setup GivingUp(Setup setup)
+Setup WithShortTimeout(Setup setup)
 {
     setup.give_up_ms = kSoonMs;
     return setup;
@@ -193,9 +193,10 @@ Script &Script::RestartEmpty(node_id node)
     return Fault(Action::Kind::RestartEmpty, node);
 }
 
-Script &Script::Rest(const std::string &key)
+Script &Script::AwaitConvergence(const std::string &key)
 {
-    actions_.push_back({Action::Kind::Rest, 0, 0, key, "", false, ""});
+    actions_.push_back(
+        {Action::Kind::AwaitConvergence, 0, 0, key, "", false, ""});
     return *this;
 }
 

@@ -25,15 +25,15 @@ Result Value(const std::string &value); // a get found one value
 // a get found these values, in any order
 Result Values(const std::vector<std::string> &values);
 Result Code(int code); // the node replied with an error
-Result Refused();      // the request is invalid and never reached a handler
-Result NoAnswer();     // the connection was closed without a reply
+Result Rejected();     // the request is invalid and never reached a handler
+Result NoReply();      // the connection was closed without a reply
 
 // Values for give_up_ms, which is wall-clock time on a real cluster. Scripts
 // that expect no timeouts use kNeverMs, so that a slow machine cannot fail
 // them. The other scripts use kSoonMs, since they have to wait for each
 // timeout.
 constexpr uint32_t kNeverMs = 600'000, kSoonMs = 2'000;
-Setup GivingUp(Setup setup);
+Setup WithShortTimeout(Setup setup);
 const Result kUnavailable = Code(DYN_EUNAVAILABLE);
 
 // One step of a script.
@@ -49,20 +49,20 @@ struct Action {
         Resume,
         Cut, // cuts a link in one direction
         Join,
-        Rest, // waits for the replicas to converge
+        AwaitConvergence, // waits for the replicas to converge
     };
 
     Kind kind = Kind::Get;
     node_id node = 0, to = 0;
     std::string key, value;
-    bool begun_only = false; // a later Take collects the result
-    Result expected;         // used only if HasResult()
+    bool asynchronous = false; // a later Take collects the result
+    Result expected;           // used only if HasResult()
     // For a get, the name under which its context is saved. For a put, the name
     // of the context to send, kNoContext to send an invalid context, or an
     // empty string to send none.
     std::string context = {};
 
-    bool HasAnswer() const;
+    bool HasResult() const;
     std::string Show() const; // e.g. put "x" = "a" at node 1
 };
 
@@ -107,7 +107,7 @@ class Script
     // Waits until all hints have been delivered and the replicas agree on
     // `key`, or on every key if `key` is empty. Requires the lab 4 store, with
     // all nodes up.
-    Script &Rest(const std::string &key = "");
+    Script &AwaitConvergence(const std::string &key = "");
     // These cut or restore the links in both directions.
     Script &CutOff(node_id node, const std::vector<node_id> &others);
     Script &JoinTo(node_id node, const std::vector<node_id> &others);

@@ -42,7 +42,7 @@ std::string AllBytes()
 
 // ---- No faults ----
 
-Script NothingIsNotEmpty(const std::string &name, const Setup &setup)
+Script MissingDiffersFromEmpty(const std::string &name, const Setup &setup)
 {
     Script script(name, setup);
 
@@ -97,9 +97,9 @@ Script BadRequests()
     Script script("BadRequests", Register(3, 3, 2, 2));
     const std::string key(KEY_SIZE_MAX, 'k'), value(VALUE_SIZE_MAX, 'v');
 
-    script.Get(1, "", Refused()).Put(2, "", "a", Refused());
-    script.Get(1, key + "k", Refused()).Put(2, key + "k", "a", Refused());
-    script.Put(3, "x", value + "v", Refused()).Get(1, "x", Nothing());
+    script.Get(1, "", Rejected()).Put(2, "", "a", Rejected());
+    script.Get(1, key + "k", Rejected()).Put(2, key + "k", "a", Rejected());
+    script.Put(3, "x", value + "v", Rejected()).Get(1, "x", Nothing());
     script.Put(1, key, value).Get(2, key, Value(value));
     script.Put(3, key, "a").Get(1, key, Value("a"));
     return script;
@@ -137,7 +137,7 @@ Script OneNodeDown(const std::string &name, const Setup &setup)
 Script TooManyDown(const std::string &name, const Setup &setup, node_id first,
                    node_id second)
 {
-    Script script(name, GivingUp(setup));
+    Script script(name, WithShortTimeout(setup));
 
     script.Put(second, "x", "a").Crash(first).Crash(second);
     script.Get(1, "x", kUnavailable).Put(1, "y", "b", kUnavailable);
@@ -163,9 +163,9 @@ Script AllNodesDown(const std::string &name, const Setup &setup)
 
 // If a node's numbering of puts started again from 1 after a crash, its new
 // puts would be mistaken for old ones.
-Script ANodeThatBeginsAgainAndAgain()
+Script RepeatedRestarts()
 {
-    Script script("ANodeThatBeginsAgainAndAgain", Register(3, 3, 2, 2));
+    Script script("RepeatedRestarts", Register(3, 3, 2, 2));
 
     for (uint64_t i = 0; i < 4; i++) {
         script.Put(1, "x", ValueName(2 * i)).Crash(1).Restart(1);
@@ -195,7 +195,7 @@ Script PausedNodeThatCrashes()
 
     script.Put(3, "x", "a").Pause(3);
     script.BeginPut(3, "x", "never").BeginGet(3, "x");
-    script.Crash(3).Take(NoAnswer()).Take(NoAnswer());
+    script.Crash(3).Take(NoReply()).Take(NoReply());
     script.Get(1, "x", Value("a")).Restart(3).Get(3, "x", Value("a"));
     return script;
 }
@@ -204,7 +204,7 @@ Script PausedNodeThatCrashes()
 
 Script MinorityAndMajority(const std::string &name, const Setup &setup)
 {
-    Script script(name, GivingUp(setup));
+    Script script(name, WithShortTimeout(setup));
     std::vector<node_id> others;
 
     for (node_id node = 2; node <= setup.nodes; node++)
@@ -217,9 +217,9 @@ Script MinorityAndMajority(const std::string &name, const Setup &setup)
 }
 
 // First node 1 can send but not receive, and then it can receive but not send.
-Script DeafAndDumb()
+Script OneWayPartitions()
 {
-    Script script("DeafAndDumb", GivingUp(Register(3, 3, 2, 2)));
+    Script script("OneWayPartitions", WithShortTimeout(Register(3, 3, 2, 2)));
 
     script.Put(1, "x", "a").Cut(2, 1).Cut(3, 1);
     script.Get(1, "x", kUnavailable);
@@ -259,9 +259,9 @@ Script SmallQuorumsMiss()
     return script;
 }
 
-Script EveryReplicaMustHoldIt()
+Script WriteToAllReplicas()
 {
-    Script script("EveryReplicaMustHoldIt", GivingUp(Register(3, 3, 1, 3)));
+    Script script("WriteToAllReplicas", WithShortTimeout(Register(3, 3, 1, 3)));
 
     script.Put(1, "x", "a").Crash(3);
     script.Put(1, "y", "b", kUnavailable);
@@ -281,7 +281,7 @@ std::vector<node_id> Ids(const std::vector<uint32_t> &indexes)
 }
 
 // Returns a key that is replicated on at most one of the two given nodes.
-std::string KeyBeside(const Setup &setup, node_id one, node_id other)
+std::string KeyNotOnBoth(const Setup &setup, node_id one, node_id other)
 {
     for (int i = 0;; i++) {
         const std::string key = "beside" + std::to_string(i);
@@ -298,11 +298,11 @@ std::string KeyBeside(const Setup &setup, node_id one, node_id other)
 // replicas.
 Script FiveNodesThreeReplicas()
 {
-    const Setup setup = GivingUp(Register(5, 3, 2, 2));
+    const Setup setup = WithShortTimeout(Register(5, 3, 2, 2));
     const std::vector<uint32_t> indexes = ReplicasOf(setup, "x");
     const std::vector<node_id> replicas = Ids(indexes);
     const std::vector<node_id> others = Ids(OthersThan(setup, indexes));
-    const std::string beside = KeyBeside(setup, replicas[0], replicas[1]);
+    const std::string other_key = KeyNotOnBoth(setup, replicas[0], replicas[1]);
     Script script("FiveNodesThreeReplicas", setup);
 
     script.Put(others[0], "x", "a").Get(others[1], "x", Value("a"));
@@ -312,7 +312,7 @@ Script FiveNodesThreeReplicas()
     script.Crash(replicas[0]).Get(others[0], "x", Value("b"));
     script.Crash(replicas[1]).Get(others[0], "x", kUnavailable);
     script.Get(replicas[2], "x", kUnavailable);
-    script.Put(others[1], beside, "c").Get(others[0], beside, Value("c"));
+    script.Put(others[1], other_key, "c").Get(others[0], other_key, Value("c"));
     script.Restart(replicas[0]).Get(others[1], "x", Value("b"));
     return script;
 }
@@ -324,8 +324,8 @@ std::vector<Script> Scripts()
     const Setup plain = Register(3, 3, 2, 2), masking = Masking();
 
     return {
-        NothingIsNotEmpty("NothingIsNotEmpty", plain),
-        NothingIsNotEmpty("MaskingNothingIsNotEmpty", masking),
+        MissingDiffersFromEmpty("MissingDiffersFromEmpty", plain),
+        MissingDiffersFromEmpty("MaskingMissingDiffersFromEmpty", masking),
         Overwritten("OverwrittenAtAnotherNode", plain),
         Overwritten("MaskingOverwrittenAtAnotherNode", masking),
         ManyKeys(),
@@ -337,16 +337,16 @@ std::vector<Script> Scripts()
         TooManyDown("MaskingTwoOfFiveDown", masking, 4, 5),
         AllNodesDown("AllNodesDown", plain),
         AllNodesDown("MaskingAllNodesDown", masking),
-        ANodeThatBeginsAgainAndAgain(),
+        RepeatedRestarts(),
         PausedNode("PausedNode", plain),
         PausedNode("MaskingPausedNode", masking),
         PausedNodeThatCrashes(),
         MinorityAndMajority("MinorityAndMajority", plain),
         MinorityAndMajority("MaskingMinorityAndMajority", masking),
-        DeafAndDumb(),
+        OneWayPartitions(),
         OneLinkCut(),
         SmallQuorumsMiss(),
-        EveryReplicaMustHoldIt(),
+        WriteToAllReplicas(),
         FiveNodesThreeReplicas(),
     };
 }

@@ -29,8 +29,8 @@ int main(int argc, char **argv)
          {std::pair("host", options.host), std::pair("direct", options.direct)})
         if (access(program.c_str(), X_OK) != 0) {
             std::fprintf(stderr,
-                         "judge: --%s=PROGRAM names a program that can be "
-                         "run; '%s' cannot\n",
+                         "judge: --%s must name an executable, but '%s' "
+                         "cannot be executed\n",
                          name, program.c_str());
             return 3;
         }

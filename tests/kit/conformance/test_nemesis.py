@@ -24,16 +24,16 @@ TESTS = [
 MEMBERSHIP = ("lab4", "Membership.LosesNothingWhateverFails")
 # Only MEMBERSHIP can run this script, because it adds nodes to the cluster.
 JOINS = "grow-and-shrink"
-PLAYED = [
+RUNS = [
     (*test, script)
     for script in SCRIPTS
     for test in [*TESTS, MEMBERSHIP]
     if script.stem != JOINS or test == MEMBERSHIP
 ]
 # A lab 4 run takes ten seconds with isolated nodes, so only a subset runs by default.
-PLAYED_TWICE = [
+COMPARED_RUNS = [
     (lab, test, script)
-    for lab, test, script in PLAYED
+    for lab, test, script in RUNS
     if (lab, test) != TESTS[2]
     and (THOROUGH or (lab, test) == TESTS[0] or script.stem == JOINS)
 ]
@@ -62,7 +62,7 @@ def name_of(value: str | Path) -> str:
     return value.stem if isinstance(value, Path) else value
 
 
-def test_there_are_four() -> None:
+def test_the_expected_scripts_are_bundled() -> None:
     assert [script.stem for script in SCRIPTS] == [
         "flapping-link",
         JOINS,
@@ -71,14 +71,14 @@ def test_there_are_four() -> None:
     ]
 
 
-@pytest.mark.parametrize(("lab", "test", "script"), PLAYED, ids=name_of)
-def test_the_reference_stands_it(lab: str, test: str, script: Path) -> None:
-    said = run(lab, direct_of(lab), test, script, f"--cases={CASES}")
-    assert said.splitlines()[-1].startswith("none "), said
+@pytest.mark.parametrize(("lab", "test", "script"), RUNS, ids=name_of)
+def test_the_reference_passes(lab: str, test: str, script: Path) -> None:
+    report = run(lab, direct_of(lab), test, script, f"--cases={CASES}")
+    assert report.splitlines()[-1].startswith("none "), report
 
 
-@pytest.mark.parametrize(("lab", "test", "script"), PLAYED_TWICE, ids=name_of)
-def test_both_worlds_play_it_alike(
+@pytest.mark.parametrize(("lab", "test", "script"), COMPARED_RUNS, ids=name_of)
+def test_direct_and_isolated_traces_match(
     lab: str, test: str, script: Path, tmp_path: Path
 ) -> None:
     programs = {
@@ -96,10 +96,12 @@ def test_both_worlds_play_it_alike(
         traces[world] = trace.read_text().replace(f'"world":"{world}",', "")
     assert traces["direct"] == traces["isolated"]
     kinds = ('"e":"crash"', '"e":"cut"')
-    assert any(kind in traces["direct"] for kind in kinds), "the script did nothing"
+    assert any(
+        kind in traces["direct"] for kind in kinds
+    ), "the script injected no faults"
 
 
-def judged(test: str, script: Path) -> subprocess.CompletedProcess[str]:
+def run_judge(test: str, script: Path) -> subprocess.CompletedProcess[str]:
     """Runs a public test of lab 3, as `make test-lab3 NEMESIS=...` does."""
     return subprocess.run(
         [ROOT / "build/judge/lab3-public", f"--host={HOSTS / 'lab3' / 'host'}"]
@@ -111,24 +113,24 @@ def judged(test: str, script: Path) -> subprocess.CompletedProcess[str]:
     )
 
 
-def test_a_wrong_line_stops_the_judge(tmp_path: Path) -> None:
+def test_an_invalid_script_stops_the_judge(tmp_path: Path) -> None:
     script = tmp_path / "wrong.nemesis"
     script.write_text("at 120 crash 3\nat 130 crsh 3\n")
-    done = judged("Store.LosesNothingWhileNodesCrash", script)
+    done = run_judge("Store.LosesNothingWhileNodesCrash", script)
     assert done.returncode == 3
     assert done.stderr.startswith(f"judge: {script}:2: expected a command"), done.stderr
-    missing = judged("Store.LosesNothingWhileNodesCrash", tmp_path / "none")
+    missing = run_judge("Store.LosesNothingWhileNodesCrash", tmp_path / "none")
     assert missing.returncode == 3
     assert "cannot be read" in missing.stderr
 
 
-def test_a_node_that_is_not_there_is_told(tmp_path: Path) -> None:
+def test_an_unknown_node_is_reported(tmp_path: Path) -> None:
     script = tmp_path / "six.nemesis"
     script.write_text("at 10 crash 6 for 5\n")
-    done = judged("Store.LosesNothingWhileNodesCrash", script)
+    done = run_judge("Store.LosesNothingWhileNodesCrash", script)
     assert done.returncode == 2
-    sentence = f"The script cannot be followed: {script}:1: there is no node 6 in this"
-    assert sentence in done.stdout, done.stdout
+    message = f"The script cannot be followed: {script}:1: node 6 does not exist"
+    assert message in done.stdout, done.stdout
 
 
 # A test that silently ignored the script would make the script look harmless.
@@ -138,16 +140,14 @@ def test_a_node_that_is_not_there_is_told(tmp_path: Path) -> None:
         ("Store.LosesNothingWhenNothingFails", "draws no faults"),
         (
             "Store.LosesNothingWhileMessagesGoAstray",
-            "has no cuts among its faults, which {}:1 asks for",
+            "does not support cuts, which {}:1 requires",
         ),
     ],
 )
-def test_who_does_not_follow_the_script_says_so(
-    test: str, why: str, tmp_path: Path
-) -> None:
+def test_an_ignored_script_is_reported(test: str, why: str, tmp_path: Path) -> None:
     script = tmp_path / "cut.nemesis"
     script.write_text("at 10 cut 1 from others for 5\n")
-    done = judged(test, script)
-    sentence = f"{test} {why.format(script)}: it ran as ever, without {script}."
+    done = run_judge(test, script)
+    message = f"{test} {why.format(script)}: it ran as ever, without {script}."
     assert done.returncode == 0, done.stdout
-    assert sentence in done.stdout, done.stdout
+    assert message in done.stdout, done.stdout

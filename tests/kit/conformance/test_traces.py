@@ -28,7 +28,7 @@ def direct_of(lab: str) -> Path:
 
 
 # Direct nodes support only tests that do nothing but run a simulation (explore.h).
-def worlds(lab: str) -> list[str]:
+def cluster_tests(lab: str) -> list[str]:
     """Returns the lab's public tests that only run a simulated cluster."""
     return [
         test
@@ -42,7 +42,7 @@ def worlds(lab: str) -> list[str]:
 ALL = [
     (lab, test, seed)
     for lab, seeds in SEEDS.items()
-    for test in worlds(lab)[:: 1 if THOROUGH else 2]
+    for test in cluster_tests(lab)[:: 1 if THOROUGH else 2]
     for seed in (seeds if THOROUGH else seeds[:1])
 ]
 
@@ -91,24 +91,26 @@ def check_same(one: list[str], other: list[str], what: str) -> None:
     assert len(one) == len(other), f"{what}: one trace is longer"
 
 
-def test_the_list_of_worlds_is_not_empty() -> None:
-    assert len(worlds("lab2")) >= 16
-    assert len(worlds("lab3")) >= 12
+def test_there_are_cluster_tests() -> None:
+    assert len(cluster_tests("lab2")) >= 16
+    assert len(cluster_tests("lab3")) >= 12
 
 
 @pytest.mark.parametrize("lab,test,seed", ALL)
-def test_a_seed_has_one_trace(lab: str, test: str, seed: int, tmp_path: Path) -> None:
-    alone = isolated(lab, test, seed, tmp_path)
-    together = direct(lab, test, seed, tmp_path)
-    assert len(alone) > 5, f"{test} traces nothing"
-    check_same(alone, together, "isolated and direct")
+def test_the_seed_determines_the_trace(
+    lab: str, test: str, seed: int, tmp_path: Path
+) -> None:
+    isolated_trace = isolated(lab, test, seed, tmp_path)
+    direct_trace = direct(lab, test, seed, tmp_path)
+    assert len(isolated_trace) > 5, f"{test} produced an almost empty trace"
+    check_same(isolated_trace, direct_trace, "isolated and direct")
     again = isolated(lab, test, seed, tmp_path)
-    check_same(alone, again, "isolated, once and again")
-    check_same(together, direct(lab, test, seed, tmp_path), "direct, once and again")
+    check_same(isolated_trace, again, "two isolated runs")
+    check_same(direct_trace, direct(lab, test, seed, tmp_path), "two direct runs")
 
 
 # The test above would pass trivially if the seed were ignored.
-def test_another_seed_has_another_trace(tmp_path: Path) -> None:
+def test_different_seeds_give_different_traces(tmp_path: Path) -> None:
     test = "Register.IsLinearizableWhileNodesCrash"
     seeds = SEEDS["lab2"]
     traces = {"".join(direct("lab2", test, seed, tmp_path)[1:]) for seed in seeds}

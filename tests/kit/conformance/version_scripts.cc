@@ -40,8 +40,8 @@ Script ReplacesWhatWasRead(const std::string &name, const Setup &setup)
     return script;
 }
 
-Script TwoWhoHaveReadTheSame(const std::string &name, const Setup &setup,
-                             node_id first, node_id second)
+Script PutsWithTheSameContext(const std::string &name, const Setup &setup,
+                              node_id first, node_id second)
 {
     Script script(name, setup);
 
@@ -56,9 +56,9 @@ Script TwoWhoHaveReadTheSame(const std::string &name, const Setup &setup,
 }
 
 // Puts without a context all become siblings, even if their values are equal.
-Script WhoHasReadNothing()
+Script BlindPuts()
 {
-    Script script("WhoHasReadNothing", Store("dvv", 3, 3, 2, 2));
+    Script script("BlindPuts", Store("dvv", 3, 3, 2, 2));
 
     script.Put(1, "x", "a").Put(1, "x", "b").Put(2, "x", "c").Put(3, "x", "a");
     script.Get(1, "x", Values({"a", "a", "b", "c"}));
@@ -96,7 +96,8 @@ Script OneNodeDown()
 
 Script TwoOfThreeDown()
 {
-    Script script("VersionsTwoOfThreeDown", GivingUp(Store("dvv", 3, 3, 2, 2)));
+    Script script("VersionsTwoOfThreeDown",
+                  WithShortTimeout(Store("dvv", 3, 3, 2, 2)));
 
     script.Put(1, "x", "a").Crash(2).Crash(3).Get(1, "x", kUnavailable);
     script.Restart(2).Get(1, "x", Value("a")).GetAs("a", 2, "x", Value("a"));
@@ -134,7 +135,7 @@ Script AllNodesDown()
     return script;
 }
 
-Script PutsOfNoReplica(const char *program, const std::string &name)
+Script ForwardedPuts(const char *program, const std::string &name)
 {
     const Setup setup = Store(program, 5, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x"),
@@ -165,18 +166,18 @@ std::vector<Script> VersionScripts()
     return {
         ReplacesWhatWasRead("ClocksReplaceWhatWasRead", clocks),
         ReplacesWhatWasRead("DotsReplaceWhatWasRead", dots),
-        TwoWhoHaveReadTheSame("ClocksOfTwoCoordinators", clocks, 1, 2),
-        TwoWhoHaveReadTheSame("DotsOfTwoCoordinators", dots, 1, 2),
-        TwoWhoHaveReadTheSame("DotsOfOneCoordinator", dots, 2, 2),
-        WhoHasReadNothing(),
+        PutsWithTheSameContext("ClocksOfTwoCoordinators", clocks, 1, 2),
+        PutsWithTheSameContext("DotsOfTwoCoordinators", dots, 1, 2),
+        PutsWithTheSameContext("DotsOfOneCoordinator", dots, 2, 2),
+        BlindPuts(),
         BadContexts("ClocksRefuseBadContexts", clocks),
         BadContexts("DotsRefuseBadContexts", dots),
         OneNodeDown(),
         TwoOfThreeDown(),
         VersionsOfTwoSides(),
         AllNodesDown(),
-        PutsOfNoReplica("vclock", "ClocksOfNoReplica"),
-        PutsOfNoReplica("dvv", "DotsOfNoReplica"),
+        ForwardedPuts("vclock", "ClocksOfForwardedPuts"),
+        ForwardedPuts("dvv", "DotsOfForwardedPuts"),
     };
 }
 

@@ -11,9 +11,9 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void must(int holds)
+static void check(int condition)
 {
-    if (!holds)
+    if (!condition)
         abort();
 }
 
@@ -23,35 +23,35 @@ static int same_bytes(struct slice a, struct slice b)
            (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);
 }
 
-static void must_be_same(const struct effect *a, const struct effect *b)
+static void check_equal(const struct effect *a, const struct effect *b)
 {
-    must(a->kind >= EFFECT_SEND && a->kind <= EFFECT_NOTE);
-    must(a->kind == b->kind && a->to == b->to && a->id == b->id &&
-         a->after_ms == b->after_ms && a->timer_kind == b->timer_kind &&
-         a->arg == b->arg && same_bytes(a->key, b->key) &&
-         same_bytes(a->bytes, b->bytes));
+    check(a->kind >= EFFECT_SEND && a->kind <= EFFECT_NOTE);
+    check(a->kind == b->kind && a->to == b->to && a->id == b->id &&
+          a->after_ms == b->after_ms && a->timer_kind == b->timer_kind &&
+          a->arg == b->arg && same_bytes(a->key, b->key) &&
+          same_bytes(a->bytes, b->bytes));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct effect_list first = {NULL, 0}, second = {NULL, 0};
     size_t count, count_again, length;
-    uint8_t *room = NULL;
+    uint8_t *buffer = NULL;
 
     if (effects_decode((struct slice){data, size}, &first, &count) != DYN_OK)
         goto out;
     length = effects_encode(first.list, count, NULL, 0);
-    room = malloc(length);
-    must(room != NULL);
-    must(effects_encode(first.list, count, room, length) == length);
-    must(effects_decode((struct slice){room, length}, &second, &count_again) ==
-         DYN_OK);
-    must(count == count_again);
+    buffer = malloc(length);
+    check(buffer != NULL);
+    check(effects_encode(first.list, count, buffer, length) == length);
+    check(effects_decode((struct slice){buffer, length}, &second,
+                         &count_again) == DYN_OK);
+    check(count == count_again);
     for (size_t i = 0; i < count; i++)
-        must_be_same(&first.list[i], &second.list[i]);
+        check_equal(&first.list[i], &second.list[i]);
 
 out:
-    free(room);
+    free(buffer);
     effect_list_free(&first);
     effect_list_free(&second);
     return 0;

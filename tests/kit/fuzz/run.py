@@ -32,9 +32,9 @@ def corpus(programs: Path, name: str) -> Path:
 
 def fuzz(programs: Path, name: str, runs: int, seed: int) -> bool:
     """Runs one fuzzer, and returns True if it found no failures."""
-    longest = 2000 if name == "world" else 4096
+    max_length = 2000 if name == "world" else 4096
     command = [str(programs / name), f"-runs={runs}", f"-seed={seed}"]
-    command += [f"-max_len={longest}", "-timeout=60", "-rss_limit_mb=4096"]
+    command += [f"-max_len={max_length}", "-timeout=60", "-rss_limit_mb=4096"]
     command += [f"-artifact_prefix={programs}/{name}-", "-print_final_stats=1"]
     print(f"  {name}: {runs} inputs from seed {seed} ...", flush=True)
     done = subprocess.run(
@@ -46,7 +46,7 @@ def fuzz(programs: Path, name: str, runs: int, seed: int) -> bool:
     )
     ran = re.search(r"number_of_executed_units: (\d+)", done.stderr)
     if done.returncode == 0 and ran:
-        print(f"  {name}: {ran[1]} inputs, nothing found")
+        print(f"  {name}: {ran[1]} inputs, no failures")
         return True
     print("\n".join(done.stderr.splitlines()[-40:]))
     print(f"  {name}: failed; see above")
@@ -57,15 +57,19 @@ def main() -> int:
     """Returns 1 if any fuzzer failed, and 0 otherwise."""
     parser = argparse.ArgumentParser(description="Run the fuzzers.")
     parser.add_argument("--programs", type=Path, required=True)
-    parser.add_argument("--only", default=",".join(SHARES), help="names, with commas")
+    parser.add_argument(
+        "--only",
+        default=",".join(SHARES),
+        help="comma-separated list of fuzzers to run",
+    )
     parser.add_argument("--runs", type=int, default=100_000)
     parser.add_argument("--seed", type=int, default=1)
     options = parser.parse_args()
     names = options.only.split(",")
     for name in names:
         if name not in SHARES:
-            parser.error(f"no fuzzer {name}; there are {', '.join(SHARES)}")
-    good = [
+            parser.error(f"unknown fuzzer {name}; choose from {', '.join(SHARES)}")
+    passed = [
         fuzz(
             options.programs,
             name,
@@ -74,8 +78,8 @@ def main() -> int:
         )
         for name in names
     ]
-    print(f"{sum(good)} passed, {len(good) - sum(good)} failed")
-    return 0 if all(good) else 1
+    print(f"{sum(passed)} passed, {len(passed) - sum(passed)} failed")
+    return 0 if all(passed) else 1
 
 
 if __name__ == "__main__":

@@ -66,19 +66,21 @@ static void write_messages(struct seeds *seeds)
                               .node = 70000,
                               .weight = 3};
     struct reply reply = {DYN_EUNAVAILABLE, NULL, 0, value};
-    uint8_t room[256];
+    uint8_t buffer[256];
 
     message.version = (struct version){70000, 2};
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         message.kind = kinds[i];
-        write_seed(seeds, room, message_encode(&message, room, sizeof room));
+        write_seed(seeds, buffer,
+                   message_encode(&message, buffer, sizeof buffer));
     }
     for (request.kind = REQUEST_GET; request.kind <= REQUEST_LEAVE;
          request.kind++)
-        write_seed(seeds, room, request_encode(&request, room, sizeof room));
-    write_seed(seeds, room, reply_encode(&reply, room, sizeof room));
+        write_seed(seeds, buffer,
+                   request_encode(&request, buffer, sizeof buffer));
+    write_seed(seeds, buffer, reply_encode(&reply, buffer, sizeof buffer));
     reply = (struct reply){DYN_OK, values, 2, value};
-    write_seed(seeds, room, reply_encode(&reply, room, sizeof room));
+    write_seed(seeds, buffer, reply_encode(&reply, buffer, sizeof buffer));
 }
 
 /* Records one effect of each kind. */
@@ -101,7 +103,7 @@ static void write_effects(struct seeds *seeds)
     struct store *store = store_memory();
     struct env *env = store != NULL ? env_open(store, 1) : NULL;
     const struct effect *effects;
-    uint8_t room[256];
+    uint8_t buffer[256];
     size_t count;
 
     seeds->failed = env == NULL;
@@ -109,11 +111,11 @@ static void write_effects(struct seeds *seeds)
         env_begin(env, 0);
         record(env);
         effects = env_effects(env, &count);
-        write_seed(seeds, room,
-                   effects_encode(effects, count, room, sizeof room));
+        write_seed(seeds, buffer,
+                   effects_encode(effects, count, buffer, sizeof buffer));
         for (size_t i = 0; i < count; i++)
-            write_seed(seeds, room,
-                       effects_encode(&effects[i], 1, room, sizeof room));
+            write_seed(seeds, buffer,
+                       effects_encode(&effects[i], 1, buffer, sizeof buffer));
     }
     env_close(env);
     if (store != NULL)
@@ -135,7 +137,8 @@ int main(int argc, char **argv)
     else
         write_effects(&seeds);
     if (seeds.failed) {
-        fprintf(stderr, "seeds: %s cannot be written to; make the folder\n",
+        fprintf(stderr,
+                "seeds: cannot write to %s; check that the folder exists\n",
                 seeds.folder);
         return 1;
     }

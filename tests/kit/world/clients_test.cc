@@ -13,7 +13,7 @@ TEST(Clients, AreRecordedInRealTimeOrder)
 {
     // The checkers rely on the history to decide which operations are
     // concurrent. If the order were wrong, their verdicts would be meaningless.
-    auto setup = ToldWorld(2);
+    auto setup = ScriptedSetup(2);
     setup.faults.jitter_us = 3000;
     setup.read_at_the_end = true;
 
@@ -25,10 +25,10 @@ TEST(Clients, AreRecordedInRealTimeOrder)
                 std::vector<ClientOperation> operations;
                 for (uint32_t i = 0; i < 5; i++)
                     operations.push_back(
-                        Tell(i % 2,
-                             "send 1 {back {reply}}; send 2 {back "
-                             "{reply}}; put k v",
-                             i));
+                        ScriptOp(i % 2,
+                                 "send 1 {back {reply}}; send 2 {back "
+                                 "{reply}}; put k v",
+                                 i));
                 world.Client(operations);
             }
             world.Run();
@@ -57,14 +57,14 @@ TEST(Clients, AreRecordedInRealTimeOrder)
     }
 }
 
-TEST(Clients, AreToldWhatTheNodeAnswers)
+TEST(Clients, ReceiveTheNodesReply)
 {
     // The history must record the values that the node actually returned.
     Trial trial(nullptr, Choices(1));
-    World world(trial, ToldWorld(2));
+    World world(trial, ScriptedSetup(2));
 
     world.Client({{false, "x", "", 0, 0},
-                  Tell(0, "put x 1; reply"),
+                  ScriptOp(0, "put x 1; reply"),
                   {false, "x", "", 0, 0},
                   {false, "x", "", 1, 0}});
     world.Run();
@@ -78,15 +78,16 @@ TEST(Clients, AreToldWhatTheNodeAnswers)
         EXPECT_TRUE(Succeeded(operation));
 }
 
-TEST(Clients, HearOnlyTheFirstAnswer)
+TEST(Clients, ReceiveOnlyTheFirstReply)
 {
     // Otherwise an operation would complete twice, and its client would have
     // two operations in flight.
     Trial trial(nullptr, Choices(1));
-    World world(trial, ToldWorld(2));
+    World world(trial, ScriptedSetup(2));
 
-    world.Client({Tell(0, "send 2 {reply no}; reply; reply; timer 5 {reply}"),
-                  Tell(0, "timer 10 {reply}")});
+    world.Client(
+        {ScriptOp(0, "send 2 {reply no}; reply; reply; timer 5 {reply}"),
+         ScriptOp(0, "timer 10 {reply}")});
     world.Run();
 
     ASSERT_EQ(world.Operations().size(), 2u);
@@ -94,12 +95,13 @@ TEST(Clients, HearOnlyTheFirstAnswer)
     EXPECT_EQ(world.Operations()[1].returned_us, 10000u);
 }
 
-TEST(Clients, ThinkAsLongAsTheyWereToldTo)
+TEST(Clients, WaitBetweenOperations)
 {
     // Tests rely on these delays to make operations overlap.
-    const Trace trace = TraceOf(
-        Choices(1), OneClient(ToldWorld(1), {Tell(0, "timer 5 {reply}", 20),
-                                             Tell(0, "reply", 30)}));
+    const Trace trace =
+        TraceOf(Choices(1),
+                OneClient(ScriptedSetup(1), {ScriptOp(0, "timer 5 {reply}", 20),
+                                             ScriptOp(0, "reply", 30)}));
     std::vector<uint64_t> times;
 
     for (const TraceEvent &event : OfKind(trace, "invoke"))
@@ -108,16 +110,16 @@ TEST(Clients, ThinkAsLongAsTheyWereToldTo)
     EXPECT_EQ(times, (std::vector<uint64_t>{20000, 55000}));
 }
 
-TEST(Clients, AskTheNextNodeWhenOneIsDown)
+TEST(Clients, FailOverToTheNextNode)
 {
     // Otherwise a crash would stall all of the node's clients, and the run
     // would test less.
     Trial trial(nullptr, Choices(1));
-    World world(trial, ToldWorld(3));
+    World world(trial, ScriptedSetup(3));
 
     world.Crash(2);
     world.Crash(0);
-    world.Client({Tell(2, "reply"), Tell(1, "reply")});
+    world.Client({ScriptOp(2, "reply"), ScriptOp(1, "reply")});
     world.Run();
 
     EXPECT_EQ(world.Operations()[0].node, 2u);
@@ -128,7 +130,7 @@ TEST(Clients, ReadEveryKeyThroughEveryNodeAtTheEnd)
 {
     // Without the final reads, a write that is lost late in the run would go
     // undetected.
-    auto setup = ToldWorld(2);
+    auto setup = ScriptedSetup(2);
     setup.read_at_the_end = true;
     Trial trial(nullptr, Choices(1));
     World world(trial, setup);
@@ -150,7 +152,7 @@ TEST(Clients, ReadEveryKeyThroughEveryNodeAtTheEnd)
 
 Setup Chosen(uint32_t losses, uint32_t crashes)
 {
-    Setup setup = ToldWorld(2);
+    Setup setup = ScriptedSetup(2);
 
     setup.order = Order::Chosen;
     setup.losses_most = losses;
@@ -158,7 +160,7 @@ Setup Chosen(uint32_t losses, uint32_t crashes)
     return setup;
 }
 
-const char kThree[] =
+const char kSendThreeMessages[] =
     "send 2 {note a}; send 2 {note b}; send 2 {note c}; timer 100 {reply}";
 
 TEST(Chosen, ReachesEveryOrderOfDeliveries)
@@ -169,7 +171,8 @@ TEST(Chosen, ReachesEveryOrderOfDeliveries)
 
     for (uint64_t seed = 0; seed < 200; seed++)
         orders.insert(Notes(
-            TraceOf(Choices(seed), OneClient(Chosen(0, 0), {Tell(0, kThree)})),
+            TraceOf(Choices(seed),
+                    OneClient(Chosen(0, 0), {ScriptOp(0, kSendThreeMessages)})),
             2));
 
     EXPECT_EQ(orders.size(), 6u);
@@ -177,7 +180,7 @@ TEST(Chosen, ReachesEveryOrderOfDeliveries)
     EXPECT_EQ(orders.count({"c", "b", "a"}), 1u);
 }
 
-TEST(Chosen, KeepsToTheMostLossesAndCrashes)
+TEST(Chosen, RespectsTheLimitsOnLossesAndCrashes)
 {
     // Otherwise a test that tolerates only one crash could get two.
     for (uint32_t losses = 0; losses <= 2; losses++)
@@ -186,9 +189,10 @@ TEST(Chosen, KeepsToTheMostLossesAndCrashes)
 
             for (uint64_t seed = 0; seed < 100; seed++) {
                 const Trace trace = TraceOf(
-                    Choices(seed), OneClient(Chosen(losses, crashes),
-                                             {Tell(0, kThree), Tell(0, "reply"),
-                                              Tell(1, "reply")}));
+                    Choices(seed),
+                    OneClient(Chosen(losses, crashes),
+                              {ScriptOp(0, kSendThreeMessages),
+                               ScriptOp(0, "reply"), ScriptOp(1, "reply")}));
                 size_t here = 0;
 
                 for (const TraceEvent &event : OfKind(trace, "lose"))

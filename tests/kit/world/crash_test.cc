@@ -14,7 +14,7 @@ namespace
 // handler after 5 ms.
 Setup OneCrash(uint32_t nodes = 1)
 {
-    auto setup = ToldWorld(nodes);
+    auto setup = ScriptedSetup(nodes);
 
     setup.faults.strike = 1000;
     setup.faults.strikes_most = 1;
@@ -31,7 +31,7 @@ bool IsEffect(const TraceEvent &event)
     return false;
 }
 
-TEST(Crash, ComesBetweenAnyTwoEffectsOfAHandler)
+TEST(Crash, CanOccurBetweenAnyTwoEffects)
 {
     // Otherwise a node that replies before it writes would never crash between
     // the two steps.
@@ -42,11 +42,12 @@ TEST(Crash, ComesBetweenAnyTwoEffectsOfAHandler)
     for (uint64_t seed = 0; seed < 400; seed++) {
         const Trace trace = TraceOf(
             Choices(seed),
-            OneClient(OneCrash(2),
-                      {Tell(0,
-                            "note a; put a b; send 2 {}; timer 5 {}; cancel 1; "
-                            "del a; reply",
-                            20)}));
+            OneClient(
+                OneCrash(2),
+                {ScriptOp(0,
+                          "note a; put a b; send 2 {}; timer 5 {}; cancel 1; "
+                          "del a; reply",
+                          20)}));
         std::vector<std::string> applied;
         bool in_handler = false;
 
@@ -67,11 +68,11 @@ TEST(Crash, ComesBetweenAnyTwoEffectsOfAHandler)
     }
 }
 
-TEST(Crash, LeavesOnlyTheStore)
+TEST(Crash, PreservesOnlyTheStore)
 {
     // Otherwise a node that keeps durable state only in memory would pass.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(1));
+        World world(t, ScriptedSetup(1));
         const std::string script = "count; dump; put boot dump; put a b; reply";
 
         world.Invoke(0, true, "k", script);
@@ -99,9 +100,9 @@ TEST(Crash, LosesAnySuffixOfUnsyncedWritesAndNothingElse)
             Choices(seed),
             OneClient(
                 OneCrash(),
-                {Tell(0, "put boot dump; put a 1; put b 1; reply; put a 2; "
-                         "put c 2; del b; put a 3; timer 20 {}"),
-                 Tell(0, "reply", 400)}));
+                {ScriptOp(0, "put boot dump; put a 1; put b 1; reply; put a 2; "
+                             "put c 2; del b; put a 3; timer 20 {}"),
+                 ScriptOp(0, "reply", 400)}));
 
         ASSERT_EQ(OfKind(trace, "crash").size(), 1u);
         held[Notes(trace, 1).at(0)]++;
@@ -113,12 +114,12 @@ TEST(Crash, LosesAnySuffixOfUnsyncedWritesAndNothingElse)
         EXPECT_GT(held[std::string("holds ") + state], 40) << state;
 }
 
-TEST(Crash, ByTheTestLosesAllThatIsUnsynced)
+TEST(Crash, ExplicitCrashLosesAllUnsyncedWrites)
 {
     // Tests that crash a node at a specific point rely on this to detect a
     // missing sync.
     Trial trial(nullptr, Choices(1));
-    World world(trial, ToldWorld(1));
+    World world(trial, ScriptedSetup(1));
 
     world.Invoke(0, true, "k", "put a 1; reply; put a 2; put b 2; del a");
     EXPECT_EQ(world.Stored(0), (Entries{{"b", "2"}}));
@@ -127,23 +128,23 @@ TEST(Crash, ByTheTestLosesAllThatIsUnsynced)
     EXPECT_EQ(world.Stored(0), (Entries{{"a", "1"}}));
 }
 
-TEST(Crash, KeepsWhatWasPutBeforeAnythingLeft)
+TEST(Crash, PreservesWritesThatPrecedeASendOrReply)
 {
     // Writes that precede a send or reply must survive, or a correct node would
     // lose acknowledged data. Later writes must sometimes be lost, or a node
     // that acknowledges too early would pass.
-    int told = 0, answered = 0, lost_later = 0;
+    int delivered = 0, acknowledged = 0, lost_later = 0;
 
     for (uint64_t seed = 0; seed < 400; seed++) {
         auto setup = OneCrash(2);
         Trial trial(nullptr, Choices(seed));
         World world(trial, setup);
 
-        world.Client({Tell(0,
-                           "put a 1; put a 2; send 2 {put told yes}; put b "
-                           "3; reply; put c 4",
-                           20),
-                      Tell(1, "reply", 400)});
+        world.Client({ScriptOp(0,
+                               "put a 1; put a 2; send 2 {put told yes}; put b "
+                               "3; reply; put c 4",
+                               20),
+                      ScriptOp(1, "reply", 400)});
         world.Run();
 
         const Entries &stored = world.Stored(0);
@@ -154,19 +155,20 @@ TEST(Crash, KeepsWhatWasPutBeforeAnythingLeft)
         if (world.Operations()[0].returned != kNever) {
             EXPECT_EQ(stored.count("b"), 1u);
         }
-        told += world.Stored(1).count("told") && !stored.count("b");
-        answered += world.Operations()[0].returned != kNever;
+        delivered += world.Stored(1).count("told") && !stored.count("b");
+        acknowledged += world.Operations()[0].returned != kNever;
         lost_later += stored.count("b") && !stored.count("c");
     }
-    EXPECT_GT(told, 10); // some crashes occurred after the message was sent
-    EXPECT_GT(answered, 10);
+    EXPECT_GT(delivered,
+              10); // some crashes occurred after the message was sent
+    EXPECT_GT(acknowledged, 10);
     EXPECT_GT(lost_later, 10);
 }
 
-TEST(Crash, LosesNothingThatWasSyncedHoweverOften)
+TEST(Crash, RepeatedCrashesPreserveSyncedWrites)
 {
     // A second crash must not lose writes that survived the first.
-    auto setup = ToldWorld(2);
+    auto setup = ScriptedSetup(2);
     setup.faults.strike = 300;
     setup.faults.strikes_most = 100;
     setup.faults.crashes = true;
@@ -177,10 +179,10 @@ TEST(Crash, LosesNothingThatWasSyncedHoweverOften)
             Choices(seed),
             OneClient(
                 setup,
-                {Tell(0, "put boot every 4 {put a 1; put b 2; now; send 2 "
-                         "{}; del a; put b 3; put c 4}; send 2 {}; timer "
-                         "900 {reply}"),
-                 Tell(1, "reply", 900)}));
+                {ScriptOp(0, "put boot every 4 {put a 1; put b 2; now; send 2 "
+                             "{}; del a; put b 3; put c 4}; send 2 {}; timer "
+                             "900 {reply}"),
+                 ScriptOp(1, "reply", 900)}));
         std::vector<Entries> states = {{}}; // node 1's store after each write
         size_t synced = 0;
 
@@ -207,7 +209,7 @@ TEST(Crash, LosesNothingThatWasSyncedHoweverOften)
     EXPECT_GT(lost, 50u);
 }
 
-TEST(Crash, MakesPendingRequestsUnknownAndTheClientGoesOn)
+TEST(Crash, AbandonsPendingRequests)
 {
     // Otherwise a client would wait forever for a reply from a crashed node, or
     // would treat a put that may have taken effect as failed.
@@ -215,7 +217,7 @@ TEST(Crash, MakesPendingRequestsUnknownAndTheClientGoesOn)
     Trial trial(nullptr, Choices(1));
     World world(trial, setup);
 
-    world.Client({Tell(0, "timer 20 {}"), Tell(0, "note fine; reply")});
+    world.Client({ScriptOp(0, "timer 20 {}"), ScriptOp(0, "note fine; reply")});
     world.Run();
 
     const History &history = world.Operations();
@@ -226,12 +228,12 @@ TEST(Crash, MakesPendingRequestsUnknownAndTheClientGoesOn)
     EXPECT_GT(history[1].invoked_us, 20000u);
 }
 
-TEST(Crash, AbandonsRequestsInTheOrderInWhichTheyWereAsked)
+TEST(Crash, AbandonsRequestsInArrivalOrder)
 {
     // If the order came from a hash table, the same case could run differently
     // on another machine.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(1));
+        World world(t, ScriptedSetup(1));
 
         for (int i = 0; i < 5; i++)
             world.Invoke(0, true, "k", "note");
@@ -245,14 +247,14 @@ TEST(Crash, AbandonsRequestsInTheOrderInWhichTheyWereAsked)
     EXPECT_EQ(order, (std::vector<uint64_t>{0, 1, 2, 3, 4}));
 }
 
-TEST(Crash, ThatComesLateIsAlsoFollowedByARestart)
+TEST(Crash, LateCrashIsFollowedByARestart)
 {
     // An idle node may not run a handler, and so may not crash, until after its
     // planned restart time. It must still be restarted during the fault phase.
     for (uint64_t seed = 0; seed < 50; seed++) {
         const Trace trace = TraceOf(
-            Choices(seed),
-            OneClient(OneCrash(), {Tell(0, "timer 500 {}"), Tell(0, "reply")}));
+            Choices(seed), OneClient(OneCrash(), {ScriptOp(0, "timer 500 {}"),
+                                                  ScriptOp(0, "reply")}));
 
         ASSERT_EQ(OfKind(trace, "crash").size(), 1u);
         EXPECT_LE(OfKind(trace, "open").back().time_us -

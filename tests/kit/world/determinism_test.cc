@@ -23,18 +23,18 @@ Faults AllFaults()
 
 // Runs three nodes that exchange messages for half a second, with network and
 // node faults enabled.
-void Talk(Trial &t, uint64_t *digest)
+void RunChattyCluster(Trial &t, uint64_t *digest)
 {
-    auto setup = ToldWorld(3);
+    auto setup = ScriptedSetup(3);
 
     setup.faults = AllFaults();
     World world(t, setup);
     for (uint32_t node = 0; node < 3; node++)
-        world.Client({Tell(node, "put boot every 9 {random; now; send 1 {put a "
-                                 "b; count}; send 2 {back {count}}; send 3 "
-                                 "{put c d}}; reply"),
-                      Tell(node, "timer 400 {reply}"),
-                      Tell(node, "reply", 90)});
+        world.Client(
+            {ScriptOp(node, "put boot every 9 {random; now; send 1 {put a "
+                            "b; count}; send 2 {back {count}}; send 3 "
+                            "{put c d}}; reply"),
+             ScriptOp(node, "timer 400 {reply}"), ScriptOp(node, "reply", 90)});
     world.Run();
     world.Close();
     *digest = world.Digest();
@@ -49,16 +49,17 @@ TEST(Determinism, SameChoicesGiveTheSameTraceAndDigest)
     for (uint64_t seed = 1; seed <= 20; seed++) {
         uint64_t first = 0, again = 0, replayed = 0;
         const auto into = [](uint64_t *digest) {
-            return [digest](Trial &t) { Talk(t, digest); };
+            return [digest](Trial &t) { RunChattyCluster(t, digest); };
         };
-        const Ran ran = RunOf(Choices(seed), into(&first));
+        const RunResult result = RunOf(Choices(seed), into(&first));
 
-        EXPECT_FALSE(ran.violation);
-        EXPECT_EQ(RunOf(Choices(seed), into(&again)).text, ran.text);
-        EXPECT_EQ(RunOf(Choices(ran.choices), into(&replayed)).text, ran.text);
+        EXPECT_FALSE(result.violation);
+        EXPECT_EQ(RunOf(Choices(seed), into(&again)).text, result.text);
+        EXPECT_EQ(RunOf(Choices(result.choices), into(&replayed)).text,
+                  result.text);
         EXPECT_EQ(first, again);
         EXPECT_EQ(first, replayed);
-        traces.insert(ran.text);
+        traces.insert(result.text);
         digests.insert(first);
     }
     EXPECT_EQ(traces.size(), 20u);
@@ -69,18 +70,18 @@ TEST(Determinism, TracingDoesNotChangeTheRun)
 {
     // Otherwise the trace of a failing case would show a different run.
     for (uint64_t seed = 1; seed <= 20; seed++) {
-        uint64_t traced = 0, silent = 0;
+        uint64_t traced = 0, untraced = 0;
         Trial trial(nullptr, Choices(seed));
 
-        RunOf(Choices(seed), [&](Trial &t) { Talk(t, &traced); });
-        Talk(trial, &silent);
+        RunOf(Choices(seed), [&](Trial &t) { RunChattyCluster(t, &traced); });
+        RunChattyCluster(trial, &untraced);
 
-        EXPECT_EQ(traced, silent);
+        EXPECT_EQ(traced, untraced);
         EXPECT_EQ(trial.TheTrace(), "");
     }
 }
 
-TEST(Determinism, DigestSeesEveryEffect)
+TEST(Determinism, DigestCoversEveryEffect)
 {
     // Otherwise two runs with different effects could pass the determinism
     // check.
@@ -103,7 +104,7 @@ TEST(Determinism, DigestSeesEveryEffect)
 
     const auto run = [&](const std::vector<ClientOperation> &operations) {
         Trial trial(nullptr, Choices(1));
-        World world(trial, ToldWorld(2));
+        World world(trial, ScriptedSetup(2));
 
         world.Client(operations);
         world.Run();
@@ -111,44 +112,46 @@ TEST(Determinism, DigestSeesEveryEffect)
     };
 
     for (const std::string &script : scripts)
-        run({Tell(0, script)});
+        run({ScriptOp(0, script)});
     // These replies differ only in their values.
     for (const char *const key : {"a", "b", "none"})
-        run({Tell(0, "put a x; put b y; reply"), {false, key, "", 0, 0}});
+        run({ScriptOp(0, "put a x; put b y; reply"), {false, key, "", 0, 0}});
 
     EXPECT_EQ(digests.size(), scripts.size() + 3);
 }
 
-TEST(Determinism, TwoLivesDrawDifferentRandomNumbers)
+TEST(Determinism, RestartedNodeDrawsNewRandomNumbers)
 {
     // Otherwise a node that picks random operation numbers would reuse them
     // after a crash, which would not happen on a real node.
-    const Ran ran = RunOf(Choices(std::vector<uint64_t>{}), [](Trial &t) {
-        World world(t, ToldWorld(2));
+    const RunResult result =
+        RunOf(Choices(std::vector<uint64_t>{}), [](Trial &t) {
+            World world(t, ScriptedSetup(2));
 
-        for (uint32_t node = 0; node < 2; node++)
-            world.Invoke(node, true, "k", "put boot random; reply; random");
-        for (int life = 0; life < 10; life++)
-            for (uint32_t node = 0; node < 2; node++) {
-                world.Crash(node);
-                world.Restart(node);
-            }
-    });
+            for (uint32_t node = 0; node < 2; node++)
+                world.Invoke(node, true, "k", "put boot random; reply; random");
+            for (int life = 0; life < 10; life++)
+                for (uint32_t node = 0; node < 2; node++) {
+                    world.Crash(node);
+                    world.Restart(node);
+                }
+        });
     std::set<uint64_t> drawn;
 
     for (uint64_t node = 1; node <= 2; node++)
-        for (const uint64_t number : Numbers(ran.trace, node, "random"))
+        for (const uint64_t number : Numbers(result.trace, node, "random"))
             drawn.insert(number);
 
     EXPECT_EQ(drawn.size(), 2 * 11u);
 }
 
-TEST(Determinism, AllZeroIsTheDullRun)
+TEST(Determinism, AllZeroChoicesInjectNoFaults)
 {
     // Shrinking moves choices towards 0, so choice 0 must never inject a fault.
     uint64_t digest = 0;
-    const Trace trace = TraceOf(Choices(std::vector<uint64_t>{}),
-                                [&](Trial &t) { Talk(t, &digest); });
+    const Trace trace =
+        TraceOf(Choices(std::vector<uint64_t>{}),
+                [&](Trial &t) { RunChattyCluster(t, &digest); });
 
     for (const char *fault :
          {"lose", "copy", "crash", "cut", "pause", "slow", "skew"})

@@ -13,7 +13,7 @@ namespace
 // caller enables the disk faults that it needs.
 Setup DiskWorld(uint32_t nodes, uint32_t strikes)
 {
-    auto setup = ToldWorld(nodes);
+    auto setup = ScriptedSetup(nodes);
 
     setup.faults.strike = 1000;
     setup.faults.strikes_most = strikes;
@@ -33,7 +33,7 @@ void HoldsByMark(Setup *setup, const std::string &script)
     };
 }
 
-TEST(LostDisk, TakesAllThatWasOnItAndTheNextOneIsEmpty)
+TEST(LostDisk, IsReplacedByAnEmptyDisk)
 {
     // After a wipe, the node must have an empty store and a higher disk number.
     auto setup = DiskWorld(1, 1);
@@ -43,7 +43,7 @@ TEST(LostDisk, TakesAllThatWasOnItAndTheNextOneIsEmpty)
     World world(trial, setup);
 
     world.Invoke(0, true, "k", "put a 1; reply");
-    world.Client({Tell(0, "reply", 400)});
+    world.Client({ScriptOp(0, "reply", 400)});
     world.Run();
 
     EXPECT_EQ(world.DiskOf(0), 2u);
@@ -52,7 +52,7 @@ TEST(LostDisk, TakesAllThatWasOnItAndTheNextOneIsEmpty)
     EXPECT_TRUE(Succeeded(world.Operations().back()));
 }
 
-TEST(LostDisk, IsNeverTheLastThatHoldsWhatWasAcknowledged)
+TEST(LostDisk, NeverHoldsTheLastCopyOfAnAcknowledgedPut)
 {
     // No store can survive the loss of every copy, so the simulator must never
     // wipe the last one.
@@ -67,7 +67,7 @@ TEST(LostDisk, IsNeverTheLastThatHoldsWhatWasAcknowledged)
         World world(trial, setup);
         uint32_t marks = 0;
 
-        world.Client({Tell(0, script), Tell(2, "reply", 1000)});
+        world.Client({ScriptOp(0, script), ScriptOp(2, "reply", 1000)});
         world.Run();
         for (uint32_t node = 0; node < 3; node++) {
             lost += world.DiskOf(node) - 1;
@@ -81,7 +81,7 @@ TEST(LostDisk, IsNeverTheLastThatHoldsWhatWasAcknowledged)
     EXPECT_GT(holders, 100u); // in many runs, only the last copy survived
 }
 
-TEST(LostDisk, IsNeverTheLastThatHoldsWhatMayYetBeAcknowledged)
+TEST(LostDisk, NeverHoldsTheLastCopyOfAPendingPut)
 {
     // Otherwise a correct coordinator could acknowledge a put after its only
     // replica had been wiped.
@@ -95,7 +95,7 @@ TEST(LostDisk, IsNeverTheLastThatHoldsWhatMayYetBeAcknowledged)
         Trial trial(nullptr, Choices(seed));
         World world(trial, setup);
 
-        world.Client({Tell(0, script), Tell(2, "reply", 1000)});
+        world.Client({ScriptOp(0, script), ScriptOp(2, "reply", 1000)});
         world.Run();
         lost += world.DiskOf(0) + world.DiskOf(1) + world.DiskOf(2) - 3;
         if (!Succeeded(world.Operations()[0]))
@@ -107,7 +107,7 @@ TEST(LostDisk, IsNeverTheLastThatHoldsWhatMayYetBeAcknowledged)
     EXPECT_GT(lost, 150u);
 }
 
-TEST(LostDisk, MayBeOneWhoseValueWasReplacedElsewhere)
+TEST(LostDisk, MayHoldAValueThatWasSupersededElsewhere)
 {
     // Otherwise hardly any disk could be wiped in a run where clients keep
     // overwriting values.
@@ -132,7 +132,7 @@ TEST(LostDisk, MayBeOneWhoseValueWasReplacedElsewhere)
             const int get = world.Invoke(0, false, "k", "");
             if (read)
                 world.PutAfter(1, "k", b, get);
-            world.Client({Tell(1, "reply", 400)});
+            world.Client({ScriptOp(1, "reply", 400)});
             world.Run();
             lost += world.DiskOf(0) - 1;
         }
@@ -140,13 +140,13 @@ TEST(LostDisk, MayBeOneWhoseValueWasReplacedElsewhere)
     }
 }
 
-TEST(LostDisk, TakesWithItWhatTheNodeHadSent)
+TEST(LostDisk, DropsTheNodesMessagesInFlight)
 {
     // Otherwise another node could delete its copy after a late acknowledgement
     // from the wiped node. Here one message is in flight, and two are queued at
     // paused nodes.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(4));
+        World world(t, ScriptedSetup(4));
 
         world.Pause(2);
         world.Pause(3);
@@ -171,7 +171,7 @@ TEST(LostDisk, TakesWithItWhatTheNodeHadSent)
         EXPECT_EQ(Messages(trace)[i].lost, "wipe");
 }
 
-TEST(LostDisk, ComesSoOftenAtMostAndNotWhereNothingSaysWhoHoldsWhat)
+TEST(LostDisk, RespectsTheLimitAndRequiresTheHeldCallback)
 {
     // Without the limit, a node could run out of disk numbers. Without
     // Setup::held, a wipe could destroy the last copy of an acknowledged write.
@@ -182,14 +182,14 @@ TEST(LostDisk, ComesSoOftenAtMostAndNotWhereNothingSaysWhoHoldsWhat)
             if (known)
                 HoldsByMark(&setup, "");
             const Trace trace = TraceOf(
-                Choices(seed),
-                OneClient(setup, {Tell(0, "reply"), Tell(1, "reply", 900)}));
+                Choices(seed), OneClient(setup, {ScriptOp(0, "reply"),
+                                                 ScriptOp(1, "reply", 900)}));
 
             EXPECT_EQ(OfKind(trace, "wipe").size(), known ? 2u : 0u);
         }
 }
 
-TEST(LostDisk, IsNoneWhenAllChoicesAreTheDullOnes)
+TEST(LostDisk, DoesNotOccurWhenAllChoicesAreZero)
 {
     // Otherwise shrinking could not remove irrelevant disk faults.
     auto setup = DiskWorld(2, 100);
@@ -199,7 +199,7 @@ TEST(LostDisk, IsNoneWhenAllChoicesAreTheDullOnes)
     HoldsByMark(&setup, "");
     const Trace trace =
         TraceOf(Choices(std::vector<uint64_t>{}),
-                OneClient(setup, {Tell(0, "put a 1; reply", 900)}));
+                OneClient(setup, {ScriptOp(0, "put a 1; reply", 900)}));
 
     EXPECT_EQ(OfKind(trace, "wipe").size() + OfKind(trace, "full").size() +
                   OfKind(trace, "crash").size(),
@@ -208,7 +208,7 @@ TEST(LostDisk, IsNoneWhenAllChoicesAreTheDullOnes)
 
 // ---- Full disks ----
 
-TEST(FullDisk, EndsWhoPutsAndNothingOfItIsDone)
+TEST(FullDisk, KillsAWriterWithoutApplyingItsEffects)
 {
     // Otherwise a node would acknowledge a put that it could not store.
     auto setup = DiskWorld(2, 100);
@@ -218,9 +218,9 @@ TEST(FullDisk, EndsWhoPutsAndNothingOfItIsDone)
     for (uint64_t seed = 0; seed < 100; seed++) {
         const Trace trace = TraceOf(
             Choices(seed),
-            OneClient(setup, {Tell(0, "send 2 {}; note read; reply", 100),
-                              Tell(0, "put a 1; send 2 {}; reply"),
-                              Tell(1, "reply", 600)}));
+            OneClient(setup, {ScriptOp(0, "send 2 {}; note read; reply", 100),
+                              ScriptOp(0, "put a 1; send 2 {}; reply"),
+                              ScriptOp(1, "reply", 600)}));
         bool full = false;
         size_t done = 0; // effects applied in the current handler
 
@@ -250,7 +250,7 @@ TEST(FullDisk, EndsWhoPutsAndNothingOfItIsDone)
     EXPECT_GT(served, 20u); // reads still work on a full disk
 }
 
-TEST(FullDisk, HasRoomAgainInTheEnd)
+TEST(FullDisk, IsClearedInTheHealingPhase)
 {
     // Otherwise operations could not finish in the healing phase.
     for (uint64_t seed = 0; seed < 20; seed++) {
@@ -261,8 +261,8 @@ TEST(FullDisk, HasRoomAgainInTheEnd)
 
         // The first operation starts in the fault phase and ends in the healing
         // phase.
-        world.Client(
-            {Tell(0, "timer 20100 {reply}"), Tell(0, "put a 1; reply")});
+        world.Client({ScriptOp(0, "timer 20100 {reply}"),
+                      ScriptOp(0, "put a 1; reply")});
         world.Run();
         EXPECT_EQ(world.Stored(0).count("a"), 1u);
     }
@@ -270,7 +270,7 @@ TEST(FullDisk, HasRoomAgainInTheEnd)
 
 // ---- Write errors ----
 
-TEST(WriteError, EndsTheNodeBeforeAnythingLeavesThatNeedsTheWrite)
+TEST(WriteError, KillsTheNodeBeforeADependentSendOrReply)
 {
     // Otherwise a node would acknowledge a write that is not on its disk.
     auto setup = DiskWorld(2, 100);
@@ -283,8 +283,8 @@ TEST(WriteError, EndsTheNodeBeforeAnythingLeavesThatNeedsTheWrite)
         {
             World world(trial, setup);
 
-            world.Client({Tell(0, "put a 1; send 2 {}; put b 1; reply", 50),
-                          Tell(1, "reply", 600)});
+            world.Client({ScriptOp(0, "put a 1; send 2 {}; put b 1; reply", 50),
+                          ScriptOp(1, "reply", 600)});
             world.Run();
             const Entries &stored = world.Stored(0);
             // The send requires "a" to be durable, and the reply requires both
@@ -304,7 +304,7 @@ TEST(WriteError, EndsTheNodeBeforeAnythingLeavesThatNeedsTheWrite)
     EXPECT_GT(failed, 50u);
 }
 
-TEST(WriteError, TakesNothingThatWasSynced)
+TEST(WriteError, PreservesSyncedWrites)
 {
     // Otherwise a correct node would appear to lose durable data.
     auto setup = DiskWorld(1, 100);
@@ -315,7 +315,8 @@ TEST(WriteError, TakesNothingThatWasSynced)
         World world(trial, setup);
 
         world.Invoke(0, true, "k", "put a 1; reply");
-        world.Client({Tell(0, "put b 1; reply", 50), Tell(0, "reply", 400)});
+        world.Client(
+            {ScriptOp(0, "put b 1; reply", 50), ScriptOp(0, "reply", 400)});
         world.Run();
         EXPECT_EQ(world.Stored(0).count("a"), 1u);
     }

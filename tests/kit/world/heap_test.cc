@@ -23,18 +23,18 @@ void __asan_unpoison_memory_region(const volatile void *address, size_t size);
 namespace
 {
 
-bool watched = false;
-std::set<uintptr_t> forbidden;
+bool tracking = false;
+std::set<uintptr_t> poisoned;
 
-void Mark(const volatile void *address, size_t size, bool is_forbidden)
+void Mark(const volatile void *address, size_t size, bool is_poisoned)
 {
     const auto first = reinterpret_cast<uintptr_t>(address);
 
-    for (size_t i = 0; watched && i < size; i++)
-        if (is_forbidden)
-            forbidden.insert(first + i);
+    for (size_t i = 0; tracking && i < size; i++)
+        if (is_poisoned)
+            poisoned.insert(first + i);
         else
-            forbidden.erase(first + i);
+            poisoned.erase(first + i);
 }
 
 } // namespace
@@ -54,9 +54,9 @@ namespace judge
 namespace
 {
 
-bool MayTouch(const char *address)
+bool IsAccessible(const char *address)
 {
-    return forbidden.count(reinterpret_cast<uintptr_t>(address)) == 0;
+    return poisoned.count(reinterpret_cast<uintptr_t>(address)) == 0;
 }
 
 class DirectHeap : public testing::Test
@@ -66,21 +66,21 @@ class DirectHeap : public testing::Test
     {
         // Chunks left over from earlier tests are poisoned again when this heap
         // is closed.
-        watched = true;
+        tracking = true;
         heap_ = direct_heap_open();
         direct_heap_enter(heap_);
     }
     void TearDown() override
     {
         direct_heap_close(heap_);
-        watched = false;
-        forbidden.clear();
+        tracking = false;
+        poisoned.clear();
     }
 
     direct_heap *heap_ = nullptr;
 };
 
-TEST_F(DirectHeap, LetsABlockBeTouchedUntilItIsFreed)
+TEST_F(DirectHeap, BlockIsAccessibleUntilFreed)
 {
     // Closing a heap poisons all the memory that it allocated.
     host_malloc(1000);
@@ -90,20 +90,21 @@ TEST_F(DirectHeap, LetsABlockBeTouchedUntilItIsFreed)
 
     char *const block = static_cast<char *>(host_malloc(13));
     char *const next = static_cast<char *>(host_malloc(1));
-    EXPECT_TRUE(MayTouch(block) && MayTouch(block + 12) && MayTouch(next));
-    EXPECT_FALSE(MayTouch(block - 1));
-    EXPECT_FALSE(MayTouch(next - 1));
+    EXPECT_TRUE(IsAccessible(block) && IsAccessible(block + 12) &&
+                IsAccessible(next));
+    EXPECT_FALSE(IsAccessible(block - 1));
+    EXPECT_FALSE(IsAccessible(next - 1));
     EXPECT_EQ(direct_heap_held(heap_), 2u);
 
     host_free(block);
-    EXPECT_FALSE(MayTouch(block));
-    EXPECT_TRUE(MayTouch(next));
+    EXPECT_FALSE(IsAccessible(block));
+    EXPECT_TRUE(IsAccessible(next));
     EXPECT_EQ(direct_heap_held(heap_), 1u);
     // Freed memory is not reused until the heap is closed.
     EXPECT_NE(host_malloc(13), block);
 }
 
-TEST_F(DirectHeap, KeepsWhatABlockHoldsAsItGrows)
+TEST_F(DirectHeap, ReallocPreservesContents)
 {
     char *block = static_cast<char *>(host_malloc(3));
 
@@ -120,10 +121,10 @@ TEST_F(DirectHeap, KeepsWhatABlockHoldsAsItGrows)
     EXPECT_EQ(direct_heap_held(heap_), 0u);
 }
 
-TEST_F(DirectHeap, FillsNewBlocksAlikeWhateverEarlierRunsWrote)
+TEST_F(DirectHeap, FillsNewBlocksWithAFixedPattern)
 {
     // Otherwise a run that reads uninitialised memory could not be reproduced.
-    watched = false;
+    tracking = false;
     for (int run = 0; run < 3; run++) {
         for (size_t size = 1; size < 3000; size += 7) {
             char *const block = static_cast<char *>(host_malloc(size));
@@ -137,9 +138,9 @@ TEST_F(DirectHeap, FillsNewBlocksAlikeWhateverEarlierRunsWrote)
     }
 }
 
-TEST_F(DirectHeap, HasRoomForManyBlocks)
+TEST_F(DirectHeap, AllocatesManyBlocks)
 {
-    watched = false; // tracking every byte would be too slow here
+    tracking = false; // tracking every byte would be too slow here
     for (int i = 0; i < 100 * 1000; i++) {
         char *const block = static_cast<char *>(host_malloc(100));
 
@@ -160,7 +161,7 @@ TEST_F(DirectHeap, AlignsBlocks)
     host_free(block);
 }
 
-TEST_F(DirectHeap, EndsTheProgramThatFreesABlockTwice)
+TEST_F(DirectHeap, AbortsOnDoubleFree)
 {
     void *const block = host_malloc(8);
 

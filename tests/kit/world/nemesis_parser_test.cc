@@ -77,7 +77,7 @@ TEST(NemesisParser, ReadsEveryKindOfLine)
 }
 
 // A saved session must reproduce any key and value, including keywords.
-TEST(NemesisParser, ReadsBackEveryWordThatItWrites)
+TEST(NemesisParser, RoundTripsQuotedWords)
 {
     for (const std::string &word :
          {std::string("milk"), std::string("two eggs"), std::string("ok"),
@@ -96,7 +96,7 @@ TEST(NemesisParser, ReadsBackEveryWordThatItWrites)
     EXPECT_NE("nothing", ExpectedValues({"nothing"}));
 }
 
-TEST(NemesisParser, SaysWhatIsWrongAndWhatWouldBeRight)
+TEST(NemesisParser, ReportsHelpfulErrors)
 {
     // An error message must be enough to fix the script without reading the
     // parser's source.
@@ -177,8 +177,8 @@ TEST(NemesisParser, SaysWhatIsWrongAndWhatWouldBeRight)
                        "milliseconds, such as 120 or 120.5, not '?[2J'"},
     };
 
-    for (const auto &[text, sentence] : wrong)
-        EXPECT_EQ(ErrorOf(text), sentence);
+    for (const auto &[text, message] : wrong)
+        EXPECT_EQ(ErrorOf(text), message);
 }
 
 TEST(NemesisParser, SurvivesAnyBytes)

@@ -17,20 +17,21 @@ constexpr uint64_t kMessages = 4000;
 // batches.
 Body ManyMessages(const Faults &faults)
 {
-    auto setup = ToldWorld(2);
+    auto setup = ScriptedSetup(2);
 
     setup.faults = faults;
     return OneClient(setup,
-                     {Tell(0, "times 40 {timer 1 {times 100 {send 2 {}}}}; "
-                              "timer 500 {reply}")});
+                     {ScriptOp(0, "times 40 {timer 1 {times 100 {send 2 {}}}}; "
+                                  "timer 500 {reply}")});
 }
 
 // Returns the fraction of messages that satisfy `predicate`, in parts per
 // thousand.
-double PerMille(const std::vector<Sent> &messages, bool (*is)(const Sent &))
+double PerMille(const std::vector<Sent> &messages,
+                bool (*predicate)(const Sent &))
 {
     return 1000.0 *
-           double(std::count_if(messages.begin(), messages.end(), is)) /
+           double(std::count_if(messages.begin(), messages.end(), predicate)) /
            double(messages.size());
 }
 
@@ -75,7 +76,7 @@ TEST(Network, LosesCopiesAndDelaysAtTheGivenRates)
     }
 }
 
-TEST(Network, DoesNothingWhoseRateIsZero)
+TEST(Network, InjectsNoFaultWhoseRateIsZero)
 {
     // Otherwise a test of one kind of fault could fail because of another.
     for (uint32_t kind = 0; kind < 4; kind++) {
@@ -100,7 +101,7 @@ TEST(Network, JitterSpreadsMessagesAndReordersThem)
     faults.jitter_us = 800;
     bool overtaken = false;
     double sum = 0;
-    uint64_t least = UINT64_MAX, most = 0, before = 0;
+    uint64_t shortest = UINT64_MAX, longest = 0, before = 0;
 
     const std::vector<Sent> messages =
         Messages(TraceOf(Choices(1), ManyMessages(faults)));
@@ -108,25 +109,25 @@ TEST(Network, JitterSpreadsMessagesAndReordersThem)
     for (const Sent &sent : messages) {
         ASSERT_EQ(sent.received_us.size(), 1u);
         const uint64_t took = sent.received_us[0] - sent.send.time_us;
-        least = std::min(least, took);
-        most = std::max(most, took);
+        shortest = std::min(shortest, took);
+        longest = std::max(longest, took);
         sum += double(took);
         overtaken |= sent.received_us[0] < before;
         before = sent.received_us[0];
     }
-    EXPECT_GE(least, 1000u);
-    EXPECT_LT(least, 1020u);
-    EXPECT_LE(most, 1800u);
-    EXPECT_GT(most, 1780u);
+    EXPECT_GE(shortest, 1000u);
+    EXPECT_LT(shortest, 1020u);
+    EXPECT_LE(longest, 1800u);
+    EXPECT_GT(longest, 1780u);
     EXPECT_NEAR(sum / double(messages.size()), 1400, 20);
     EXPECT_TRUE(overtaken);
 }
 
-TEST(Network, NeverLosesWhatANodeSendsItself)
+TEST(Network, NeverLosesMessagesToSelf)
 {
     // env.h guarantees that a message from a node to itself is delivered
     // exactly once.
-    auto setup = ToldWorld(2);
+    auto setup = ScriptedSetup(2);
     setup.faults.loss = 700;
     setup.faults.copy = setup.faults.late = 150;
     setup.faults.jitter_us = 1000;
@@ -135,7 +136,8 @@ TEST(Network, NeverLosesWhatANodeSendsItself)
 
     const Trace trace = TraceOf(
         Choices(1),
-        OneClient(setup, {Tell(0, "every 5 {send 1 {}}; timer 400 {reply}")}));
+        OneClient(setup,
+                  {ScriptOp(0, "every 5 {send 1 {}}; timer 400 {reply}")}));
 
     const std::vector<Sent> messages = Messages(trace);
     EXPECT_GT(messages.size(), 70u);
@@ -145,12 +147,12 @@ TEST(Network, NeverLosesWhatANodeSendsItself)
     }
 }
 
-TEST(Network, DropsWhatAFormerLifeSentItself)
+TEST(Network, DropsMessagesToSelfAfterACrash)
 {
     // Otherwise in-memory state could survive a crash inside a message from the
     // node to itself. Messages to other nodes are still delivered.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(2));
+        World world(t, ScriptedSetup(2));
 
         world.Invoke(0, true, "k", "send 1 {note me}; send 2 {note you}");
         world.Invoke(1, true, "k", "send 1 {note it}; reply");
@@ -164,11 +166,11 @@ TEST(Network, DropsWhatAFormerLifeSentItself)
     EXPECT_EQ(Messages(trace)[0].lost, "down");
 }
 
-TEST(Network, LosesWhatIsSentToANodeThatIsDown)
+TEST(Network, DropsMessagesToANodeThatIsDown)
 {
     // Otherwise a crashed node would never miss any messages.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(2));
+        World world(t, ScriptedSetup(2));
 
         world.Crash(1);
         world.Invoke(0, true, "k", "send 2 {note gone}; reply");
@@ -191,7 +193,7 @@ Reached(const std::function<void(World *)> &cut)
 {
     std::set<std::pair<uint64_t, uint64_t>> reached;
     const Trace trace = TraceOf(Choices(1), [&](Trial &t) {
-        World world(t, ToldWorld(3));
+        World world(t, ScriptedSetup(3));
 
         cut(&world);
         for (uint32_t node = 0; node < 3; node++)
@@ -229,11 +231,11 @@ TEST(Cuts, LoseOneWayOrBothAndNothingElse)
               (Pairs{{1, 2}, {1, 3}, {2, 3}, {3, 1}, {3, 2}}));
 }
 
-TEST(Cuts, DoNotTakeWhatIsOnItsWay)
+TEST(Cuts, DoNotDropMessagesInFlight)
 {
     // A cut affects only the messages that are sent after it begins.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(2));
+        World world(t, ScriptedSetup(2));
 
         world.Invoke(0, true, "k", "send 2 {note here}; reply");
         world.Cut(0, 1);
@@ -243,13 +245,13 @@ TEST(Cuts, DoNotTakeWhatIsOnItsWay)
     EXPECT_EQ(Notes(trace, 2), std::vector<std::string>{"here"});
 }
 
-TEST(Cuts, OfFateLoseExactlyWhatIsSentOnThem)
+TEST(Cuts, RandomCutsDropOnlyMessagesOnCutLinks)
 {
     // A link must drop messages only between its "cut" and "join" events.
-    auto setup = ToldWorld(3);
+    auto setup = ScriptedSetup(3);
     setup.faults.strike = 200;
     setup.faults.cuts = setup.faults.one_way_cuts = true;
-    uint64_t lost = 0, carried = 0, mended = 0;
+    uint64_t lost = 0, delivered = 0, repaired = 0;
 
     for (uint64_t seed = 1; seed <= 20; seed++) {
         const std::string talk =
@@ -257,7 +259,7 @@ TEST(Cuts, OfFateLoseExactlyWhatIsSentOnThem)
         const Trace trace = TraceOf(Choices(seed), [&](Trial &t) {
             World world(t, setup);
             for (uint32_t node = 0; node < 3; node++)
-                world.Client({Tell(node, talk)});
+                world.Client({ScriptOp(node, talk)});
             world.Run();
         });
         std::set<std::pair<uint64_t, uint64_t>> cut;
@@ -267,11 +269,11 @@ TEST(Cuts, OfFateLoseExactlyWhatIsSentOnThem)
             if (event.kind == "cut")
                 cut.emplace(*event.from, *event.to);
             else if (event.kind == "join")
-                mended += cut.erase({*event.from, *event.to});
+                repaired += cut.erase({*event.from, *event.to});
             else if (event.kind == "send" && cut.count({*event.n, *event.to}))
                 expected.insert(*event.m);
             else if (event.kind == "send")
-                carried++;
+                delivered++;
             else if (event.kind == "lose")
                 seen.insert(*event.m);
         }
@@ -279,26 +281,26 @@ TEST(Cuts, OfFateLoseExactlyWhatIsSentOnThem)
         lost += seen.size();
     }
     EXPECT_GT(lost, 1000u);
-    EXPECT_GT(carried, 1000u);
-    EXPECT_GT(mended, 20u);
+    EXPECT_GT(delivered, 1000u);
+    EXPECT_GT(repaired, 20u);
 }
 
 // ---- Latency ----
 
-TEST(Latencies, AreThoseOfTheKindEachAsLikely)
+TEST(Latencies, AreDrawnUniformlyForEachMessageKind)
 {
     // Otherwise the predictions of staleness.c would be compared against the
     // wrong latency distribution.
-    auto setup = ToldWorld(2);
+    auto setup = ScriptedSetup(2);
     setup.latencies_us[MESSAGE_STORE] = {500, 2000, 7000};
     setup.latencies_us[MESSAGE_READ] = {300};
     std::map<std::string, std::map<uint64_t, int>> taken;
 
-    const Trace trace =
-        TraceOf(Choices(1),
-                OneClient(setup, {Tell(0, "times 300 {say 2 1 0; say 2 3 0; "
-                                          "say 2 5 0; say 2 6 0}; reply"),
-                                  Tell(0, "reply", 100)}));
+    const Trace trace = TraceOf(
+        Choices(1),
+        OneClient(setup, {ScriptOp(0, "times 300 {say 2 1 0; say 2 3 0; "
+                                      "say 2 5 0; say 2 6 0}; reply"),
+                          ScriptOp(0, "reply", 100)}));
 
     for (const Sent &sent : Messages(trace))
         taken[*sent.send.label][sent.received_us.at(0) - sent.send.time_us]++;
@@ -310,20 +312,20 @@ TEST(Latencies, AreThoseOfTheKindEachAsLikely)
         EXPECT_NEAR(taken["store"][latency], 100, 33);
 }
 
-TEST(Faults, AreDrawnBetweenNothingAndTheMost)
+TEST(Faults, AreDrawnBetweenZeroAndTheLimit)
 {
     // Some cases must have only one kind of fault, and some must reach the
     // maximum rates.
-    Faults most;
-    most.loss = 10;
-    most.strike = 4;
-    most.crashes = true;
+    Faults limits;
+    limits.loss = 10;
+    limits.strike = 4;
+    limits.crashes = true;
     std::set<uint32_t> losses, strikes;
     int alone = 0;
 
     for (uint64_t seed = 0; seed < 1000; seed++) {
         Trial trial(nullptr, Choices(seed));
-        const Faults drawn = DrawFaults(trial, most);
+        const Faults drawn = DrawFaults(trial, limits);
 
         EXPECT_EQ(drawn.copy + drawn.late + drawn.jitter_us, 0u);
         EXPECT_TRUE(drawn.crashes);

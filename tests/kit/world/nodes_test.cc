@@ -11,9 +11,9 @@ namespace
 
 // Returns a setup that injects up to `strikes` random faults of one kind, early
 // in the run.
-Setup Struck(uint32_t nodes, bool Faults::*kind, uint32_t strikes = 1)
+Setup WithRandomFault(uint32_t nodes, bool Faults::*kind, uint32_t strikes = 1)
 {
-    Setup setup = ToldWorld(nodes);
+    Setup setup = ScriptedSetup(nodes);
 
     setup.faults.strike = 300;
     setup.faults.strikes_most = strikes;
@@ -23,11 +23,11 @@ Setup Struck(uint32_t nodes, bool Faults::*kind, uint32_t strikes = 1)
 
 // ---- Pauses ----
 
-TEST(Pause, HoldsEverythingBackAndLosesNothing)
+TEST(Pause, QueuesAllEvents)
 {
     // A paused node must neither lose events nor handle them.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(2));
+        World world(t, ScriptedSetup(2));
 
         world.Invoke(1, true, "k", "timer 20 {note timer}; reply");
         world.Pause(1);
@@ -61,12 +61,12 @@ TEST(Pause, HoldsEverythingBackAndLosesNothing)
     EXPECT_EQ(others, (std::vector<std::string>{"a", "b", "timer", "c", "d"}));
 }
 
-TEST(Pause, EndsInACrashLikeAnythingElse)
+TEST(Pause, IsEndedByACrash)
 {
     // A crash must discard the events that were queued during the pause, and
     // the node must restart unpaused.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(2));
+        World world(t, ScriptedSetup(2));
 
         world.Pause(1);
         world.Invoke(0, true, "k", "reply; send 2 {note message}");
@@ -84,7 +84,7 @@ TEST(Pause, EndsInACrashLikeAnythingElse)
     EXPECT_EQ(Messages(trace)[0].lost, "down");
 }
 
-TEST(Pause, OfFateIsKeptAndEnds)
+TEST(Pause, RandomPauseStopsHandlersAndEnds)
 {
     // A random pause must actually stop the node's handlers, and must
     // eventually end.
@@ -93,8 +93,8 @@ TEST(Pause, OfFateIsKeptAndEnds)
     for (uint64_t seed = 0; seed < 20; seed++) {
         const Trace trace = TraceOf(
             Choices(seed),
-            OneClient(Struck(2, &Faults::pauses, 10),
-                      {Tell(0, "every 3 {send 2 {}}; timer 900 {reply}")}));
+            OneClient(WithRandomFault(2, &Faults::pauses, 10),
+                      {ScriptOp(0, "every 3 {send 2 {}}; timer 900 {reply}")}));
         std::vector<bool> paused(3);
 
         for (const TraceEvent &event : trace.events) {
@@ -116,15 +116,16 @@ TEST(Pause, OfFateIsKeptAndEnds)
 TEST(Slow, MakesTheMessagesOfANodeTakeTenTimesAsLong)
 {
     // Slow nodes are needed to exercise timeouts.
-    const auto setup = Struck(3, &Faults::slow, 3);
+    const auto setup = WithRandomFault(3, &Faults::slow, 3);
     std::map<uint64_t, int> taken;
 
     for (uint64_t seed = 0; seed < 10; seed++) {
         const Trace trace = TraceOf(Choices(seed), [&](Trial &t) {
             World world(t, setup);
             for (uint32_t node = 0; node < 3; node++)
-                world.Client({Tell(node, "every 2 {send 1 {}; send 2 {}; send "
-                                         "3 {}}; timer 200 {reply}")});
+                world.Client(
+                    {ScriptOp(node, "every 2 {send 1 {}; send 2 {}; send "
+                                    "3 {}}; timer 200 {reply}")});
             world.Run();
         });
         std::vector<uint64_t> factor(4, 1);
@@ -160,9 +161,9 @@ TEST(Skew, ShiftsANodesClockButNeverBackwards)
     for (uint64_t seed = 0; seed < 40; seed++) {
         const Trace trace =
             TraceOf(Choices(seed),
-                    OneClient(Struck(2, &Faults::skew, 6),
-                              {Tell(0, "put boot now; every 5 {now}; timer "
-                                       "600 {reply}")}));
+                    OneClient(WithRandomFault(2, &Faults::skew, 6),
+                              {ScriptOp(0, "put boot now; every 5 {now}; timer "
+                                           "600 {reply}")}));
         int64_t skew = 0;
         uint64_t clock = 0;
 
@@ -202,10 +203,10 @@ TEST(Timers, FireInTheOrderOfTheirTimes)
     const Trace trace = TraceOf(
         Choices(1),
         OneClient(
-            ToldWorld(1),
-            {Tell(0, "timer 30 {note d}; timer 10 {note a}; timer 20 {note "
-                     "b}; timer 20 {note c}; timer 0 {note at once}; timer "
-                     "40 {reply}")}));
+            ScriptedSetup(1),
+            {ScriptOp(0, "timer 30 {note d}; timer 10 {note a}; timer 20 {note "
+                         "b}; timer 20 {note c}; timer 0 {note at once}; timer "
+                         "40 {reply}")}));
     std::vector<uint64_t> times;
 
     for (const TraceEvent &event : OfKind(trace, "note"))
@@ -221,23 +222,24 @@ TEST(Timers, NeverFireOnceCancelled)
     const Trace trace = TraceOf(
         Choices(1),
         OneClient(
-            ToldWorld(1),
-            {Tell(0, "timer 10 {note at once}; timer 10 {note later}; timer "
-                     "10 {note in the same ms}; timer 20 {note kept}; "
-                     "timer 5 {cancel 2}; cancel 1; cancel 99; timer 9 "
-                     "{timer 1 {}; cancel 3}; timer 30 {cancel 4; reply}")}));
+            ScriptedSetup(1),
+            {ScriptOp(0,
+                      "timer 10 {note at once}; timer 10 {note later}; timer "
+                      "10 {note in the same ms}; timer 20 {note kept}; "
+                      "timer 5 {cancel 2}; cancel 1; cancel 99; timer 9 "
+                      "{timer 1 {}; cancel 3}; timer 30 {cancel 4; reply}")}));
 
     EXPECT_EQ(Notes(trace, 1), std::vector<std::string>{"kept"});
     // Cancelling a timer that is not pending is not traced.
     EXPECT_EQ(OfKind(trace, "cancel").size(), 3u);
 }
 
-TEST(Timers, OfAFormerLifeNeverFire)
+TEST(Timers, DoNotSurviveACrash)
 {
     // Timer IDs are reused after a restart, so an old timer could be mistaken
     // for a new one.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(1));
+        World world(t, ScriptedSetup(1));
 
         world.Invoke(0, true, "k",
                      "put boot timer 50 {note new}; reply; timer "
@@ -252,14 +254,15 @@ TEST(Timers, OfAFormerLifeNeverFire)
     EXPECT_EQ(OfKind(trace, "fire").at(0).time_us, 70000u);
 }
 
-TEST(Timers, ThatAreFarOffDoNotHoldTheRunUp)
+TEST(Timers, DistantTimersDoNotDelayTheRun)
 {
     // A timer with a huge delay must neither overflow the clock nor delay the
     // end of the run.
-    const Trace trace = TraceOf(
-        Choices(1),
-        OneClient(ToldWorld(1), {Tell(0, "timer 18446744073709551615 {note x}; "
-                                         "timer 99999999 {note y}; reply")}));
+    const Trace trace =
+        TraceOf(Choices(1),
+                OneClient(ScriptedSetup(1),
+                          {ScriptOp(0, "timer 18446744073709551615 {note x}; "
+                                       "timer 99999999 {note y}; reply")}));
 
     EXPECT_TRUE(Notes(trace, 1).empty());
     EXPECT_EQ(trace.events.back().time_us, 0u);

@@ -14,9 +14,9 @@ namespace
 
 // Runs three nodes that exchange messages under network and node faults. The
 // client's operation comes in the healing phase, which starts after 20 seconds.
-Trace IntoTheCalm(uint64_t seed)
+Trace RunIntoHealingPhase(uint64_t seed)
 {
-    Setup setup = ToldWorld(3);
+    Setup setup = ScriptedSetup(3);
 
     setup.faults.loss = setup.faults.copy = setup.faults.late = 200;
     setup.faults.jitter_us = 2000;
@@ -36,23 +36,23 @@ Trace IntoTheCalm(uint64_t seed)
             world.Crash(node);
             world.Restart(node);
         }
-        world.Client({Tell(0, "reply", 21000)});
+        world.Client({ScriptOp(0, "reply", 21000)});
         world.Run();
     });
 }
 
-TEST(Calm, HealsEverythingThatWasBroken)
+TEST(HealingPhase, EndsAllFaults)
 {
     // Otherwise a correct node could be blamed for an operation that cannot
     // finish.
     for (uint64_t seed = 0; seed < 6; seed++) {
-        const Trace trace = IntoTheCalm(seed);
+        const Trace trace = RunIntoHealingPhase(seed);
         std::set<std::pair<uint64_t, uint64_t>> cut;
         std::set<uint64_t> down, paused, slow;
-        const uint64_t calm_us = OfKind(trace, "phase").at(1).time_us;
+        const uint64_t healing_us = OfKind(trace, "phase").at(1).time_us;
 
         for (const TraceEvent &event : trace.events) {
-            if (event.time_us > calm_us)
+            if (event.time_us > healing_us)
                 break; // the faults must end immediately
             if (event.kind == "cut")
                 cut.emplace(*event.from, *event.to);
@@ -78,15 +78,15 @@ TEST(Calm, HealsEverythingThatWasBroken)
     }
 }
 
-TEST(Calm, KnowsNoFaults)
+TEST(HealingPhase, InjectsNoFaults)
 {
     // Operations must succeed in the healing phase, which is fair only if that
     // phase has no faults.
     uint64_t sent = 0, before = 0;
 
     for (uint64_t seed = 0; seed < 6; seed++) {
-        const Trace trace = IntoTheCalm(seed);
-        const uint64_t calm = OfKind(trace, "phase").at(1).number;
+        const Trace trace = RunIntoHealingPhase(seed);
+        const uint64_t healing_event = OfKind(trace, "phase").at(1).number;
         const uint64_t end_us = trace.events.back().time_us;
 
         for (const TraceEvent &event : trace.events) {
@@ -94,12 +94,12 @@ TEST(Calm, KnowsNoFaults)
                                event.kind == "pause" || event.kind == "copy" ||
                                (event.kind == "slow" && event.factor > 1u);
 
-            before += fault && event.number < calm;
-            if (fault && event.number > calm)
-                ADD_FAILURE() << event.kind << " in the calm";
+            before += fault && event.number < healing_event;
+            if (fault && event.number > healing_event)
+                ADD_FAILURE() << event.kind << " in the healing phase";
         }
         for (const Sent &message : Messages(trace)) {
-            if (message.send.number < calm ||
+            if (message.send.number < healing_event ||
                 message.send.time_us + 1000 >= end_us)
                 continue;
             sent++;
@@ -121,7 +121,7 @@ std::optional<Violation> ViolationOf(const std::string &script)
     Trial trial(nullptr, Choices(1));
 
     try {
-        OneClient(ToldWorld(2), {Tell(0, script)})(trial);
+        OneClient(ScriptedSetup(2), {ScriptOp(0, script)})(trial);
     } catch (const Violation &violation) {
         return violation;
     }
@@ -134,18 +134,19 @@ Violation Broken(const std::string &script)
     return ViolationOf(script).value();
 }
 
-TEST(Rules, EveryOperationHasAnAnswer)
+TEST(Rules, EveryOperationGetsAReply)
 {
     // Otherwise a node that hangs would pass, since a missing reply violates no
     // consistency rule.
     const Violation broken = Broken("note nothing");
 
     EXPECT_EQ(broken.kind, ViolationKind::Expectation);
-    EXPECT_EQ(broken.expected, "every request is answered, at the latest when "
-                               "the network is whole again");
-    EXPECT_EQ(broken.seen, "put 0 of \"k\", asked of node 1, has no answer 60 "
-                           "seconds after everything was healed, and nothing "
-                           "is left that could happen");
+    EXPECT_EQ(
+        broken.expected,
+        "every request gets a reply, at the latest once all faults have ended");
+    EXPECT_EQ(broken.seen,
+              "op 0 (put \"k\") at node 1 is still pending 60 seconds after "
+              "all faults ended, and no messages or timers remain");
     // A late reply is acceptable.
     EXPECT_FALSE(ViolationOf("timer 59999 {reply}"));
 }
@@ -158,7 +159,7 @@ TEST(Rules, NodesDoNotFloodTheNetwork)
 
     EXPECT_EQ(broken.kind, ViolationKind::Expectation);
     EXPECT_EQ(broken.expected, "nodes do not flood the network");
-    EXPECT_EQ(broken.seen, "50000 messages are on their way at one time");
+    EXPECT_EQ(broken.seen, "50000 messages are in flight at once");
     EXPECT_FALSE(ViolationOf("times 50000 {send 2 {}}; reply"));
 }
 
@@ -170,8 +171,9 @@ TEST(Rules, MessagesGoToMembers)
         const Violation broken =
             Broken(std::string("send ") + to + " {}; reply");
 
-        EXPECT_EQ(broken.expected, "messages go to members of the cluster");
-        EXPECT_EQ(broken.seen, std::string("node 1 sends a message to node ") +
+        EXPECT_EQ(broken.expected,
+                  "a node sends messages only to members of the cluster");
+        EXPECT_EQ(broken.seen, std::string("node 1 sent a message to node ") +
                                    to + ", which does not exist");
     }
 }
@@ -181,9 +183,9 @@ TEST(Rules, ANodeSetsFewTimers)
     // Otherwise a node that leaks timers would exhaust the judge's memory.
     const Violation broken = Broken("times 10001 {timer 5 {}}; reply");
 
-    EXPECT_EQ(broken.expected, "a node has few timers at a time");
+    EXPECT_EQ(broken.expected, "a node has at most 10,000 pending timers");
     EXPECT_EQ(broken.seen,
-              "node 1 has set 10,000 timers that have not run yet");
+              "node 1 set a timer while 10,000 others were pending");
     EXPECT_FALSE(ViolationOf("times 10000 {timer 5 {}}; reply"));
 }
 
@@ -193,83 +195,86 @@ TEST(Rules, RunsEnd)
     const Violation broken = Broken("times 9 {every 1 {}}");
 
     EXPECT_EQ(broken.expected,
-              "a few operations end after a few thousand events");
-    EXPECT_EQ(broken.seen.rfind("after 400000 events there is still no end", 0),
-              0u);
+              "the run finishes within a bounded number of events");
+    EXPECT_EQ(
+        broken.seen.rfind("the run has not finished after 400000 events", 0),
+        0u);
 }
 
 TEST(Rules, TimePasses)
 {
     const Violation broken = Broken("every 0 {}");
 
-    EXPECT_EQ(broken.expected, "time passes between one thing and the next");
-    EXPECT_EQ(broken.seen.rfind("20000 events have happened at one moment", 0),
+    EXPECT_EQ(broken.expected, "simulated time keeps advancing");
+    EXPECT_EQ(broken.seen.rfind(
+                  "more than 20000 events occurred at the same instant", 0),
               0u);
 }
 
-TEST(Rules, RepliesAreThoseOfTheContract)
+TEST(Rules, RepliesAreValid)
 {
     // A malformed reply must not count as a response.
     const Violation broken = Broken("garble"), full = Broken("reply x");
 
-    EXPECT_EQ(broken.expected, "a reply is one of the contract");
-    EXPECT_EQ(broken.seen, "node 1 sent a reply that cannot be read");
-    EXPECT_EQ(full.expected, "a put is answered without values");
-    EXPECT_EQ(full.seen, "node 1 answers a put with 1 value");
+    EXPECT_EQ(broken.expected, "every reply is valid according to message.h");
+    EXPECT_EQ(broken.seen, "node 1 sent a reply that cannot be decoded");
+    EXPECT_EQ(full.expected, "the reply to a put contains no values");
+    EXPECT_EQ(full.seen, "node 1 replied to a put with 1 value");
 }
 
 TEST(Rules, OpenSucceeds)
 {
     // Otherwise a node that rejects a valid configuration would merely appear
     // to be down.
-    auto setup = ToldWorld(1);
+    auto setup = ScriptedSetup(1);
     setup.f = 1;
 
-    const Ran ran = RunOf(Choices(1), OneClient(setup, {}));
+    const RunResult result = RunOf(Choices(1), OneClient(setup, {}));
 
-    ASSERT_TRUE(ran.violation);
-    EXPECT_EQ(ran.violation->seen,
-              "open of node 1 gives " + CodeName(DYN_EINVAL));
+    ASSERT_TRUE(result.violation);
+    EXPECT_EQ(result.violation->seen,
+              "open on node 1 returned " + CodeName(DYN_EINVAL));
 }
 
-TEST(Rules, OperationsSucceedInTheCalm)
+TEST(Rules, OperationsSucceedInTheHealingPhase)
 {
     // Otherwise a store that fails every request would pass.
-    auto setup = ToldWorld(2);
+    auto setup = ScriptedSetup(2);
     setup.program = "refuser";
     setup.read_at_the_end = true;
 
-    const Ran ran = RunOf(Choices(1), OneClient(setup, {Tell(0, "")}));
+    const RunResult result =
+        RunOf(Choices(1), OneClient(setup, {ScriptOp(0, "")}));
     setup.calm_must_finish = false;
-    const Ran allowed = RunOf(Choices(1), OneClient(setup, {Tell(0, "")}));
+    const RunResult allowed =
+        RunOf(Choices(1), OneClient(setup, {ScriptOp(0, "")}));
 
-    ASSERT_TRUE(ran.violation);
-    EXPECT_EQ(ran.violation->expected,
-              "when all nodes are up and the network is whole, operations "
-              "succeed");
-    EXPECT_EQ(ran.violation->seen, "get 1 of \"k\", asked of node 1, gives " +
-                                       CodeName(DYN_EUNAVAILABLE));
+    ASSERT_TRUE(result.violation);
+    EXPECT_EQ(result.violation->expected,
+              "operations succeed once all faults have ended");
+    EXPECT_EQ(result.violation->seen, "op 1 (get \"k\") at node 1 returned " +
+                                          CodeName(DYN_EUNAVAILABLE));
     EXPECT_FALSE(allowed.violation);
 }
 
-TEST(Rules, PutsSucceedInTheEnd)
+TEST(Rules, FinalPutSucceeds)
 {
     // Otherwise a store that rejects every put would pass, since it never loses
     // a write.
-    auto setup = ToldWorld(1);
+    auto setup = ScriptedSetup(1);
     setup.n = 1;
     setup.read_at_the_end = true;
     setup.calm_must_finish = false;
     setup.afterwards = "reply";
 
-    const Ran ran = RunOf(Choices(1), OneClient(setup, {}));
+    const RunResult result = RunOf(Choices(1), OneClient(setup, {}));
     setup.program = "refuser";
-    const Ran refused = RunOf(Choices(1), OneClient(setup, {}));
+    const RunResult refused = RunOf(Choices(1), OneClient(setup, {}));
 
-    EXPECT_FALSE(ran.violation);
+    EXPECT_FALSE(result.violation);
     ASSERT_TRUE(refused.violation);
     EXPECT_EQ(refused.violation->seen,
-              "put 0 of \"afterwards\", asked of node 1, gives " +
+              "op 0 (put \"afterwards\") at node 1 returned " +
                   CodeName(DYN_EUNAVAILABLE));
 }
 
@@ -280,7 +285,7 @@ TEST(Rules, AllMemoryIsFreedByClose)
     EXPECT_EQ(Broken("forget; reply").kind, ViolationKind::Leak);
     EXPECT_FALSE(ViolationOf("timer 99999 {}; reply"));
     TraceOf(Choices(1), [](Trial &t) {
-        World world(t, ToldWorld(1));
+        World world(t, ScriptedSetup(1));
 
         world.Invoke(0, true, "k", "forget; reply");
         world.Crash(0);
@@ -289,27 +294,27 @@ TEST(Rules, AllMemoryIsFreedByClose)
     });
 }
 
-TEST(Rules, ABreachIsMarkedOnTheTraceWhereItHappened)
+TEST(Rules, ViolationIsRecordedInTheTrace)
 {
     // The trace viewer uses this event to show where the failure occurred.
-    const Ran ran =
-        RunOf(Choices(1), OneClient(ToldWorld(2), {Tell(0, "send 9 {}", 7)}));
-    const TraceEvent &last = ran.trace.events.back();
+    const RunResult result = RunOf(
+        Choices(1), OneClient(ScriptedSetup(2), {ScriptOp(0, "send 9 {}", 7)}));
+    const TraceEvent &last = result.trace.events.back();
 
     EXPECT_EQ(last.kind, "violation");
     EXPECT_EQ(last.time_us, 7000u);
-    EXPECT_EQ(last.rule, ran.violation->expected);
-    EXPECT_EQ(last.text, ran.violation->seen);
+    EXPECT_EQ(last.rule, result.violation->expected);
+    EXPECT_EQ(last.text, result.violation->seen);
 }
 
-TEST(Rules, OfSeveralWorldsTheLastToActIsShown)
+TEST(Rules, TraceComesFromTheLastActiveSimulation)
 {
     // A test stops in the simulation that violates a rule, so the trace must
     // come from the simulation that ran last, regardless of the order of
     // destruction.
     for (const bool first_acts_last : {false, true}) {
         const Trace trace = TraceOf(Choices(1), [&](Trial &t) {
-            World first(t, ToldWorld(1)), second(t, ToldWorld(2));
+            World first(t, ScriptedSetup(1)), second(t, ScriptedSetup(2));
 
             first.Invoke(0, true, "k", "reply");
             second.Invoke(0, true, "k", "reply");

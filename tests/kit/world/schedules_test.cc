@@ -19,17 +19,17 @@ void Exchange(Trial &t, uint32_t losses, uint32_t crashes)
     const bool by_timer = losses + crashes > 0;
     const std::string first = by_timer ? "; timer 50 {reply}" : "",
                       last = by_timer ? "" : "; reply";
-    Setup setup = ToldWorld(3);
+    Setup setup = ScriptedSetup(3);
 
     setup.order = Order::Chosen;
     setup.losses_most = losses;
     setup.crashes_most = crashes;
     World world(t, setup);
-    world.Client({Tell(0, "send 2 {note a; back {note b" + last + "}}; " +
-                              "send 3 {note c; back {note d}}" + first)});
-    world.Client({Tell(1, "send 1 {note e; back {note f}}; "
-                          "send 3 {note g; back {note h" +
-                              last + "}}" + first)});
+    world.Client({ScriptOp(0, "send 2 {note a; back {note b" + last + "}}; " +
+                                  "send 3 {note c; back {note d}}" + first)});
+    world.Client({ScriptOp(1, "send 1 {note e; back {note f}}; "
+                              "send 3 {note g; back {note h" +
+                                  last + "}}" + first)});
     world.Run();
     world.Close();
 }
@@ -41,7 +41,7 @@ Body Exchange(uint32_t losses, uint32_t crashes)
 
 // Returns the observable behaviour of a run: the sequence of notes on each
 // node, and the real-time order of the client operations.
-std::string Noticed(const Trace &trace)
+std::string ObservedBehaviour(const Trace &trace)
 {
     std::string text;
     std::set<uint64_t> answered;
@@ -65,33 +65,33 @@ std::string Noticed(const Trace &trace)
 }
 
 struct Explored {
-    std::set<std::string> noticed;
+    std::set<std::string> behaviours;
     uint64_t runs = 0, repeated = 0;
 };
 
-Explored ByOdometer(size_t turns, const Body &body)
+Explored ByEnumerator(size_t turns, const Body &body)
 {
-    Odometer odometer(turns);
+    Odometer enumerator(turns);
     Explored explored;
 
-    while (odometer.Next())
+    while (enumerator.Next())
         try {
-            explored.noticed.insert(
-                Noticed(TraceOf(odometer.TheChoices(), body)));
+            explored.behaviours.insert(
+                ObservedBehaviour(TraceOf(enumerator.TheChoices(), body)));
         } catch (const DuplicateState &) {
             continue;
         }
-    explored.runs = odometer.Runs();
-    explored.repeated = odometer.Repeated();
+    explored.runs = enumerator.Runs();
+    explored.repeated = enumerator.Repeated();
     return explored;
 }
 
 // Explores by brute force: runs every list of at most `turns` turns, without
 // pruning.
-Explored OneByOne(size_t turns, const Body &body)
+Explored ByBruteForce(size_t turns, const Body &body)
 {
-    const uint64_t kTo = 7; // exceeds the number of ready events
-    const size_t at_most = RunOf(Choices({}), body).choices.size() + 6;
+    const uint64_t kAlternatives = 7; // exceeds the number of ready events
+    const size_t max_choices = RunOf(Choices({}), body).choices.size() + 6;
     std::vector<std::vector<Turned>> lists = {{}};
     Explored explored;
 
@@ -99,12 +99,12 @@ Explored OneByOne(size_t turns, const Body &body)
         const std::vector<Turned> list = lists[i];
 
         explored.runs++;
-        explored.noticed.insert(
-            Noticed(TraceOf(Choices(ChoicesOf(list)), body)));
+        explored.behaviours.insert(
+            ObservedBehaviour(TraceOf(Choices(ChoicesOf(list)), body)));
         // Skip the first three choices, which are the nodes' random seeds.
         for (size_t at = list.empty() ? 3 : list.back().at + 1;
-             list.size() < turns && at < at_most; at++)
-            for (uint64_t to = 1; to < kTo; to++) {
+             list.size() < turns && at < max_choices; at++)
+            for (uint64_t to = 1; to < kAlternatives; to++) {
                 lists.push_back(list);
                 lists.back().push_back({at, to});
             }
@@ -112,35 +112,35 @@ Explored OneByOne(size_t turns, const Body &body)
     return explored;
 }
 
-TEST(Schedules, AreAllTriedThatAnybodyCanTellApart)
+TEST(Schedules, CoverEveryObservableBehaviour)
 {
     // Otherwise the enumerator could miss a bug within the bound that it claims
     // to cover.
     for (const size_t turns : {0u, 1u, 2u}) {
-        const Explored all = OneByOne(turns, Exchange(0, 0)),
-                       tried = ByOdometer(turns, Exchange(0, 0));
+        const Explored all = ByBruteForce(turns, Exchange(0, 0)),
+                       tried = ByEnumerator(turns, Exchange(0, 0));
 
-        EXPECT_EQ(tried.noticed, all.noticed) << turns << " turns";
+        EXPECT_EQ(tried.behaviours, all.behaviours) << turns << " turns";
         EXPECT_LE(tried.runs, all.runs);
     }
 }
 
-TEST(Schedules, WithCrashesAndLossesAreAllTriedToo)
+TEST(Schedules, CoverCrashesAndLosses)
 {
-    const Explored all = OneByOne(1, Exchange(1, 1)),
-                   tried = ByOdometer(1, Exchange(1, 1));
+    const Explored all = ByBruteForce(1, Exchange(1, 1)),
+                   tried = ByEnumerator(1, Exchange(1, 1));
 
     // A turn can have more than 7 alternatives here, so the brute-force search
     // finds only a subset.
-    for (const std::string &noticed : all.noticed)
-        EXPECT_EQ(tried.noticed.count(noticed), 1u) << noticed;
-    EXPECT_GT(all.noticed.size(), 10u);
+    for (const std::string &behaviour : all.behaviours)
+        EXPECT_EQ(tried.behaviours.count(behaviour), 1u) << behaviour;
+    EXPECT_GT(all.behaviours.size(), 10u);
 }
 
-TEST(Schedules, ThatNobodyCanTellApartAreNotAllRun)
+TEST(Schedules, ArePrunedWhenEquivalent)
 {
     // Without pruning, exploration would be too slow to be useful.
-    const Explored tried = ByOdometer(2, Exchange(0, 0));
+    const Explored tried = ByEnumerator(2, Exchange(0, 0));
 
     EXPECT_GT(tried.repeated, tried.runs / 4);
 }
@@ -150,14 +150,14 @@ TEST(Schedules, WithFewerTurnsComeFirst)
     // This order makes the first failure a minimal one. It also ensures that a
     // state is first reached with the largest number of remaining turns, which
     // pruning relies on.
-    Odometer odometer(2);
+    Odometer enumerator(2);
     size_t turns = 0;
 
-    while (odometer.Next()) {
-        EXPECT_GE(odometer.Turns().size(), turns);
-        turns = odometer.Turns().size();
+    while (enumerator.Next()) {
+        EXPECT_GE(enumerator.Turns().size(), turns);
+        turns = enumerator.Turns().size();
         try {
-            TraceOf(odometer.TheChoices(), Exchange(0, 0));
+            TraceOf(enumerator.TheChoices(), Exchange(0, 0));
         } catch (const DuplicateState &) {
             continue;
         }
@@ -165,25 +165,26 @@ TEST(Schedules, WithFewerTurnsComeFirst)
     EXPECT_EQ(turns, 2u);
 }
 
-TEST(Schedules, AreRunAgainByTheirNumbers)
+TEST(Schedules, CanBeReplayedByNumber)
 {
     // Otherwise the command in a failure report would replay a different run.
-    Odometer odometer(1);
+    Odometer enumerator(1);
 
-    while (odometer.Next())
+    while (enumerator.Next())
         try {
-            const Ran ran = RunOf(odometer.TheChoices(), Exchange(1, 1));
-            const uint64_t number = NumberOf(odometer.Turns());
+            const RunResult result =
+                RunOf(enumerator.TheChoices(), Exchange(1, 1));
+            const uint64_t number = NumberOf(enumerator.Turns());
 
             EXPECT_EQ(
                 RunOf(Choices(ChoicesOf(TurnsOf(number))), Exchange(1, 1)).text,
-                ran.text);
+                result.text);
         } catch (const DuplicateState &) {
             continue;
         }
 }
 
-TEST(Schedules, HaveNumbersOfTheirOwn)
+TEST(Schedules, HaveUniqueNumbers)
 {
     const std::vector<std::vector<Turned>> lists = {
         {},
@@ -201,27 +202,27 @@ TEST(Schedules, HaveNumbersOfTheirOwn)
     EXPECT_THROW(Odometer(kTurnsMost + 1), std::logic_error);
 }
 
-TEST(Overtaken, MessagesComeAFewEventsLater)
+TEST(Overtaken, MessagesAreDelayedByAFewEvents)
 {
     // A single turn must delay a message long enough to matter, or a small
     // bound would find no bugs. Node 1 sends to nodes 2 and 3. The second
     // message, and all the messages that it triggers, overtake the first.
-    auto setup = ToldWorld(3);
+    auto setup = ScriptedSetup(3);
 
     setup.order = Order::Chosen;
     const Body body = [&](Trial &t) {
         World world(t, setup);
 
-        world.Client({Tell(0, "send 2 {note late}; "
-                              "send 3 {back {send 2 {note early}}}; "
-                              "timer 50 {reply}")});
+        world.Client({ScriptOp(0, "send 2 {note late}; "
+                                  "send 3 {back {send 2 {note early}}}; "
+                                  "timer 50 {reply}")});
         world.Run();
     };
-    Odometer odometer(1);
+    Odometer enumerator(1);
     std::set<std::vector<std::string>> orders;
-    while (odometer.Next())
+    while (enumerator.Next())
         try {
-            orders.insert(Notes(TraceOf(odometer.TheChoices(), body), 2));
+            orders.insert(Notes(TraceOf(enumerator.TheChoices(), body), 2));
         } catch (const DuplicateState &) {
             continue;
         }

@@ -11,34 +11,34 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kCasesMost = 300;
+constexpr uint64_t kMaxCases = 300;
 constexpr int kAttempts = 40000; // enough for shrinking to reach a minimum
 
 Setup FaultyWorld(Trial &t, const std::string &program, uint32_t nodes)
 {
     Setup setup;
-    Faults most;
+    Faults limit;
 
-    most.loss = most.copy = most.late = 100;
-    most.jitter_us = 1000;
-    most.strike = 300;
-    most.crashes = most.cuts = most.one_way_cuts = most.pauses = most.slow =
-        true;
+    limit.loss = limit.copy = limit.late = 100;
+    limit.jitter_us = 1000;
+    limit.strike = 300;
+    limit.crashes = limit.cuts = limit.one_way_cuts = limit.pauses =
+        limit.slow = true;
     setup.program = program;
     setup.nodes = nodes;
-    setup.faults = DrawFaults(t, most);
+    setup.faults = DrawFaults(t, limit);
     setup.read_at_the_end = false;
     return setup;
 }
 
 // Adds two clients that issue random puts and gets.
-void AddLoad(Trial &t, World *world, uint64_t most)
+void AddLoad(Trial &t, World *world, uint64_t limit)
 {
     uint64_t number = 0;
 
     for (int client = 0; client < 2; client++) {
         std::vector<ClientOperation> operations;
-        const uint64_t count = t.Choose(most + 1);
+        const uint64_t count = t.Choose(limit + 1);
 
         for (uint64_t i = 0; i < count; i++)
             operations.push_back(
@@ -51,10 +51,10 @@ void AddLoad(Trial &t, World *world, uint64_t most)
 
 // Finds the first case that violates a rule, shrinks it, and returns the shrunk
 // run.
-Ran Simplest(const Body &body)
+RunResult FindAndShrink(const Body &body)
 {
-    for (uint64_t seed = 1; seed <= kCasesMost; seed++) {
-        const Ran found = RunOf(Choices(seed), body);
+    for (uint64_t seed = 1; seed <= kMaxCases; seed++) {
+        const RunResult found = RunOf(Choices(seed), body);
         int steps = 0;
 
         if (!found.violation)
@@ -108,30 +108,30 @@ size_t HandlersOf(const Trace &trace)
     return count;
 }
 
-TEST(Shrinking, LeavesOneCrashToWhoAcknowledgesBeforeItPuts)
+TEST(Shrinking, ReducesAnEarlyAcknowledgementToOneCrash)
 {
     // The report should show one put, one crash and one get, rather than dozens
     // of operations and faults.
-    const Ran ran = Simplest([](Trial &t) {
+    const RunResult result = FindAndShrink([](Trial &t) {
         World world(t, FaultyWorld(t, "hasty", 1));
         AddLoad(t, &world, 5);
         world.Run();
         world.Expect(Linearizable(world.Operations()));
     });
 
-    ASSERT_TRUE(ran.violation);
-    ASSERT_EQ(FaultsOf(ran.trace), std::vector<std::string>{"crash"});
-    ASSERT_EQ(CountOf(ran.trace, "invoke"), 2u);
-    EXPECT_EQ(HandlersOf(ran.trace), 2u);
-    const TraceEvent crash = OfKind(ran.trace, "crash")[0];
-    EXPECT_GT(crash.number, OfKind(ran.trace, "return")[0].number);
-    EXPECT_LT(crash.number, OfKind(ran.trace, "invoke")[1].number);
+    ASSERT_TRUE(result.violation);
+    ASSERT_EQ(FaultsOf(result.trace), std::vector<std::string>{"crash"});
+    ASSERT_EQ(CountOf(result.trace, "invoke"), 2u);
+    EXPECT_EQ(HandlersOf(result.trace), 2u);
+    const TraceEvent crash = OfKind(result.trace, "crash")[0];
+    EXPECT_GT(crash.number, OfKind(result.trace, "return")[0].number);
+    EXPECT_LT(crash.number, OfKind(result.trace, "invoke")[1].number);
 }
 
-TEST(Shrinking, LeavesOneCopyToWhoCountsTwice)
+TEST(Shrinking, ReducesDoubleCountingToOneDuplicate)
 {
     // The report should show only the duplicate that triggers the bug.
-    const Ran ran = Simplest([](Trial &t) {
+    const RunResult result = FindAndShrink([](Trial &t) {
         World world(t, FaultyWorld(t, "adder", 2));
         AddLoad(t, &world, 5);
         world.Run();
@@ -141,21 +141,21 @@ TEST(Shrinking, LeavesOneCopyToWhoCountsTwice)
             puts += operation.is_put;
         const auto sum = world.Stored(0).find("sum");
         if (sum != world.Stored(0).end() && sum->second[0] - '0' > puts)
-            world.Break("each put counts once", "one counted twice");
+            world.Break("each put counts once", "a put was counted twice");
     });
 
-    ASSERT_TRUE(ran.violation);
-    EXPECT_EQ(FaultsOf(ran.trace), std::vector<std::string>{"copy"});
-    EXPECT_EQ(CountOf(ran.trace, "invoke"), 1u);
-    EXPECT_LE(HandlersOf(ran.trace), 6u);
+    ASSERT_TRUE(result.violation);
+    EXPECT_EQ(FaultsOf(result.trace), std::vector<std::string>{"copy"});
+    EXPECT_EQ(CountOf(result.trace, "invoke"), 1u);
+    EXPECT_LE(HandlersOf(result.trace), 6u);
 }
 
-TEST(Shrinking, LeavesOneLostDisk)
+TEST(Shrinking, ReducesDiskLossToOneWipe)
 {
     // The report should show a single wipe, without unrelated crashes or disk
     // faults.
-    const Ran ran = Simplest([](Trial &t) {
-        auto setup = FaultyWorld(t, "told", 3);
+    const RunResult result = FindAndShrink([](Trial &t) {
+        auto setup = FaultyWorld(t, "scripted", 3);
         setup.faults.wipes = 3;
         setup.faults.full_disks = setup.faults.write_errors = true;
         setup.held = [](const NodeSetup &, const Entries &,
@@ -167,31 +167,32 @@ TEST(Shrinking, LeavesOneLostDisk)
         world.Run();
         for (uint32_t node = 0; node < 3; node++)
             if (world.DiskOf(node) > 1)
-                world.Break("no disk is lost", "one is");
+                world.Break("no disk is lost", "a disk was lost");
     });
 
-    ASSERT_TRUE(ran.violation);
-    EXPECT_EQ(CountOf(ran.trace, "wipe"), 1u);
-    EXPECT_EQ(CountOf(ran.trace, "full"), 0u);
-    EXPECT_EQ(CountOf(ran.trace, "fail"), 0u);
-    EXPECT_EQ(FaultsOf(ran.trace), std::vector<std::string>{"crash"});
+    ASSERT_TRUE(result.violation);
+    EXPECT_EQ(CountOf(result.trace, "wipe"), 1u);
+    EXPECT_EQ(CountOf(result.trace, "full"), 0u);
+    EXPECT_EQ(CountOf(result.trace, "fail"), 0u);
+    EXPECT_EQ(FaultsOf(result.trace), std::vector<std::string>{"crash"});
 }
 
-TEST(Shrinking, LeavesOneOneWayCutToThoseThatBothLead)
+TEST(Shrinking, ReducesSplitBrainToOneOneWayCut)
 {
     // The report should show that a single one-way cut triggers the bug.
-    const Ran ran = Simplest([](Trial &t) {
+    const RunResult result = FindAndShrink([](Trial &t) {
         World world(t, FaultyWorld(t, "pair", 2));
         world.Client({{true, "x", "a", 0, 200 + uint32_t(t.Choose(200))}});
         world.Run();
         if (world.Stored(0).count("leads") && world.Stored(1).count("leads"))
-            world.Break("one node leads", "both do");
+            world.Break("there is at most one leader",
+                        "both nodes are leaders");
     });
 
-    ASSERT_TRUE(ran.violation);
-    ASSERT_EQ(FaultsOf(ran.trace), std::vector<std::string>{"cut"});
-    EXPECT_EQ(OfKind(ran.trace, "cut")[0].from, 1u);
-    EXPECT_EQ(OfKind(ran.trace, "cut")[0].to, 2u);
+    ASSERT_TRUE(result.violation);
+    ASSERT_EQ(FaultsOf(result.trace), std::vector<std::string>{"cut"});
+    EXPECT_EQ(OfKind(result.trace, "cut")[0].from, 1u);
+    EXPECT_EQ(OfKind(result.trace, "cut")[0].to, 2u);
 }
 
 } // namespace

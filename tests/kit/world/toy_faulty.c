@@ -8,12 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PING_MS = 10, RETIRE_MS = 30, TAKE_OVER_MS = 60, GIVE_UP_MS = 100 };
+enum { PING_MS = 10, STEP_DOWN_MS = 30, TAKE_OVER_MS = 60, TIMEOUT_MS = 100 };
 
 struct node {
     node_id self;
-    uint64_t heard_ms; /* pair: time of the last message from the peer */
-    bool silent;       /* pair: the peer has timed out */
+    uint64_t
+        last_received_ms; /* pair: time of the last message from the peer */
+    bool timed_out;       /* pair: the peer has timed out */
 };
 
 static struct slice text(const char *string)
@@ -21,7 +22,7 @@ static struct slice text(const char *string)
     return (struct slice){(const uint8_t *)string, strlen(string)};
 }
 
-static void answer(struct env *env, request_id request, int code)
+static void send_reply(struct env *env, request_id request, int code)
 {
     struct reply reply = {.code = code};
 
@@ -38,7 +39,8 @@ static void send(struct env *env, node_id to, enum message_kind kind,
 }
 
 /* Replies with the value stored under `key`, if any. */
-static void find(struct env *env, request_id request, struct slice key)
+static void reply_with_value(struct env *env, request_id request,
+                             struct slice key)
 {
     struct slice value;
     struct reply reply = {.code = DYN_OK, .values = &value};
@@ -56,7 +58,7 @@ static int open_node(struct node **node, const struct config *config,
     if (it == NULL)
         return DYN_ENOMEM;
     it->self = config->self;
-    it->heard_ms = env_now_ms(env);
+    it->last_received_ms = env_now_ms(env);
     *node = it;
     return DYN_OK;
 }
@@ -66,8 +68,8 @@ static void close_node(struct node *node)
     free(node);
 }
 
-static void no_message(struct node *node, struct env *env, node_id from,
-                       const struct message *message)
+static void ignore_message(struct node *node, struct env *env, node_id from,
+                           const struct message *message)
 {
     (void)node;
     (void)env;
@@ -76,44 +78,44 @@ static void no_message(struct node *node, struct env *env, node_id from,
 }
 
 /* Fails a request that has timed out. `arg` is the request ID. */
-static void give_up(struct node *node, struct env *env, timer_id timer,
-                    int kind, uint64_t arg)
+static void on_timeout(struct node *node, struct env *env, timer_id timer,
+                       int kind, uint64_t arg)
 {
     (void)node;
     (void)timer;
     (void)kind;
-    answer(env, arg, DYN_EUNAVAILABLE);
+    send_reply(env, arg, DYN_EUNAVAILABLE);
 }
 
 /* ---- hasty ---- */
 
 static void hasty_request(struct node *node, struct env *env,
-                          request_id request, const struct request *asked)
+                          request_id request, const struct request *req)
 {
     (void)node;
-    if (asked->kind == REQUEST_GET) {
-        find(env, request, asked->key);
+    if (req->kind == REQUEST_GET) {
+        reply_with_value(env, request, req->key);
         return;
     }
-    answer(env, request, DYN_OK); /* the bug: replies before the write */
-    env_put(env, asked->key, asked->value);
+    send_reply(env, request, DYN_OK); /* the bug: replies before the write */
+    env_put(env, req->key, req->value);
 }
 
-const struct program hasty_program = {"hasty",    open_node, hasty_request,
-                                      no_message, give_up,   close_node};
+const struct program hasty_program = {"hasty",        open_node,  hasty_request,
+                                      ignore_message, on_timeout, close_node};
 
 /* ---- adder ---- */
 
 static void adder_request(struct node *node, struct env *env,
-                          request_id request, const struct request *asked)
+                          request_id request, const struct request *req)
 {
     (void)node;
-    if (asked->kind == REQUEST_GET) {
-        find(env, request, text("sum"));
+    if (req->kind == REQUEST_GET) {
+        reply_with_value(env, request, text("sum"));
         return;
     }
     send(env, 1, MESSAGE_STORE, request);
-    env_timer(env, GIVE_UP_MS, 1, request);
+    env_timer(env, TIMEOUT_MS, 1, request);
 }
 
 static void adder_message(struct node *node, struct env *env, node_id from,
@@ -124,7 +126,7 @@ static void adder_message(struct node *node, struct env *env, node_id from,
 
     (void)node;
     if (message->kind == MESSAGE_STORED) {
-        answer(env, message->operation, DYN_OK);
+        send_reply(env, message->operation, DYN_OK);
     } else if (message->kind == MESSAGE_STORE) {
         if (env_get(env, text("sum"), &value) == DYN_OK && value.size == 1)
             sum = value.data[0];
@@ -134,21 +136,22 @@ static void adder_message(struct node *node, struct env *env, node_id from,
     }
 }
 
-const struct program adder_program = {"adder",       open_node, adder_request,
-                                      adder_message, give_up,   close_node};
+const struct program adder_program = {"adder",       open_node,  adder_request,
+                                      adder_message, on_timeout, close_node};
 
 /* ---- refuser ---- */
 
 static void refuser_request(struct node *node, struct env *env,
-                            request_id request, const struct request *asked)
+                            request_id request, const struct request *req)
 {
     (void)node;
-    (void)asked;
-    answer(env, request, DYN_EUNAVAILABLE);
+    (void)req;
+    send_reply(env, request, DYN_EUNAVAILABLE);
 }
 
-const struct program refuser_program = {"refuser",  open_node, refuser_request,
-                                        no_message, give_up,   close_node};
+const struct program refuser_program = {"refuser",       open_node,
+                                        refuser_request, ignore_message,
+                                        on_timeout,      close_node};
 
 /* ---- pair ---- */
 
@@ -165,13 +168,13 @@ static int pair_open(struct node **node, const struct config *config,
 }
 
 static void pair_request(struct node *node, struct env *env, request_id request,
-                         const struct request *asked)
+                         const struct request *req)
 {
     (void)node;
-    if (asked->kind == REQUEST_GET)
-        find(env, request, asked->key);
+    if (req->kind == REQUEST_GET)
+        reply_with_value(env, request, req->key);
     else
-        answer(env, request, DYN_OK);
+        send_reply(env, request, DYN_OK);
 }
 
 static void pair_message(struct node *node, struct env *env, node_id from,
@@ -179,28 +182,28 @@ static void pair_message(struct node *node, struct env *env, node_id from,
 {
     (void)from;
     (void)message;
-    node->heard_ms = env_now_ms(env);
+    node->last_received_ms = env_now_ms(env);
 }
 
 static void pair_timer(struct node *node, struct env *env, timer_id timer,
                        int kind, uint64_t arg)
 {
-    uint64_t silence_ms = env_now_ms(env) - node->heard_ms;
+    uint64_t silence_ms = env_now_ms(env) - node->last_received_ms;
 
     (void)timer;
     (void)kind;
     (void)arg;
     send(env, 3 - node->self, MESSAGE_READ, 0);
     env_timer(env, PING_MS, 1, 0);
-    if (node->silent)
+    if (node->timed_out)
         return;
-    if (node->self == 1 && silence_ms > RETIRE_MS) {
-        node->silent = true;
+    if (node->self == 1 && silence_ms > STEP_DOWN_MS) {
+        node->timed_out = true;
         env_delete(env, text("leads"));
     } else if (node->self == 2 && silence_ms > TAKE_OVER_MS) {
         /* The bug: node 2 assumes that node 1 has stepped down, but node 1 may
          * still be receiving pings. */
-        node->silent = true;
+        node->timed_out = true;
         env_put(env, text("leads"), text("yes"));
     }
 }

@@ -8,13 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct later { /* a script that runs when a timer fires */
-    struct later *next;
+struct deferred { /* a script that runs when a timer fires */
+    struct deferred *next;
     timer_id timer;
     node_id from;
     request_id request;
     uint64_t ms;
-    bool again;
+    bool repeats;
     size_t size;
     uint8_t script[];
 };
@@ -22,8 +22,8 @@ struct later { /* a script that runs when a timer fires */
 struct node {
     node_id self;
     uint64_t count;
-    struct later *waiting; /* a linked list, owned by the node */
-    void *forgotten;
+    struct deferred *waiting; /* a linked list, owned by the node */
+    void *leaked;
 };
 
 /* The context in which a script runs. */
@@ -118,8 +118,8 @@ static bool is(struct slice a, const char *name)
 
 /* ---- Steps ---- */
 
-static void say(const struct run *run, node_id to, int kind, uint64_t counter,
-                struct slice value)
+static void send_message(const struct run *run, node_id to, int kind,
+                         uint64_t counter, struct slice value)
 {
     struct message message = {.kind = (enum message_kind)kind,
                               .operation = run->request,
@@ -140,10 +140,10 @@ static void reply(const struct run *run, struct slice value, size_t count)
     env_reply(run->env, run->request, &answer);
 }
 
-static void later(const struct run *run, uint64_t ms, bool again,
+static void defer(const struct run *run, uint64_t ms, bool repeats,
                   struct slice script)
 {
-    struct later *it = malloc(sizeof *it + script.size);
+    struct deferred *it = malloc(sizeof *it + script.size);
 
     if (it == NULL)
         return;
@@ -151,11 +151,11 @@ static void later(const struct run *run, uint64_t ms, bool again,
     it->from = run->from;
     it->request = run->request;
     it->ms = ms;
-    it->again = again;
+    it->repeats = repeats;
     it->size = script.size;
     if (script.size > 0)
         memcpy(it->script, script.data, script.size);
-    it->timer = env_timer(run->env, ms, again ? 2 : 1, run->request);
+    it->timer = env_timer(run->env, ms, repeats ? 2 : 1, run->request);
     run->node->waiting = it;
 }
 
@@ -187,7 +187,7 @@ static void note_number(struct env *env, const char *name, uint64_t value)
 
 /* Runs a step that takes no arguments. These steps either log some state or
  * deliberately violate a rule. */
-static void look(const struct run *run, struct slice name)
+static void run_simple_step(const struct run *run, struct slice name)
 {
     struct env *env = run->env;
 
@@ -202,7 +202,7 @@ static void look(const struct run *run, struct slice name)
     else if (is(name, "garble"))
         reply(run, text(""), REPLY_VALUES_MAX + 1);
     else if (is(name, "forget"))
-        run->node->forgotten = malloc(1);
+        run->node->leaked = malloc(1);
 }
 
 static void put(struct env *env, struct slice *in)
@@ -212,22 +212,22 @@ static void put(struct env *env, struct slice *in)
     env_put(env, key, rest(in));
 }
 
-static void say_any(const struct run *run, struct slice *in)
+static void send_any_kind(const struct run *run, struct slice *in)
 {
     uint64_t to = number(in), kind = number(in), version = number(in);
 
-    say(run, (node_id)to, (int)kind, version, rest(in));
+    send_message(run, (node_id)to, (int)kind, version, rest(in));
 }
 
 /* Runs a step that contains a nested script. Returns false if `name` is not
  * such a step. */
-static bool run_inner(const struct run *run, struct slice name,
-                      struct slice *in)
+static bool run_nested_step(const struct run *run, struct slice name,
+                            struct slice *in)
 {
     uint64_t count;
 
     if (is(name, "back")) {
-        say(run, run->from, MESSAGE_STORE, 0, block(in));
+        send_message(run, run->from, MESSAGE_STORE, 0, block(in));
         return true;
     }
     if (!is(name, "send") && !is(name, "timer") && !is(name, "every") &&
@@ -235,12 +235,12 @@ static bool run_inner(const struct run *run, struct slice name,
         return false;
     count = number(in);
     if (is(name, "send"))
-        say(run, (node_id)count, MESSAGE_STORE, 0, block(in));
+        send_message(run, (node_id)count, MESSAGE_STORE, 0, block(in));
     else if (is(name, "times"))
         for (uint64_t i = 0; i < count; i++)
             run_script(run, block(in));
     else
-        later(run, count, is(name, "every"), block(in));
+        defer(run, count, is(name, "every"), block(in));
     return true;
 }
 
@@ -248,7 +248,7 @@ static void run_step(const struct run *run, struct slice in)
 {
     struct slice name = word(&in);
 
-    if (run_inner(run, name, &in))
+    if (run_nested_step(run, name, &in))
         return;
     if (is(name, "put"))
         put(run->env, &in);
@@ -259,11 +259,11 @@ static void run_step(const struct run *run, struct slice in)
     else if (is(name, "note"))
         note(run->env, rest(&in));
     else if (is(name, "say"))
-        say_any(run, &in);
+        send_any_kind(run, &in);
     else if (is(name, "cancel"))
         env_cancel(run->env, number(&in));
     else
-        look(run, name);
+        run_simple_step(run, name);
 }
 
 /* The recursion depth is bounded by the nesting of the tests' scripts. */
@@ -275,8 +275,8 @@ static void run_script(const struct run *run, struct slice script)
 
 /* ---- The program ---- */
 
-static int told_open(struct node **node, const struct config *config,
-                     struct env *env)
+static int scripted_open(struct node **node, const struct config *config,
+                         struct env *env)
 {
     struct node *it;
     struct slice script;
@@ -293,20 +293,20 @@ static int told_open(struct node **node, const struct config *config,
     return DYN_OK;
 }
 
-static void told_request(struct node *node, struct env *env, request_id request,
-                         const struct request *asked)
+static void scripted_request(struct node *node, struct env *env,
+                             request_id request, const struct request *req)
 {
     struct run run = {node, env, node->self, request};
     struct slice value = {NULL, 0};
 
-    if (asked->kind == REQUEST_PUT)
-        run_script(&run, asked->value);
+    if (req->kind == REQUEST_PUT)
+        run_script(&run, req->value);
     else
-        reply(&run, value, env_get(env, asked->key, &value) == DYN_OK ? 1 : 0);
+        reply(&run, value, env_get(env, req->key, &value) == DYN_OK ? 1 : 0);
 }
 
-static void told_message(struct node *node, struct env *env, node_id from,
-                         const struct message *message)
+static void scripted_message(struct node *node, struct env *env, node_id from,
+                             const struct message *message)
 {
     struct run run = {node, env, from, message->operation};
 
@@ -314,10 +314,10 @@ static void told_message(struct node *node, struct env *env, node_id from,
         run_script(&run, message->value);
 }
 
-static void told_timer(struct node *node, struct env *env, timer_id timer,
-                       int kind, uint64_t arg)
+static void scripted_timer(struct node *node, struct env *env, timer_id timer,
+                           int kind, uint64_t arg)
 {
-    struct later **at = &node->waiting, *it;
+    struct deferred **at = &node->waiting, *it;
 
     (void)kind;
     (void)arg;
@@ -325,22 +325,22 @@ static void told_timer(struct node *node, struct env *env, timer_id timer,
         at = &(*at)->next;
     it = *at;
     if (it == NULL) /* the simulator fired an unknown timer */
-        env_note(env, "a timer that nobody set");
+        env_note(env, "unknown timer");
     if (it == NULL)
         return;
     *at = it->next;
     run_script(&(struct run){node, env, it->from, it->request},
                (struct slice){it->script, it->size});
-    if (it->again)
-        later(&(struct run){node, env, it->from, it->request}, it->ms, true,
+    if (it->repeats)
+        defer(&(struct run){node, env, it->from, it->request}, it->ms, true,
               (struct slice){it->script, it->size});
     free(it);
 }
 
-static void told_close(struct node *node)
+static void scripted_close(struct node *node)
 {
     while (node != NULL && node->waiting != NULL) {
-        struct later *it = node->waiting;
+        struct deferred *it = node->waiting;
 
         node->waiting = it->next;
         free(it);
@@ -348,5 +348,6 @@ static void told_close(struct node *node)
     free(node);
 }
 
-const struct program told_program = {"told",       told_open,  told_request,
-                                     told_message, told_timer, told_close};
+const struct program scripted_program = {"scripted",       scripted_open,
+                                         scripted_request, scripted_message,
+                                         scripted_timer,   scripted_close};

@@ -26,11 +26,11 @@
  * of the original request. A script can therefore return to the first node and
  * use `reply` there. A get returns the value stored under its key. open rejects
  * a configuration with f > 0. */
-#ifndef WORLD_TOY_TOLD_H
-#define WORLD_TOY_TOLD_H
+#ifndef WORLD_TOY_SCRIPTED_H
+#define WORLD_TOY_SCRIPTED_H
 
 #include "dynamo/program.h"
 
-extern const struct program told_program;
+extern const struct program scripted_program;
 
 #endif

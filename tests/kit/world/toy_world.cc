@@ -6,50 +6,50 @@
 namespace judge
 {
 
-Setup ToldWorld(uint32_t nodes)
+Setup ScriptedSetup(uint32_t nodes)
 {
     Setup setup;
 
-    setup.program = "told";
+    setup.program = "scripted";
     setup.nodes = nodes;
     setup.read_at_the_end = false;
     setup.afterwards = "";
     return setup;
 }
 
-ClientOperation Tell(uint32_t node, const std::string &script,
-                     uint32_t after_ms)
+ClientOperation ScriptOp(uint32_t node, const std::string &script,
+                         uint32_t after_ms)
 {
     return {true, "k", script, node, after_ms};
 }
 
-Ran RunOf(Choices choices, const Body &body)
+RunResult RunOf(Choices choices, const Body &body)
 {
     Trial trial(nullptr, std::move(choices));
-    Ran ran;
+    RunResult result;
 
     trial.Trace("");
     try {
         body(trial);
     } catch (const Violation &violation) {
-        ran.violation = violation;
+        result.violation = violation;
     }
-    ran.choices = trial.TheChoices().Taken();
-    ran.text = trial.TheTrace();
+    result.choices = trial.TheChoices().Taken();
+    result.text = trial.TheTrace();
     // the trace is empty if the simulation failed to start
-    if (!ran.text.empty())
-        ran.trace = ReadTrace(ran.text);
-    return ran;
+    if (!result.text.empty())
+        result.trace = ReadTrace(result.text);
+    return result;
 }
 
 Trace TraceOf(Choices choices, const Body &body)
 {
-    Ran ran = RunOf(std::move(choices), body);
+    RunResult result = RunOf(std::move(choices), body);
 
-    if (ran.violation)
-        throw std::runtime_error(ran.violation->expected + ": " +
-                                 ran.violation->seen);
-    return ran.trace;
+    if (result.violation)
+        throw std::runtime_error(result.violation->expected + ": " +
+                                 result.violation->seen);
+    return result.trace;
 }
 
 Body OneClient(const Setup &setup, std::vector<ClientOperation> operations)

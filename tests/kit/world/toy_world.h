@@ -15,24 +15,24 @@ namespace judge
 
 // Returns a setup in which the nodes run the "scripted" program (toy_told.h)
 // and the final reads are disabled.
-Setup ToldWorld(uint32_t nodes);
+Setup ScriptedSetup(uint32_t nodes);
 
 // Returns a client operation that makes `node` run `script`. It starts
 // `after_ms` after the client's previous operation ends.
-ClientOperation Tell(uint32_t node, const std::string &script,
-                     uint32_t after_ms = 0);
+ClientOperation ScriptOp(uint32_t node, const std::string &script,
+                         uint32_t after_ms = 0);
 
 using Body = std::function<void(Trial &)>;
 
 // The outcome of a run.
-struct Ran {
+struct RunResult {
     std::optional<Violation> violation;
     std::vector<uint64_t> choices;
     std::string text; // the trace as JSON Lines
     Trace trace;
 };
 
-Ran RunOf(Choices choices, const Body &body);
+RunResult RunOf(Choices choices, const Body &body);
 // Runs `body` and returns its trace. Throws if the run violates a rule.
 Trace TraceOf(Choices choices, const Body &body);
 
