@@ -1,6 +1,8 @@
-/* direct_heap.c: see direct_heap.h. Small blocks are cut one after the other from chunks, and
- * none is used again before its heap closes. That is quicker than the sanitizer's malloc,
- * and it catches each use of a freed block. All that student code may not touch is poisoned. */
+/* direct_heap.c: implements direct_heap.h.
+ *
+ * Small blocks are allocated sequentially from chunks, and are not reused until
+ * their heap is closed. This is faster than the sanitizer's malloc, and catches
+ * every use after free. All chunk memory outside live blocks is poisoned. */
 #define _POSIX_C_SOURCE 200809L
 #include "direct_heap.h"
 
@@ -9,38 +11,39 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Stands before each block. */
+/* The header that precedes each block. */
 struct link {
-    struct link *before, *after; /* among those of malloc */
-    struct direct_heap *heap;    /* NULL: it was freed */
-    void *start; /* what malloc returned; NULL: it is in a chunk */
+    struct link *before, *after; /* list of the blocks from malloc */
+    struct direct_heap *heap;    /* NULL once the block is freed */
+    void *start; /* malloc's result, or NULL for a block in a chunk */
     size_t size;
 };
 
 enum {
-    LINK_ROOM = 48,  /* keeps what follows aligned to 16 */
-    NEW_BYTE = 0xa5, /* what new memory holds */
+    LINK_ROOM = 48,  /* keeps blocks 16-byte aligned */
+    NEW_BYTE = 0xa5, /* fill pattern for new memory */
     SMALL = 1024,
     CHUNK_SIZE = 64 * 1024,
-    CHUNKS_MOST = 64 /* of a heap: the rest comes from malloc */
+    CHUNKS_MOST = 64 /* per heap; later blocks come from malloc */
 };
 
 struct chunk {
     struct chunk *next;
-    size_t used; /* of bytes */
+    size_t used; /* in bytes */
     _Alignas(16) char bytes[CHUNK_SIZE];
 };
 
 struct direct_heap {
-    struct link ring; /* of the blocks of malloc */
+    struct link ring; /* list head of the blocks from malloc */
     size_t held;
-    struct chunk *chunks; /* the first one is filled */
+    struct chunk *chunks; /* the current chunk is first */
     size_t chunk_count;
 };
 
-static struct chunk *spare; /* poisoned, and full of NEW_BYTE */
+/* Unused chunks, which are poisoned and filled with NEW_BYTE. */
+static struct chunk *spare;
 
-/* The sanitizer's, in a program that is built with it. */
+/* These are NULL unless the program is linked with AddressSanitizer. */
 __attribute__((weak)) void
 __asan_poison_memory_region(const volatile void *address, size_t size);
 __attribute__((weak)) void
@@ -90,7 +93,8 @@ static void take_out(struct link *link)
     link->after->before = link->before;
 }
 
-/* Makes the first bytes of a chunk new: all at once is quicker than by block. */
+/* Refills and poisons the first `size` bytes of a chunk. Doing this once per
+ * chunk is faster than doing it for each block. */
 static void renew(struct chunk *chunk, size_t size)
 {
     unpoison(chunk->bytes, size);
@@ -132,7 +136,7 @@ size_t direct_heap_held(const struct direct_heap *heap)
     return heap->held;
 }
 
-/* Makes a heap's first chunk one that has room. */
+/* Makes an empty chunk the heap's current chunk. Returns 0 on failure. */
 static int add_chunk(struct direct_heap *heap)
 {
     struct chunk *chunk = spare;
@@ -153,7 +157,7 @@ static int add_chunk(struct direct_heap *heap)
     return 1;
 }
 
-/* NULL: there is no room in chunks. */
+/* Allocates a block from a chunk. Returns NULL if no chunk is available. */
 static char *take_small(struct direct_heap *heap, size_t size)
 {
     size_t room = LINK_ROOM + (size + 15) / 16 * 16;
@@ -252,7 +256,7 @@ void host_free(void *address)
         return;
     link = link_of(address);
     if (link->heap != current)
-        abort(); /* it was freed before, or is another node's */
+        abort(); /* double free, or another node's block */
     link->heap->held--;
     link->heap = NULL;
     if (link->start == NULL) {

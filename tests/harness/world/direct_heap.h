@@ -1,5 +1,5 @@
-/* direct_heap.h: the heap of student code whose nodes all live in one process:
- * each node's blocks can be thrown away together, as a crash does. */
+/* direct_heap.h: per-node heaps for student code whose nodes all run in one
+ * process. Closing a heap frees all of its blocks at once, as a crash would. */
 #ifndef WORLD_DIRECT_HEAP_H
 #define WORLD_DIRECT_HEAP_H
 
@@ -7,13 +7,16 @@
 
 struct direct_heap;
 
-struct direct_heap *direct_heap_open(void); /* NULL: no memory */
-/* Frees every block that was allocated while it was current, and itself. */
+/* Creates a heap. Returns NULL if out of memory. */
+struct direct_heap *direct_heap_open(void);
+/* Frees the heap and all blocks that were allocated from it. */
 void direct_heap_close(struct direct_heap *heap);
 
-/* Whose blocks are allocated from now on; NULL: nobody's, which is an abort. */
+/* Selects the heap for subsequent allocations. If `heap` is NULL, any
+ * allocation aborts the process. */
 void direct_heap_enter(struct direct_heap *heap);
 
-size_t direct_heap_held(const struct direct_heap *heap); /* blocks */
+/* Returns the number of blocks that have not been freed. */
+size_t direct_heap_held(const struct direct_heap *heap);
 
 #endif

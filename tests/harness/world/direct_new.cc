@@ -1,17 +1,21 @@
-// direct_new.cc: the C++ heap of a program that explores. The simulator allocates more often
-// than student code. It needs no checks of the sanitizer, which take most of an allocation's
-// time. That handlers read only what they are given, isolated hosts check (exact_copies.h).
+// direct_new.cc: replaces operator new and delete in programs with direct
+// nodes, to bypass AddressSanitizer.
+//
+// The simulator allocates more often than student code does, and the
+// sanitizer's checks take most of the time of an allocation. Handlers that read
+// beyond their arguments are still caught on isolated nodes (exact_copies.h).
 #include <cstdlib>
 #include <new>
 
 extern "C" {
-// The C library's own, which the sanitizer does not replace.
+// The C library's allocator, which the sanitizer does not intercept.
 void *__libc_malloc(size_t size);
 void __libc_free(void *address);
 }
 
-// All forms but those with an alignment, which have a delete of their own: the sanitizer
-// has each of them, and could not free what another heap gave.
+// Every form must be replaced, because the sanitizer defines all of them and
+// cannot free memory from another allocator. The aligned forms are the
+// exception, since they have their own operator delete.
 void *operator new(size_t size, const std::nothrow_t &) noexcept
 {
     return __libc_malloc(size);

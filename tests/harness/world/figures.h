@@ -1,5 +1,5 @@
-// figures.h: what the programs share that measure a student's nodes for figures
-// (tests/labN-*/figures_main.cc).
+// figures.h: helpers for the programs that measure a student's nodes to produce
+// figures (tests/labN-*/figures_main.cc).
 #pragma once
 
 #include <cstdint>
@@ -10,27 +10,28 @@
 namespace judge
 {
 
-// --NAME=NUMBER
+// A command-line option of the form --NAME=NUMBER.
 struct NumberFlag {
     std::string name;
     uint64_t *value;
     uint64_t least, most;
 };
 
-// Reads the command line. Where it is wrong, prints the usage and exits with status 2.
-// `more` is a second line of the usage.
+// Parses the command line. If it is invalid, prints the usage and exits with
+// status 2. `more` is an optional second usage line.
 void ReadFlags(int argc, char **argv, const std::vector<NumberFlag> &flags,
                const std::string &more = "");
 
-// What is being measured, on one line of the terminal that is used again.
+// Shows a progress message on the terminal, overwriting the previous one.
 void ShowProgress(const std::string &what);
 void ClearProgress();
 
-// Clears the line, prints the sentence, and exits with status 1.
+// Clears the progress message, prints an error, and exits with status 1.
 [[noreturn]] void StopFigures(const std::string &sentence);
 
-// Prints the text that `measure` returns. Gives the program's exit status. A failure of
-// the student's `code` ("the register") names the `command` that tells more.
+// Prints the string that `measure` returns, and returns the program's exit
+// status. If the student's code fails, exits with a message that refers to the
+// code as `code` (such as "the register") and suggests running `command`.
 int PrintFigures(const std::function<std::string()> &measure,
                  const std::string &code, const std::string &command);
 

@@ -27,7 +27,7 @@ LoneNode::LoneNode(Trial &t, const NodeSetup &setup, Entries stored)
 
 LoneNode::~LoneNode()
 {
-    // The failure of the test ends the trace.
+    // If the test failed, record the violation as the last event of the trace.
     if (const Violation *broken = t_.Broken())
         Log("violation")
             .Whole("rule", broken->expected)
@@ -47,7 +47,7 @@ TraceLog::Line LoneNode::Log(const char *kind, node_id node)
     return trace_.Event(kind, (now_ms_ - kBeginMs) * 1000, node);
 }
 
-// A message to or from the test, which takes no time.
+// Traces a message to or from the test. These messages have no latency.
 void LoneNode::LogSend(node_id from, node_id to, slice bytes)
 {
     TraceLog::Line line = Log("send", from);
@@ -74,11 +74,11 @@ void LoneNode::Open()
 
 SentMessages LoneNode::Keep(const Effects &effects)
 {
-    constexpr int kOwnMost = 10 * 1000; // more are taken for a loop
+    constexpr int kOwnMost = 10 * 1000; // guards against infinite loops
     const bool fails = effects_most_ != SIZE_MAX;
     auto sent = KeepOne(effects);
 
-    if (fails) // the power, before anything comes
+    if (fails) // The power fails before any of the messages is delivered.
         own_.clear();
     for (int came = 0; !own_.empty(); came++) {
         const std::string bytes = std::move(own_.front());
@@ -98,7 +98,7 @@ SentMessages LoneNode::Keep(const Effects &effects)
     return sent;
 }
 
-// The first effect that is not done, in words.
+// Describes the first effect that a power failure prevented.
 static std::string LeftUndone(const Effects &effects, size_t from)
 {
     const effect &next = effects.list[from];
@@ -209,7 +209,8 @@ SentMessages LoneNode::Tell(node_id from, const OwnedMessage &message)
 
 SentMessages LoneNode::Wait(uint64_t ms)
 {
-    constexpr uint64_t kAlarmsMost = 100 * 1000; // more are taken for a loop
+    // guards against infinite loops
+    constexpr uint64_t kAlarmsMost = 100 * 1000;
     const uint64_t until = now_ms_ + ms;
     SentMessages sent;
 

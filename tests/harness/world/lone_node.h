@@ -1,4 +1,4 @@
-// lone_node.h: one node by itself, which the test sends messages.
+// lone_node.h: runs a single node, with the test acting as all of its peers.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -21,40 +21,45 @@ class LoneNode
 {
   public:
     LoneNode(Trial &t, const NodeSetup &setup, Entries stored = {});
-    ~LoneNode(); // hands its trace to the trial
+    ~LoneNode(); // passes the trace to the trial
     LoneNode(const LoneNode &) = delete;
     LoneNode &operator=(const LoneNode &) = delete;
 
-    // Tells the node a message and returns its answer to `from`, which must be one message.
-    // Otherwise throws a Violation that begins with the rule.
+    // Delivers a message and returns the node's reply to `from`. Fails the test
+    // with `rule` unless the node sends exactly one message to `from`.
     OwnedMessage Ask(node_id from, const OwnedMessage &message,
                      const std::string &rule);
-    // The same, and returns all messages that the node sends, to `from` and to others.
+    // Delivers a message and returns all the messages that the node sends, to
+    // any recipient.
     SentMessages Tell(node_id from, const OwnedMessage &message);
-    // All messages that the node sends when a client gets a key, or puts it without a
-    // context.
+    // These deliver a client's get, or a put without a context, and return all
+    // the messages that the node sends.
     SentMessages Get(const std::string &key);
     SentMessages Put(const std::string &key, const std::string &value);
-    // What the last handler answered a client or administrator; nothing if it did not.
+    // Returns the code of the last handler's reply to a client or
+    // administrator, or nullopt if the handler did not reply.
     std::optional<int> Replied() const
     {
         return replied_;
     }
-    // Lets `ms` pass and runs the timers that are due, in their order. Returns all messages
-    // that the node sends.
+    // Advances time by `ms`, firing the timers that are due in order. Returns
+    // all the messages that the node sends.
     SentMessages Wait(uint64_t ms);
-    // Crashes and begins again with what it stored.
+    // Crashes the node and restarts it on its existing store.
     void LiveAgain();
-    // The power fails after so many effects of the next handler. Call LiveAgain next.
+    // Simulates a power failure after the next handler's first `effects`
+    // effects. Call LiveAgain after that handler.
     void FailAfter(size_t effects)
     {
         effects_most_ = effects;
     }
-    // What the node answers an administrator; nothing if it does not, in the handler.
+    // These deliver an administrator's join or leave command. They return the
+    // reply's code, or nullopt if the node does not reply immediately.
     std::optional<int> SayJoins(node_id who, uint32_t weight = 1);
     std::optional<int> SayLeaves(node_id who);
-    // Tell with each of these messages. The trace shows only `line`, as a hundred thousand
-    // messages would hide what follows. Returns how many messages the node sends.
+    // Delivers each of the messages, and returns the number of messages that
+    // the node sends. The trace shows only `line`, since a large batch would
+    // bury the later events.
     size_t TellMany(node_id from, const std::vector<OwnedMessage> &messages,
                     const std::string &line);
     void Close();
@@ -78,11 +83,11 @@ class LoneNode
     Entries stored_;
     uint64_t now_ms_ = kBeginMs, messages_ = 0, events_ = 0, requests_ = 0;
     size_t effects_most_ = SIZE_MAX;
-    std::deque<std::string> own_; // messages to itself that have not come yet
-    size_t weight_ = 0;           // of all that it did, in bytes
-    std::optional<int> replied_;  // by the last handler
+    std::deque<std::string> own_; // undelivered messages to itself
+    size_t weight_ = 0;           // total size of all effects, in bytes
+    std::optional<int> replied_;  // the last handler's reply code
     std::map<uint64_t, Alarm> alarms_;
-    std::map<node_id, uint64_t> sent_; // the last message to each
+    std::map<node_id, uint64_t> sent_; // the last message to each node
 
     static constexpr uint64_t kBeginMs = 1000;
 
@@ -91,30 +96,32 @@ class LoneNode
     void LogSend(node_id from, node_id to, slice bytes);
     void Open();
     std::optional<int> Say(node_id who, uint32_t weight);
-    // Does what a handler recorded, and delivers the node's messages to itself. Returns all
-    // that the node sent.
+    // Applies a handler's effects and delivers the node's messages to itself.
+    // Returns all the messages that the node sent.
     SentMessages Keep(const Effects &effects);
     SentMessages KeepOne(const Effects &effects);
 };
 
-// Opens a copy of a node with these entries, and sends it a message of kind `ask` for each key.
-// Returns its replies of kind `reply`. Where there is none, the fields are empty.
+// Opens a temporary node on a copy of `stored`, and sends it a message of kind
+// `ask` for each key. Returns one reply of kind `reply` per key. A missing
+// reply is represented by an empty message.
 std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
                                         const Entries &stored,
                                         const std::vector<std::string> &keys,
                                         message_kind ask, message_kind reply);
 
-// The versions of each key that a node with these entries answers to "versions?". The node
-// ends after that.
+// Opens a temporary node on a copy of `stored`, and returns the encoded set
+// with which it replies to "versions?" for each key.
 std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
                                 const std::vector<std::string> &keys);
 
-// What open returns for a configuration, and a store that holds these entries. The node is
-// closed.
+// Returns the result of opening a temporary node with the given configuration
+// and store.
 int CodeOfOpen(const NodeSetup &setup, const Entries &stored = {});
 
-// A program with N, R and W opens with a configuration like `good`, which has
-// four members and N = 3, and with nothing outside the ranges of program.h.
+// Checks that the program's open accepts valid configurations and rejects those
+// outside the ranges in program.h. `good` must be a valid configuration with
+// four members and N = 3.
 void ExpectOpenKeepsToRanges(Trial &t, const NodeSetup &good);
 
 } // namespace judge

@@ -1,9 +1,10 @@
-// node_host.h: one node's program, wherever it runs.
+// node_host.h: the interface between the simulator and one node's program.
 //
-// A world tells it events and gets back the effects that its handlers recorded
-// (env.h). Two kinds: an isolated node is a host process of its own, of which
-// nothing is believed; a direct one is called in this process, which is then a
-// child of the judge's that holds no secret. A program links one of the two.
+// The simulator delivers an event and gets back the effects that the handler
+// recorded (env.h). There are two implementations, and each executable links
+// one of them. An isolated node runs in its own host process, whose output is
+// untrusted. A direct node runs in the current process, which must then be a
+// child of the judge that holds no secrets.
 #pragma once
 
 #include "harness/base/config_values.h"
@@ -24,10 +25,11 @@ extern "C" {
 namespace judge
 {
 
-// What a node's store holds, in its order.
+// The contents of a node's store, sorted by key.
 using Entries = std::map<std::string, std::string, std::less<>>;
 
-// In order; borrowed until the next event of the same node.
+// The effects of one handler, in order. The list is valid until the same node
+// handles its next event.
 struct Effects {
     const effect *list = nullptr;
     size_t count = 0;
@@ -38,38 +40,43 @@ struct NodeSetup : ConfigValues {
     node_id self = 0;
     std::vector<node_id> members;
     ring_config ring = {RING_TOKENS, 8, 0, 1};
-    uint32_t disk = 1; // from lab 4 on
+    uint32_t disk = 1; // used from lab 4 on
     bool is_peer =
-        false; // it runs in the host of --peers; a direct one does not
+        // Whether the node runs in the host given by --peers. Direct nodes
+        // ignore this field.
+        false;
 };
 
-// What goes wrong in the code under test is thrown as a Violation.
+// Errors in the code under test are reported by throwing a Violation.
 class NodeHost
 {
   public:
-    virtual ~NodeHost() = default; // a crash: nothing of it is called any more
+    // Destroying an open node simulates a crash, so the program's close is not
+    // called.
+    virtual ~NodeHost() = default;
 
-    // The program's open. Returns its result.
+    // Calls the program's open and returns its result.
     virtual int Open(const NodeSetup &setup, uint64_t now_ms,
                      uint64_t random_seed, const Entries &store,
                      Effects *effects) = 0;
     virtual Effects Request(uint64_t now_ms, uint64_t request, slice asked) = 0;
-    // *decoded tells whether there was a message in the bytes.
+    // Sets *decoded to the result of decoding the message.
     virtual Effects Message(uint64_t now_ms, node_id from, slice message,
                             int *decoded) = 0;
-    // Many of them, one after the other, by fewer exchanges with a host. `then` is
-    // told what each made the node do.
+    // Delivers several messages in order, batching the round trips to the host.
+    // Calls `then` with the effects of each message.
     virtual void Messages(uint64_t now_ms, node_id from,
                           const std::vector<std::string> &messages,
                           const std::function<void(const Effects &)> &then);
     virtual Effects Timer(uint64_t now_ms, uint64_t timer, int kind,
                           uint64_t arg) = 0;
-    // What its code has printed since the last call. A direct node's is not seen.
+    // Returns the node's printed output since the last call. The output of a
+    // direct node is not captured.
     virtual std::string TakePrinted()
     {
         return "";
     }
-    // The program's close; then nothing may stay allocated.
+    // Calls the program's close, and checks for memory leaks.
     virtual void Close() = 0;
 };
 
@@ -82,16 +89,19 @@ inline std::string_view View(slice bytes)
     return {reinterpret_cast<const char *>(bytes.data), bytes.size};
 }
 
-constexpr size_t kTimersMost = 10 * 1000; // that a node waits for
-// So much is stored and sent for a test only by a loop that does not end.
+constexpr size_t kTimersMost = 10 * 1000; // pending timers per node
+// A test whose nodes store and send more data than this is assumed to be in an
+// infinite loop.
 constexpr size_t kKeptMost = 128 << 20; // bytes
-// A line of a trace takes many times its length when its story is told.
+// The limit on the size of a trace. Building a failure report takes many times
+// as much memory as the trace.
 constexpr size_t kTraceMost = 128 << 20; // bytes
 
-// What a judge may have to keep of them, in bytes.
+// Returns an estimate of the memory that the judge needs to keep these effects,
+// in bytes.
 inline size_t WeightOf(const Effects &effects)
 {
-    constexpr size_t kEach = 512; // as an OwnedMessage
+    constexpr size_t kEach = 512; // overhead of an OwnedMessage
     size_t weight = 0;
 
     for (size_t i = 0; i < effects.count; i++)
@@ -109,13 +119,13 @@ inline void NodeHost::Messages(uint64_t now_ms, node_id from,
         then(Message(now_ms, from, Slice(message), &decoded));
 }
 
-// A node that is not open yet.
+// Creates a node, which the caller must then open.
 std::unique_ptr<NodeHost> MakeNode();
 
-// Ends what waits to become a node. To be called before main returns.
+// Terminates the idle host processes. Call this function before main returns.
 void EndNodes();
 
-// "isolated" or "direct".
+// Returns "isolated" or "direct".
 const char *NodeKind();
 
 } // namespace judge

@@ -1,5 +1,5 @@
-// owned_message.h: a message between nodes that owns its bytes. A struct message
-// (dynamo/message.h) borrows them.
+// owned_message.h: a message that owns its bytes, unlike struct message
+// (dynamo/message.h), which borrows them.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -18,7 +18,7 @@ namespace judge
 #define OWNED_version ::version
 #define OWNED_node node_id
 
-// Its fields are those of dynamo/message.def, in that order.
+// The fields are generated from dynamo/message.def, in the same order.
 struct OwnedMessage {
     message_kind kind = MESSAGE_READ;
 #define MESSAGE_FIELD(number, type, name, text) OWNED_##type name = {};
@@ -32,12 +32,12 @@ struct OwnedMessage {
 #undef OWNED_version
 #undef OWNED_node
 
-// What a node sends, each with the node that it goes to.
+// The messages that a node sent, as (recipient, message) pairs.
 using SentMessages = std::vector<std::pair<node_id, OwnedMessage>>;
 
 OwnedMessage Owned(const message &borrowed);
 
-// As it goes over the wire.
+// Returns the wire encoding of a message.
 std::string BytesOf(const OwnedMessage &owned);
 
 } // namespace judge

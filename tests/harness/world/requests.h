@@ -1,4 +1,4 @@
-// requests.h: what clients and administrators ask of a node, as bytes.
+// requests.h: encodes requests from clients and administrators.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -11,9 +11,9 @@ namespace judge
 
 std::string RequestBytes(const request &asked);
 
-// A join of the node `who`; a leave if the weight is 0.
+// Encodes a command to add the node `who`, or to remove it if `weight` is 0.
 std::string AdminCommandBytes(node_id who, uint32_t weight);
-// The same as a note on the trace.
+// Describes a join or leave command, for a note in the trace.
 std::string AdminCommandText(node_id who, uint32_t weight);
 
 } // namespace judge

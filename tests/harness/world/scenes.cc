@@ -104,7 +104,7 @@ std::vector<uint32_t> OthersThan(const Setup &setup,
     return others;
 }
 
-// ---- What is done to a world ----
+// ---- Actions ----
 
 void CutFrom(World *world, uint32_t node, const std::vector<uint32_t> &others)
 {
@@ -144,7 +144,7 @@ void JoinAll(World *world)
         JoinTo(world, node, AllOf(*world));
 }
 
-// ---- What is expected ----
+// ---- Assertions ----
 
 const Operation &OperationOf(const World &world, int op)
 {

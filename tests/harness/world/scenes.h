@@ -1,4 +1,5 @@
-// scenes.h: what tests of worlds do to them and expect of them, whatever the lab.
+// scenes.h: fault presets, actions and assertions that are shared by the
+// cluster tests of all labs.
 #pragma once
 
 #include "harness/world/world.h"
@@ -11,61 +12,67 @@
 namespace judge
 {
 
-// The most that DrawFaults draws from.
+// Presets for the limits that are passed to DrawFaults.
 Faults StrayMessages();
 Faults Everything();
 Faults EverythingAndDisks();
 Faults EverythingAndJoins();
 
-// The nodes that hold a key, as indexes, in the order of its preference list.
-// From the rule of ring.h for RING_TOKENS, not from anybody's ring.
+// Returns the indexes of a key's owners, in preference list order. The result
+// comes from a model of RING_TOKENS (ring.h), not from a ring implementation.
 std::vector<uint32_t> ReplicasOf(const Setup &setup, const std::string &key);
-// The same where only some of the nodes, as indexes, belong to the store.
+// Like ReplicasOf, but for a cluster that contains only the nodes whose indexes
+// are in `members`.
 std::vector<uint32_t> ReplicasAmong(const Setup &setup,
                                     const std::vector<uint32_t> &members,
                                     const std::string &key);
-// The other nodes.
+// Returns the indexes of all nodes that are not in `nodes`.
 std::vector<uint32_t> OthersThan(const Setup &setup,
                                  const std::vector<uint32_t> &nodes);
 
-// ---- What is done to a world ----
+// ---- Actions ----
 
-// Cuts a node from some others, both ways, or joins them again.
+// These cut or restore the links between a node and other nodes, in both
+// directions.
 void CutFrom(World *world, uint32_t node, const std::vector<uint32_t> &others);
 void JoinTo(World *world, uint32_t node, const std::vector<uint32_t> &others);
 void CutFromAll(World *world, uint32_t node);
 void JoinAll(World *world);
 
-// ---- What is expected ----
+// ---- Assertions ----
 
 const Operation &OperationOf(const World &world, int op);
 
-// The operation was answered with that code. `about`: a sentence about it that a
-// failure tells.
+// Checks that an operation has returned `code`. `about` is an optional sentence
+// that is appended to the failure message.
 void ExpectAnswer(World *world, int op, int code, const std::string &rule,
                   const std::string &about = "");
-// Runs until the operation is answered and its messages in a sound network have arrived;
-// for `ms` at most.
+// Runs the simulation until the operation returns, and then long enough for its
+// remaining messages to arrive on a healthy network. Runs for at most `ms`.
 void Await(World *world, int op, uint64_t ms);
-// Runs until the finding holds, for `ms` at most. `look` may take long, so it is called only
-// when nothing was stored for `pause_ms`, and at the end.
+// Runs the simulation until `check` reports no violation, and fails the test if
+// that takes longer than `ms`. Since `check` may be slow, it is called only
+// after `pause_ms` without any writes, and at the deadline.
 void ExpectWithin(World *world, uint64_t ms, uint64_t pause_ms,
                   const std::function<Finding()> &look);
-// The get was answered with that value; nullopt: with none.
+// Checks that a get has returned `value`, or no value if `value` is nullopt.
 void ExpectFound(World *world, int op, const std::optional<std::string> &value,
                  const std::string &rule);
-// It has no answer yet. `also`: the operation that it has to do with.
+// Checks that an operation has not returned yet. `also` is a related operation
+// to include in the failure report.
 void ExpectPending(World *world, int op, const std::string &rule,
                    std::optional<int> also = std::nullopt);
 
-// A put or a get that is to be answered DYN_OK within `ms`; the get as above.
+// These start a put or a get, run the simulation for `ms`, and check that the
+// operation has succeeded. GetNow also checks the value, as ExpectFound does.
 void PutNow(World *world, uint32_t node, const std::string &key,
             const std::string &value, uint64_t ms, const std::string &rule);
 void GetNow(World *world, uint32_t node, const std::string &key,
             const std::optional<std::string> &value, uint64_t ms,
             const std::string &rule);
 
-// Has the trace written, for checks that read it. Call it before the world begins.
+// Enables tracing, for checkers that read the trace. Call this function before
+// creating the World.
 void KeepEvents(Trial &t);
 
 } // namespace judge

@@ -11,9 +11,11 @@ namespace judge
 namespace
 {
 
-constexpr size_t kWordsMost = 4000; // bytes: a dozen versions with long clocks
+// In bytes; enough for a dozen versions with long clocks.
+constexpr size_t kWordsMost = 4000;
 
-// Big-endian numbers and runs of bytes, as far as there are any.
+// Reads big-endian numbers and byte strings. Reading past the end sets an error
+// flag.
 class Bytes
 {
   public:
@@ -59,7 +61,7 @@ std::optional<std::string> ClockText(std::string_view bytes,
     for (uint64_t left = in.Number(4); left > 0 && in.Good(); left--) {
         const uint64_t node = in.Number(4), counter = in.Number(8);
 
-        in.Number(8); // the time
+        in.Number(8); // skip the timestamp
         if (counters != nullptr)
             (*counters)[node] = counter;
         text += (text.size() > 1 ? " " : "") + std::to_string(node) + ":" +

@@ -1,4 +1,4 @@
-// set_text.h: sets of versions on a trace, in words.
+// set_text.h: formats encoded sets of versions for the trace.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -11,15 +11,17 @@
 namespace judge
 {
 
-// What siblings.h or dvv.h encodes: "<1:2 3:1> a | <2:1> b", or
-// "(1, 2) a | (1, 3) b of <1:3>"; "none" for no bytes, and how many bytes where it
-// is no such set.
+// Formats a set encoded by siblings.h, as in "<1:2 3:1> a | <2:1> b", or by
+// dvv.h, as in "(1, 2) a | (1, 3) b of <1:3>". Returns "none" for empty input,
+// and only the size for an invalid encoding.
 std::string SetText(slice bytes);
 
-// The same; nothing if it is no such set, is empty, or would take pages.
+// Like SetText, but returns nullopt if the set is invalid, empty or too long to
+// show.
 std::optional<std::string> SetWords(std::string_view bytes);
 
-// The values of the versions in such a set; none if the bytes are not a set.
+// Returns the values in an encoded set, or an empty list if the encoding is
+// invalid.
 std::vector<std::string> SetValues(std::string_view bytes);
 
 } // namespace judge

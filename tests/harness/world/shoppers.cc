@@ -98,8 +98,9 @@ int GetValues(World *world, uint32_t node, const std::string &key,
         std::set<int> ops = {op};
 
         ops.insert(because.begin(), because.end());
-        // The puts of what is missing, or there too often; and of all that was found if
-        // something is missing, as one of them has replaced it.
+        // Report the puts of the missing and surplus values. If a value is
+        // missing, also report the puts of all returned values, since one of
+        // them must have replaced it.
         const bool misses =
             !std::includes(seen.values.begin(), seen.values.end(),
                            values.begin(), values.end());

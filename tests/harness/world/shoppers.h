@@ -1,5 +1,4 @@
-// shoppers.h: stores with siblings and contexts: what their clients do, and what they
-// are told.
+// shoppers.h: workloads and assertions for stores with siblings and contexts.
 #pragma once
 
 #include "check/causal.h"
@@ -14,36 +13,40 @@ namespace judge
 Setup StoreOf(const std::string &program, uint32_t nodes, uint32_t n,
               uint32_t r, uint32_t w);
 
-// What clients do at random: each reads a key and puts what it makes of it.
+// A random read-modify-write workload. Each client repeatedly gets a key and
+// then puts a new value.
 struct Shoppers {
     int clients = 3;
-    uint64_t rounds = 3; // a get, then a put, of a client at most
+    uint64_t rounds = 3; // maximum number of get/put pairs per client
     uint64_t keys = 1;
-    uint64_t pause_ms = 60; // between two operations of a client, less than
-    // Every client has a replica of its own for its puts of a key, as
-    // vclock_program needs it, and always puts what it has just read. (No more
-    // clients than replicas.)
+    // Exclusive upper bound on the delay between a client's operations.
+    uint64_t pause_ms = 60;
+    // If true, each client sends its puts of a key to a different replica, as
+    // vclock_program requires, and always reads before it writes. There must be
+    // no more clients than replicas.
     bool apart = false;
 };
 void AddShoppers(Trial &t, World *world, const Setup &setup,
                  const Shoppers &shoppers);
 
-// A whole run of them, in which nothing may be lost (CausalRules: where a get sees
-// all).
+// Runs a complete simulation of this workload, and checks that no write is
+// lost. `rules` specifies which gets must see every acknowledged write.
 void ExpectShoppersLoseNothing(Trial &t, const Setup &setup,
                                const Shoppers &shoppers,
                                const CausalRules &rules = {});
-// The same of two clients that read and put through one coordinator, twice each.
+// Checks that no write is lost when two clients each read and write a key
+// twice, with all puts going through the same coordinator.
 void ExpectRacersLoseNothing(Trial &t, const Setup &setup);
 
-// A get that is to be answered DYN_OK within `ms` with these values, in any
-// order. Gives its number. `because`: the operations on which its values depend, to
-// be told of with it.
+// Runs a get, checks that it returns `values` in any order within `ms`, and
+// returns its operation number. `because` lists related operations to include
+// in the failure report.
 int GetValues(World *world, uint32_t node, const std::string &key,
               std::vector<std::string> values, uint64_t ms,
               const std::string &rule, const std::vector<int> &because = {});
-// A put after a get, or by a client that has read nothing (-1). It must be answered DYN_OK
-// within `ms`. Returns its number.
+// Runs a put, checks that it succeeds within `ms`, and returns its operation
+// number. The put carries the context of the operation `get`, or no context if
+// `get` is -1.
 int PutValue(World *world, uint32_t node, const std::string &key,
              const std::string &value, int get, uint64_t ms,
              const std::string &rule);

@@ -81,7 +81,7 @@ void StudentProgram::Close()
     t_.Host().Answered("done");
 }
 
-// Does a handler's effects. Its messages go to *sent.
+// Applies a handler's effects, and appends its outgoing messages to *sent.
 void StudentProgram::Take(const std::vector<uint8_t> &bytes, Served *served,
                           std::vector<Sent> *sent)
 {
@@ -90,7 +90,9 @@ void StudentProgram::Take(const std::vector<uint8_t> &bytes, Served *served,
 
     if (effects_decode({bytes.data(), bytes.size()}, &effects, &count) !=
         DYN_OK)
-        count = 0; // only code that writes to the channel itself causes this
+        // This happens only if student code writes directly to the host's
+        // channel.
+        count = 0;
     for (size_t i = 0; i < count; i++) {
         const effect &effect = effects.list[i];
         struct slice values[REPLY_VALUES_MAX];
@@ -170,7 +172,7 @@ std::optional<int> StudentProgram::Tell(node_id from,
     return served.replied;
 }
 
-// The answer of a peer that holds nothing.
+// Returns the reply that a peer with an empty store would send, if any.
 static std::optional<OwnedMessage> AnswerTo(const message &asked)
 {
     OwnedMessage answer;
@@ -200,7 +202,7 @@ StudentProgram::Served
 StudentProgram::Serve(const std::string &key,
                       const std::optional<std::string> &value)
 {
-    constexpr size_t kMost = 1000; // more messages are taken for a loop
+    constexpr size_t kMost = 1000; // guards against infinite loops
     request asked = {};
     Served served;
     std::vector<Sent> sent;
@@ -237,7 +239,8 @@ StudentProgram::Serve(const std::string &key,
     return served;
 }
 
-// Lets each allocation of an action fail in turn, until it needs no more.
+// Runs `action` repeatedly, failing its first allocation, then its second, and
+// so on, until it completes without a failed allocation.
 static void WithEachFailing(Trial &t, const std::function<void()> &action)
 {
     constexpr uint64_t kMost = 500;

@@ -1,6 +1,7 @@
-// student_program.h: a node in the host that functions are called in, where a chosen
-// allocation fails. Its peers are played: each answers at once that it holds nothing, or
-// has stored what it was told.
+// student_program.h: runs a node in the host process that is used for plain
+// function calls, where allocations can be made to fail. The node's peers are
+// stubs. They reply immediately, report that they hold no data, and acknowledge
+// every write.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -23,23 +24,26 @@ class StudentProgram
   public:
     StudentProgram(Trial &t, const NodeSetup &setup);
 
-    int Open(); // what the program's open returns; it finds what it has stored
+    // Opens the node on its current store, and returns the program's result.
+    int Open();
     void Close();
 
-    // A client's put, or get if there is no value, and all that comes of it while no
-    // time passes.
+    // Serve runs a client's put, or a get if `value` is nullopt, and delivers
+    // all the resulting messages. No time passes.
     struct Served {
-        std::optional<int> replied; // the first answer to the client
-        bool waits = false;         // a timer was set
+        // the code of the first reply to the client
+        std::optional<int> replied;
+        bool waits = false; // a timer was set
     };
     Served Serve(const std::string &key,
                  const std::optional<std::string> &value);
 
-    // Begins so many gets of one key, which no peer answers. Returns the nodes that it asks,
-    // with the numbers of the operations.
+    // Starts `count` gets of one key, to which no peer replies. Returns the
+    // (recipient, operation number) pairs of the node's requests.
     using Questions = std::set<std::pair<node_id, uint64_t>>;
     Questions BeginGets(const std::string &key, int count);
-    // Tells the node a message. Returns what it then answers a client.
+    // Delivers a message. Returns the code of the node's reply to a client, if
+    // it sends one.
     std::optional<int> Tell(node_id from, const OwnedMessage &message);
 
   private:
@@ -59,10 +63,11 @@ class StudentProgram
     Entries stored_;
 };
 
-// Lets each allocation fail in turn: of open, of a put, of a get, and of the node's reaction
-// to each of the messages, whose operations get new numbers. Afterwards the node must work.
-// `codes`: what clients may be answered besides DYN_OK and DYN_ENOMEM. `next_key` gives a key
-// for each put.
+// Fails each allocation in turn during open, a put, a get and the handling of
+// each of `messages`, and checks that the node still works afterwards. Every
+// delivery of a message uses a new operation number. `codes` lists the results
+// that clients may get besides DYN_OK and DYN_ENOMEM. `next_key` returns the
+// key for each put.
 void ExpectBearsNoMemory(Trial &t, const NodeSetup &setup,
                          const std::function<std::string()> &next_key,
                          std::vector<OwnedMessage> messages = {},

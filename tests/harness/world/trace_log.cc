@@ -10,7 +10,7 @@ namespace judge
 namespace
 {
 
-constexpr size_t kShown = 60; // bytes of a key or value
+constexpr size_t kShown = 60; // longer keys and values are truncated
 
 void Escape(std::string *out, std::string_view bytes)
 {
@@ -42,7 +42,8 @@ std::string TraceBytes(std::string_view bytes)
 
 std::vector<std::string> PrintedNotes(const std::string &printed)
 {
-    constexpr size_t kLines = 20, kBytes = 500; // as of a note of its own
+    // kBytes matches the limit of env_note.
+    constexpr size_t kLines = 20, kBytes = 500;
     std::vector<std::string> notes;
     size_t lines = 0;
     std::istringstream in(printed);

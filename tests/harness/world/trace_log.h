@@ -1,4 +1,5 @@
-// trace_log.h: what happened in a world, as labs/trace/schema.md says it.
+// trace_log.h: writes the trace of a run, in the format that
+// labs/trace/schema.md specifies.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -14,7 +15,7 @@ namespace judge
 class TraceLog
 {
   public:
-    // One line, begun by Event and ended by its destructor.
+    // A builder for one line of the trace. The destructor terminates the line.
     class Line
     {
       public:
@@ -30,8 +31,10 @@ class TraceLog
         }
         Line &Number(const char *name, uint64_t value);
         Line &Signed(const char *name, int64_t value);
-        Line &Text(const char *name, std::string_view value); // cut and escaped
-        Line &Whole(const char *name, std::string_view value); // escaped only
+        // Adds a string field after escaping and truncating it with TraceBytes.
+        Line &Text(const char *name, std::string_view value);
+        // Adds a string field without truncating it.
+        Line &Whole(const char *name, std::string_view value);
         Line &Version(const char *name, const version &value);
         Line &Raw(const char *name, const std::string &json);
 
@@ -40,7 +43,7 @@ class TraceLog
         std::string *text_;
     };
 
-    // Off, it only counts.
+    // Turns recording on or off. While it is off, events are only counted.
     void Record(bool on)
     {
         on_ = on;
@@ -50,12 +53,14 @@ class TraceLog
         return on_;
     }
 
-    // The first line. `head`: JSON members, each with a comma before it.
+    // Starts the header line. `head` contains extra JSON members, each preceded
+    // by a comma.
     Line Begin(const std::string &head);
     Line Event(const char *kind, uint64_t time_us);
     Line Event(const char *kind, uint64_t time_us, node_id node);
 
-    // The number of the next event; the same whether they are recorded or not.
+    // Returns the number of the next event, which does not depend on whether
+    // recording is on.
     uint64_t Next() const
     {
         return next_;
@@ -72,15 +77,15 @@ class TraceLog
     std::string text_;
 };
 
-// As traces show bytes: printable ASCII as it is, the rest and backslashes as
-// \xNN; cut at 60 bytes.
+// Formats bytes for a trace. Backslashes and non-printable bytes are escaped as
+// \xNN, and the input is truncated to 60 bytes.
 std::string TraceBytes(std::string_view bytes);
 
 // What a node printed in one handler, as the texts of notes: a line each, 20 at most.
 // Each begins with kPrints (trace/format.h).
 std::vector<std::string> PrintedNotes(const std::string &printed);
 
-// A JSON string, quotes included.
+// Returns `text` as a JSON string literal, including the quotes.
 std::string JsonString(std::string_view text);
 
 } // namespace judge

@@ -16,7 +16,8 @@ namespace judge
 namespace
 {
 
-// Several versions with long clocks; more would take pages for a message.
+// Truncates a long description. A set of versions with long clocks could
+// otherwise fill several pages.
 std::string Cut(const std::string &words)
 {
     constexpr size_t kMost = 240;
@@ -26,7 +27,7 @@ std::string Cut(const std::string &words)
                                        std::to_string(words.size()) + " bytes)";
 }
 
-// "1,2,5".
+// Formats a range name as a list of numbers, such as "1,2,5".
 std::string RangeText(std::string_view range)
 {
     std::string text;
@@ -37,7 +38,7 @@ std::string RangeText(std::string_view range)
     return text;
 }
 
-// "3f2", or "all".
+// Formats a subtree path as hex digits, such as "3f2", or "all" for the root.
 std::string PathText(std::string_view path)
 {
     std::string text;
@@ -47,7 +48,7 @@ std::string PathText(std::string_view path)
     return text.empty() ? "all" : text;
 }
 
-// "the same", "N", or "L 3 keys".
+// Summarises a subtree description, as in "the same", "N" or "L 3 keys".
 std::string TreeText(std::string_view tree)
 {
     if (tree.empty())
@@ -58,7 +59,7 @@ std::string TreeText(std::string_view tree)
     return "L " + std::to_string(count) + (count == 1 ? " key" : " keys");
 }
 
-// A view as view.h writes it.
+// The sizes of the header and of each change in an encoded view (view.h).
 constexpr size_t kViewHead = 4, kViewChange = 21;
 
 bool IsView(std::string_view view)
@@ -79,7 +80,8 @@ std::string ChangesText(std::string_view view)
     return std::to_string(count) + (count == 1 ? " change" : " changes");
 }
 
-// How many changes a view has, and the last one, which tells views apart best.
+// Describes a view by its number of changes and its last change, which is the
+// best way to distinguish it from other views.
 std::string ViewText(std::string_view view)
 {
     if (!IsView(view))
@@ -96,7 +98,7 @@ std::string ViewText(std::string_view view)
                 : " joins, weight " + std::to_string(NumberAt(last, 17, 4)));
 }
 
-// "members 1 2 5, after 6 changes".
+// Describes a view by its members, as in "members 1 2 5, after 6 changes".
 std::string MembersText(std::string_view view)
 {
     std::set<uint64_t> members;

@@ -1,4 +1,4 @@
-// trace_message.h: messages on a trace.
+// trace_message.h: formats messages and store entries for the trace.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -10,16 +10,18 @@
 namespace judge
 {
 
-// A trace's first line. `setup` is that of each of the nodes, except for its number.
-// `head`: JSON members, each with a comma before it.
+// Writes the header line of a trace. `setup` is the configuration that all
+// nodes share, and its `self` is ignored. `head` contains extra JSON members,
+// each preceded by a comma.
 void BeginTrace(TraceLog *trace, const std::string &head,
                 const NodeSetup &setup, const std::vector<node_id> &nodes);
 
-// Adds the message's kind and fields to the line; "?" if the bytes are no message.
+// Adds a message's kind and fields to the line. The kind is "?" if the message
+// cannot be decoded.
 void LogMessage(TraceLog::Line *line, slice bytes);
 
-// Adds an entry of a node's store to the line: its bytes, or the members if it is the view
-// that gossip.h keeps.
+// Adds a store entry to the line. If the entry is the view that gossip.h
+// stores, the line shows the members instead of the raw bytes.
 void LogEntry(TraceLog::Line *line, std::string_view key,
               std::string_view value);
 

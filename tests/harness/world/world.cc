@@ -1,4 +1,4 @@
-// world.cc: the functions that tests call on a world.
+// world.cc: the public methods of World, which tests call.
 #include "check/whereabouts.h"
 #include "harness/cases/schedule_enumerator.h"
 #include "harness/world/owned_message.h"
@@ -40,7 +40,7 @@ void World::Run()
     try {
         state_->Run();
     } catch (const DuplicateState &) {
-        Close(); // the nodes' processes serve the next run
+        Close(); // lets the next run reuse the host processes
         throw;
     }
 }
@@ -165,7 +165,7 @@ bool World::IsPaused(uint32_t node) const
     return state_->nodes.at(node).paused;
 }
 
-// The handler only replies, so its effects need not be applied.
+// The "status?" handler only sends a reply, so its effects need not be applied.
 std::string World::StatusOf(uint32_t node)
 {
     State::Node &it = state_->nodes.at(node);
@@ -247,7 +247,8 @@ void World::Expect(const Finding &finding)
     if (finding.verdict == Finding::Verdict::Undecided)
         throw std::runtime_error("the checker could not decide: " +
                                  finding.text);
-    // A store that refuses all puts loses none.
+    // A stub that fails every put never loses a write, so the checkers alone
+    // would let it pass.
     for (const Operation &op : Operations())
         if (op.code == DYN_ETODO)
             Break("every handler is written",
@@ -255,7 +256,7 @@ void World::Expect(const Finding &finding)
     if (finding.verdict == Finding::Verdict::Broken) {
         std::string text = finding.text;
 
-        // Only what is shown is traced.
+        // Tracing is on only for the runs that are reported.
         if (state_->trace.On() && finding.at) {
             const std::string where = WhereItWas(state_->trace.Text(), finding);
 

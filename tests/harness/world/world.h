@@ -1,9 +1,12 @@
-// world.h: a simulated cluster: virtual time, network, disks, clients, faults.
+// world.h: a simulated cluster, with virtual time, a network, disks, clients
+// and fault injection.
 //
-// Everything that is not determined is drawn from the trial's choices. Choice 0 is
-// always the uneventful one: deliver the oldest message, no fault. A run has two phases.
-// In `faults` the clients do their operations while nodes crash and messages get lost. In
-// `calm` everything is healed, and every operation must end.
+// All nondeterminism comes from the trial's choices. Choice 0 is always the
+// uneventful option, which delivers the oldest message and injects no fault.
+//
+// A run has two phases. In the fault phase, the clients run their operations
+// while nodes crash and messages are lost. In the healing phase ("calm" in
+// traces), all faults end and every operation must finish.
 //
 //     World world(t, setup);
 //     world.Client({{true, "x", "a", 0}, {false, "x", "", 1}});
@@ -26,48 +29,58 @@
 namespace judge
 {
 
-// Chances are out of 1,000. `..._most` limits how often something happens in a run.
+// The random faults to inject into a run. Probabilities are in parts per
+// thousand.
 struct Faults {
-    uint32_t loss = 0, copy = 0, late = 0; // of a message
-    uint32_t late_ms = 200;                // at most
-    uint32_t jitter_us = 0; // every message takes up to so much longer
-    // Chance, every `tick_ms`, that one of the faults enabled below strikes.
+    // The probabilities that a message is lost, duplicated or delayed.
+    uint32_t loss = 0, copy = 0, late = 0;
+    uint32_t late_ms = 200; // maximum delay of a late or duplicated message
+    uint32_t jitter_us = 0; // maximum random delay added to every message
+    // The probability, per `tick_ms`, of injecting one of the faults that are
+    // enabled below. At most `strikes_most` faults are injected in a run.
     uint32_t strike = 0;
     uint32_t tick_ms = 5, strikes_most = 20;
     bool crashes = false, cuts = false, one_way_cuts = false, pauses = false,
          slow = false, skew = false;
-    // A disk is full for a while, or its next sync fails. The node ends at its next put,
-    // delete or sync, as in a crash, keeps only what was synced, and restarts later.
+    // Whether a disk can fill up temporarily, and whether a sync can fail. The
+    // node then crashes at its next write or sync, keeps only its synced data,
+    // and restarts later.
     bool full_disks = false, write_errors = false;
-    // How many disks may be lost in a run, each with all that is on it. See
-    // Setup::held.
+    // The maximum number of disks that are wiped in a run. See Setup::held.
     uint32_t wipes = 0;
-    // Whether a script may let nodes join and leave. Otherwise only tests do.
+    // Whether a fault script may add and remove nodes. Tests can always do so.
     bool joins = false;
-    // A script that is followed in place of all that is above.
+    // If set, this fault script is used instead of all the settings above.
     std::shared_ptr<const Nemesis> script;
 };
 
-// Draws a world's rates, each from 0 to that of `most`. Adds the script that this process
-// follows, if `most` allows all of its faults.
+// Returns a copy of `limits` in which each rate is drawn at random between 0
+// and its limit. If this process was given a fault script and `limits` allows
+// all of the script's faults, the result includes the script.
 Faults DrawFaults(Trial &t, const Faults &most);
 
-// How the next event is found.
+// How the simulator picks the next event.
 enum class Order {
-    Timed, // messages take time; the earliest comes first
-    Chosen, // any message on its way may come next; timers run when there is none.
-    // Overtaken messages come a few events later. Only timers take time.
+    Timed, // Messages have latencies, and events run in order of time.
+    // Any message in flight may be delivered next, and the messages that it
+    // overtakes are delayed by a few events. Messages take no time, and timers
+    // fire only when no message is in flight.
+    Chosen,
 };
 
-// How a node lies to the others (masking quorums); it serves no client.
+// The behaviour of a Byzantine node, for tests of masking quorums. A silent
+// node never replies. Forging nodes all return the same invented value. An
+// equivocating node returns a different value to each requester. A replaying
+// node returns the first version that it received. Byzantine nodes do not serve
+// clients.
 enum class Lie { None, Silent, Forge, Equivocate, Replay };
 
-// The key that is put and read at the end of a run. A program that refuses every put loses
-// none, but is no store.
+// The key that is written and read back at the end of a run. This catches a
+// program that avoids losing writes by rejecting all of them.
 constexpr char kAfterwards[] = "afterwards";
 
 struct Setup : ConfigValues {
-    // Nothing of lab 4, unless a test wants it.
+    // The features of lab 4 are disabled by default.
     Setup()
     {
         retry_ms = 50;
@@ -78,75 +91,91 @@ struct Setup : ConfigValues {
     uint32_t nodes = 3;
     ring_config ring = {RING_TOKENS, 8, 0, 1};
     Faults faults;
-    // How long messages of a kind take, in microseconds: equally likely times, the
-    // shortest first. Other kinds take 1 ms.
+    // The latency distribution of each kind of message, as a sorted list of
+    // equally likely values in microseconds. Other kinds of message take 1 ms.
     std::map<message_kind, std::vector<uint32_t>> latencies_us;
     Order order = Order::Timed;
-    // Chosen: how many messages may be lost, nodes crash, and nodes be cut off from
-    // all others for a while, at most.
+    // The maximum numbers of message losses, crashes and temporary node
+    // isolations in a run with Order::Chosen.
     uint32_t losses_most = 0, crashes_most = 0, cuts_most = 0;
     std::map<node_id, Lie> liars;
-    // How far nodes' clocks are ahead from the beginning (by their indexes); -1000
-    // at least, which is behind.
+    // The initial clock offset of each node, by node index. A negative offset
+    // puts the clock behind. The minimum is -1000.
     std::map<uint32_t, int64_t> ahead_ms;
-    bool calm_must_finish = true; // every operation of the calm phase succeeds
-    // Every key, through every node. With Order::Chosen, an explorer leaves it out once
-    // some runs have ended with the same answers and the same stores.
+    // Whether the final reads of the clients' keys must succeed.
+    bool calm_must_finish = true;
+    // Whether the run ends by reading every key through every node. With
+    // Order::Chosen, an explorer skips these reads once several runs have ended
+    // with the same results and the same stores.
     bool read_at_the_end = true;
-    std::string afterwards = "new"; // put and read then; empty: nothing is
+    // The value that is written to kAfterwards and read back after the final
+    // reads. An empty string disables this step.
+    std::string afterwards = "new";
 
-    // The values of each key that a node with this disk holds, for itself or for others.
-    // Without this function no disk is lost.
+    // Returns, for each key, the values that a node with the given disk holds
+    // as an owner or as hints. If this function is not set, random faults never
+    // wipe a disk.
     //
-    // A disk is lost only while no put depends on it. For each put that was answered
-    // DYN_OK, or may still be, another disk must hold its value, or a value whose client
-    // had read it, even if that node crashes now; or no disk holds it. The node's messages
-    // on their way are lost too: otherwise another node could drop its copy because this
-    // one has said that it holds the value. So acknowledged values are there in the end,
-    // when hints are home and replicas have been compared or read. Before that a get may
-    // miss them, whatever R and W are: the one node that both heard of may have lost them.
+    // A disk is wiped only if no put depends on it. A put that has succeeded or
+    // is still pending depends on a disk if that disk holds the only durable
+    // copy of the put's value. A later value whose client had read the put's
+    // value also counts as a copy. The wiped node's messages in flight are
+    // dropped too. Otherwise, another node could delete its copy on receiving
+    // an acknowledgement from the wiped node.
+    //
+    // Every acknowledged value is therefore readable once hinted handoff and
+    // either anti-entropy or read repair have finished. Until then, a get may
+    // miss a value regardless of R and W, because the wiped node may be the
+    // only node in both quorums.
     std::function<std::vector<std::vector<std::string>>(
         const NodeSetup &node, const Entries &disk,
         const std::vector<std::string> &keys)>
         held = {};
-    // A run with more events is taken for an endless loop, and so is one with a twentieth
-    // of them at one moment. Graded runs have some thousand.
+    // A run is assumed to be in an infinite loop if it has more events than
+    // this in total, or more than a twentieth as many at a single instant.
+    // Graded runs have a few thousand events.
     uint64_t events_most = 400 * 1000;
-    // For measurements: called for every message that is sent, with indexes of nodes.
+    // An optional callback for measurements. It is called for every message
+    // that is sent, with the indexes of the sender and the receiver.
     std::function<void(uint32_t from, uint32_t to, std::string_view bytes)>
         on_send = {};
 };
 
-// What a client is to do. Every value is written only once.
+// One operation of a simulated client. Every put must write a unique value.
 struct ClientOperation {
     bool is_put = false;
     std::string key, value;
-    uint32_t node = 0;     // the index of the node that the client asks first
-    uint32_t after_ms = 0; // how long the client waits before
-    // A put carries the context of the client's last get of that key, if there
-    // was one that succeeded.
+    uint32_t node = 0;     // index of the node that the client tries first
+    uint32_t after_ms = 0; // delay before the operation starts
+    // Whether a put carries the context of the client's last successful get of
+    // the key, if there was one.
     bool with_context = false;
-    // If that node is down, the client waits for it and asks no other.
+    // If `node` is down, wait for it instead of trying another node.
     bool only_there = false;
-    // Skipped if the client has not read that key since it last put it.
+    // Skip this operation unless the client has read the key since its last put
+    // of the key.
     bool only_read = false;
-    // Makes the value that is put instead of `value`, when the put begins, from what the
-    // client's last successful get of that key found (nothing if there was none).
+    // If set, this function computes the value to put, overriding `value`. It
+    // is called when the put starts, with the values from the client's last
+    // successful get of the key, or with an empty list if there was no such
+    // get.
     std::function<std::string(const std::vector<std::string> &found)> value_of =
         {};
 };
 
-// What the node `self` of such a world is opened with; nodes are numbered from 1.
+// Returns the configuration of node `self`. Node IDs start at 1.
 NodeSetup NodeOf(const Setup &setup, node_id self);
 
-// A join or a leave that an administrator asks a node for (program.h: gossip_ms).
+// A join or leave command from an administrator (see gossip_ms in config.def).
 struct AdminCommand {
-    uint64_t after_ms = 0; // since the run began
+    uint64_t after_ms = 0; // time since the start of the run
     uint32_t node =
-        0; // the index of the node that is asked; the next if it is down
+        // The index of the node that receives the command. If that node is
+        // down, the command goes to the next node.
+        0;
     node_id who = 0;     // the node that joins or leaves
-    uint32_t weight = 1; // 0: it leaves
-    bool once = false;   // never repeated, whatever the answer
+    uint32_t weight = 1; // 0 means that the node leaves
+    bool once = false;   // accept the first reply, even if it is an error
 };
 
 class World
@@ -157,84 +186,94 @@ class World
     World(const World &) = delete;
     World &operator=(const World &) = delete;
 
-    // Adds a client, which does these operations one after the other.
+    // Adds a client that runs these operations sequentially.
     void Client(std::vector<ClientOperation> operations);
-    // Commands for the run, each repeated until a node answers that it is done, or was
-    // done before.
+    // Schedules join and leave commands. Each command is retried until a node
+    // reports that it has been applied, either now or earlier.
     void Administrator(std::vector<AdminCommand> commands);
 
-    // Both phases. Throws a Violation if the code under test breaks a rule of the house,
-    // or an operation that must end does not; DuplicateState (schedule_enumerator.h) if another run
-    // has continued from this state.
+    // Runs both phases. Throws a Violation if the code under test breaks one of
+    // the simulator's rules or leaves an operation unfinished. Throws
+    // DuplicateState (schedule_enumerator.h) if the run reaches a state that an
+    // earlier run has already explored.
     void Run();
 
-    // Step by step, for tests that say what happens when. Quiet runs until
-    // nothing is on its way and no timer is due within `ms`.
+    // The functions below are for tests that drive the simulation step by step.
+    // Their `node` parameters are node indexes, starting at 0.
+    //
+    // Invoke starts a put or a get, and returns its operation number.
     int Invoke(uint32_t node, bool is_put, const std::string &key,
-               const std::string &value); // the operation's number
-    // A put with the context of a get that has succeeded; or with bytes that may
-    // be no context at all.
+               const std::string &value);
+    // PutAfter starts a put with the context of the successful operation `get`.
+    // PutWith starts a put with arbitrary bytes as its context.
     int PutAfter(uint32_t node, const std::string &key,
                  const std::string &value, int get);
     int PutWith(uint32_t node, const std::string &key, const std::string &value,
                 const std::string &context);
-    // The general form, for any client. `operation.node` is the node's number. A put carries
-    // the context of `operation.context_of` if that is set, and `context` otherwise.
+    // Starts an operation on behalf of any client. `operation.node` is a node
+    // ID, not an index. A put carries the context of `operation.context_of` if
+    // that field is set, and `context` otherwise.
     int Invoke(const Operation &operation, const std::string &context);
     bool IsPending(int op) const;
     void Quiet(uint64_t ms);
     uint64_t NowUs() const;
-    // An administrator tells a node that another joins the store, or leaves it. Returns
-    // the answer; nothing if the node is down, or dies first.
+    // These send a node an administrator's command to add or remove the node
+    // `who`. They return the reply's code, or nullopt if the node is down, is
+    // paused or does not reply immediately.
     std::optional<int> SayJoins(uint32_t node, node_id who,
                                 uint32_t weight = 1);
     std::optional<int> SayLeaves(uint32_t node, node_id who);
-    // Whether the node is a member after the last command about it; nothing if there was
-    // none, or its answer is not known.
+    // Returns whether `who` is a member, according to the last command about
+    // it. Returns nullopt if there was no such command or its outcome is
+    // unknown.
     std::optional<bool> Joined(node_id who) const;
-    void Cut(uint32_t from, uint32_t to); // one way; indexes of nodes
+    void Cut(uint32_t from, uint32_t to); // in one direction only
     void Join(uint32_t from, uint32_t to);
     void Crash(uint32_t node);
     void Restart(uint32_t node);
-    // With an empty store, which is its next disk. The node crashes first, and its messages
-    // on their way are lost.
+    // Crashes a node, drops the messages that it has in flight, and restarts it
+    // on a new, empty disk.
     void RestartEmpty(uint32_t node);
     void Pause(uint32_t node);
     void Resume(uint32_t node);
     void Wipe(uint32_t node); // like RestartEmpty, but the node stays down
     void Slow(uint32_t node, uint32_t factor);
-    void Heal(); // ends all faults of nodes, disks and links
-    // Schedules a fault from a script. Its times count from now. The line must outlive the
-    // world.
+    void Heal(); // ends all node, disk and link faults
+    // Schedules one line of a fault script, with times relative to the current
+    // time. `line` must outlive this object.
     void Follow(const NemesisLine &line);
     bool IsUp(uint32_t node) const;
     bool IsPaused(uint32_t node) const;
-    // The reply of a running node of lab 4 to "status?". The request is not traced.
+    // Sends "status?" to a running lab 4 node and returns its reply. The
+    // request does not appear in the trace.
     std::string StatusOf(uint32_t node);
-    // Closes every program; nothing may stay allocated.
+    // Closes every running node, and checks for memory leaks.
     void Close();
 
     const History &Operations() const;
-    // What a get was told; empty if it has not succeeded.
+    // Returns the context that a get returned, or an empty string if the get
+    // has not succeeded.
     const std::string &ContextOf(int op) const;
     const std::vector<node_id> &Nodes() const;
-    // Which of its disks a node has: 1 the first.
+    // Returns a node's disk number, which starts at 1.
     uint32_t DiskOf(uint32_t node) const;
-    // What a node has stored, what is not synced included.
+    // Returns the contents of a node's store, including unsynced writes.
     const Entries &Stored(uint32_t node) const;
-    uint64_t Events() const; // handlers run
-    uint64_t Writes() const; // to all stores
-    uint64_t Digest() const; // of every effect, in order
+    uint64_t Events() const; // number of handler calls so far
+    uint64_t Writes() const; // number of writes to all stores
+    uint64_t Digest() const; // hash of all effects, in order
     const TraceLog &Trace() const;
 
-    // Breaks the test off if the finding is that a rule is broken, and marks on
-    // the trace where.
+    // If the finding reports a violation, records it in the trace and fails the
+    // test.
     void Expect(const Finding &finding);
-    // `ops`: the operations that it is about.
+    // Records a violation in the trace and fails the test. `ops` lists the
+    // operations involved.
     [[noreturn]] void Break(const std::string &rule, const std::string &text,
                             const std::vector<int> &ops = {});
 
-    // What a test with such faults lacks of those that a line does; NULL: nothing.
+    // Returns the name of the fault in `line` if `limits` does not allow it, or
+    // NULL if the line is allowed.
     static const char *LacksFor(const NemesisLine &line, const Faults &most);
 
   private:
@@ -242,11 +281,12 @@ class World
     std::unique_ptr<State> state_;
 };
 
-// A sentence that says which nodes held the values of a finding, according to the trace. It may
-// be empty.
+// Returns a sentence that describes which nodes held the values involved in a
+// finding, according to the trace. The result may be empty.
 std::string WhereItWas(const std::string &trace, const Finding &finding);
 
-// "a", "b", ..., "z", "a1", ...: the values that clients write.
+// Returns a unique value for a client to write: "a", "b", ..., "z", "a1" and so
+// on.
 std::string ValueName(uint64_t number);
 
 } // namespace judge

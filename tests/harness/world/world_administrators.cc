@@ -1,4 +1,4 @@
-// world_administrators.cc: administrators tell nodes of joins and leaves.
+// world_administrators.cc: delivers an administrator's join and leave commands.
 #include "harness/world/requests.h"
 #include "harness/world/world_state.h"
 
@@ -73,7 +73,8 @@ std::optional<bool> World::Joined(node_id who) const
 {
     const auto found = state_->joined.find(who);
 
-    // Commands of a script may cross those of the test.
+    // A scripted command for this node may race with the test's commands, so
+    // the outcome is unknown.
     for (const AdminCommand &command : state_->commands)
         if (command.once && command.who == who)
             return std::nullopt;

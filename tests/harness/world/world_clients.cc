@@ -1,4 +1,4 @@
-// world_clients.cc: clients send their operations to nodes.
+// world_clients.cc: simulated clients, which send their operations to nodes.
 #include "harness/world/requests.h"
 #include "harness/world/world_state.h"
 
@@ -78,7 +78,7 @@ void World::State::Next(int client)
             return;
         }
     }
-    // No node that the client may ask is up: try again later.
+    // None of the eligible nodes is up, so retry later.
     At(now + 10 * kMs, What::Next, 0, client);
 }
 
@@ -88,7 +88,7 @@ int World::State::Ask(int client, uint32_t node, bool is_put,
 {
     Node &it = nodes[node];
     const int op = static_cast<int>(history.size());
-    // Unique, and follows from how often this node was asked.
+    // The request ID is unique, and depends only on this node's request count.
     const uint64_t request = it.asked++ * nodes.size() + node + 1;
     struct request asked = {};
     Operation operation = {};
@@ -128,7 +128,7 @@ int World::State::Ask(int client, uint32_t node, bool is_put,
     assert(it.requests.count(request) == 0 && request != command);
     it.requests.emplace(request, op);
     if (it.paused) {
-        // It waits until the node continues, as messages do.
+        // Like a message, the request is queued until the node resumes.
         it.parked.push_back({now, sequence++, What::Next, node, request, 0});
         waiting_requests.emplace(request, bytes);
         return op;

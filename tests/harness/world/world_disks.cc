@@ -1,4 +1,4 @@
-// world_disks.cc: the faults of disks.
+// world_disks.cc: disk faults (wipes, full disks and failed syncs).
 #include "harness/world/world_state.h"
 
 #include "check/causal.h"
@@ -29,7 +29,9 @@ void World::State::Wipe(uint32_t node)
     SetFull(node, false);
     it.stored.clear();
     it.disk++;
-    for (auto &member : joined) // of which nobody else may have heard yet
+    // The wiped node may have been the only one that knew of a membership
+    // change.
+    for (auto &member : joined)
         member.second.reset();
     Log("wipe", node);
     for (const auto &[number, message] : in_flight)
@@ -93,7 +95,8 @@ bool World::State::IsSpare(uint32_t node) const
             keys.push_back(operation.key);
             standing.push_back(StandingFor(history, operation));
         }
-    // Any unsynced write, a delete too, may survive a crash or not.
+    // Any unsynced put or delete may or may not survive a crash, so check every
+    // possible state of each disk.
     std::vector<bool> here(puts.size()), elsewhere(puts.size());
     for (uint32_t i = 0; i < nodes.size(); i++) {
         if (nodes[i].lie != Lie::None)

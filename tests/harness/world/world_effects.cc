@@ -1,4 +1,5 @@
-// world_effects.cc: does what a handler recorded. The network does the rest for messages.
+// world_effects.cc: applies the effects that a handler recorded. Outgoing
+// messages are passed to world_network.cc.
 #include "harness/trace/format.h"
 #include "harness/world/trace_message.h"
 #include "harness/world/world_state.h"
@@ -10,7 +11,7 @@
 namespace judge
 {
 
-// The trace shows what students print at the event during which they print it.
+// Adds the output of student code to the trace, at the event that printed it.
 void World::State::LogPrinted(uint32_t node)
 {
     if (!trace.On())
@@ -20,7 +21,9 @@ void World::State::LogPrinted(uint32_t node)
         Log("note", node).Whole("text", text);
 }
 
-// Effects pile up here where no time passes, or no node syncs.
+// Fails the test if the simulator holds too much data for the nodes, as happens
+// if time stops advancing or nodes never sync. The total is recomputed only
+// occasionally.
 void World::State::Weigh(size_t more)
 {
     unweighed += more;
@@ -65,7 +68,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     assert(it.host != nullptr && it.lie == Lie::None);
     LogPrinted(node);
     Weigh(WeightOf(effects));
-    // A put was refused, so none of the handler's effects is done (env.h).
+    // If a write fails because the disk is full, none of the handler's effects
+    // happen (env.h).
     if (it.full && std::any_of(effects.list, effects.list + effects.count,
                                [](const effect &e) {
                                    return e.kind == EFFECT_PUT ||
@@ -88,7 +92,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     it.done += count;
     if (dies && it.host != nullptr) {
         const size_t kept = CrashNow(node);
-        // A node with few events may die only after the time of its restart.
+        // A mostly idle node may crash after its planned restart time has
+        // passed.
         const uint64_t restart =
             it.restart_at >= now ? it.restart_at : now + 5 * kMs;
         TellCrash(node, kept, restart);
@@ -137,7 +142,7 @@ void World::State::Put(slice key, const slice *value)
 
 void World::State::Note(slice text)
 {
-    Mix(EFFECT_NOTE); // a key may be the same bytes
+    Mix(EFFECT_NOTE); // distinguishes a note from an identical key
     Mix(text);
     Log("note", current).Whole("text", TraceBytes(View(text)));
 }
@@ -190,7 +195,7 @@ void World::State::Reply(uint64_t request, slice bytes)
             .Whole("text", "answers " + std::string(CodeName(reply.code)));
     }
     if (found == it.requests.end())
-        return; // answered before, or not in this life
+        return; // a duplicate reply, or a request from before a crash
     const int op = found->second;
     it.requests.erase(found);
     if (reply_decode(&reply, values.data(), bytes) != DYN_OK)
@@ -205,7 +210,8 @@ void World::State::Reply(uint64_t request, slice bytes)
     operation.code = reply.code;
     if (reply.code == DYN_ETODO)
         t.SawUnimplemented();
-    operation.returned = trace.Next() + 1; // the event "return"
+    // the number of the "return" event below
+    operation.returned = trace.Next() + 1;
     seen += MixSeed(names[op], 0);
     answered += names[op];
     operation.returned_us = now;

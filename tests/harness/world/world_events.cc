@@ -1,4 +1,5 @@
-// world_events.cc: the clock: which event comes next, and when.
+// world_events.cc: the event loop, which picks the next event and advances
+// virtual time.
 #include "harness/world/world_state.h"
 
 #include <algorithm>
@@ -174,7 +175,7 @@ void World::State::StepChosen()
 
 uint64_t World::State::NameOf(const Event &event) const
 {
-    // Clients have the lowest names, so they come before messages.
+    // Client events have the lowest IDs, so they sort before messages.
     return event.what == What::Deliver ? in_flight.at(event.id).name : event.id;
 }
 

@@ -1,4 +1,5 @@
-// world_faults.cc: the faults of nodes and links, drawn or asked for.
+// world_faults.cc: node and link faults, whether random or requested by a test
+// or script.
 #include "harness/world/world_state.h"
 
 #include <algorithm>
@@ -11,7 +12,7 @@ Faults DrawFaults(Trial &t, const Faults &most)
 {
     Faults drawn = most;
 
-    // Each rate is 0 in many runs, so that every mixture of faults occurs.
+    // Each rate is often 0, so that every combination of faults is exercised.
     for (uint32_t *rate : {&drawn.loss, &drawn.copy, &drawn.late,
                            &drawn.jitter_us, &drawn.strike})
         if (*rate > 0 && t.Choose(3) == 0)
@@ -72,7 +73,7 @@ void World::State::StrikeCrash()
     }
 }
 
-void World::State::StrikeCut() // some nodes from the others
+void World::State::StrikeCut() // Partitions the nodes into two random groups.
 {
     std::vector<bool> side(nodes.size());
     bool any = false;

@@ -1,4 +1,4 @@
-// world_liars.cc: how nodes lie.
+// world_liars.cc: the behaviour of Byzantine nodes.
 #include "harness/world/world_state.h"
 
 #include <algorithm>
@@ -8,7 +8,8 @@
 namespace judge
 {
 
-// A liar answers with well-formed messages, as a hijacked node would.
+// A Byzantine node replies with well-formed messages, as a compromised node
+// would.
 void World::State::Deceive(uint32_t node, const InFlight &sent)
 {
     Node &it = nodes[node];
@@ -24,7 +25,7 @@ void World::State::Deceive(uint32_t node, const InFlight &sent)
     if (message_decode(&asked, Slice(sent.bytes)) != DYN_OK)
         return;
     const std::string key(View(asked.key));
-    // What it remembers: the first version that it was given, to replay.
+    // Remember the first version of each key, for Lie::Replay.
     const auto old = it.stored.find(key);
     if (asked.kind == MESSAGE_STORE && old == it.stored.end()) {
         std::string first(12, '\0');
@@ -37,7 +38,8 @@ void World::State::Deceive(uint32_t node, const InFlight &sent)
     case Lie::None:
     case Lie::Silent:
         return;
-    case Lie::Forge: { // all that forge have agreed on what they say
+    case Lie::Forge: {
+        // All forging nodes collude to return the same version and value.
         const auto first =
             std::find_if(nodes.begin(), nodes.end(),
                          [](const Node &n) { return n.lie == Lie::Forge; });
@@ -46,7 +48,8 @@ void World::State::Deceive(uint32_t node, const InFlight &sent)
         value = "forged";
         break;
     }
-    case Lie::Equivocate: // something else for everybody
+    // Return a different version and value to each requester.
+    case Lie::Equivocate:
         version = {1000 + nodes[sent.from].id, it.id};
         value = "forged for " + std::to_string(nodes[sent.from].id);
         break;
@@ -67,7 +70,7 @@ void World::State::Deceive(uint32_t node, const InFlight &sent)
         answer.kind = MESSAGE_VALUE;
         answer.value = Slice(value);
     } else if (asked.kind == MESSAGE_STORE) {
-        answer.kind = MESSAGE_STORED; // without having stored it
+        answer.kind = MESSAGE_STORED; // acknowledges a write that it ignored
         answer.version = asked.version;
     } else {
         return;

@@ -1,4 +1,5 @@
-// world_nemesis.cc: a world follows a script of faults, and writes its own faults as one.
+// world_nemesis.cc: executes fault scripts, and records the faults of a run as
+// a script.
 #include "harness/world/world_state.h"
 
 #include <algorithm>
@@ -11,9 +12,11 @@ namespace judge
 namespace
 {
 
-constexpr uint32_t kDisksMost = 200; // of a node; what programs take is above
+// Wipes stop at this disk number, which is below the programs' own limits.
+constexpr uint32_t kDisksMost = 200;
 
-// NULL if the test has such faults, else their name for a sentence.
+// Returns NULL if a kind of fault is supported, and otherwise its name for use
+// in a message.
 const char *Lacks(bool has, const char *what)
 {
     return has ? nullptr : what;
@@ -61,7 +64,7 @@ const char *LacksStrike(NemesisStrike kind, const Faults &most)
 
 } // namespace
 
-// ---- The verbs ----
+// ---- Verbs ----
 
 struct World::State::FaultVerb {
     const char *name;
@@ -151,7 +154,9 @@ bool World::State::CrashArmed(uint32_t node, size_t effects, size_t *count)
 {
     std::optional<uint64_t> &after = nodes[node].crash_after;
 
-    if (!after) { // between any two effects, before the first or after the last
+    if (!after) {
+        // Crash at a random point, possibly before the first effect or after
+        // the last.
         *count = effects - t.Choose(effects + 1);
         return true;
     }
@@ -235,7 +240,8 @@ void World::State::ScriptLeave(const ScheduledFault &fault)
     ScriptCommand(fault, false);
 }
 
-// The administrator tells the node itself; the next one if that is down.
+// Sends each command to the node that is joining or leaving, or to the next
+// node if that node is down.
 void World::State::ScriptCommand(const ScheduledFault &fault, bool joins)
 {
     joins = joins != fault.ends;
@@ -269,7 +275,7 @@ void World::State::ScriptHeal(const ScheduledFault &)
     Heal();
 }
 
-// ---- Playing ----
+// ---- Running a script ----
 
 std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &most)
 {
@@ -411,7 +417,7 @@ void World::State::Strike(ScheduledFault *fault)
             fault->nodes = Chosen(line.nodes, *fault);
         (this->*VerbOf(line).done_by)(*fault);
         break;
-    case NemesisLine::Kind::Step: // LoadNemesis refuses these
+    case NemesisLine::Kind::Step: // rejected by LoadNemesis
         break;
     case NemesisLine::Kind::Chances:
         faults.loss = fault->ends ? 0 : line.lose;
@@ -477,7 +483,7 @@ bool World::State::ScriptMessage(uint64_t number, MessageFaults *faults)
     return true;
 }
 
-// ---- Telling ----
+// ---- Recording faults ----
 
 std::string World::State::Ids(const std::vector<uint32_t> &indexes) const
 {

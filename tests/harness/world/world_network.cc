@@ -1,5 +1,5 @@
-// world_network.cc: a message's way from one node to another: it may be lost, copied or
-// delayed.
+// world_network.cc: the simulated network, which can lose, duplicate and delay
+// messages.
 #include "harness/world/trace_message.h"
 #include "harness/world/world_state.h"
 
@@ -41,7 +41,8 @@ void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
         Fail("nodes do not flood the network",
              std::to_string(kInFlightMost) +
                  " messages are on their way at one time");
-    if (from == to) { // never lost while the node lives
+    // A message from a node to itself is lost only if the node crashes.
+    if (from == to) {
         PutInFlight(from, to, bytes, number, now, nodes[from].life);
         return;
     }
@@ -81,7 +82,7 @@ MessageFaults World::State::FaultsOfMessage(uint64_t number)
     if (ScriptMessage(number, &it))
         return it;
     if (chances > 0) {
-        // From the top, so that 0 is the undisturbed message.
+        // Invert the choice, so that 0 means no fault.
         const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
 
         if (drawn < faults.loss)

@@ -1,4 +1,4 @@
-// world_nodes.cc: how nodes begin, and how they die.
+// world_nodes.cc: starting and crashing nodes.
 #include "harness/world/open_failure.h"
 #include "harness/world/world_state.h"
 
@@ -46,7 +46,8 @@ void World::State::Start(uint32_t node)
         return;
     it.host = MakeNode();
     const NodeSetup opened = SetupOf(node);
-    // Two lives never draw the same numbers, even when all choices are 0.
+    // Each incarnation of each node gets a different seed, even if all choices
+    // are 0.
     const uint64_t seed =
         MixSeed(t.Choose(1u << 30), uint64_t{it.id} << 32 | it.life);
     Guarded(node, [&] {
@@ -107,9 +108,9 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
         it.undo.pop_back();
         lost++;
     }
-    // How much its disk lost is part of its state.
+    // The number of lost writes is part of the node's state.
     it.past = MixSeed(it.past, MixSeed(lost, 2));
-    it.undo.clear(); // what a crash left on the disk is on the disk
+    it.undo.clear(); // the surviving writes are now durable
     it.unsynced = false;
     it.host.reset();
     it.crash_armed = false;

@@ -1,4 +1,5 @@
-// world_phases.cc: a run's phase of faults and its calm phase, in which everything ends.
+// world_phases.cc: the fault phase and the healing phase of a run, and the
+// final reads.
 #include "harness/api/placement_model.h"
 #include "harness/world/world_state.h"
 
@@ -50,7 +51,8 @@ void World::State::Drain(uint64_t ms, const char *rule)
                      (queue.empty() ? ", and nothing is left that could happen"
                                     : ""),
                  {operation.id});
-    if (!commands.empty()) // one of them is said again and again
+    // Only an administrator's command can still be unfinished.
+    if (!commands.empty())
         Fail("a join or leave that an administrator asks for is made, or was "
              "made before",
              "the administrator still gets " +
@@ -84,7 +86,8 @@ void World::State::Run()
     }
     if (setup.faults.strike > 0)
         At(setup.faults.tick_ms * kMs, What::FaultTick, 0, 0);
-    // Long enough for faults to come and go. Unfinished operations continue in the calm.
+    // The fault phase is long enough for faults to start and end. Any
+    // unfinished operations continue in the healing phase.
     const uint64_t until = now + kFaultsMs * kMs;
     while ((unfinished > 0 || next_fault < schedule.size()) && Step(until))
         continue;

@@ -22,31 +22,35 @@ extern "C" {
 namespace judge
 {
 
-// The script of this process, if a world with such faults may follow it.
+// Returns this process's fault script, or null if there is none or if it needs
+// faults that `limits` does not allow.
 std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &most);
 
 struct World::State {
-    static constexpr uint64_t kMs = 1000;          // in microseconds
-    static constexpr uint64_t kLatencyUs = 1000;   // of a message, undisturbed
-    static constexpr uint64_t kCalmMs = 60 * 1000; // to finish everything in
+    static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
+    static constexpr uint64_t kLatencyUs = 1000; // default message latency
+    // deadline in the healing phase
+    static constexpr uint64_t kCalmMs = 60 * 1000;
     static constexpr size_t kInFlightMost = 50 * 1000; // messages
     static constexpr uint64_t kBeginsAgainMs =
-        100; // a node that its disk ended
-    static constexpr uint64_t kTimerMsMost = 1000ull * 3600; // more never comes
-    // How much later an overtaken event comes: after two questions with their answers, so
-    // that one turn delays a message past a phase.
+        100; // The delay before a node restarts after a disk error.
+    // Timers with a longer delay never fire.
+    static constexpr uint64_t kTimerMsMost = 1000ull * 3600;
+    // The depth that is added to an overtaken event. It exceeds two
+    // request/reply round trips, so a single turn can delay a message past a
+    // whole phase of the protocol.
     static constexpr uint64_t kLateDepth = 6;
 
     enum class What : uint8_t {
-        Deliver,   // message `id`
-        Fire,      // timer `id` of `node`
-        Next,      // client `id` goes on
-        FaultTick, // a fault may strike
-        Restart,   // `node`
-        Mend,      // what struck `node`, or the cut number `id`
+        Deliver,   // deliver message `id`
+        Fire,      // fire timer `id` of `node`
+        Next,      // start the next operation of client `id`
+        FaultTick, // possibly inject a random fault
+        Restart,   // restart `node`
+        Mend,      // restore the links in cuts[id]
         Resume,
-        Room,    // on the disk of `node`
-        Command, // an administrator says `id`
+        Room,    // end the full-disk fault of `node`
+        Command, // send the administrator's command `id`
     };
 
     struct Event {
@@ -54,11 +58,13 @@ struct World::State {
         What what;
         uint32_t node;
         uint64_t id;
-        uint32_t life; // of the node, for timers
-        // Order::Chosen: how many events led to this one, one after the other.
+        // The incarnation of the node that a timer or restart applies to.
+        uint32_t life;
+        // Order::Chosen: the length of the causal chain that led to this event.
         uint64_t depth = 0;
 
-        bool operator<(const Event &other) const // the latest first
+        // Reversed, so that the priority queue yields the earliest event first.
+        bool operator<(const Event &other) const
         {
             return time != other.time ? time > other.time
                                       : sequence > other.sequence;
@@ -68,9 +74,9 @@ struct World::State {
     struct InFlight {
         uint32_t from = 0, to = 0;
         std::string bytes;
-        uint64_t number = 0; // on the trace
-        uint32_t life = 0;   // of the sender, for messages to itself
-        uint64_t name = 0;   // NameOf, for Order::Chosen
+        uint64_t number = 0; // message number in the trace
+        uint32_t life = 0;   // the sender's, for messages to itself
+        uint64_t name = 0;   // see StableId; for Order::Chosen
     };
 
     struct Undo {
@@ -86,51 +92,57 @@ struct World::State {
 
     struct Node {
         node_id id = 0;
-        std::unique_ptr<NodeHost> host; // none: it is down
+        std::unique_ptr<NodeHost> host; // null while the node is down
         Lie lie = Lie::None;
         uint32_t life = 0, disk = 1;
-        Entries stored;         // what its disk holds, unsynced writes included
-        std::vector<Undo> undo; // of the unsynced writes, the oldest first
+        Entries stored; // includes unsynced writes
+        // undo log of the unsynced writes, oldest first
+        std::vector<Undo> undo;
         bool unsynced = false;
         bool paused = false;
-        std::vector<Event> parked; // what arrived during a pause
+        std::vector<Event> parked; // events queued during a pause
         uint32_t slow = 1;
         int64_t skew_ms = 0;
         uint64_t clock_ms = 0; // never goes backwards
         std::unordered_map<uint64_t, SetTimer> timers;
-        std::map<uint64_t, int> requests; // to operations; the oldest first
-        bool crash_armed = false;         // in its next handler
-        uint64_t restart_at = 0;          // after the crash that is armed
-        bool full = false;                // its disk
-        bool sync_fails = false;          // the next one
-        // Of a crash that a script arms: after how many effects more, and how many
-        // unsynced writes it leaves. Then: effects in which event.
+        // Maps the ID of each pending request to its operation, oldest first.
+        std::map<uint64_t, int> requests;
+        bool crash_armed = false; // crash in the next handler
+        uint64_t restart_at = 0;  // restart time after the armed crash
+        bool full = false;        // the disk is full
+        bool sync_fails = false;  // the next sync will fail
+        // For a scripted crash, crash_after is the number of effects left
+        // before the crash, and crash_keep is the number of unsynced writes
+        // that survive. effects_done counts the effects that the node has
+        // applied during step effects_step.
         std::optional<uint64_t> crash_after;
         uint64_t crash_keep = 0, done = 0, done_in = 0;
-        // Order::Chosen: a hash of all that it was told; how much it has sent
-        // and was asked; the depth of its last event.
+        // A hash of all events that the node has handled, the numbers of
+        // messages sent and requests received, and the depth of its last event.
+        // Order::Chosen uses these to identify states.
         uint64_t past = 0, sent = 0, asked = 0, depth = 0;
     };
 
     struct ClientState {
         std::deque<ClientOperation> operations;
-        int pending = -1; // operation
+        int pending = -1; // operation in flight, or -1
         bool waiting = false;
-        uint64_t asked = 0, depth = 0;   // as of nodes
-        std::map<std::string, int> read; // by key, its last get that succeeded
+        uint64_t asked = 0, depth = 0;   // as in Node
+        std::map<std::string, int> read; // last successful get of each key
     };
 
-    // The context of a put: that of a get, by its number, or any bytes.
+    // The context that a put carries, and the get that returned it, if any.
     struct Carried {
         std::optional<int> get;
         std::string context;
     };
 
-    // A line of the script at its time, or the end of what it did. Ends come first.
+    // The scheduled start or end of a scripted fault. At equal times, ends sort
+    // before starts.
     struct ScheduledFault {
         uint64_t time = 0, after_things = 0;
         const NemesisLine *line = nullptr;
-        uint64_t round = 0; // of an `every`
+        uint64_t round = 0; // iteration of an `every` line
         bool ends = false;
         std::vector<uint32_t> nodes = {};
 
@@ -147,35 +159,48 @@ struct World::State {
     std::vector<Node> nodes;
     std::vector<ClientState> clients;
     std::priority_queue<Event> queue;
-    std::deque<Event> ready; // Order::Chosen: what may come next, in order
+    // Order::Chosen: the events that may run next, sorted.
+    std::deque<Event> ready;
     std::unordered_map<uint64_t, InFlight> in_flight;
-    std::vector<bool> cut; // from * nodes + to
+    std::vector<bool> cut; // indexed by from * nodes.size() + to
     History history;
-    std::vector<std::string> contexts; // of operations: what a get was told
+    // The context that each get returned, by operation number.
+    std::vector<std::string> contexts;
     TraceLog trace;
 
     uint64_t now = 0, sequence = 0, next_message = 1;
-    uint64_t shown = 0; // the time on the trace; each chosen event has its own
-    // What clients saw, and what was lost: sums, so that the order of what
-    // happened at the same time is not in them.
+    // The current time in the trace. With Order::Chosen, it advances with every
+    // event.
+    uint64_t shown = 0;
+    // Hashes of the clients' observations, the completed operations and the
+    // lost messages. They are sums, so they do not depend on the order of
+    // concurrent events.
     uint64_t seen = 0, answered = 0, lost = 0;
     std::vector<uint64_t>
-        names; // of operations: by client, and how many before
-    std::map<node_id, std::optional<bool>> joined; // World::Joined
-    size_t unweighed = 0, replied = 0;             // bytes
-    uint64_t moment = 0, before_moment = 0; // events before the moment began
+        // A stable ID for each operation, derived from its client and its
+        // position in that client's sequence.
+        names;
+    std::map<node_id, std::optional<bool>> joined; // see World::Joined
+    size_t unweighed = 0, replied = 0;             // in bytes
+    // The current instant, and the number of events that preceded it.
+    uint64_t moment = 0, before_moment = 0;
     uint64_t events = 0, writes = 0, digest = 0xcbf29ce484222325u;
     uint64_t last_moment = 0; // Trial::NextMoment of the last event
     uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
     bool calm = false, ticking = false;
     std::vector<ScheduledFault>
-        schedule; // of the script; the next one is at next_fault
+        // The script's faults in order of time. next_fault is the index of the
+        // next one.
+        schedule;
     size_t next_fault = 0;
-    // Events in all, but for looks; so many before the first of the time `things_at`.
+    // `steps` counts the events taken from the queue, excluding fault ticks.
+    // steps_before is its value before the first event at time steps_at.
     uint64_t things = 0, things_before = 0, things_at = 0;
-    std::string happened;  // as lines of a script
-    uint32_t current = 0;  // the node whose effects are being applied
-    size_t unfinished = 0; // operations, begun or not, and commands
+    std::string happened; // the injected faults, as a fault script
+    uint32_t current = 0; // the node whose effects are being applied
+    // Operations and commands that have not finished, including those not yet
+    // started.
+    size_t unfinished = 0;
     std::vector<struct slice> values =
         std::vector<struct slice>(REPLY_VALUES_MAX);
 
@@ -185,7 +210,8 @@ struct World::State {
             ids.push_back(i + 1);
         nodes.resize(setup.nodes);
         cut.assign(size_t(setup.nodes) * setup.nodes, false);
-        if (setup.faults.script != nullptr) { // in place of what was drawn
+        // A script replaces the random faults.
+        if (setup.faults.script != nullptr) {
             const std::shared_ptr<const Nemesis> script = setup.faults.script;
 
             setup.faults = Faults{};
@@ -233,8 +259,9 @@ struct World::State {
     void At(uint64_t time, What what, uint32_t node, uint64_t id,
             uint32_t life = 0)
     {
-        // Where the order of nodes' events is chosen, equal times must not tell
-        // which of them came first.
+        // With Order::Chosen, ties must be broken independently of the order in
+        // which the events were scheduled, or equivalent schedules would
+        // diverge.
         const uint64_t rank =
             setup.order == Order::Chosen
                 ? uint64_t(what) << 60 | uint64_t{node} << 48 | id
@@ -248,7 +275,8 @@ struct World::State {
 
     void Start(uint32_t node);
 
-    // Says in which node it happened.
+    // Runs `action`. If it throws a Violation, adds the node and the time to
+    // the message and records the violation in the trace.
     template <typename F>
     void Guarded(uint32_t node, F &&action)
     {
@@ -274,31 +302,32 @@ struct World::State {
 
     void Die(uint32_t node, size_t unsynced_kept);
 
-    // The node dies between two events: any of its unsynced writes may be lost.
-    // Gives how many are kept.
+    // Crashes a node, losing some suffix of its unsynced writes. Returns the
+    // number of unsynced writes that survive.
     size_t CrashNow(uint32_t node);
 
     // ---- Disks ----
 
-    // What a node is opened with.
+    // Returns the configuration to open a node with.
     NodeSetup SetupOf(uint32_t node) const;
 
-    // It dies, if it lives, and all that its disk held is gone.
+    // Crashes a node if it is running, and erases its disk.
     void Wipe(uint32_t node);
 
-    // The disk has, or has again, room.
+    // Marks a node's disk as full or not full.
     void SetFull(uint32_t node, bool full);
 
-    // Its disk has failed it: it ends, and begins again after a while.
+    // Crashes a node because of a disk error, and schedules its restart.
     void EndBy(uint32_t node, const char *failure);
 
-    // All that may be on its disk after a crash, what is there now first.
+    // Returns every state that a node's disk could be in after a crash,
+    // starting with the current state.
     std::vector<Entries> AfterCrash(uint32_t node) const;
 
-    // Whether no put depends on its disk (Setup::held).
+    // Returns true if no put depends on the node's disk (see Setup::held).
     bool IsSpare(uint32_t node) const;
 
-    // ---- Effects of a handler ----
+    // ---- Handler effects ----
 
     static State *Self(void *world)
     {
@@ -309,7 +338,7 @@ struct World::State {
     void Weigh(size_t more);
     void LogPrinted(uint32_t node);
 
-    int Sync(); // of the store: DYN_OK or an error
+    int Sync(); // returns DYN_OK or DYN_EIO
 
     void Put(slice key, const slice *value);
 
@@ -321,7 +350,7 @@ struct World::State {
 
     std::optional<uint32_t> IndexOf(node_id id) const
     {
-        // Members are numbered from 1 on.
+        // Node IDs start at 1.
         if (id >= 1 && id <= ids.size())
             return id - 1;
         return std::nullopt;
@@ -329,25 +358,27 @@ struct World::State {
 
     void Reply(uint64_t request, slice bytes);
 
-    // ---- The network, in the order in which a message passes through it ----
+    // ---- Network, in the order in which a message passes through it ----
 
-    // What env_send recorded: the current node sends a message.
+    // Applies an env_send effect of the current node.
     void Send(node_id to, slice message);
 
-    // Loses, copies or delays it.
+    // Schedules the delivery of a message, which may be lost, duplicated or
+    // delayed.
     void Transmit(uint32_t from, uint32_t to, std::string_view bytes,
                   uint64_t number);
 
-    // The faults of a message: those of the script, or drawn ones.
+    // Returns the faults to apply to a message, either from the script or drawn
+    // at random.
     MessageFaults FaultsOfMessage(uint64_t number);
 
-    // How long a message takes without a fault.
+    // Returns the latency of a message in the absence of faults.
     uint64_t LatencyUs(std::string_view bytes);
 
     void PutInFlight(uint32_t from, uint32_t to, std::string_view bytes,
                      uint64_t number, uint64_t arrives, uint32_t life);
 
-    // It arrives: the node's handler runs.
+    // Delivers a message by running the receiver's handler.
     void Deliver(const Event &event);
 
     void Lose(const Event &event, const char *why);
@@ -358,7 +389,7 @@ struct World::State {
 
     void Schedule(int client);
 
-    // The connection broke: the outcome stays unknown.
+    // Ends an operation whose connection was lost. Its outcome remains unknown.
     void Abandon(int op);
 
     bool Serves(uint32_t node) const
@@ -378,37 +409,40 @@ struct World::State {
     // ---- Administrators ----
 
     std::vector<AdminCommand> commands;
-    uint64_t command = 0;    // the request that one is said by
-    std::optional<int> said; // what is answered to it
-    // A join of `who`; a leave if the weight is 0.
+    uint64_t command = 0;    // request ID of the most recent command
+    std::optional<int> said; // the code of its reply, if any
+    // Sends `node` a command to add `who`, or to remove it if `weight` is 0.
     std::optional<int> Say(uint32_t node, node_id who, uint32_t weight);
     void SayNextCommand(size_t number);
     void SayCommandLater(const AdminCommand &command);
 
-    // ---- What happens next ----
+    // ---- Event loop ----
 
     void Handle(const Event &event);
 
     void Fire(const Event &event);
 
-    // Takes the next event. False: there is none before `until`.
+    // Runs the next event. Returns false if no event is due by `until`.
     bool Step(uint64_t until);
 
     void StepChosen();
 
-    // ---- Order::Chosen: schedules whose difference no node or client can notice pass
-    // through equal states. So the numbers of nodes, messages and clients depend on what
-    // happened to each of them, not on when.
+    // ---- Order::Chosen ----
+    //
+    // Two schedules that no node or client can distinguish must pass through
+    // equal states. The identity of a message or operation therefore depends
+    // only on the local history of its sender, never on the global order of
+    // events.
 
-    // Adds to what may come next, in order of depth, then of name.
+    // Adds an event to `ready`, which is sorted by depth and then by stable ID.
     void MakeReady(const Event &event);
-    // A message by its sender and how many that had sent before.
+    // Identifies a message by its sender and the sender's message count.
     static uint64_t NameOf(uint32_t node, uint64_t number)
     {
         return uint64_t{node + 1} << 40 | number;
     }
     uint64_t NameOf(const Event &event) const;
-    // Something happened to a node: what, and what it was about.
+    // Adds an event to a node's history hash, and updates the node's depth.
     void Happened(uint32_t node, What what, uint64_t name, uint64_t depth);
     uint64_t StateNow() const;
 
@@ -420,12 +454,12 @@ struct World::State {
     {
         return static_cast<uint32_t>(t.Choose(nodes.size()));
     }
-    uint64_t AWhile() // up to 300 ms
+    uint64_t AWhile() // Returns a random time within the next 300 ms.
     {
         return now + (1 + t.Choose(300)) * kMs;
     }
 
-    // In its next handler: between any two effects.
+    // Makes a random node crash at some point during its next handler.
     void StrikeCrash();
 
     struct CutGroup {
@@ -435,11 +469,12 @@ struct World::State {
 
     void StrikeCut();
     void StrikeOneWay();
-    // kNever: until the calm.
+    // Cuts the links between two groups of nodes. If `until` is kNever, the cut
+    // lasts until the healing phase.
     void CutApart(const std::vector<uint32_t> &a,
                   const std::vector<uint32_t> &b, bool one_way, uint64_t until);
     void Cut(CutGroup group, uint64_t until);
-    void CutOff(uint32_t node, uint64_t until); // from all others
+    void CutOff(uint32_t node, uint64_t until); // isolates the node
     void MendCut(uint64_t number);
     void SetCut(uint32_t from, uint32_t to, bool on);
 
@@ -447,7 +482,8 @@ struct World::State {
     void StrikeWipe();
     void StrikeFull();
     void StrikeWriteError();
-    // So that it begins again, or has room again, then; kNever: when all is healed.
+    // These faults end at the given time. For FillUntil and PauseUntil, kNever
+    // means the start of the healing phase.
     void WipeUntil(uint32_t node, uint64_t restart);
     void FillUntil(uint32_t node, uint64_t until);
     void FailNextWrite(uint32_t node);
@@ -460,9 +496,10 @@ struct World::State {
     void StrikeSkew();
     void SkewBy(uint32_t node, int64_t ms);
 
-    // ---- Scripts (harness/script/fault_script.h) ----
+    // ---- Fault scripts (harness/script/fault_script.h) ----
 
-    // What does a verb of scripts, and what a test lacks that cannot take it.
+    // A script verb, its implementation, and a check of whether a test allows
+    // it.
     struct FaultVerb;
     static const FaultVerb &VerbOf(const NemesisLine &line);
     void ScriptCrash(const ScheduledFault &fault);
@@ -481,38 +518,42 @@ struct World::State {
     void ScriptHeal(const ScheduledFault &fault);
 
     void ReadScript();
-    // Appends the line's occurrences to `schedule`. Its times count from `base_us`.
+    // Appends every occurrence of `line` to `schedule`, with times relative to
+    // `base_us`.
     void ScheduleLine(const NemesisLine &line, uint64_t base_us);
-    // Ends all faults of nodes, disks and links.
+    // Ends all node, disk and link faults.
     void Heal();
-    // Does the next of the script, if nothing comes before it.
+    // Applies the next scripted fault if it is due by `until` and no event
+    // precedes it. Returns true if a fault was applied.
     bool Struck(uint64_t until);
     void Strike(ScheduledFault *fault);
     void EndLater(const ScheduledFault &fault);
     std::vector<uint32_t> Chosen(const NemesisNodes &said,
                                  const ScheduledFault &fault);
-    // Whether the crash that is armed comes among so many effects, and after how many.
+    // Returns true if the armed crash occurs in a handler with `effects`
+    // effects. If so, sets *count to the number of effects that are applied
+    // before the crash.
     bool CrashArmed(uint32_t node, size_t effects, size_t *count);
     bool ScriptMessage(uint64_t number, MessageFaults *fate);
 
-    // How many things have happened at this time.
+    // Returns the number of steps that have run at the current instant.
     uint64_t ThingsNow() const
     {
         return things_at == now ? things - things_before : 0;
     }
-    // Adds a fault to `happened`, as a line of a script, if the run is traced: at this
-    // moment, or at the beginning of the current event.
+    // Appends a fault to fault_log as a script line, if tracing is on. If
+    // `in_event` is true, the line is timed just before the current event.
     void Tell(const std::string &what, std::optional<uint64_t> until = {},
               bool in_event = false);
     void TellCrash(uint32_t node, size_t kept, uint64_t restart);
     void TellMessage(uint64_t number, const MessageFaults &fate);
     std::string Ids(const std::vector<uint32_t> &indexes) const;
 
-    // ---- Liars ----
+    // ---- Byzantine nodes ----
 
     void Deceive(uint32_t node, const InFlight &sent);
 
-    // ---- A run ----
+    // ---- Phases of a run ----
 
     void Calm();
 
@@ -523,10 +564,11 @@ struct World::State {
     static std::string Describe(const Operation &operation);
 
     void Run();
-    // What clients were told, and what nodes have stored: what reads at the end depend on.
+    // Returns a hash of the clients' results and the nodes' stores, which
+    // together determine the results of the final reads.
     uint64_t EndState() const;
 
-    // An index.
+    // Returns the index of the key's first owner that is not Byzantine.
     uint32_t HonestReplica(const std::string &key) const;
 
     void ReadAll();
