@@ -20,11 +20,11 @@ struct link {
 };
 
 enum {
-    LINK_ROOM = 48,  /* keeps blocks 16-byte aligned */
-    NEW_BYTE = 0xa5, /* fill pattern for new memory */
+    HEADER_SIZE = 48, /* keeps blocks 16-byte aligned */
+    NEW_BYTE = 0xa5,  /* fill pattern for new memory */
     SMALL = 1024,
     CHUNK_SIZE = 64 * 1024,
-    CHUNKS_MOST = 64 /* per heap; later blocks come from malloc */
+    MAX_CHUNKS = 64 /* per heap; later blocks come from malloc */
 };
 
 struct chunk {
@@ -84,10 +84,10 @@ struct direct_heap *direct_heap_open(void)
 
 static struct link *link_of(void *address)
 {
-    return (struct link *)((char *)address - LINK_ROOM);
+    return (struct link *)((char *)address - HEADER_SIZE);
 }
 
-static void take_out(struct link *link)
+static void unlink_block(struct link *link)
 {
     link->before->after = link->after;
     link->after->before = link->before;
@@ -95,7 +95,7 @@ static void take_out(struct link *link)
 
 /* Refills and poisons the first `size` bytes of a chunk. Doing this once per
  * chunk is faster than doing it for each block. */
-static void renew(struct chunk *chunk, size_t size)
+static void reset_chunk(struct chunk *chunk, size_t size)
 {
     unpoison(chunk->bytes, size);
     memset(chunk->bytes, NEW_BYTE, size);
@@ -112,11 +112,11 @@ void direct_heap_close(struct direct_heap *heap)
     while (heap->ring.after != &heap->ring) {
         struct link *link = heap->ring.after;
 
-        take_out(link);
+        unlink_block(link);
         free(link->start);
     }
     while ((chunk = heap->chunks) != NULL) {
-        renew(chunk, chunk->used);
+        reset_chunk(chunk, chunk->used);
         heap->chunks = chunk->next;
         chunk->next = spare;
         spare = chunk;
@@ -141,7 +141,7 @@ static int add_chunk(struct direct_heap *heap)
 {
     struct chunk *chunk = spare;
 
-    if (heap->chunk_count == CHUNKS_MOST)
+    if (heap->chunk_count == MAX_CHUNKS)
         return 0;
     if (chunk != NULL) {
         spare = chunk->next;
@@ -149,7 +149,7 @@ static int add_chunk(struct direct_heap *heap)
         chunk = calloc(1, sizeof *chunk);
         if (chunk == NULL)
             return 0;
-        renew(chunk, sizeof chunk->bytes);
+        reset_chunk(chunk, sizeof chunk->bytes);
     }
     chunk->next = heap->chunks;
     heap->chunks = chunk;
@@ -158,16 +158,16 @@ static int add_chunk(struct direct_heap *heap)
 }
 
 /* Allocates a block from a chunk. Returns NULL if no chunk is available. */
-static char *take_small(struct direct_heap *heap, size_t size)
+static char *allocate_small(struct direct_heap *heap, size_t size)
 {
-    size_t room = LINK_ROOM + (size + 15) / 16 * 16;
+    size_t needed = HEADER_SIZE + (size + 15) / 16 * 16;
     char *address;
 
-    if (heap->chunks == NULL || CHUNK_SIZE - heap->chunks->used < room)
+    if (heap->chunks == NULL || CHUNK_SIZE - heap->chunks->used < needed)
         if (!add_chunk(heap))
             return NULL;
-    address = heap->chunks->bytes + heap->chunks->used + LINK_ROOM;
-    heap->chunks->used += room;
+    address = heap->chunks->bytes + heap->chunks->used + HEADER_SIZE;
+    heap->chunks->used += needed;
     link_of(address)->heap = heap;
     link_of(address)->start = NULL;
     link_of(address)->size = size;
@@ -175,9 +175,10 @@ static char *take_small(struct direct_heap *heap, size_t size)
     return address;
 }
 
-static char *take_large(struct direct_heap *heap, size_t alignment, size_t size)
+static char *allocate_large(struct direct_heap *heap, size_t alignment,
+                            size_t size)
 {
-    size_t before = alignment > LINK_ROOM ? alignment : LINK_ROOM;
+    size_t before = alignment > HEADER_SIZE ? alignment : HEADER_SIZE;
     struct link *link;
     char *start = NULL;
 
@@ -196,16 +197,16 @@ static char *take_large(struct direct_heap *heap, size_t alignment, size_t size)
     return memset(start + before, NEW_BYTE, size);
 }
 
-static void *take(size_t alignment, size_t size)
+static void *allocate(size_t alignment, size_t size)
 {
     char *address = NULL;
 
     if (current == NULL)
         abort();
     if (alignment <= 16 && size <= SMALL)
-        address = take_small(current, size);
+        address = allocate_small(current, size);
     if (address == NULL)
-        address = take_large(current, alignment, size);
+        address = allocate_large(current, alignment, size);
     if (address == NULL) {
         errno = ENOMEM;
         return NULL;
@@ -216,17 +217,17 @@ static void *take(size_t alignment, size_t size)
 
 void *host_malloc(size_t size)
 {
-    return take(0, size);
+    return allocate(0, size);
 }
 
 void *host_aligned_alloc(size_t alignment, size_t size)
 {
-    return take(alignment, size);
+    return allocate(alignment, size);
 }
 
 int host_posix_memalign(void **out, size_t alignment, size_t size)
 {
-    void *address = take(alignment, size);
+    void *address = allocate(alignment, size);
 
     if (address == NULL)
         return ENOMEM;
@@ -242,7 +243,7 @@ void *host_calloc(size_t count, size_t size)
         errno = ENOMEM;
         return NULL;
     }
-    address = take(0, count * size);
+    address = allocate(0, count * size);
     if (address != NULL)
         memset(address, 0, count * size);
     return address;
@@ -262,7 +263,7 @@ void host_free(void *address)
     if (link->start == NULL) {
         poison(address, link->size);
     } else {
-        take_out(link);
+        unlink_block(link);
         free(link->start);
     }
 }
@@ -273,13 +274,13 @@ void *host_realloc(void *old, size_t size)
     void *address;
 
     if (old == NULL)
-        return take(0, size);
+        return allocate(0, size);
     if (size == 0) {
         host_free(old);
         return NULL;
     }
     kept = link_of(old)->size;
-    address = take(0, size);
+    address = allocate(0, size);
     if (address == NULL)
         return NULL;
     memcpy(address, old, kept < size ? kept : size);
@@ -299,7 +300,7 @@ void *host_reallocarray(void *old, size_t count, size_t size)
 char *host_strndup(const char *text, size_t size)
 {
     size_t length = strnlen(text, size);
-    char *copy = take(0, length + 1);
+    char *copy = allocate(0, length + 1);
 
     if (copy != NULL) {
         memcpy(copy, text, length);

@@ -20,9 +20,9 @@ namespace
 
     for (const NumberFlag &flag : flags)
         text += " [--" + flag.name + "=" +
-                (flag.most == UINT64_MAX ? "K"
-                                         : std::to_string(flag.least) + ".." +
-                                               std::to_string(flag.most)) +
+                (flag.max == UINT64_MAX ? "K"
+                                        : std::to_string(flag.min) + ".." +
+                                              std::to_string(flag.max)) +
                 "]";
     if (!more.empty())
         text += "\n       " + program + " " + more;
@@ -49,8 +49,8 @@ void ReadFlags(int argc, char **argv, const std::vector<NumberFlag> &flags,
                                 ? std::nullopt
                                 : ReadNumber(argument.substr(equals + 1));
 
-        if (flag == flags.end() || !number || *number < flag->least ||
-            *number > flag->most)
+        if (flag == flags.end() || !number || *number < flag->min ||
+            *number > flag->max)
             Usage(program, flags, more);
         *flag->value = *number;
     }
@@ -80,7 +80,7 @@ int PrintFigures(const std::function<std::string()> &measure,
         std::printf("%s", measure().c_str());
     } catch (const Violation &violation) {
         StopFigures(code + " fails: " + violation.seen + ". " + command +
-                    " tells more.");
+                    " gives more details.");
     } catch (const std::exception &error) {
         StopFigures(std::string(error.what()) + ".");
     }

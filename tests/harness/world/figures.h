@@ -14,7 +14,7 @@ namespace judge
 struct NumberFlag {
     std::string name;
     uint64_t *value;
-    uint64_t least, most;
+    uint64_t min, max;
 };
 
 // Parses the command line. If it is invalid, prints the usage and exits with

@@ -67,30 +67,30 @@ void LoneNode::Open()
     if (code == DYN_ETODO)
         t_.SawUnimplemented(UnimplementedInOpen(setup_, effects));
     if (code != DYN_OK)
-        t_.Fail("open gives DYN_OK (0)",
+        t_.Fail("open returns DYN_OK (0)",
                 DescribeOpenFailure(setup_, code, effects));
-    Keep(effects);
+    ApplyAndDeliver(effects);
 }
 
-SentMessages LoneNode::Keep(const Effects &effects)
+SentMessages LoneNode::ApplyAndDeliver(const Effects &effects)
 {
-    constexpr int kOwnMost = 10 * 1000; // guards against infinite loops
-    const bool fails = effects_most_ != SIZE_MAX;
-    auto sent = KeepOne(effects);
+    constexpr int kMaxSelfMessages = 10 * 1000; // guards against infinite loops
+    const bool fails = effect_limit_ != SIZE_MAX;
+    auto sent = ApplyEffects(effects);
 
     if (fails) // The power fails before any of the messages is delivered.
-        own_.clear();
-    for (int came = 0; !own_.empty(); came++) {
-        const std::string bytes = std::move(own_.front());
+        self_messages_.clear();
+    for (int delivered = 0; !self_messages_.empty(); delivered++) {
+        const std::string bytes = std::move(self_messages_.front());
         const std::optional<int> replied = replied_;
         int decoded = DYN_OK;
 
-        own_.pop_front();
-        if (came == kOwnMost)
-            t_.Fail("a node stops sending messages to itself",
-                    "it has sent itself " + std::to_string(came) +
-                        " messages, one after the other");
-        for (const auto &message : KeepOne(
+        self_messages_.pop_front();
+        if (delivered == kMaxSelfMessages)
+            t_.Fail("a node eventually stops sending messages to itself",
+                    "the node sent itself " + std::to_string(delivered) +
+                        " messages in a row");
+        for (const auto &message : ApplyEffects(
                  host_->Message(now_ms_, setup_.self, Slice(bytes), &decoded)))
             sent.push_back(message);
         replied_ = replied ? replied : replied_;
@@ -99,29 +99,29 @@ SentMessages LoneNode::Keep(const Effects &effects)
 }
 
 // Describes the first effect that a power failure prevented.
-static std::string LeftUndone(const Effects &effects, size_t from)
+static std::string DescribeLostEffect(const Effects &effects, size_t from)
 {
     const effect &next = effects.list[from];
     struct message message = {};
 
     switch (next.kind) {
     case EFFECT_PUT:
-        return "it stores " + PlaceWords(TraceBytes(View(next.key)));
+        return "the node stores " + PlaceWords(TraceBytes(View(next.key)));
     case EFFECT_DELETE:
-        return "it deletes " + PlaceWords(TraceBytes(View(next.key)));
+        return "the node deletes " + PlaceWords(TraceBytes(View(next.key)));
     case EFFECT_SEND:
         return message_decode(&message, next.bytes) == DYN_OK
-                   ? "it sends " + Quoted(message_label(message.kind)) +
+                   ? "the node sends " + Quoted(message_label(message.kind)) +
                          " to " + NodeName(next.to)
-                   : "it sends a message to " + NodeName(next.to);
+                   : "the node sends a message to " + NodeName(next.to);
     case EFFECT_REPLY:
-        return "it answers a client";
+        return "the node replies to a client";
     default:
-        return "it is done";
+        return "the handler's remaining effects";
     }
 }
 
-SentMessages LoneNode::KeepOne(const Effects &effects)
+SentMessages LoneNode::ApplyEffects(const Effects &effects)
 {
     const node_id self = setup_.self;
     SentMessages sent;
@@ -130,17 +130,19 @@ SentMessages LoneNode::KeepOne(const Effects &effects)
 
     events_++;
     replied_.reset();
-    weight_ += WeightOf(effects);
-    if (weight_ > 2 * kKeptMost || trace_.Text().size() > kTraceMost)
-        t_.Fail("a node does little work for a few messages",
-                "its entries, messages and notes take " +
-                    std::to_string((weight_ + trace_.Text().size()) >> 20) +
-                    " MB");
+    effect_bytes_ += WeightOf(effects);
+    if (effect_bytes_ > 2 * kMaxRetainedBytes ||
+        trace_.Text().size() > kMaxTraceBytes)
+        t_.Fail(
+            "a node stores, sends and logs a bounded amount of data",
+            "the node's writes, messages and notes add up to " +
+                std::to_string((effect_bytes_ + trace_.Text().size()) >> 20) +
+                " MB");
     if (trace_.On())
         for (const std::string &text : PrintedNotes(host_->TakePrinted()))
             Log("note", self).Whole("text", text);
-    const size_t count = std::min(effects.count, effects_most_);
-    effects_most_ = SIZE_MAX;
+    const size_t count = std::min(effects.count, effect_limit_);
+    effect_limit_ = SIZE_MAX;
     for (size_t i = 0; i < count; i++) {
         const effect &effect = effects.list[i];
 
@@ -152,10 +154,11 @@ SentMessages LoneNode::KeepOne(const Effects &effects)
             stored_.erase(std::string(View(effect.key)));
             Log("delete", self).Text("key", View(effect.key));
         } else if (effect.kind == EFFECT_TIMER) {
-            if (alarms_.size() >= kTimersMost)
-                t_.Fail("a node has few timers at a time",
-                        "it has set 10,000 timers that have not run yet");
-            alarms_[effect.id] = {
+            if (timers_.size() >= kMaxTimers)
+                t_.Fail("a node has at most 10,000 pending timers",
+                        "the node set a timer while 10,000 others were "
+                        "pending");
+            timers_[effect.id] = {
                 now_ms_ + std::min(effect.after_ms, UINT64_MAX - now_ms_),
                 effect.timer_kind, effect.arg};
             Log("timer", self)
@@ -164,7 +167,7 @@ SentMessages LoneNode::KeepOne(const Effects &effects)
                 .Signed("kind", effect.timer_kind)
                 .Number("arg", effect.arg);
         } else if (effect.kind == EFFECT_CANCEL) {
-            if (alarms_.erase(effect.id) > 0)
+            if (timers_.erase(effect.id) > 0)
                 Log("cancel", self).Number("timer", effect.id);
         } else if (effect.kind == EFFECT_REPLY) {
             struct slice values[REPLY_VALUES_MAX];
@@ -179,7 +182,7 @@ SentMessages LoneNode::KeepOne(const Effects &effects)
         } else if (effect.kind == EFFECT_SEND) {
             LogSend(self, effect.to, effect.bytes);
             if (effect.to == self)
-                own_.emplace_back(View(effect.bytes));
+                self_messages_.emplace_back(View(effect.bytes));
             arrivals.emplace_back(effect.to, messages_);
             if (message_decode(&message, effect.bytes) != DYN_OK)
                 continue;
@@ -190,8 +193,8 @@ SentMessages LoneNode::KeepOne(const Effects &effects)
     }
     if (count < effects.count && trace_.On())
         Log("note", self)
-            .Whole("text",
-                   "the power fails before " + LeftUndone(effects, count));
+            .Whole("text", "the power fails before " +
+                               DescribeLostEffect(effects, count));
     for (const auto &[to, number] : arrivals)
         Log("recv", to).Number("from", self).Number("m", number);
     return sent;
@@ -204,39 +207,41 @@ SentMessages LoneNode::Tell(node_id from, const OwnedMessage &message)
 
     LogSend(from, setup_.self, Slice(bytes));
     Log("recv", setup_.self).Number("from", from).Number("m", messages_);
-    return Keep(host_->Message(now_ms_, from, Slice(bytes), &decoded));
+    return ApplyAndDeliver(
+        host_->Message(now_ms_, from, Slice(bytes), &decoded));
 }
 
 SentMessages LoneNode::Wait(uint64_t ms)
 {
     // guards against infinite loops
-    constexpr uint64_t kAlarmsMost = 100 * 1000;
+    constexpr uint64_t kMaxFirings = 100 * 1000;
     const uint64_t until = now_ms_ + ms;
     SentMessages sent;
 
-    for (uint64_t rung = 0;; rung++) {
-        if (rung > kAlarmsMost)
-            t_.Fail("a node waits between its timers",
-                    "within " + std::to_string(ms) + " ms more than " +
-                        std::to_string(kAlarmsMost) + " of its timers rang");
-        auto next = alarms_.end();
+    for (uint64_t fired = 0;; fired++) {
+        if (fired > kMaxFirings)
+            t_.Fail("a node's timers fire at a reasonable rate",
+                    "within " + std::to_string(ms) + " ms, more than " +
+                        std::to_string(kMaxFirings) +
+                        " of the node's timers fired");
+        auto next = timers_.end();
 
-        for (auto at = alarms_.begin(); at != alarms_.end(); ++at)
+        for (auto at = timers_.begin(); at != timers_.end(); ++at)
             if (at->second.at_ms <= until &&
-                (next == alarms_.end() ||
+                (next == timers_.end() ||
                  at->second.at_ms < next->second.at_ms))
                 next = at;
-        if (next == alarms_.end())
+        if (next == timers_.end())
             break;
-        const auto [id, alarm] = *next;
-        alarms_.erase(next);
-        now_ms_ = std::max(now_ms_, alarm.at_ms);
+        const auto [id, timer] = *next;
+        timers_.erase(next);
+        now_ms_ = std::max(now_ms_, timer.at_ms);
         Log("fire", setup_.self)
             .Number("timer", id)
-            .Signed("kind", alarm.kind)
-            .Number("arg", alarm.arg);
+            .Signed("kind", timer.kind)
+            .Number("arg", timer.arg);
         for (const auto &message :
-             Keep(host_->Timer(now_ms_, id, alarm.kind, alarm.arg)))
+             ApplyAndDeliver(host_->Timer(now_ms_, id, timer.kind, timer.arg)))
             sent.push_back(message);
     }
     now_ms_ = until;
@@ -246,72 +251,72 @@ SentMessages LoneNode::Wait(uint64_t ms)
 OwnedMessage LoneNode::Ask(node_id from, const OwnedMessage &message,
                            const std::string &rule)
 {
-    std::vector<OwnedMessage> answers;
+    std::vector<OwnedMessage> replies;
 
     for (const auto &[to, sent] : Tell(from, message))
         if (to == from)
-            answers.push_back(sent);
-    if (answers.size() != 1)
-        t_.Fail(rule, std::string("asked \"") + message_label(message.kind) +
-                          "\" about " + Quoted(message.key) +
-                          ", the replica sends " +
-                          Count(answers.size(), "answer") +
-                          " in the handler, not one");
-    return answers[0];
+            replies.push_back(sent);
+    if (replies.size() != 1)
+        t_.Fail(rule, std::string("in response to \"") +
+                          message_label(message.kind) + "\" for " +
+                          Quoted(message.key) + ", the replica sent " +
+                          Count(replies.size(), "reply message") +
+                          " from the handler instead of exactly one");
+    return replies[0];
 }
 
-std::optional<int> LoneNode::Say(node_id who, uint32_t weight)
+std::optional<int> LoneNode::SendCommand(node_id who, uint32_t weight)
 {
     const std::string bytes = AdminCommandBytes(who, weight);
 
     Log("note", setup_.self).Whole("text", AdminCommandText(who, weight));
-    Keep(host_->Request(now_ms_, ++requests_, Slice(bytes)));
+    ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
     if (replied_)
         Log("note", setup_.self)
-            .Whole("text", "answers " + CodeName(*replied_));
+            .Whole("text", "replies with " + CodeName(*replied_));
     return replied_;
 }
 
 SentMessages LoneNode::Get(const std::string &key)
 {
-    request asked = {};
+    request client_request = {};
 
-    asked.kind = REQUEST_GET;
-    asked.key = Slice(key);
-    const std::string bytes = RequestBytes(asked);
+    client_request.kind = REQUEST_GET;
+    client_request.key = Slice(key);
+    const std::string bytes = RequestBytes(client_request);
     Log("note", setup_.self)
-        .Whole("text", "a client asks: get \"" + TraceBytes(key) + "\"");
-    return Keep(host_->Request(now_ms_, ++requests_, Slice(bytes)));
+        .Whole("text", "client request: get \"" + TraceBytes(key) + "\"");
+    return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
 }
 
 SentMessages LoneNode::Put(const std::string &key, const std::string &value)
 {
-    request asked = {};
+    request client_request = {};
 
-    asked.kind = REQUEST_PUT;
-    asked.key = Slice(key);
-    asked.value = Slice(value);
-    const std::string bytes = RequestBytes(asked);
+    client_request.kind = REQUEST_PUT;
+    client_request.key = Slice(key);
+    client_request.value = Slice(value);
+    const std::string bytes = RequestBytes(client_request);
     Log("note", setup_.self)
-        .Whole("text", "a client asks: put \"" + TraceBytes(key) + "\" \"" +
+        .Whole("text", "client request: put \"" + TraceBytes(key) + "\" \"" +
                            TraceBytes(value) + "\"");
-    return Keep(host_->Request(now_ms_, ++requests_, Slice(bytes)));
+    return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
 }
 
 std::optional<int> LoneNode::SayJoins(node_id who, uint32_t weight)
 {
-    return Say(who, weight);
+    return SendCommand(who, weight);
 }
 
 std::optional<int> LoneNode::SayLeaves(node_id who)
 {
-    return Say(who, 0);
+    return SendCommand(who, 0);
 }
 
 void LoneNode::LiveAgain()
 {
     host_.reset();
-    alarms_.clear();
+    timers_.clear();
     Log("crash", setup_.self).Number("lost", 0);
     Open();
 }
@@ -328,9 +333,9 @@ size_t LoneNode::TellMany(node_id from,
     Log("note", setup_.self).Whole("text", line);
     trace_.Record(false);
     host_->Messages(now_ms_, from, bytes, [&](const Effects &effects) {
-        sent += KeepOne(effects).size();
+        sent += ApplyEffects(effects).size();
     });
-    sent += Keep({}).size();
+    sent += ApplyAndDeliver({}).size();
     trace_.Record(t_.Tracing());
     return sent;
 }
@@ -351,8 +356,8 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
 
     if (const int code = host->Open(setup, 1000, 1, stored, &effects);
         code != DYN_OK)
-        throw OpenViolation("a node opens again with what it has stored", setup,
-                            code, effects);
+        throw OpenViolation("a node can reopen its own store", setup, code,
+                            effects);
     for (const std::string &key : keys) {
         OwnedMessage ask;
         int decoded = DYN_OK;
@@ -364,12 +369,12 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
         held.emplace_back();
         effects = host->Message(1000, setup.self, Slice(bytes), &decoded);
         for (size_t i = 0; i < effects.count; i++) {
-            message answer = {};
+            message response = {};
 
             if (effects.list[i].kind == EFFECT_SEND &&
-                message_decode(&answer, effects.list[i].bytes) == DYN_OK &&
-                answer.kind == reply)
-                held.back() = Owned(answer);
+                message_decode(&response, effects.list[i].bytes) == DYN_OK &&
+                response.kind == reply)
+                held.back() = Owned(response);
         }
     }
     host->Close();
@@ -394,7 +399,7 @@ int CodeOfOpen(const NodeSetup &setup, const Entries &stored)
     const int code = host->Open(setup, 1000, 1, stored, &effects);
 
     if (code == DYN_ETODO)
-        throw OpenViolation("open is written", setup, code, effects);
+        throw OpenViolation("open is implemented", setup, code, effects);
     if (code == DYN_OK)
         host->Close();
     return code;
@@ -408,33 +413,36 @@ void ExpectOpenKeepsToRanges(Trial &t, const NodeSetup &good)
 
         change(&setup);
         t.ExpectCode(code, CodeOfOpen(setup),
-                     std::string("open of a configuration ") + of);
+                     std::string("open with a configuration ") + of);
     };
 
-    expect(DYN_OK, "in its ranges", [](NodeSetup *) {});
-    expect(DYN_OK, "of a single node", [](NodeSetup *s) {
+    expect(DYN_OK, "that is valid", [](NodeSetup *) {});
+    expect(DYN_OK, "that has a single node", [](NodeSetup *s) {
         s->members = {2};
         s->n = s->r = s->w = 1;
     });
-    expect(DYN_OK, "with f = 9, which is ignored",
+    expect(DYN_OK, "that has f = 9, which is ignored,",
            [](NodeSetup *s) { s->f = 9; });
-    expect(DYN_OK, "with R + W <= N", [](NodeSetup *s) { s->r = s->w = 1; });
-    expect(DYN_EINVAL, "with n = 0", [](NodeSetup *s) { s->n = 0; });
-    expect(DYN_EINVAL, "with n above the members",
+    expect(DYN_OK, "that has R + W <= N",
+           [](NodeSetup *s) { s->r = s->w = 1; });
+    expect(DYN_EINVAL, "that has n = 0", [](NodeSetup *s) { s->n = 0; });
+    expect(DYN_EINVAL, "in which n exceeds the number of members",
            [](NodeSetup *s) { s->n = 5; });
-    expect(DYN_EINVAL, "with r = 0", [](NodeSetup *s) { s->r = 0; });
-    expect(DYN_EINVAL, "with r above n", [](NodeSetup *s) { s->r = 4; });
-    expect(DYN_EINVAL, "with w = 0", [](NodeSetup *s) { s->w = 0; });
-    expect(DYN_EINVAL, "with w above n", [](NodeSetup *s) { s->w = 4; });
-    expect(DYN_EINVAL, "with retry_ms = 0",
+    expect(DYN_EINVAL, "that has r = 0", [](NodeSetup *s) { s->r = 0; });
+    expect(DYN_EINVAL, "that has r > n", [](NodeSetup *s) { s->r = 4; });
+    expect(DYN_EINVAL, "that has w = 0", [](NodeSetup *s) { s->w = 0; });
+    expect(DYN_EINVAL, "that has w > n", [](NodeSetup *s) { s->w = 4; });
+    expect(DYN_EINVAL, "that has retry_ms = 0",
            [](NodeSetup *s) { s->retry_ms = 0; });
-    expect(DYN_EINVAL, "with give_up_ms = 0",
+    expect(DYN_EINVAL, "that has give_up_ms = 0",
            [](NodeSetup *s) { s->give_up_ms = 0; });
-    expect(DYN_EINVAL, "without self", [](NodeSetup *s) { s->self = 9; });
-    expect(DYN_EINVAL, "whose members do not ascend", [](NodeSetup *s) {
-        s->members = {1, 3, 2, 4};
-    });
-    expect(DYN_EINVAL, "with a member twice", [](NodeSetup *s) {
+    expect(DYN_EINVAL, "in which self is not a member",
+           [](NodeSetup *s) { s->self = 9; });
+    expect(DYN_EINVAL, "whose members are not in ascending order",
+           [](NodeSetup *s) {
+               s->members = {1, 3, 2, 4};
+           });
+    expect(DYN_EINVAL, "that lists a member twice", [](NodeSetup *s) {
         s->members = {1, 2, 2, 4};
     });
     expect(DYN_EINVAL, "whose ring has no tokens",

@@ -51,7 +51,7 @@ class LoneNode
     // effects. Call LiveAgain after that handler.
     void FailAfter(size_t effects)
     {
-        effects_most_ = effects;
+        effect_limit_ = effects;
     }
     // These deliver an administrator's join or leave command. They return the
     // reply's code, or nullopt if the node does not reply immediately.
@@ -70,7 +70,7 @@ class LoneNode
     }
 
   private:
-    struct Alarm {
+    struct PendingTimer {
         uint64_t at_ms = 0;
         int kind = 0;
         uint64_t arg = 0;
@@ -82,11 +82,11 @@ class LoneNode
     std::unique_ptr<NodeHost> host_;
     Entries stored_;
     uint64_t now_ms_ = kBeginMs, messages_ = 0, events_ = 0, requests_ = 0;
-    size_t effects_most_ = SIZE_MAX;
-    std::deque<std::string> own_; // undelivered messages to itself
-    size_t weight_ = 0;           // total size of all effects, in bytes
-    std::optional<int> replied_;  // the last handler's reply code
-    std::map<uint64_t, Alarm> alarms_;
+    size_t effect_limit_ = SIZE_MAX;
+    std::deque<std::string> self_messages_; // undelivered messages to itself
+    size_t effect_bytes_ = 0;    // total size of all effects, in bytes
+    std::optional<int> replied_; // the last handler's reply code
+    std::map<uint64_t, PendingTimer> timers_;
     std::map<node_id, uint64_t> sent_; // the last message to each node
 
     static constexpr uint64_t kBeginMs = 1000;
@@ -95,11 +95,11 @@ class LoneNode
     TraceLog::Line Log(const char *kind, node_id node);
     void LogSend(node_id from, node_id to, slice bytes);
     void Open();
-    std::optional<int> Say(node_id who, uint32_t weight);
+    std::optional<int> SendCommand(node_id who, uint32_t weight);
     // Applies a handler's effects and delivers the node's messages to itself.
     // Returns all the messages that the node sent.
-    SentMessages Keep(const Effects &effects);
-    SentMessages KeepOne(const Effects &effects);
+    SentMessages ApplyAndDeliver(const Effects &effects);
+    SentMessages ApplyEffects(const Effects &effects);
 };
 
 // Opens a temporary node on a copy of `stored`, and sends it a message of kind

@@ -59,7 +59,7 @@ class NodeHost
     virtual int Open(const NodeSetup &setup, uint64_t now_ms,
                      uint64_t random_seed, const Entries &store,
                      Effects *effects) = 0;
-    virtual Effects Request(uint64_t now_ms, uint64_t request, slice asked) = 0;
+    virtual Effects Request(uint64_t now_ms, uint64_t request, slice req) = 0;
     // Sets *decoded to the result of decoding the message.
     virtual Effects Message(uint64_t now_ms, node_id from, slice message,
                             int *decoded) = 0;
@@ -89,23 +89,24 @@ inline std::string_view View(slice bytes)
     return {reinterpret_cast<const char *>(bytes.data), bytes.size};
 }
 
-constexpr size_t kTimersMost = 10 * 1000; // pending timers per node
+constexpr size_t kMaxTimers = 10 * 1000; // pending timers per node
 // A test whose nodes store and send more data than this is assumed to be in an
 // infinite loop.
-constexpr size_t kKeptMost = 128 << 20; // bytes
+constexpr size_t kMaxRetainedBytes = 128 << 20; // bytes
 // The limit on the size of a trace. Building a failure report takes many times
 // as much memory as the trace.
-constexpr size_t kTraceMost = 128 << 20; // bytes
+constexpr size_t kMaxTraceBytes = 128 << 20; // bytes
 
 // Returns an estimate of the memory that the judge needs to keep these effects,
 // in bytes.
 inline size_t WeightOf(const Effects &effects)
 {
-    constexpr size_t kEach = 512; // overhead of an OwnedMessage
+    constexpr size_t kPerEffect = 512; // overhead of an OwnedMessage
     size_t weight = 0;
 
     for (size_t i = 0; i < effects.count; i++)
-        weight += kEach + effects.list[i].key.size + effects.list[i].bytes.size;
+        weight +=
+            kPerEffect + effects.list[i].key.size + effects.list[i].bytes.size;
     return weight;
 }
 

@@ -21,19 +21,21 @@ std::string DescribeOpenFailure(const NodeSetup &setup, int code,
                                 const Effects &effects,
                                 const std::string &subject)
 {
-    const std::string text = subject + " gives " + CodeName(code);
+    const std::string text = subject + " returned " + CodeName(code);
 
     if (const auto note = LastNote(effects))
-        return text + ", and notes: " + *note;
+        return text + "; its last note was: " + *note;
     if (code == DYN_ETODO)
-        return text + ": the program \"" + setup.program + "\" does not open";
+        return text + ": the program \"" + setup.program +
+               "\" is not fully implemented yet";
     return text;
 }
 
 // Provided C code names the function that returned an error in a note of the
 // form "FUNCTION fails" or "FUNCTION of FILE.c fails". Students already have
 // that code, so the format is part of the released interface. It is written by
-// dynamo/coordinator.h and the provided nodes of labs 1 and 4, and parsed only here.
+// dynamo/coordinator.h and the provided nodes of labs 1 and 4, and parsed only
+// here.
 Unimplemented UnimplementedInOpen(const NodeSetup &setup,
                                   const Effects &effects)
 {

@@ -9,8 +9,8 @@
 namespace judge
 {
 
-// Returns "open gives DYN_EINVAL (...)" followed by the node's last note, if any.
-// `subject` replaces the word "open".
+// Returns "open returned DYN_EINVAL (...)" followed by the node's last note, if
+// any. `subject` replaces the word "open".
 std::string DescribeOpenFailure(const NodeSetup &setup, int code,
                                 const Effects &effects,
                                 const std::string &subject = "open");

@@ -7,31 +7,31 @@ extern "C" {
 namespace judge
 {
 
-std::string RequestBytes(const request &asked)
+std::string RequestBytes(const request &req)
 {
-    std::string bytes(request_encode(&asked, nullptr, 0), '\0');
+    std::string bytes(request_encode(&req, nullptr, 0), '\0');
 
-    request_encode(&asked, reinterpret_cast<uint8_t *>(bytes.data()),
+    request_encode(&req, reinterpret_cast<uint8_t *>(bytes.data()),
                    bytes.size());
     return bytes;
 }
 
 std::string AdminCommandBytes(node_id who, uint32_t weight)
 {
-    request asked = {};
+    request req = {};
 
-    asked.kind = weight == 0 ? REQUEST_LEAVE : REQUEST_JOIN;
-    asked.node = who;
-    asked.weight = weight;
-    return RequestBytes(asked);
+    req.kind = weight == 0 ? REQUEST_LEAVE : REQUEST_JOIN;
+    req.node = who;
+    req.weight = weight;
+    return RequestBytes(req);
 }
 
 std::string AdminCommandText(node_id who, uint32_t weight)
 {
     const std::string node = std::to_string(who);
 
-    return weight == 0 ? "an administrator says: " + node + " leaves"
-                       : "an administrator says: " + node + " joins, weight " +
+    return weight == 0 ? "administrator command: " + node + " leaves"
+                       : "administrator command: " + node + " joins, weight " +
                              std::to_string(weight);
 }
 

@@ -9,7 +9,7 @@
 namespace judge
 {
 
-std::string RequestBytes(const request &asked);
+std::string RequestBytes(const request &req);
 
 // Encodes a command to add the node `who`, or to remove it if `weight` is 0.
 std::string AdminCommandBytes(node_id who, uint32_t weight);

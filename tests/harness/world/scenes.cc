@@ -14,15 +14,15 @@ namespace judge
 namespace
 {
 
-std::string Said(const Operation &operation)
+std::string DescribeResult(const Operation &operation)
 {
     if (operation.returned == kNever)
-        return Told(operation) + " has no answer";
+        return Told(operation) + " is still pending";
     if (operation.code != DYN_OK)
-        return Told(operation) + " is answered " + CodeName(operation.code);
+        return Told(operation) + " returned " + CodeName(operation.code);
     if (operation.is_put)
-        return Told(operation) + " is answered DYN_OK";
-    return Told(operation) + " finds " + Outcome(operation);
+        return Told(operation) + " returned DYN_OK";
+    return Told(operation) + " returned " + Outcome(operation);
 }
 
 } // namespace
@@ -158,25 +158,25 @@ void ExpectAnswer(World *world, int op, int code, const std::string &rule,
 
     if (operation.returned == kNever || operation.code != code)
         world->Break(rule,
-                     Said(operation) + "; expected was " + CodeName(code) +
-                         (about.empty() ? "" : ". " + about),
+                     DescribeResult(operation) + "; expected " +
+                         CodeName(code) + (about.empty() ? "" : ". " + about),
                      {op});
 }
 
 void Await(World *world, int op, uint64_t ms)
 {
-    constexpr uint64_t kOnItsWayMs = 20;
+    constexpr uint64_t kDeliveryMs = 20;
     uint64_t waited = 0;
 
     while (waited < ms && OperationOf(*world, op).returned == kNever) {
         world->Quiet(1);
         waited++;
     }
-    world->Quiet(std::min(kOnItsWayMs, ms - waited));
+    world->Quiet(std::min(kDeliveryMs, ms - waited));
 }
 
 void ExpectWithin(World *world, uint64_t ms, uint64_t pause_ms,
-                  const std::function<Finding()> &look)
+                  const std::function<Finding()> &check)
 {
     uint64_t waited = 0, paused = 0;
 
@@ -188,12 +188,12 @@ void ExpectWithin(World *world, uint64_t ms, uint64_t pause_ms,
         waited += step;
         paused = world->Writes() == writes ? paused + step : 0;
         if (paused >= pause_ms && waited < ms) {
-            if (look().verdict == Finding::Verdict::Holds)
+            if (check().verdict == Finding::Verdict::Holds)
                 return;
             paused = 0;
         }
     }
-    world->Expect(look());
+    world->Expect(check());
 }
 
 void ExpectFound(World *world, int op, const std::optional<std::string> &value,
@@ -208,7 +208,7 @@ void ExpectFound(World *world, int op, const std::optional<std::string> &value,
     if (get.returned == kNever || get.code != DYN_OK ||
         get.values != expected.values)
         world->Break(rule,
-                     Said(get) + "; expected was " + Outcome(expected) +
+                     DescribeResult(get) + "; expected " + Outcome(expected) +
                          (value && get.values.size() == 1
                               ? " (" + std::to_string(get.values[0].size()) +
                                     " bytes, expected " +
@@ -227,7 +227,8 @@ void ExpectPending(World *world, int op, const std::string &rule,
     if (also)
         ops.push_back(*also);
     world->Break(rule,
-                 Said(OperationOf(*world, op)) + "; expected was no answer yet",
+                 DescribeResult(OperationOf(*world, op)) +
+                     "; expected it to be still pending",
                  ops);
 }
 

@@ -54,7 +54,7 @@ void Await(World *world, int op, uint64_t ms);
 // that takes longer than `ms`. Since `check` may be slow, it is called only
 // after `pause_ms` without any writes, and at the deadline.
 void ExpectWithin(World *world, uint64_t ms, uint64_t pause_ms,
-                  const std::function<Finding()> &look);
+                  const std::function<Finding()> &check);
 // Checks that a get has returned `value`, or no value if `value` is nullopt.
 void ExpectFound(World *world, int op, const std::optional<std::string> &value,
                  const std::string &rule);

@@ -12,7 +12,7 @@ namespace
 {
 
 // In bytes; enough for a dozen versions with long clocks.
-constexpr size_t kWordsMost = 4000;
+constexpr size_t kMaxSetText = 4000;
 
 // Reads big-endian numbers and byte strings. Reading past the end sets an error
 // flag.
@@ -29,7 +29,7 @@ class Bytes
     std::string_view Take(uint64_t size)
     {
         if (size > left_.size()) {
-            ended_early_ = true;
+            truncated_ = true;
             return {};
         }
         const std::string_view taken = left_.substr(0, size);
@@ -38,16 +38,16 @@ class Bytes
     }
     bool Good() const
     {
-        return !ended_early_;
+        return !truncated_;
     }
     bool AtEnd() const
     {
-        return !ended_early_ && left_.empty();
+        return !truncated_ && left_.empty();
     }
 
   private:
     std::string_view left_;
-    bool ended_early_ = false;
+    bool truncated_ = false;
 };
 
 using Counters = std::map<uint64_t, uint64_t>; // by node
@@ -138,14 +138,14 @@ std::string SetText(slice bytes)
         return "none";
     if (const auto text = AnySetText(all))
         return *text;
-    return std::to_string(all.size()) + " bytes that are no set";
+    return std::to_string(all.size()) + " bytes (not a valid set)";
 }
 
-std::optional<std::string> SetWords(std::string_view bytes)
+std::optional<std::string> ShortSetText(std::string_view bytes)
 {
     const auto text = AnySetText(bytes);
 
-    if (!text || text->empty() || text->size() > kWordsMost)
+    if (!text || text->empty() || text->size() > kMaxSetText)
         return std::nullopt;
     return text;
 }

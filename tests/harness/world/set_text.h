@@ -18,7 +18,7 @@ std::string SetText(slice bytes);
 
 // Like SetText, but returns nullopt if the set is invalid, empty or too long to
 // show.
-std::optional<std::string> SetWords(std::string_view bytes);
+std::optional<std::string> ShortSetText(std::string_view bytes);
 
 // Returns the values in an encoded set, or an empty list if the encoding is
 // invalid.

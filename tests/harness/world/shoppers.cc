@@ -114,8 +114,8 @@ int GetValues(World *world, uint32_t node, const std::string &key,
                 ops.insert(put.id);
         }
         world->Break(rule,
-                     Told(seen) + " finds " + Outcome(seen) +
-                         "; expected was " + Outcome(expected),
+                     Told(seen) + " returned " + Outcome(seen) + "; expected " +
+                         Outcome(expected),
                      {ops.begin(), ops.end()});
     }
     return op;

@@ -59,31 +59,31 @@ int StudentProgram::Open()
 #include "dynamo/config.def"
     for (const json &last : {json(setup_.disk), json(kNowMs), json(1), store})
         arguments.push_back(last);
-    const json &answer =
-        t_.Host().Call("open of the program \"" + setup_.program + "\"",
-                       "node_open", arguments);
-    const int code = AnswerCode(answer, 0);
-    Served nobody;
-    std::vector<Sent> nothing;
+    const json &response = t_.Host().Call(
+        "open the program \"" + setup_.program + "\"", "node_open", arguments);
+    const int code = AnswerCode(response, 0);
+    Served ignored_result;
+    std::vector<Sent> ignored_messages;
 
     t_.Host().Answered(CodeText(code));
     if (code == DYN_OK)
-        Take(AnswerBytes(answer, 3), &nobody, &nothing);
+        ApplyEffects(AnswerBytes(response, 3), &ignored_result,
+                     &ignored_messages);
     if (code == DYN_ETODO)
         t_.SawUnimplemented(
-            UnimplementedInEncodedOpen(setup_, AnswerBytes(answer, 3)));
+            UnimplementedInEncodedOpen(setup_, AnswerBytes(response, 3)));
     return code;
 }
 
 void StudentProgram::Close()
 {
-    t_.Host().Call("close of the node", "node_close", json::array());
+    t_.Host().Call("close the node", "node_close", json::array());
     t_.Host().Answered("done");
 }
 
 // Applies a handler's effects, and appends its outgoing messages to *sent.
-void StudentProgram::Take(const std::vector<uint8_t> &bytes, Served *served,
-                          std::vector<Sent> *sent)
+void StudentProgram::ApplyEffects(const std::vector<uint8_t> &bytes,
+                                  Served *served, std::vector<Sent> *sent)
 {
     effect_list effects = {};
     size_t count = 0;
@@ -121,40 +121,40 @@ void StudentProgram::Handle(const std::string &text,
 {
     const bool before = served->replied.has_value();
 
-    Take(AnswerBytes(t_.Host().Call(text, function, arguments), 1), served,
-         sent);
+    ApplyEffects(AnswerBytes(t_.Host().Call(text, function, arguments), 1),
+                 served, sent);
     t_.Host().Answered(
         "sends " + std::to_string(sent->size()) + " messages" +
         (before || !served->replied
              ? ""
-             : ", answers the client " + CodeText(*served->replied)));
+             : ", replies to the client with " + CodeText(*served->replied)));
 }
 
 StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
                                                     int count)
 {
-    request asked = {};
-    Questions questions;
+    request incoming = {};
+    Questions requests;
     std::vector<Sent> sent;
     Served served;
-    message said = {};
+    message decoded = {};
 
-    asked.kind = REQUEST_GET;
-    asked.key = Slice(key);
-    const json bytes = Binary(RequestBytes(asked));
-    t_.Host().Remark(count == 1
-                         ? "a client asks: get " + key
-                         : std::to_string(count) + " clients ask: get " + key);
+    incoming.kind = REQUEST_GET;
+    incoming.key = Slice(key);
+    const json bytes = Binary(RequestBytes(incoming));
+    t_.Host().Remark(count == 1 ? "client request: get " + key
+                                : std::to_string(count) +
+                                      " client requests: get " + key);
     for (int i = 0; i < count; i++)
-        Take(AnswerBytes(
-                 t_.Host().Quiet("node_request",
-                                 json::array({kNowMs, ++requests_, bytes})),
-                 1),
-             &served, &sent);
+        ApplyEffects(AnswerBytes(t_.Host().Quiet(
+                                     "node_request",
+                                     json::array({kNowMs, ++requests_, bytes})),
+                                 1),
+                     &served, &sent);
     for (const Sent &one : sent)
-        if (message_decode(&said, Slice(one.message)) == DYN_OK)
-            questions.insert({one.to, said.operation});
-    return questions;
+        if (message_decode(&decoded, Slice(one.message)) == DYN_OK)
+            requests.insert({one.to, decoded.operation});
+    return requests;
 }
 
 std::optional<int> StudentProgram::Tell(node_id from,
@@ -163,8 +163,8 @@ std::optional<int> StudentProgram::Tell(node_id from,
     Served served;
     std::vector<Sent> sent;
 
-    Handle("node " + std::to_string(from) + " tells it \"" +
-               message_label(message.kind) + "\" to operation " +
+    Handle("node " + std::to_string(from) + " sends the node \"" +
+               message_label(message.kind) + "\" for operation " +
                std::to_string(message.operation),
            "node_message",
            json::array({kNowMs, from, Binary(BytesOf(message))}), &served,
@@ -173,65 +173,66 @@ std::optional<int> StudentProgram::Tell(node_id from,
 }
 
 // Returns the reply that a peer with an empty store would send, if any.
-static std::optional<OwnedMessage> AnswerTo(const message &asked)
+static std::optional<OwnedMessage> EmptyPeerReply(const message &incoming)
 {
-    OwnedMessage answer;
+    OwnedMessage response;
 
-    answer.operation = asked.operation;
-    answer.key = View(asked.key);
-    if (asked.kind == MESSAGE_ASK_VERSION)
-        answer.kind = MESSAGE_VERSION;
-    else if (asked.kind == MESSAGE_READ)
-        answer.kind = MESSAGE_VALUE;
-    else if (asked.kind == MESSAGE_STORE)
-        answer.kind = MESSAGE_STORED;
-    else if (asked.kind == MESSAGE_ASK_VERSIONS)
-        answer.kind = MESSAGE_VERSIONS;
-    else if (asked.kind == MESSAGE_MERGE)
-        answer.kind = MESSAGE_MERGED;
-    else if (asked.kind == MESSAGE_FORWARD)
-        answer.kind = MESSAGE_FORWARDED;
+    response.operation = incoming.operation;
+    response.key = View(incoming.key);
+    if (incoming.kind == MESSAGE_ASK_VERSION)
+        response.kind = MESSAGE_VERSION;
+    else if (incoming.kind == MESSAGE_READ)
+        response.kind = MESSAGE_VALUE;
+    else if (incoming.kind == MESSAGE_STORE)
+        response.kind = MESSAGE_STORED;
+    else if (incoming.kind == MESSAGE_ASK_VERSIONS)
+        response.kind = MESSAGE_VERSIONS;
+    else if (incoming.kind == MESSAGE_MERGE)
+        response.kind = MESSAGE_MERGED;
+    else if (incoming.kind == MESSAGE_FORWARD)
+        response.kind = MESSAGE_FORWARDED;
     else
         return std::nullopt;
-    if (asked.kind == MESSAGE_STORE)
-        answer.version = asked.version;
-    return answer;
+    if (incoming.kind == MESSAGE_STORE)
+        response.version = incoming.version;
+    return response;
 }
 
 StudentProgram::Served
 StudentProgram::Serve(const std::string &key,
                       const std::optional<std::string> &value)
 {
-    constexpr size_t kMost = 1000; // guards against infinite loops
-    request asked = {};
+    constexpr size_t kLimit = 1000; // guards against infinite loops
+    request incoming = {};
     Served served;
     std::vector<Sent> sent;
 
-    asked.kind = value ? REQUEST_PUT : REQUEST_GET;
-    asked.key = Slice(key);
-    asked.value = Slice(value ? *value : "");
-    Handle(std::string("a client asks: ") + (value ? "put " : "get ") + key,
+    incoming.kind = value ? REQUEST_PUT : REQUEST_GET;
+    incoming.key = Slice(key);
+    incoming.value = Slice(value ? *value : "");
+    Handle(std::string("client request: ") + (value ? "put " : "get ") + key,
            "node_request",
-           json::array({kNowMs, ++requests_, Binary(RequestBytes(asked))}),
+           json::array({kNowMs, ++requests_, Binary(RequestBytes(incoming))}),
            &served, &sent);
-    for (size_t i = 0; i < sent.size() && i < kMost; i++) {
+    for (size_t i = 0; i < sent.size() && i < kLimit; i++) {
         const Sent one = sent[i];
         std::string bytes = one.message;
-        message said = {};
+        message decoded = {};
 
-        if (message_decode(&said, Slice(one.message)) != DYN_OK)
+        if (message_decode(&decoded, Slice(one.message)) != DYN_OK)
             continue;
         if (one.to != setup_.self) {
-            const std::optional<OwnedMessage> answer = AnswerTo(said);
+            const std::optional<OwnedMessage> response =
+                EmptyPeerReply(decoded);
 
-            if (!answer)
+            if (!response)
                 continue;
-            bytes = BytesOf(*answer);
-            message_decode(&said, Slice(bytes));
+            bytes = BytesOf(*response);
+            message_decode(&decoded, Slice(bytes));
         }
         std::vector<Sent> more;
-        Handle("node " + std::to_string(one.to) + " tells it \"" +
-                   message_label(said.kind) + "\"",
+        Handle("node " + std::to_string(one.to) + " sends the node \"" +
+                   message_label(decoded.kind) + "\"",
                "node_message", json::array({kNowMs, one.to, Binary(bytes)}),
                &served, &more);
         sent.insert(sent.end(), more.begin(), more.end());
@@ -241,12 +242,12 @@ StudentProgram::Serve(const std::string &key,
 
 // Runs `action` repeatedly, failing its first allocation, then its second, and
 // so on, until it completes without a failed allocation.
-static void WithEachFailing(Trial &t, const std::function<void()> &action)
+static void FailEachAllocation(Trial &t, const std::function<void()> &action)
 {
-    constexpr uint64_t kMost = 500;
+    constexpr uint64_t kLimit = 500;
     bool failed = true;
 
-    for (uint64_t nth = 1; failed && nth <= kMost; nth++) {
+    for (uint64_t nth = 1; failed && nth <= kLimit; nth++) {
         t.FailAllocation(nth);
         action();
         failed = t.Host().Quiet("heap_count", json::array())[0] >= nth;
@@ -262,45 +263,46 @@ void ExpectBearsNoMemory(Trial &t, const NodeSetup &setup,
     StudentProgram node(t, setup);
     std::string key;
 
-    WithEachFailing(t, [&] {
+    FailEachAllocation(t, [&] {
         const int code = node.Open();
 
         t.Expect(code == DYN_OK || code == DYN_ENOMEM,
-                 "open gives DYN_OK or DYN_ENOMEM", CodeName(code));
+                 "open returns DYN_OK or DYN_ENOMEM", CodeName(code));
         if (code == DYN_OK)
             node.Close();
     });
-    t.ExpectCode(DYN_OK, node.Open(), "open, with memory again");
+    t.ExpectCode(DYN_OK, node.Open(), "open, once memory is available again,");
     for (const bool put : {true, false}) {
         const auto serve = [&] {
             key = put ? next_key() : key;
             return node.Serve(key, put ? std::optional<std::string>("a")
                                        : std::nullopt);
         };
-        WithEachFailing(t, [&] {
+        FailEachAllocation(t, [&] {
             const StudentProgram::Served served = serve();
             const int code = served.replied.value_or(DYN_OK);
 
             t.Expect((served.replied || served.waits) &&
                          (code == DYN_OK || code == DYN_ENOMEM ||
                           codes.count(code) > 0),
-                     "the client is answered DYN_OK or DYN_ENOMEM, or the node "
-                     "waits to ask again",
-                     served.replied ? CodeName(code)
-                                    : "there is no answer, and no timer");
+                     "the node replies with DYN_OK or DYN_ENOMEM, or sets a "
+                     "timer to retry",
+                     served.replied
+                         ? CodeName(code)
+                         : "the node neither replied nor set a timer");
         });
         t.ExpectCode(DYN_OK, serve().replied.value_or(DYN_EUNAVAILABLE),
-                     "the next request, with memory again,");
+                     "the next request, once memory is available again,");
     }
     for (OwnedMessage &message : messages)
-        WithEachFailing(t, [&] {
+        FailEachAllocation(t, [&] {
             message.operation++;
             (void)node.Tell(setup.members.back(), message);
         });
     t.ExpectCode(
         DYN_OK,
         node.Serve(key, std::nullopt).replied.value_or(DYN_EUNAVAILABLE),
-        "a get after that, with memory again,");
+        "a final get, once memory is available again,");
     node.Close();
 }
 

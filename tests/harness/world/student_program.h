@@ -51,8 +51,8 @@ class StudentProgram
         node_id to;
         std::string message;
     };
-    void Take(const std::vector<uint8_t> &effects, Served *served,
-              std::vector<Sent> *sent);
+    void ApplyEffects(const std::vector<uint8_t> &effects, Served *served,
+                      std::vector<Sent> *sent);
     void Handle(const std::string &text, const std::string &function,
                 const nlohmann::json &arguments, Served *served,
                 std::vector<Sent> *sent);

@@ -54,7 +54,7 @@ std::vector<std::string> PrintedNotes(const std::string &printed)
     if (lines >= kLines)
         notes.push_back(kPrints +
                         ("and " + std::to_string(lines - kLines + 1)) +
-                        " lines more");
+                        " more lines");
     return notes;
 }
 

@@ -81,8 +81,8 @@ class TraceLog
 // \xNN, and the input is truncated to 60 bytes.
 std::string TraceBytes(std::string_view bytes);
 
-// What a node printed in one handler, as the texts of notes: a line each, 20 at most.
-// Each begins with kPrints (trace/format.h).
+// Splits the output of one handler into at most 20 notes, one per line. Each
+// note starts with kPrints (trace/format.h).
 std::vector<std::string> PrintedNotes(const std::string &printed);
 
 // Returns `text` as a JSON string literal, including the quotes.

@@ -18,13 +18,14 @@ namespace
 
 // Truncates a long description. A set of versions with long clocks could
 // otherwise fill several pages.
-std::string Cut(const std::string &words)
+std::string Truncate(const std::string &words)
 {
-    constexpr size_t kMost = 240;
+    constexpr size_t kMaxLength = 240;
 
-    return words.size() <= kMost ? words
-                                 : words.substr(0, kMost) + "...(" +
-                                       std::to_string(words.size()) + " bytes)";
+    return words.size() <= kMaxLength
+               ? words
+               : words.substr(0, kMaxLength) + "...(" +
+                     std::to_string(words.size()) + " bytes)";
 }
 
 // Formats a range name as a list of numbers, such as "1,2,5".
@@ -43,8 +44,9 @@ std::string PathText(std::string_view path)
 {
     std::string text;
 
-    for (const char half : path)
-        text += half >= 0 && half < 16 ? "0123456789abcdef"[int{half}] : '?';
+    for (const char nibble : path)
+        text +=
+            nibble >= 0 && nibble < 16 ? "0123456789abcdef"[int{nibble}] : '?';
     return text.empty() ? "all" : text;
 }
 
@@ -85,12 +87,12 @@ std::string ChangesText(std::string_view view)
 std::string ViewText(std::string_view view)
 {
     if (!IsView(view))
-        return std::to_string(view.size()) + " bytes that are no view";
+        return std::to_string(view.size()) + " bytes (not a valid view)";
     const std::string text = ChangesText(view);
     if (view.size() == kViewHead)
         return text;
     const std::string_view last = view.substr(view.size() - kViewChange);
-    return text + ", the last: " + std::to_string(NumberAt(last, 0, 8)) +
+    return text + ", ending with " + std::to_string(NumberAt(last, 0, 8)) +
            " by " + std::to_string(NumberAt(last, 8, 4)) + ": " +
            std::to_string(NumberAt(last, 12, 4)) +
            (NumberAt(last, 16, 1) == VIEW_LEAVE
@@ -143,7 +145,7 @@ void LogEntry(TraceLog::Line *line, std::string_view key,
         line->Whole("value", MembersText(value));
     else {
         line->Text("value", value);
-        if (const auto set = SetWords(value))
+        if (const auto set = ShortSetText(value))
             line->Whole("holds", *set);
     }
 }
@@ -177,7 +179,7 @@ void LogMessage(TraceLog::Line *line, slice bytes)
         line->Text("value", View(m.value));
     if (m.kind == MESSAGE_VERSIONS || m.kind == MESSAGE_MERGE ||
         m.kind == MESSAGE_HINT)
-        line->Whole("versions", Cut(SetText(m.versions)));
+        line->Whole("versions", Truncate(SetText(m.versions)));
     if (m.kind == MESSAGE_FORWARDED)
         line->Signed("code", m.code);
     if (m.kind == MESSAGE_HINT || m.kind == MESSAGE_HINTED ||

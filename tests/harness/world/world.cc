@@ -23,7 +23,7 @@ World::World(Trial &t, const Setup &setup)
 
 World::~World()
 {
-    state_->t.KeepRun(state_->trace.Text(), state_->happened, state_->events,
+    state_->t.KeepRun(state_->trace.Text(), state_->fault_log, state_->events,
                       state_->last_moment);
 }
 
@@ -49,21 +49,22 @@ int World::Invoke(uint32_t node, bool is_put, const std::string &key,
                   const std::string &value)
 {
     state_->unfinished++;
-    return state_->Ask(-1, node, is_put, key, value);
+    return state_->StartOperation(-1, node, is_put, key, value);
 }
 
 int World::PutAfter(uint32_t node, const std::string &key,
                     const std::string &value, int get)
 {
     state_->unfinished++;
-    return state_->Ask(-1, node, true, key, value, {get, ContextOf(get)});
+    return state_->StartOperation(-1, node, true, key, value,
+                                  {get, ContextOf(get)});
 }
 
 int World::PutWith(uint32_t node, const std::string &key,
                    const std::string &value, const std::string &context)
 {
     state_->unfinished++;
-    return state_->Ask(-1, node, true, key, value, {{}, context});
+    return state_->StartOperation(-1, node, true, key, value, {{}, context});
 }
 
 int World::Invoke(const Operation &operation, const std::string &context)
@@ -71,7 +72,7 @@ int World::Invoke(const Operation &operation, const std::string &context)
     while (static_cast<int>(state_->clients.size()) <= operation.client)
         Client({});
     state_->unfinished++;
-    return state_->Ask(
+    return state_->StartOperation(
         operation.client, operation.node - 1, operation.is_put, operation.key,
         operation.value,
         {operation.context_of,
@@ -168,7 +169,7 @@ bool World::IsPaused(uint32_t node) const
 // The "status?" handler only sends a reply, so its effects need not be applied.
 std::string World::StatusOf(uint32_t node)
 {
-    State::Node &it = state_->nodes.at(node);
+    State::Node &state = state_->nodes.at(node);
     OwnedMessage request;
     Effects effects;
     message reply = {};
@@ -176,8 +177,8 @@ std::string World::StatusOf(uint32_t node)
 
     request.kind = MESSAGE_ASK_STATUS;
     state_->Guarded(node, [&] {
-        effects = it.host->Message(state_->ClockMs(node), it.id,
-                                   Slice(BytesOf(request)), &decoded);
+        effects = state.host->Message(state_->ClockMs(node), state.id,
+                                      Slice(BytesOf(request)), &decoded);
     });
     if (effects.count > 0)
         (void)message_decode(&reply, effects.list[0].bytes);
@@ -245,14 +246,14 @@ std::string WhereItWas(const std::string &trace, const Finding &finding)
 void World::Expect(const Finding &finding)
 {
     if (finding.verdict == Finding::Verdict::Undecided)
-        throw std::runtime_error("the checker could not decide: " +
+        throw std::runtime_error("the checker could not reach a verdict: " +
                                  finding.text);
     // A stub that fails every put never loses a write, so the checkers alone
     // would let it pass.
     for (const Operation &op : Operations())
         if (op.code == DYN_ETODO)
-            Break("every handler is written",
-                  Told(op) + " is answered DYN_ETODO", {op.id});
+            Break("every handler is implemented",
+                  Told(op) + " returned DYN_ETODO", {op.id});
     if (finding.verdict == Finding::Verdict::Broken) {
         std::string text = finding.text;
 

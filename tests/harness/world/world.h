@@ -57,7 +57,7 @@ struct Faults {
 // Returns a copy of `limits` in which each rate is drawn at random between 0
 // and its limit. If this process was given a fault script and `limits` allows
 // all of the script's faults, the result includes the script.
-Faults DrawFaults(Trial &t, const Faults &most);
+Faults DrawFaults(Trial &t, const Faults &limits);
 
 // How the simulator picks the next event.
 enum class Order {
@@ -215,6 +215,7 @@ class World
     // that field is set, and `context` otherwise.
     int Invoke(const Operation &operation, const std::string &context);
     bool IsPending(int op) const;
+    // Advances virtual time by `ms`, running all events that are due.
     void Quiet(uint64_t ms);
     uint64_t NowUs() const;
     // These send a node an administrator's command to add or remove the node
@@ -274,7 +275,8 @@ class World
 
     // Returns the name of the fault in `line` if `limits` does not allow it, or
     // NULL if the line is allowed.
-    static const char *LacksFor(const NemesisLine &line, const Faults &most);
+    static const char *UnsupportedFault(const NemesisLine &line,
+                                        const Faults &limits);
 
   private:
     struct State;

@@ -10,55 +10,58 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kAgainMs = 50;
+constexpr uint64_t kCommandRetryMs = 50;
 
-bool IsSettled(int code)
+bool IsCommandApplied(int code)
 {
     return code == DYN_OK || code == DYN_EEXIST || code == DYN_ENOENT;
 }
 
 } // namespace
 
-std::optional<int> World::State::Say(uint32_t node, node_id who,
-                                     uint32_t weight)
+std::optional<int> World::State::SendCommand(uint32_t node, node_id who,
+                                             uint32_t weight)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     Effects effects;
 
-    if (it.host == nullptr || it.paused)
+    if (state.host == nullptr || state.paused)
         return std::nullopt;
-    command = it.asked++ * nodes.size() + node + 1;
-    said.reset();
+    command = state.request_count++ * nodes.size() + node + 1;
+    command_result.reset();
     Log("note", node).Whole("text", AdminCommandText(who, weight));
-    Happened(node, What::Command, MixSeed(who, weight), it.depth + 1);
+    RecordNodeEvent(node, EventKind::Command, MixSeed(who, weight),
+                    state.depth + 1);
     events++;
     const std::string bytes = AdminCommandBytes(who, weight);
     Guarded(node, [&] {
-        effects = it.host->Request(ClockMs(node), command, Slice(bytes));
+        effects = state.host->Request(ClockMs(node), command, Slice(bytes));
     });
     Apply(node, effects);
-    joined[who] = said && IsSettled(*said) ? std::optional<bool>(weight > 0)
-                                           : std::nullopt;
-    return said;
+    joined[who] = command_result && IsCommandApplied(*command_result)
+                      ? std::optional<bool>(weight > 0)
+                      : std::nullopt;
+    return command_result;
 }
 
-void World::State::SayNextCommand(size_t number)
+void World::State::RunCommand(size_t number)
 {
-    AdminCommand &it = commands[number];
-    const std::optional<int> code = Say(it.node, it.who, it.weight);
+    AdminCommand &next = commands[number];
+    const std::optional<int> code =
+        SendCommand(next.node, next.who, next.weight);
 
-    if (code && (it.once || IsSettled(*code))) {
+    if (code && (next.once || IsCommandApplied(*code))) {
         assert(unfinished > 0);
         unfinished--;
         return;
     }
-    it.node = (it.node + 1) % setup.nodes;
-    At(now + kAgainMs * kMs, What::Command, 0, number);
+    next.node = (next.node + 1) % setup.nodes;
+    At(now + kCommandRetryMs * kMs, EventKind::Command, 0, number);
 }
 
-void World::State::SayCommandLater(const AdminCommand &command)
+void World::State::ScheduleCommand(const AdminCommand &command)
 {
-    At(now + command.after_ms * kMs, What::Command, 0, commands.size());
+    At(now + command.after_ms * kMs, EventKind::Command, 0, commands.size());
     commands.push_back(command);
     unfinished++;
 }
@@ -66,7 +69,7 @@ void World::State::SayCommandLater(const AdminCommand &command)
 void World::Administrator(std::vector<AdminCommand> commands)
 {
     for (const AdminCommand &command : commands)
-        state_->SayCommandLater(command);
+        state_->ScheduleCommand(command);
 }
 
 std::optional<bool> World::Joined(node_id who) const
@@ -83,12 +86,12 @@ std::optional<bool> World::Joined(node_id who) const
 
 std::optional<int> World::SayJoins(uint32_t node, node_id who, uint32_t weight)
 {
-    return state_->Say(node, who, weight);
+    return state_->SendCommand(node, who, weight);
 }
 
 std::optional<int> World::SayLeaves(uint32_t node, node_id who)
 {
-    return state_->Say(node, who, 0);
+    return state_->SendCommand(node, who, 0);
 }
 
 } // namespace judge

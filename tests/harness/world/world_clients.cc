@@ -24,15 +24,16 @@ void World::State::Finished(int op)
 
 void World::State::Schedule(int client)
 {
-    ClientState &it = clients[client];
+    ClientState &state = clients[client];
 
-    if (it.operations.empty())
+    if (state.operations.empty())
         return;
     if (setup.order == Order::Chosen)
-        MakeReady({now, 0, What::Next, 0, static_cast<uint64_t>(client), 0,
-                   it.depth + 1});
+        MakeReady({now, 0, EventKind::Next, 0, static_cast<uint64_t>(client), 0,
+                   state.depth + 1});
     else
-        At(now + it.operations.front().after_ms * kMs, What::Next, 0, client);
+        At(now + state.operations.front().after_ms * kMs, EventKind::Next, 0,
+           client);
 }
 
 void World::State::Abandon(int op)
@@ -41,19 +42,19 @@ void World::State::Abandon(int op)
 
     assert(operation.returned == kNever);
     Log("abandon").Number("op", op).Signed("client", operation.client);
-    seen += MixSeed(names[op], 1);
+    observed_hash += MixSeed(op_ids[op], 1);
     Finished(op);
 }
 
 void World::State::Next(int client)
 {
-    ClientState &it = clients[client];
+    ClientState &state = clients[client];
 
-    assert(!it.operations.empty());
-    ClientOperation next = it.operations.front();
+    assert(!state.operations.empty());
+    ClientOperation next = state.operations.front();
 
-    if (next.only_read && it.read.count(next.key) == 0) {
-        it.operations.pop_front();
+    if (next.only_read && state.read.count(next.key) == 0) {
+        state.operations.pop_front();
         unfinished--;
         Schedule(client);
         return;
@@ -62,35 +63,36 @@ void World::State::Next(int client)
         const uint32_t node = (next.node + i) % setup.nodes;
 
         if (Serves(node)) {
-            it.operations.pop_front();
-            Carried carried;
-            const auto read = it.read.find(next.key);
-            if (next.with_context && read != it.read.end())
+            state.operations.pop_front();
+            PutContext carried;
+            const auto read = state.read.find(next.key);
+            if (next.with_context && read != state.read.end())
                 carried = {read->second, contexts[read->second]};
             if (next.value_of)
-                next.value = next.value_of(read != it.read.end()
+                next.value = next.value_of(read != state.read.end()
                                                ? history[read->second].values
                                                : std::vector<std::string>{});
             if (next.only_read)
-                it.read.erase(next.key);
-            it.pending =
-                Ask(client, node, next.is_put, next.key, next.value, carried);
+                state.read.erase(next.key);
+            state.pending = StartOperation(client, node, next.is_put, next.key,
+                                           next.value, carried);
             return;
         }
     }
     // None of the eligible nodes is up, so retry later.
-    At(now + 10 * kMs, What::Next, 0, client);
+    At(now + 10 * kMs, EventKind::Next, 0, client);
 }
 
-int World::State::Ask(int client, uint32_t node, bool is_put,
-                      const std::string &key, const std::string &value,
-                      const Carried &carried)
+int World::State::StartOperation(int client, uint32_t node, bool is_put,
+                                 const std::string &key,
+                                 const std::string &value,
+                                 const PutContext &carried)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     const int op = static_cast<int>(history.size());
     // The request ID is unique, and depends only on this node's request count.
-    const uint64_t request = it.asked++ * nodes.size() + node + 1;
-    struct request asked = {};
+    const uint64_t request = state.request_count++ * nodes.size() + node + 1;
+    struct request decoded = {};
     Operation operation = {};
 
     operation.id = op;
@@ -100,18 +102,20 @@ int World::State::Ask(int client, uint32_t node, bool is_put,
     operation.value = value;
     operation.invoked = trace.Next();
     operation.invoked_us = now;
-    operation.node = it.id;
+    operation.node = state.id;
     operation.context_of = carried.get;
     history.push_back(operation);
     contexts.emplace_back();
-    names.push_back(client < 0 ? MixSeed(0, op)
-                               : MixSeed(client + 1, clients[client].asked++));
-    assert(contexts.size() == history.size() && names.size() == history.size());
-    seen += MixSeed(names[op], answered);
-    asked.kind = is_put ? REQUEST_PUT : REQUEST_GET;
-    asked.key = Slice(key);
-    asked.value = Slice(value);
-    asked.context = Slice(carried.context);
+    op_ids.push_back(
+        client < 0 ? MixSeed(0, op)
+                   : MixSeed(client + 1, clients[client].request_count++));
+    assert(contexts.size() == history.size() &&
+           op_ids.size() == history.size());
+    observed_hash += MixSeed(op_ids[op], completed_hash);
+    decoded.kind = is_put ? REQUEST_PUT : REQUEST_GET;
+    decoded.key = Slice(key);
+    decoded.value = Slice(value);
+    decoded.context = Slice(carried.context);
     {
         TraceLog::Line line = Log("invoke", node);
 
@@ -124,33 +128,35 @@ int World::State::Ask(int client, uint32_t node, bool is_put,
         if (carried.get)
             line.Number("context_of", *carried.get);
     }
-    const std::string bytes = RequestBytes(asked);
-    assert(it.requests.count(request) == 0 && request != command);
-    it.requests.emplace(request, op);
-    if (it.paused) {
+    const std::string bytes = RequestBytes(decoded);
+    assert(state.requests.count(request) == 0 && request != command);
+    state.requests.emplace(request, op);
+    if (state.paused) {
         // Like a message, the request is queued until the node resumes.
-        it.parked.push_back({now, sequence++, What::Next, node, request, 0});
+        state.parked.push_back(
+            {now, sequence++, EventKind::Next, node, request, 0});
         waiting_requests.emplace(request, bytes);
         return op;
     }
-    Hand(node, request, op, bytes);
+    DeliverRequest(node, request, op, bytes);
     return op;
 }
 
-void World::State::Hand(uint32_t node, uint64_t request, int op,
-                        const std::string &bytes)
+void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
+                                  const std::string &bytes)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     Effects effects;
 
-    assert(it.requests.count(request) == 1 && it.requests.at(request) == op);
+    assert(state.requests.count(request) == 1 &&
+           state.requests.at(request) == op);
     Log("request", node).Number("op", op).Number("request", request);
     const int client = history[op].client;
-    Happened(node, What::Next, names[op],
-             client < 0 ? it.depth : clients[client].depth + 1);
+    RecordNodeEvent(node, EventKind::Next, op_ids[op],
+                    client < 0 ? state.depth : clients[client].depth + 1);
     events++;
     Guarded(node, [&] {
-        effects = it.host->Request(ClockMs(node), request, Slice(bytes));
+        effects = state.host->Request(ClockMs(node), request, Slice(bytes));
     });
     Apply(node, effects);
 }

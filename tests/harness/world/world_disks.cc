@@ -21,14 +21,14 @@ NodeSetup World::State::SetupOf(uint32_t node) const
 
 void World::State::Wipe(uint32_t node)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     std::vector<uint64_t> sent;
 
-    if (it.host != nullptr)
+    if (state.host != nullptr)
         Die(node, 0);
     SetFull(node, false);
-    it.stored.clear();
-    it.disk++;
+    state.stored.clear();
+    state.disk++;
     // The wiped node may have been the only one that knew of a membership
     // change.
     for (auto &member : joined)
@@ -40,12 +40,12 @@ void World::State::Wipe(uint32_t node)
     std::sort(sent.begin(), sent.end());
     ready.erase(std::remove_if(ready.begin(), ready.end(),
                                [&](const Event &event) {
-                                   return event.what == What::Deliver &&
+                                   return event.kind == EventKind::Deliver &&
                                           in_flight.at(event.id).from == node;
                                }),
                 ready.end());
     for (const uint64_t number : sent)
-        Lose({now, 0, What::Deliver, node, number, 0}, "wipe");
+        Lose({now, 0, EventKind::Deliver, node, number, 0}, "wipe");
 }
 
 void World::State::SetFull(uint32_t node, bool full)
@@ -55,13 +55,14 @@ void World::State::SetFull(uint32_t node, bool full)
     nodes[node].full = full;
 }
 
-void World::State::EndBy(uint32_t node, const char *failure)
+void World::State::CrashOnDiskError(uint32_t node, const char *failure)
 {
     assert(nodes[node].full || nodes[node].sync_fails);
     nodes[node].sync_fails = false;
     Log("fail", node).Whole("what", failure);
     Die(node, 0);
-    At(now + kBeginsAgainMs * kMs, What::Restart, node, 0, nodes[node].life);
+    At(now + kDiskRestartMs * kMs, EventKind::Restart, node, 0,
+       nodes[node].incarnation);
 }
 
 std::vector<Entries> World::State::AfterCrash(uint32_t node) const
@@ -79,11 +80,11 @@ std::vector<Entries> World::State::AfterCrash(uint32_t node) const
     return states;
 }
 
-bool World::State::IsSpare(uint32_t node) const
+bool World::State::IsSafeToWipe(uint32_t node) const
 {
     std::vector<const Operation *> puts;
     std::vector<std::string> keys;
-    std::vector<std::set<std::string>> standing;
+    std::vector<std::set<std::string>> equivalent_values;
 
     if (!setup.held || nodes[node].lie != Lie::None)
         return false;
@@ -93,7 +94,7 @@ bool World::State::IsSpare(uint32_t node) const
              (operation.returned == kNever && Pending(operation.id)))) {
             puts.push_back(&operation);
             keys.push_back(operation.key);
-            standing.push_back(StandingFor(history, operation));
+            equivalent_values.push_back(StandingFor(history, operation));
         }
     // Any unsynced put or delete may or may not survive a crash, so check every
     // possible state of each disk.
@@ -106,11 +107,11 @@ bool World::State::IsSpare(uint32_t node) const
             const auto held = setup.held(SetupOf(i), disk, keys);
 
             for (size_t put = 0; put < puts.size(); put++) {
-                const bool holds =
-                    std::any_of(held[put].begin(), held[put].end(),
-                                [&](const std::string &value) {
-                                    return standing[put].count(value) > 0;
-                                });
+                const bool holds = std::any_of(
+                    held[put].begin(), held[put].end(),
+                    [&](const std::string &value) {
+                        return equivalent_values[put].count(value) > 0;
+                    });
                 if (i == node && holds)
                     here[put] = true;
                 always[put] = always[put] && holds;
@@ -125,23 +126,23 @@ bool World::State::IsSpare(uint32_t node) const
     return true;
 }
 
-void World::State::StrikeFull()
+void World::State::InjectFullDisk()
 {
     const uint32_t node = AnyNode();
 
     if (nodes[node].lie == Lie::None && !nodes[node].full)
-        FillUntil(node, AWhile());
+        FillUntil(node, RandomEndTime());
 }
 
 void World::State::FillUntil(uint32_t node, uint64_t until)
 {
-    Tell("fill " + Ids({node}), until);
+    RecordFault("fill " + Ids({node}), until);
     SetFull(node, true);
     if (until != kNever)
-        At(until, What::Room, node, 0);
+        At(until, EventKind::FreeDisk, node, 0);
 }
 
-void World::State::StrikeWriteError()
+void World::State::InjectWriteError()
 {
     const uint32_t node = AnyNode();
 
@@ -151,25 +152,25 @@ void World::State::StrikeWriteError()
 
 void World::State::FailNextWrite(uint32_t node)
 {
-    Tell("fail " + Ids({node}));
+    RecordFault("fail " + Ids({node}));
     nodes[node].sync_fails = true;
 }
 
-void World::State::StrikeWipe()
+void World::State::InjectWipe()
 {
     const uint32_t node = AnyNode();
 
-    if (wipes >= setup.faults.wipes || !IsSpare(node))
+    if (wipes >= setup.faults.wipes || !IsSafeToWipe(node))
         return;
     wipes++;
-    WipeUntil(node, AWhile());
+    WipeUntil(node, RandomEndTime());
 }
 
 void World::State::WipeUntil(uint32_t node, uint64_t restart)
 {
-    Tell("wipe " + Ids({node}), restart);
+    RecordFault("wipe " + Ids({node}), restart);
     Wipe(node);
-    At(restart, What::Restart, node, 0, nodes[node].life);
+    At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
 }
 
 } // namespace judge

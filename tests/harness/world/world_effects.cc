@@ -24,13 +24,13 @@ void World::State::LogPrinted(uint32_t node)
 // Fails the test if the simulator holds too much data for the nodes, as happens
 // if time stops advancing or nodes never sync. The total is recomputed only
 // occasionally.
-void World::State::Weigh(size_t more)
+void World::State::CheckMemoryLimit(size_t more)
 {
-    unweighed += more;
-    if (unweighed < kKeptMost / 8)
+    unchecked_bytes += more;
+    if (unchecked_bytes < kMaxRetainedBytes / 8)
         return;
-    unweighed = 0;
-    size_t kept = replied + queue.size() * sizeof(Event);
+    unchecked_bytes = 0;
+    size_t kept = reply_bytes + queue.size() * sizeof(Event);
     for (const auto &sent : in_flight)
         kept += sent.second.bytes.size();
     for (const Node &node : nodes) {
@@ -39,10 +39,10 @@ void World::State::Weigh(size_t more)
         for (const Undo &undo : node.undo)
             kept += undo.key.size() + undo.value.size();
     }
-    if (kept > kKeptMost)
-        Fail("a few operations store and send little",
-             "more than " + std::to_string(kKeptMost >> 20) +
-                 " MB are stored or on their way");
+    if (kept > kMaxRetainedBytes)
+        Fail("nodes store and send a bounded amount of data",
+             "more than " + std::to_string(kMaxRetainedBytes >> 20) +
+                 " MB of data is stored or in flight");
 }
 
 void World::State::Apply(uint32_t node, const Effects &effects)
@@ -61,44 +61,44 @@ void World::State::Apply(uint32_t node, const Effects &effects)
             Self(w)->Put(key, value);
         },
         [](void *w, slice text) { Self(w)->Note(text); }};
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     size_t count = effects.count;
     bool dies = false;
 
-    assert(it.host != nullptr && it.lie == Lie::None);
+    assert(state.host != nullptr && state.lie == Lie::None);
     LogPrinted(node);
-    Weigh(WeightOf(effects));
+    CheckMemoryLimit(WeightOf(effects));
     // If a write fails because the disk is full, none of the handler's effects
     // happen (env.h).
-    if (it.full && std::any_of(effects.list, effects.list + effects.count,
-                               [](const effect &e) {
-                                   return e.kind == EFFECT_PUT ||
-                                          e.kind == EFFECT_DELETE;
-                               })) {
-        EndBy(node, kFailedByFullDisk);
+    if (state.full && std::any_of(effects.list, effects.list + effects.count,
+                                  [](const effect &e) {
+                                      return e.kind == EFFECT_PUT ||
+                                             e.kind == EFFECT_DELETE;
+                                  })) {
+        CrashOnDiskError(node, kFailedByFullDisk);
         return;
     }
-    if (std::exchange(it.done_in, things) != things)
-        it.done = 0;
-    if (it.crash_armed && !calm)
+    if (std::exchange(state.effects_step, steps) != steps)
+        state.effects_done = 0;
+    if (state.crash_armed && !healing)
         dies = CrashArmed(node, effects.count, &count);
     assert(count <= effects.count);
     current = node;
-    if (effects_apply(effects.list, count, &it.unsynced, &actions, this) !=
+    if (effects_apply(effects.list, count, &state.unsynced, &actions, this) !=
         DYN_OK) {
-        EndBy(node, kFailedBySync);
+        CrashOnDiskError(node, kFailedBySync);
         return;
     }
-    it.done += count;
-    if (dies && it.host != nullptr) {
+    state.effects_done += count;
+    if (dies && state.host != nullptr) {
         const size_t kept = CrashNow(node);
         // A mostly idle node may crash after its planned restart time has
         // passed.
         const uint64_t restart =
-            it.restart_at >= now ? it.restart_at : now + 5 * kMs;
-        TellCrash(node, kept, restart);
+            state.restart_at >= now ? state.restart_at : now + 5 * kMs;
+        RecordCrash(node, kept, restart);
         if (restart != kNever)
-            At(restart, What::Restart, node, 0, it.life);
+            At(restart, EventKind::Restart, node, 0, state.incarnation);
     }
 }
 
@@ -113,29 +113,29 @@ int World::State::Sync()
 
 void World::State::Put(slice key, const slice *value)
 {
-    Node &it = nodes[current];
+    Node &state = nodes[current];
     Undo undo;
 
     writes++;
     undo.key = View(key);
-    const auto found = it.stored.find(View(key));
-    if (found != it.stored.end()) {
+    const auto found = state.stored.find(View(key));
+    if (found != state.stored.end()) {
         undo.had = true;
         undo.value = found->second;
     }
-    it.undo.push_back(std::move(undo));
+    state.undo.push_back(std::move(undo));
     Mix(key);
     if (value != nullptr) {
         Mix(*value);
-        if (found != it.stored.end())
+        if (found != state.stored.end())
             found->second = View(*value);
         else
-            it.stored.emplace(View(key), View(*value));
+            state.stored.emplace(View(key), View(*value));
         TraceLog::Line line = Log("put", current);
         if (trace.On())
             LogEntry(&line, View(key), View(*value));
     } else {
-        it.stored.erase(std::string(View(key)));
+        state.stored.erase(std::string(View(key)));
         Log("delete", current).Text("key", View(key));
     }
 }
@@ -150,7 +150,7 @@ void World::State::Note(slice text)
 void World::State::Timer(uint64_t timer, uint64_t after_ms, int kind,
                          uint64_t arg)
 {
-    Node &it = nodes[current];
+    Node &state = nodes[current];
 
     Mix(timer);
     Mix(after_ms);
@@ -161,13 +161,14 @@ void World::State::Timer(uint64_t timer, uint64_t after_ms, int kind,
         .Number("after_ms", after_ms)
         .Signed("kind", kind)
         .Number("arg", arg);
-    if (it.timers.size() >= kTimersMost)
-        Fail("a node has few timers at a time",
-             "node " + std::to_string(it.id) +
-                 " has set 10,000 timers that have not run yet");
-    it.timers[timer] = {kind, arg};
-    if (after_ms <= kTimerMsMost)
-        At(now + after_ms * kMs, What::Fire, current, timer, it.life);
+    if (state.timers.size() >= kMaxTimers)
+        Fail("a node has at most 10,000 pending timers",
+             "node " + std::to_string(state.id) +
+                 " set a timer while 10,000 others were pending");
+    state.timers[timer] = {kind, arg};
+    if (after_ms <= kMaxTimerMs)
+        At(now + after_ms * kMs, EventKind::Fire, current, timer,
+           state.incarnation);
 }
 
 void World::State::Cancel(uint64_t timer)
@@ -179,32 +180,32 @@ void World::State::Cancel(uint64_t timer)
 
 void World::State::Reply(uint64_t request, slice bytes)
 {
-    Node &it = nodes[current];
-    const auto found = it.requests.find(request);
+    Node &state = nodes[current];
+    const auto found = state.requests.find(request);
     struct reply reply;
 
     Mix(request);
     Mix(bytes);
-    replied += bytes.size;
-    if (request == command && !said &&
+    reply_bytes += bytes.size;
+    if (request == command && !command_result &&
         reply_decode(&reply, values.data(), bytes) == DYN_OK) {
-        said = reply.code;
+        command_result = reply.code;
         if (reply.code == DYN_ETODO)
             t.SawUnimplemented();
         Log("note", current)
-            .Whole("text", "answers " + std::string(CodeName(reply.code)));
+            .Whole("text", "replies with " + std::string(CodeName(reply.code)));
     }
-    if (found == it.requests.end())
+    if (found == state.requests.end())
         return; // a duplicate reply, or a request from before a crash
     const int op = found->second;
-    it.requests.erase(found);
+    state.requests.erase(found);
     if (reply_decode(&reply, values.data(), bytes) != DYN_OK)
-        Fail("a reply is one of the contract",
-             "node " + std::to_string(it.id) +
-                 " sent a reply that cannot be read");
+        Fail("every reply is valid according to message.h",
+             "node " + std::to_string(state.id) +
+                 " sent a reply that cannot be decoded");
     std::string list;
     Operation &operation = history[op];
-    assert(operation.node == it.id);
+    assert(operation.node == state.id);
     assert(operation.returned == kNever); // an operation completes at most once
     assert(operation.invoked_us <= now);
     operation.code = reply.code;
@@ -212,8 +213,8 @@ void World::State::Reply(uint64_t request, slice bytes)
         t.SawUnimplemented();
     // the number of the "return" event below
     operation.returned = trace.Next() + 1;
-    seen += MixSeed(names[op], 0);
-    answered += names[op];
+    observed_hash += MixSeed(op_ids[op], 0);
+    completed_hash += op_ids[op];
     operation.returned_us = now;
     if (!operation.is_put && reply.code == DYN_OK)
         contexts[op] = View(reply.context);
@@ -235,8 +236,8 @@ void World::State::Reply(uint64_t request, slice bytes)
         .Signed("code", reply.code)
         .Raw("values", "[" + list + "]");
     if (operation.is_put && reply.count > 0)
-        Fail("a put is answered without values",
-             "node " + std::to_string(it.id) + " answers a put with " +
+        Fail("the reply to a put contains no values",
+             "node " + std::to_string(state.id) + " replied to a put with " +
                  std::to_string(reply.count) +
                  (reply.count == 1 ? " value" : " values"),
              {op});

@@ -11,54 +11,55 @@ namespace judge
 void World::State::Handle(const Event &event)
 {
     assert(event.node < nodes.size());
-    switch (event.what) {
-    case What::Deliver:
+    switch (event.kind) {
+    case EventKind::Deliver:
         Deliver(event);
         break;
-    case What::Fire:
+    case EventKind::Fire:
         Fire(event);
         break;
-    case What::Next:
+    case EventKind::Next:
         Next(static_cast<int>(event.id));
         break;
-    case What::FaultTick:
+    case EventKind::FaultTick:
         FaultTick();
         break;
-    case What::Restart:
+    case EventKind::Restart:
         if (nodes[event.node].host == nullptr &&
-            nodes[event.node].life == event.life)
+            nodes[event.node].incarnation == event.incarnation)
             Start(event.node);
         break;
-    case What::Mend:
-        MendCut(event.id);
+    case EventKind::EndCut:
+        RestoreLinks(event.id);
         break;
-    case What::Resume:
+    case EventKind::Resume:
         ResumeNow(event.node);
         break;
-    case What::Room:
+    case EventKind::FreeDisk:
         SetFull(event.node, false);
         break;
-    case What::Command:
-        SayNextCommand(event.id);
+    case EventKind::Command:
+        RunCommand(event.id);
         break;
     }
 }
 
 void World::State::Fire(const Event &event)
 {
-    Node &it = nodes[event.node];
-    const auto found = it.timers.find(event.id);
+    Node &state = nodes[event.node];
+    const auto found = state.timers.find(event.id);
 
-    assert(event.life <= it.life);
-    if (it.host == nullptr || it.life != event.life || found == it.timers.end())
+    assert(event.incarnation <= state.incarnation);
+    if (state.host == nullptr || state.incarnation != event.incarnation ||
+        found == state.timers.end())
         return;
-    if (it.paused) {
-        it.parked.push_back(event);
+    if (state.paused) {
+        state.parked.push_back(event);
         return;
     }
     const SetTimer timer = found->second;
-    it.timers.erase(found);
-    Happened(event.node, event.what, event.id, it.depth + 1);
+    state.timers.erase(found);
+    RecordNodeEvent(event.node, event.kind, event.id, state.depth + 1);
     Log("fire", event.node)
         .Number("timer", event.id)
         .Signed("kind", timer.kind)
@@ -66,8 +67,8 @@ void World::State::Fire(const Event &event)
     Effects effects;
     events++;
     Guarded(event.node, [&] {
-        effects = it.host->Timer(ClockMs(event.node), event.id, timer.kind,
-                                 timer.arg);
+        effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
+                                    timer.arg);
     });
     Apply(event.node, effects);
 }
@@ -77,41 +78,42 @@ bool World::State::Step(uint64_t until)
     assert(now >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || ready.empty());
     if (events > setup.events_most)
-        Fail("a few operations end after a few thousand events",
-             "after " + std::to_string(setup.events_most) +
-                 " events there is still no end: nodes send messages or "
-                 "set timers without need, for ever");
+        Fail("the run finishes within a bounded number of events",
+             "the run has not finished after " +
+                 std::to_string(setup.events_most) +
+                 " events; look for a loop in which nodes keep sending "
+                 "messages or setting timers");
     if (now != moment) {
         moment = now;
-        before_moment = events;
+        events_before_moment = events;
     }
     if (setup.order != Order::Chosen &&
-        events - before_moment > setup.events_most / 20)
-        Fail("time passes between one thing and the next",
-             std::to_string(setup.events_most / 20) +
-                 " events have happened at one moment, and there are more: "
-                 "nodes set timers for 0 ms, or send messages to themselves, "
-                 "for ever");
+        events - events_before_moment > setup.events_most / 20)
+        Fail("simulated time keeps advancing",
+             "more than " + std::to_string(setup.events_most / 20) +
+                 " events occurred at the same instant; look for a node that "
+                 "keeps setting 0 ms timers or sending messages to itself");
     if (trace.Next() > 4 * setup.events_most ||
-        trace.Text().size() > kTraceMost)
-        Fail("a handler does a few things",
-             "in " + std::to_string(events) + " events nodes did " +
-                 std::to_string(trace.Next()) + " things");
+        trace.Text().size() > kMaxTraceBytes)
+        Fail("handlers produce a bounded number of effects",
+             "the trace is too large: " + std::to_string(events) +
+                 " handler calls produced " + std::to_string(trace.Next()) +
+                 " events");
     if (setup.order == Order::Chosen && !ready.empty()) {
         StepChosen();
         return true;
     }
-    if (Struck(until))
+    if (ApplyDueFault(until))
         return true;
     if (queue.empty() || queue.top().time > until)
         return false;
     const Event event = queue.top();
     queue.pop();
     now = std::max(now, event.time);
-    if (event.what != What::FaultTick) {
-        things_before = things_at == now ? things_before : things;
-        things_at = now;
-        things++;
+    if (event.kind != EventKind::FaultTick) {
+        steps_before = steps_at == now ? steps_before : steps;
+        steps_at = now;
+        steps++;
     }
     Handle(event);
     return true;
@@ -120,17 +122,17 @@ bool World::State::Step(uint64_t until)
 void World::State::StepChosen()
 {
     const size_t count = ready.size();
-    const bool may_lose = !calm && losses < setup.losses_most;
-    const bool may_crash = !calm && crashes < setup.crashes_most;
-    const bool may_cut = !calm && cut_offs < setup.cuts_most;
+    const bool may_lose = !healing && losses < setup.losses_most;
+    const bool may_crash = !healing && crashes < setup.crashes_most;
+    const bool may_cut = !healing && cut_offs < setup.cuts_most;
     const uint64_t options = count + (may_lose ? count : 0) +
                              (may_crash ? nodes.size() : 0) +
                              (may_cut ? nodes.size() : 0);
-    uint64_t pick = calm ? t.Choose(options) : t.Turn(options, StateNow());
+    uint64_t pick = healing ? t.Choose(options) : t.Turn(options, StateNow());
 
     assert(count > 0 && pick < options);
     assert(losses <= setup.losses_most && crashes <= setup.crashes_most);
-    shown = Shown() + 1;
+    trace_time = TraceTime() + 1;
     if (pick < count) {
         const auto chosen = ready.begin() + static_cast<std::ptrdiff_t>(pick);
         const Event event = *chosen;
@@ -148,8 +150,9 @@ void World::State::StepChosen()
     if (may_lose && pick < count) {
         const Event event = ready[pick];
 
-        assert(event.what != What::Deliver || in_flight.count(event.id) == 1);
-        if (event.what == What::Deliver &&
+        assert(event.kind != EventKind::Deliver ||
+               in_flight.count(event.id) == 1);
+        if (event.kind == EventKind::Deliver &&
             in_flight[event.id].from != in_flight[event.id].to) {
             losses++;
             ready.erase(ready.begin() + static_cast<std::ptrdiff_t>(pick));
@@ -162,8 +165,8 @@ void World::State::StepChosen()
         if (nodes[pick].host != nullptr) {
             crashes++;
             CrashNow(static_cast<uint32_t>(pick));
-            At(now + 20 * kMs, What::Restart, static_cast<uint32_t>(pick), 0,
-               nodes[pick].life);
+            At(now + 20 * kMs, EventKind::Restart, static_cast<uint32_t>(pick),
+               0, nodes[pick].incarnation);
         }
         return;
     }
@@ -173,43 +176,46 @@ void World::State::StepChosen()
     CutOff(static_cast<uint32_t>(pick), now + 20 * kMs);
 }
 
-uint64_t World::State::NameOf(const Event &event) const
+uint64_t World::State::StableId(const Event &event) const
 {
     // Client events have the lowest IDs, so they sort before messages.
-    return event.what == What::Deliver ? in_flight.at(event.id).name : event.id;
+    return event.kind == EventKind::Deliver ? in_flight.at(event.id).stable_id
+                                            : event.id;
 }
 
 void World::State::MakeReady(const Event &event)
 {
-    const auto at = std::upper_bound(ready.begin(), ready.end(), event,
-                                     [this](const Event &a, const Event &b) {
-                                         return std::pair(a.depth, NameOf(a)) <
-                                                std::pair(b.depth, NameOf(b));
-                                     });
+    const auto at =
+        std::upper_bound(ready.begin(), ready.end(), event,
+                         [this](const Event &a, const Event &b) {
+                             return std::pair(a.depth, StableId(a)) <
+                                    std::pair(b.depth, StableId(b));
+                         });
 
     assert(setup.order == Order::Chosen);
-    assert(event.what == What::Deliver || event.what == What::Next);
+    assert(event.kind == EventKind::Deliver || event.kind == EventKind::Next);
     ready.insert(at, event);
 }
 
-void World::State::Happened(uint32_t node, What what, uint64_t name,
-                            uint64_t depth)
+void World::State::RecordNodeEvent(uint32_t node, EventKind kind,
+                                   uint64_t stable_id, uint64_t depth)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
 
     last_moment = t.NextMoment();
-    it.past = MixSeed(it.past, MixSeed(static_cast<uint64_t>(what), name));
-    it.depth = std::max(it.depth + 1, depth);
+    state.history_hash = MixSeed(
+        state.history_hash, MixSeed(static_cast<uint64_t>(kind), stable_id));
+    state.depth = std::max(state.depth + 1, depth);
 }
 
 uint64_t World::State::StateNow() const
 {
-    uint64_t state = MixSeed(MixSeed(seen, lost), now);
+    uint64_t state = MixSeed(MixSeed(observed_hash, lost_hash), now);
 
     for (const Node &node : nodes)
-        state = MixSeed(state, node.past);
+        state = MixSeed(state, node.history_hash);
     for (const Event &event : ready)
-        state = MixSeed(state, MixSeed(NameOf(event), event.depth));
+        state = MixSeed(state, MixSeed(StableId(event), event.depth));
     if (setup.cuts_most > 0)
         for (const bool is_cut : cut)
             state = MixSeed(state, is_cut ? 2 : 1);

@@ -8,9 +8,9 @@
 namespace judge
 {
 
-Faults DrawFaults(Trial &t, const Faults &most)
+Faults DrawFaults(Trial &t, const Faults &limits)
 {
-    Faults drawn = most;
+    Faults drawn = limits;
 
     // Each rate is often 0, so that every combination of faults is exercised.
     for (uint32_t *rate : {&drawn.loss, &drawn.copy, &drawn.late,
@@ -21,7 +21,7 @@ Faults DrawFaults(Trial &t, const Faults &most)
             *rate = static_cast<uint32_t>(t.Choose(*rate + 1));
     if (drawn.wipes > 0)
         drawn.wipes = static_cast<uint32_t>(t.Choose(drawn.wipes + 1));
-    drawn.script = ScriptFor(t, most);
+    drawn.script = ScriptFor(t, limits);
     return drawn;
 }
 
@@ -29,51 +29,52 @@ void World::State::FaultTick()
 {
     const Faults &faults = setup.faults;
 
-    if (calm || faults.strike == 0 || strikes >= faults.strikes_most) {
+    if (healing || faults.strike == 0 || strikes >= faults.strikes_most) {
         ticking = false;
         return;
     }
-    At(now + faults.tick_ms * kMs, What::FaultTick, 0, 0);
+    At(now + faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
     const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
     if (drawn >= faults.strike)
         return;
     strikes++;
     std::vector<void (State::*)()> kinds;
     if (faults.crashes)
-        kinds.push_back(&State::StrikeCrash);
+        kinds.push_back(&State::InjectCrash);
     if (faults.cuts)
-        kinds.push_back(&State::StrikeCut);
+        kinds.push_back(&State::InjectCut);
     if (faults.one_way_cuts)
-        kinds.push_back(&State::StrikeOneWay);
+        kinds.push_back(&State::InjectOneWayCut);
     if (faults.pauses)
-        kinds.push_back(&State::StrikePause);
+        kinds.push_back(&State::InjectPause);
     if (faults.slow)
-        kinds.push_back(&State::StrikeSlow);
+        kinds.push_back(&State::InjectSlowNode);
     if (faults.skew)
-        kinds.push_back(&State::StrikeSkew);
+        kinds.push_back(&State::InjectSkew);
     if (faults.full_disks)
-        kinds.push_back(&State::StrikeFull);
+        kinds.push_back(&State::InjectFullDisk);
     if (faults.write_errors)
-        kinds.push_back(&State::StrikeWriteError);
+        kinds.push_back(&State::InjectWriteError);
     if (faults.wipes > 0)
-        kinds.push_back(&State::StrikeWipe);
+        kinds.push_back(&State::InjectWipe);
     if (!kinds.empty())
         (this->*kinds[t.Choose(kinds.size())])();
 }
 
-void World::State::StrikeCrash()
+void World::State::InjectCrash()
 {
-    Node &it = nodes[AnyNode()];
+    Node &state = nodes[AnyNode()];
 
-    if (it.host != nullptr) {
-        const uint64_t again = AWhile() + 5 * kMs;
+    if (state.host != nullptr) {
+        const uint64_t restart = RandomEndTime() + 5 * kMs;
 
-        it.restart_at = it.crash_armed ? std::min(it.restart_at, again) : again;
-        it.crash_armed = true;
+        state.restart_at =
+            state.crash_armed ? std::min(state.restart_at, restart) : restart;
+        state.crash_armed = true;
     }
 }
 
-void World::State::StrikeCut() // Partitions the nodes into two random groups.
+void World::State::InjectCut() // Partitions the nodes into two random groups.
 {
     std::vector<bool> side(nodes.size());
     bool any = false;
@@ -87,16 +88,16 @@ void World::State::StrikeCut() // Partitions the nodes into two random groups.
     std::vector<uint32_t> sides[2];
     for (uint32_t i = 0; i < nodes.size(); i++)
         sides[side[i]].push_back(i);
-    const uint64_t until = AWhile();
+    const uint64_t until = RandomEndTime();
     CutApart(sides[1], sides[0], false, until);
 }
 
-void World::State::StrikeOneWay()
+void World::State::InjectOneWayCut()
 {
     const uint32_t from = AnyNode(), to = AnyNode();
 
     if (from != to)
-        CutApart({from}, {to}, true, AWhile());
+        CutApart({from}, {to}, true, RandomEndTime());
 }
 
 void World::State::CutApart(const std::vector<uint32_t> &a,
@@ -113,9 +114,9 @@ void World::State::CutApart(const std::vector<uint32_t> &a,
                 group.links.emplace_back(j, i);
         }
     std::sort(group.links.begin(), group.links.end());
-    Tell("cut " + Ids(a) + (one_way ? " to " : " from ") +
-             (b.empty() ? "others" : Ids(b)),
-         until);
+    RecordFault("cut " + Ids(a) + (one_way ? " to " : " from ") +
+                    (b.empty() ? "others" : Ids(b)),
+                until);
     Cut(std::move(group), until);
 }
 
@@ -125,7 +126,7 @@ void World::State::Cut(CutGroup group, uint64_t until)
         SetCut(from, to, true);
     cuts.push_back(std::move(group));
     if (until != kNever)
-        At(until, What::Mend, 0, cuts.size() - 1);
+        At(until, EventKind::EndCut, 0, cuts.size() - 1);
 }
 
 void World::State::CutOff(uint32_t node, uint64_t until)
@@ -140,7 +141,7 @@ void World::State::CutOff(uint32_t node, uint64_t until)
     Cut(std::move(group), until);
 }
 
-void World::State::MendCut(uint64_t number)
+void World::State::RestoreLinks(uint64_t number)
 {
     assert(number < cuts.size());
     for (const auto &[from, to] : cuts[number].links)
@@ -157,20 +158,20 @@ void World::State::SetCut(uint32_t from, uint32_t to, bool on)
         .Number("to", nodes[to].id);
 }
 
-void World::State::StrikePause()
+void World::State::InjectPause()
 {
     const uint32_t node = AnyNode();
 
     if (nodes[node].host != nullptr && !nodes[node].paused)
-        PauseUntil(node, AWhile());
+        PauseUntil(node, RandomEndTime());
 }
 
 void World::State::PauseUntil(uint32_t node, uint64_t until)
 {
-    Tell("pause " + Ids({node}), until);
+    RecordFault("pause " + Ids({node}), until);
     PauseNow(node);
     if (until != kNever)
-        At(until, What::Resume, node, 0);
+        At(until, EventKind::Resume, node, 0);
 }
 
 void World::State::PauseNow(uint32_t node)
@@ -181,30 +182,30 @@ void World::State::PauseNow(uint32_t node)
 
 void World::State::ResumeNow(uint32_t node)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     std::vector<Event> parked;
 
-    if (!it.paused)
+    if (!state.paused)
         return;
-    it.paused = false;
+    state.paused = false;
     Log("resume", node);
-    parked.swap(it.parked);
+    parked.swap(state.parked);
     for (const Event &event : parked) {
-        if (event.what == What::Next) {
-            const auto request = it.requests.find(event.id);
+        if (event.kind == EventKind::Next) {
+            const auto request = state.requests.find(event.id);
             const auto bytes = waiting_requests.find(event.id);
 
             assert(bytes != waiting_requests.end());
-            if (request != it.requests.end() && it.host != nullptr)
-                Hand(node, event.id, request->second, bytes->second);
+            if (request != state.requests.end() && state.host != nullptr)
+                DeliverRequest(node, event.id, request->second, bytes->second);
             waiting_requests.erase(event.id);
         } else {
-            At(now, event.what, event.node, event.id, event.life);
+            At(now, event.kind, event.node, event.id, event.incarnation);
         }
     }
 }
 
-void World::State::StrikeSlow()
+void World::State::InjectSlowNode()
 {
     const uint32_t node = AnyNode();
 
@@ -213,18 +214,18 @@ void World::State::StrikeSlow()
 
 void World::State::SlowBy(uint32_t node, uint32_t factor)
 {
-    Tell("slow " + Ids({node}) + " by " + std::to_string(factor));
+    RecordFault("slow " + Ids({node}) + " by " + std::to_string(factor));
     nodes[node].slow = factor;
     Log("slow", node).Number("factor", factor);
 }
 
-void World::State::StrikeSkew()
+void World::State::InjectSkew()
 {
     const uint32_t node = AnyNode();
     const int64_t ms =
         static_cast<int64_t>(t.Choose(2001)) - (t.Choose(2) ? 1000 : 0);
 
-    Tell("skew " + Ids({node}) + " by " + std::to_string(ms));
+    RecordFault("skew " + Ids({node}) + " by " + std::to_string(ms));
     SkewBy(node, ms);
 }
 

@@ -10,31 +10,31 @@ namespace judge
 
 // A Byzantine node replies with well-formed messages, as a compromised node
 // would.
-void World::State::Deceive(uint32_t node, const InFlight &sent)
+void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
 {
-    Node &it = nodes[node];
-    struct message asked, answer = {};
+    Node &state = nodes[node];
+    struct message incoming, response = {};
     version version = {0, 0};
     std::string value;
 
-    assert(it.lie != Lie::None && it.host == nullptr);
+    assert(state.lie != Lie::None && state.host == nullptr);
     events++;
     Log("recv", node)
         .Number("from", nodes[sent.from].id)
         .Number("m", sent.number);
-    if (message_decode(&asked, Slice(sent.bytes)) != DYN_OK)
+    if (message_decode(&incoming, Slice(sent.bytes)) != DYN_OK)
         return;
-    const std::string key(View(asked.key));
+    const std::string key(View(incoming.key));
     // Remember the first version of each key, for Lie::Replay.
-    const auto old = it.stored.find(key);
-    if (asked.kind == MESSAGE_STORE && old == it.stored.end()) {
+    const auto old = state.stored.find(key);
+    if (incoming.kind == MESSAGE_STORE && old == state.stored.end()) {
         std::string first(12, '\0');
 
-        std::memcpy(first.data(), &asked.version.counter, 8);
-        std::memcpy(first.data() + 8, &asked.version.writer, 4);
-        it.stored[key] = first + std::string(View(asked.value));
+        std::memcpy(first.data(), &incoming.version.counter, 8);
+        std::memcpy(first.data() + 8, &incoming.version.writer, 4);
+        state.stored[key] = first + std::string(View(incoming.value));
     }
-    switch (it.lie) {
+    switch (state.lie) {
     case Lie::None:
     case Lie::Silent:
         return;
@@ -44,39 +44,40 @@ void World::State::Deceive(uint32_t node, const InFlight &sent)
             std::find_if(nodes.begin(), nodes.end(),
                          [](const Node &n) { return n.lie == Lie::Forge; });
 
-        version = {1000 + asked.operation % 3 * (UINT64_MAX - 1002), first->id};
+        version = {1000 + incoming.operation % 3 * (UINT64_MAX - 1002),
+                   first->id};
         value = "forged";
         break;
     }
     // Return a different version and value to each requester.
     case Lie::Equivocate:
-        version = {1000 + nodes[sent.from].id, it.id};
+        version = {1000 + nodes[sent.from].id, state.id};
         value = "forged for " + std::to_string(nodes[sent.from].id);
         break;
     case Lie::Replay:
-        if (old != it.stored.end()) {
+        if (old != state.stored.end()) {
             std::memcpy(&version.counter, old->second.data(), 8);
             std::memcpy(&version.writer, old->second.data() + 8, 4);
             value = old->second.substr(12);
         }
         break;
     }
-    answer.operation = asked.operation;
-    answer.key = asked.key;
-    answer.version = version;
-    if (asked.kind == MESSAGE_ASK_VERSION) {
-        answer.kind = MESSAGE_VERSION;
-    } else if (asked.kind == MESSAGE_READ) {
-        answer.kind = MESSAGE_VALUE;
-        answer.value = Slice(value);
-    } else if (asked.kind == MESSAGE_STORE) {
-        answer.kind = MESSAGE_STORED; // acknowledges a write that it ignored
-        answer.version = asked.version;
+    response.operation = incoming.operation;
+    response.key = incoming.key;
+    response.version = version;
+    if (incoming.kind == MESSAGE_ASK_VERSION) {
+        response.kind = MESSAGE_VERSION;
+    } else if (incoming.kind == MESSAGE_READ) {
+        response.kind = MESSAGE_VALUE;
+        response.value = Slice(value);
+    } else if (incoming.kind == MESSAGE_STORE) {
+        response.kind = MESSAGE_STORED; // acknowledges a write that it ignored
+        response.version = incoming.version;
     } else {
         return;
     }
-    std::string bytes(message_encode(&answer, nullptr, 0), '\0');
-    message_encode(&answer, reinterpret_cast<uint8_t *>(bytes.data()),
+    std::string bytes(message_encode(&response, nullptr, 0), '\0');
+    message_encode(&response, reinterpret_cast<uint8_t *>(bytes.data()),
                    bytes.size());
     current = node;
     Send(nodes[sent.from].id, Slice(bytes));

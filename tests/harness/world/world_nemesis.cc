@@ -13,51 +13,56 @@ namespace
 {
 
 // Wipes stop at this disk number, which is below the programs' own limits.
-constexpr uint32_t kDisksMost = 200;
+constexpr uint32_t kMaxDisks = 200;
 
 // Returns NULL if a kind of fault is supported, and otherwise its name for use
 // in a message.
-const char *Lacks(bool has, const char *what)
+const char *NameIfUnsupported(bool supported, const char *name)
 {
-    return has ? nullptr : what;
+    return supported ? nullptr : name;
 }
 
-const char *LacksChances(const NemesisLine &line, const Faults &most)
+const char *UnsupportedMessageFault(const NemesisLine &line,
+                                    const Faults &limits)
 {
-    if (line.lose > 0 && most.loss == 0)
+    if (line.lose > 0 && limits.loss == 0)
         return "lost messages";
-    if (line.copy > 0 && most.copy == 0)
-        return "copied messages";
-    return Lacks((line.delay == 0 && line.jitter_us == 0) || most.late > 0 ||
-                     most.jitter_us > 0,
-                 "late messages");
+    if (line.copy > 0 && limits.copy == 0)
+        return "duplicated messages";
+    return NameIfUnsupported((line.delay == 0 && line.jitter_us == 0) ||
+                                 limits.late > 0 || limits.jitter_us > 0,
+                             "delayed messages");
 }
 
-const char *LacksJoins(const NemesisLine &, const Faults &most)
+const char *UnsupportedJoins(const NemesisLine &, const Faults &limits)
 {
-    return Lacks(most.joins, "joins and leaves");
+    return NameIfUnsupported(limits.joins, "joins and leaves");
 }
 
-const char *LacksNothing(const NemesisLine &, const Faults &)
+const char *AlwaysSupported(const NemesisLine &, const Faults &)
 {
     return nullptr;
 }
 
-const char *LacksStrike(NemesisStrike kind, const Faults &most)
+const char *UnsupportedStrike(NemesisStrike kind, const Faults &limits)
 {
     switch (kind) {
     case NemesisStrike::Crash:
-        return Lacks(most.strike > 0 && most.crashes, "crashes");
+        return NameIfUnsupported(limits.strike > 0 && limits.crashes,
+                                 "crashes");
     case NemesisStrike::Cut:
-        return Lacks(most.strike > 0 && most.cuts, "cuts");
+        return NameIfUnsupported(limits.strike > 0 && limits.cuts, "cuts");
     case NemesisStrike::OneWay:
-        return Lacks(most.strike > 0 && most.one_way_cuts, "one-way cuts");
+        return NameIfUnsupported(limits.strike > 0 && limits.one_way_cuts,
+                                 "one-way cuts");
     case NemesisStrike::Pause:
-        return Lacks(most.strike > 0 && most.pauses, "pauses");
+        return NameIfUnsupported(limits.strike > 0 && limits.pauses, "pauses");
     case NemesisStrike::Slow:
-        return Lacks(most.strike > 0 && most.slow, "slow nodes");
+        return NameIfUnsupported(limits.strike > 0 && limits.slow,
+                                 "slow nodes");
     case NemesisStrike::Skew:
-        return Lacks(most.strike > 0 && most.skew, "skewed clocks");
+        return NameIfUnsupported(limits.strike > 0 && limits.skew,
+                                 "skewed clocks");
     }
     return nullptr;
 }
@@ -68,59 +73,60 @@ const char *LacksStrike(NemesisStrike kind, const Faults &most)
 
 struct World::State::FaultVerb {
     const char *name;
-    void (State::*done_by)(const ScheduledFault &fault);
-    const char *(*lacks)(const NemesisLine &line, const Faults &most);
+    void (State::*apply)(const ScheduledFault &fault);
+    const char *(*unsupported)(const NemesisLine &line, const Faults &limits);
 };
 
 const World::State::FaultVerb &World::State::VerbOf(const NemesisLine &line)
 {
     static const FaultVerb verbs[] = {
         {"crash", &State::ScriptCrash,
-         [](const NemesisLine &, const Faults &most) {
-             return LacksStrike(NemesisStrike::Crash, most);
+         [](const NemesisLine &, const Faults &limits) {
+             return UnsupportedStrike(NemesisStrike::Crash, limits);
          }},
         {"cut", &State::ScriptCut,
-         [](const NemesisLine &line, const Faults &most) {
-             return LacksStrike(line.one_way ? NemesisStrike::OneWay
-                                             : NemesisStrike::Cut,
-                                most);
+         [](const NemesisLine &line, const Faults &limits) {
+             return UnsupportedStrike(line.one_way ? NemesisStrike::OneWay
+                                                   : NemesisStrike::Cut,
+                                      limits);
          }},
         {"pause", &State::ScriptPause,
-         [](const NemesisLine &, const Faults &most) {
-             return LacksStrike(NemesisStrike::Pause, most);
+         [](const NemesisLine &, const Faults &limits) {
+             return UnsupportedStrike(NemesisStrike::Pause, limits);
          }},
         {"slow", &State::ScriptSlow,
-         [](const NemesisLine &, const Faults &most) {
-             return LacksStrike(NemesisStrike::Slow, most);
+         [](const NemesisLine &, const Faults &limits) {
+             return UnsupportedStrike(NemesisStrike::Slow, limits);
          }},
         {"skew", &State::ScriptSkew,
-         [](const NemesisLine &, const Faults &most) {
-             return LacksStrike(NemesisStrike::Skew, most);
+         [](const NemesisLine &, const Faults &limits) {
+             return UnsupportedStrike(NemesisStrike::Skew, limits);
          }},
         {"wipe", &State::ScriptWipe,
-         [](const NemesisLine &, const Faults &most) {
-             return Lacks(most.wipes > 0, "wiped disks");
+         [](const NemesisLine &, const Faults &limits) {
+             return NameIfUnsupported(limits.wipes > 0, "wiped disks");
          }},
         {"fill", &State::ScriptFill,
-         [](const NemesisLine &, const Faults &most) {
-             return Lacks(most.full_disks, "full disks");
+         [](const NemesisLine &, const Faults &limits) {
+             return NameIfUnsupported(limits.full_disks, "full disks");
          }},
         {"fail", &State::ScriptFail,
-         [](const NemesisLine &, const Faults &most) {
-             return Lacks(most.write_errors, "failing disks");
+         [](const NemesisLine &, const Faults &limits) {
+             return NameIfUnsupported(limits.write_errors, "failing disks");
          }},
-        {"join", &State::ScriptJoin, LacksJoins},
-        {"leave", &State::ScriptLeave, LacksJoins},
-        {"restart", &State::ScriptRestart, LacksNothing},
-        {"resume", &State::ScriptResume, LacksNothing},
-        {"heal", &State::ScriptHeal, LacksNothing},
+        {"join", &State::ScriptJoin, UnsupportedJoins},
+        {"leave", &State::ScriptLeave, UnsupportedJoins},
+        {"restart", &State::ScriptRestart, AlwaysSupported},
+        {"resume", &State::ScriptResume, AlwaysSupported},
+        {"heal", &State::ScriptHeal, AlwaysSupported},
     };
 
     for (const FaultVerb &verb : verbs)
         if (std::string(verb.name) == line.verb->name)
             return verb;
-    throw std::logic_error(std::string("no world knows the verb ") +
-                           line.verb->name);
+    throw std::logic_error(
+        std::string("the simulator does not implement the verb ") +
+        line.verb->name);
 }
 
 void World::State::ScriptCrash(const ScheduledFault &fault)
@@ -129,24 +135,24 @@ void World::State::ScriptCrash(const ScheduledFault &fault)
     const uint64_t restart = line.for_us ? now + *line.for_us : kNever;
 
     for (const uint32_t node : fault.nodes) {
-        Node &it = nodes[node];
+        Node &state = nodes[node];
 
-        if (it.host == nullptr)
+        if (state.host == nullptr)
             continue;
         if (line.after) {
-            it.crash_armed = true;
-            it.crash_after = line.after;
-            it.crash_keep = line.keep;
-            it.restart_at = restart;
+            state.crash_armed = true;
+            state.crash_after = line.after;
+            state.crash_keep = line.keep;
+            state.restart_at = restart;
             continue;
         }
-        const size_t kept = std::min<size_t>(line.keep, it.undo.size());
-        Tell("crash " + Ids({node}) +
-                 (kept > 0 ? " keep " + std::to_string(kept) : ""),
-             restart);
+        const size_t kept = std::min<size_t>(line.keep, state.undo.size());
+        RecordFault("crash " + Ids({node}) +
+                        (kept > 0 ? " keep " + std::to_string(kept) : ""),
+                    restart);
         Die(node, kept);
         if (restart != kNever)
-            At(restart, What::Restart, node, 0, it.life);
+            At(restart, EventKind::Restart, node, 0, state.incarnation);
     }
 }
 
@@ -172,7 +178,7 @@ void World::State::ScriptCut(const ScheduledFault &fault)
 {
     const NemesisLine &line = *fault.line;
 
-    CutApart(fault.nodes, Chosen(line.others, fault), line.one_way,
+    CutApart(fault.nodes, SelectNodes(line.others, fault), line.one_way,
              line.for_us ? now + *line.for_us : kNever);
 }
 
@@ -198,7 +204,7 @@ void World::State::ScriptSkew(const ScheduledFault &fault)
     const int64_t ms = fault.ends ? 0 : fault.line->by;
 
     for (const uint32_t node : fault.nodes) {
-        Tell("skew " + Ids({node}) + " by " + std::to_string(ms));
+        RecordFault("skew " + Ids({node}) + " by " + std::to_string(ms));
         SkewBy(node, ms);
     }
     if (!fault.ends)
@@ -210,7 +216,7 @@ void World::State::ScriptWipe(const ScheduledFault &fault)
     const uint64_t restart = now + fault.line->for_us.value_or(0);
 
     for (const uint32_t node : fault.nodes) {
-        if (nodes[node].lie == Lie::None && nodes[node].disk < kDisksMost)
+        if (nodes[node].lie == Lie::None && nodes[node].disk < kMaxDisks)
             WipeUntil(node, restart);
     }
 }
@@ -246,8 +252,8 @@ void World::State::ScriptCommand(const ScheduledFault &fault, bool joins)
 {
     joins = joins != fault.ends;
     for (const uint32_t node : fault.nodes) {
-        Tell((joins ? "join " : "leave ") + Ids({node}));
-        SayCommandLater({0, node, nodes[node].id, joins ? 1u : 0u, true});
+        RecordFault((joins ? "join " : "leave ") + Ids({node}));
+        ScheduleCommand({0, node, nodes[node].id, joins ? 1u : 0u, true});
     }
     if (!fault.ends)
         EndLater(fault);
@@ -257,47 +263,47 @@ void World::State::ScriptRestart(const ScheduledFault &fault)
 {
     for (const uint32_t node : fault.nodes)
         if (nodes[node].lie == Lie::None && nodes[node].host == nullptr) {
-            Tell("restart " + Ids({node}));
+            RecordFault("restart " + Ids({node}));
             Start(node);
         }
 }
 
 void World::State::ScriptResume(const ScheduledFault &fault)
 {
-    Tell("resume " + Ids(fault.nodes));
+    RecordFault("resume " + Ids(fault.nodes));
     for (const uint32_t node : fault.nodes)
         ResumeNow(node);
 }
 
 void World::State::ScriptHeal(const ScheduledFault &)
 {
-    Tell("heal");
+    RecordFault("heal");
     Heal();
 }
 
 // ---- Running a script ----
 
-std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &most)
+std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits)
 {
     const std::shared_ptr<const Nemesis> script = TheNemesis();
     std::string refusal;
-    const auto refuse = [&](const NemesisLine *line, const char *lacks) {
-        if (lacks != nullptr && refusal.empty())
+    const auto reject = [&](const NemesisLine *line, const char *unsupported) {
+        if (unsupported != nullptr && refusal.empty())
             refusal =
-                std::string("has no ") + lacks + " among its faults, which " +
+                std::string("does not support ") + unsupported + ", which " +
                 script->file +
                 (line != nullptr ? ":" + std::to_string(line->number) : "") +
-                " asks for";
+                " requires";
     };
 
     if (script != nullptr) {
         for (const NemesisLine &line : script->lines) {
             if (line.kind == NemesisLine::Kind::Act)
-                refuse(&line, World::LacksFor(line, most));
+                reject(&line, World::UnsupportedFault(line, limits));
             if (line.kind == NemesisLine::Kind::Chances)
-                refuse(&line, LacksChances(line, most));
+                reject(&line, UnsupportedMessageFault(line, limits));
             for (const NemesisStrike kind : line.strikes)
-                refuse(&line, LacksStrike(kind, most));
+                reject(&line, UnsupportedStrike(kind, limits));
         }
         for (const auto &[number, faults] : script->messages) {
             NemesisLine line;
@@ -305,16 +311,17 @@ std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &most)
             line.lose = faults.lost;
             line.copy = faults.copied_us.has_value();
             line.jitter_us = faults.late_us;
-            refuse(nullptr, LacksChances(line, most));
+            reject(nullptr, UnsupportedMessageFault(line, limits));
         }
     }
     t.DrewFaults(refusal);
     return refusal.empty() ? script : nullptr;
 }
 
-const char *World::LacksFor(const NemesisLine &line, const Faults &most)
+const char *World::UnsupportedFault(const NemesisLine &line,
+                                    const Faults &limits)
 {
-    return State::VerbOf(line).lacks(line, most);
+    return State::VerbOf(line).unsupported(line, limits);
 }
 
 void World::State::ReadScript()
@@ -330,8 +337,8 @@ void World::State::ReadScript()
                 if (node > nodes.size())
                     throw NemesisError(
                         script->file + ":" + std::to_string(line.number) +
-                        ": there is no node " + std::to_string(node) +
-                        " in this run, whose nodes are 1 to " +
+                        ": node " + std::to_string(node) +
+                        " does not exist; this run has nodes 1 to " +
                         std::to_string(nodes.size()));
         ScheduleLine(line, 0);
     }
@@ -383,7 +390,7 @@ void World::State::EndLater(const ScheduledFault &fault)
     schedule.insert(std::upper_bound(rest, schedule.end(), end), end);
 }
 
-bool World::State::Struck(uint64_t until)
+bool World::State::ApplyDueFault(uint64_t until)
 {
     assert(next_fault <= schedule.size());
     if (next_fault == schedule.size())
@@ -393,16 +400,16 @@ bool World::State::Struck(uint64_t until)
     if (next.time > until || next.time > event)
         return false;
     if (next.time == event &&
-        (now == event ? ThingsNow() : 0) < next.after_things)
+        (now == event ? StepsNow() : 0) < next.after_things)
         return false;
     now = std::max(now, next.time);
     ScheduledFault fault = next;
     next_fault++;
-    Strike(&fault);
+    ApplyScheduledFault(&fault);
     return true;
 }
 
-void World::State::Strike(ScheduledFault *fault)
+void World::State::ApplyScheduledFault(ScheduledFault *fault)
 {
     const NemesisLine &line = *fault->line;
     Faults &faults = setup.faults;
@@ -414,8 +421,8 @@ void World::State::Strike(ScheduledFault *fault)
     switch (line.kind) {
     case NemesisLine::Kind::Act:
         if (!fault->ends)
-            fault->nodes = Chosen(line.nodes, *fault);
-        (this->*VerbOf(line).done_by)(*fault);
+            fault->nodes = SelectNodes(line.nodes, *fault);
+        (this->*VerbOf(line).apply)(*fault);
         break;
     case NemesisLine::Kind::Step: // rejected by LoadNemesis
         break;
@@ -439,19 +446,19 @@ void World::State::Strike(ScheduledFault *fault)
         faults.full_disks = faults.write_errors = false;
         faults.wipes = 0;
         if (!fault->ends && !std::exchange(ticking, true))
-            At(now + faults.tick_ms * kMs, What::FaultTick, 0, 0);
+            At(now + faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
         break;
     }
 }
 
-std::vector<uint32_t> World::State::Chosen(const NemesisNodes &said,
-                                           const ScheduledFault &fault)
+std::vector<uint32_t> World::State::SelectNodes(const NemesisNodes &selector,
+                                                const ScheduledFault &fault)
 {
     std::vector<uint32_t> chosen;
 
-    switch (said.who) {
+    switch (selector.who) {
     case NemesisNodes::Who::Listed:
-        for (const uint32_t node : said.listed)
+        for (const uint32_t node : selector.listed)
             chosen.push_back(node - 1);
         break;
     case NemesisNodes::Who::Any:
@@ -463,7 +470,7 @@ std::vector<uint32_t> World::State::Chosen(const NemesisNodes &said,
     case NemesisNodes::Who::All:
     case NemesisNodes::Who::Others:
         for (uint32_t node = 0; node < nodes.size(); node++)
-            if (said.who == NemesisNodes::Who::All ||
+            if (selector.who == NemesisNodes::Who::All ||
                 std::count(fault.nodes.begin(), fault.nodes.end(), node) == 0)
                 chosen.push_back(node);
         break;
@@ -479,7 +486,7 @@ bool World::State::ScriptMessage(uint64_t number, MessageFaults *faults)
     if (found == setup.faults.script->messages.end())
         return false;
     *faults = found->second;
-    TellMessage(number, *faults);
+    RecordMessageFaults(number, *faults);
     return true;
 }
 
@@ -494,40 +501,43 @@ std::string World::State::Ids(const std::vector<uint32_t> &indexes) const
     return text;
 }
 
-void World::State::Tell(const std::string &what, std::optional<uint64_t> until,
-                        bool in_event)
+void World::State::RecordFault(const std::string &fault,
+                               std::optional<uint64_t> until, bool in_event)
 {
-    const uint64_t things_now = ThingsNow() - (in_event ? 1 : 0);
+    const uint64_t steps_now = StepsNow() - (in_event ? 1 : 0);
 
-    if (!trace.On() || calm)
+    if (!trace.On() || healing)
         return;
-    happened +=
+    fault_log +=
         "at " + NemesisMs(now) +
-        (things_now > 0 ? "+" + std::to_string(things_now) : "") + " " + what +
+        (steps_now > 0 ? "+" + std::to_string(steps_now) : "") + " " + fault +
         (until && *until != kNever ? " for " + NemesisMs(*until - now) : "") +
         "\n";
 }
 
-void World::State::TellCrash(uint32_t node, size_t kept, uint64_t restart)
+void World::State::RecordCrash(uint32_t node, size_t kept, uint64_t restart)
 {
-    Tell("crash " + Ids({node}) + " after " + std::to_string(nodes[node].done) +
-             (kept > 0 ? " keep " + std::to_string(kept) : ""),
-         restart, true);
+    RecordFault("crash " + Ids({node}) + " after " +
+                    std::to_string(nodes[node].effects_done) +
+                    (kept > 0 ? " keep " + std::to_string(kept) : ""),
+                restart, true);
 }
 
-void World::State::TellMessage(uint64_t number, const MessageFaults &faults)
+void World::State::RecordMessageFaults(uint64_t number,
+                                       const MessageFaults &faults)
 {
     const std::string which = " message " + std::to_string(number);
 
     if (!trace.On())
         return;
     if (faults.lost)
-        happened += "lose" + which + "\n";
+        fault_log += "lose" + which + "\n";
     if (faults.copied_us)
-        happened +=
+        fault_log +=
             "copy" + which + " by " + NemesisMs(*faults.copied_us) + "\n";
     if (faults.late_us > 0)
-        happened += "delay" + which + " by " + NemesisMs(faults.late_us) + "\n";
+        fault_log +=
+            "delay" + which + " by " + NemesisMs(faults.late_us) + "\n";
 }
 
 } // namespace judge

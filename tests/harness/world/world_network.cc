@@ -25,9 +25,9 @@ void World::State::Send(node_id to, slice message)
             LogMessage(&line, message);
     }
     if (!target)
-        Fail("messages go to members of the cluster",
+        Fail("a node sends messages only to members of the cluster",
              "node " + std::to_string(nodes[current].id) +
-                 " sends a message to node " + std::to_string(to) +
+                 " sent a message to node " + std::to_string(to) +
                  ", which does not exist");
     if (setup.on_send)
         setup.on_send(current, *target, View(message));
@@ -37,13 +37,12 @@ void World::State::Send(node_id to, slice message)
 void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
                             uint64_t number)
 {
-    if (in_flight.size() >= kInFlightMost)
+    if (in_flight.size() >= kMaxInFlight)
         Fail("nodes do not flood the network",
-             std::to_string(kInFlightMost) +
-                 " messages are on their way at one time");
+             std::to_string(kMaxInFlight) + " messages are in flight at once");
     // A message from a node to itself is lost only if the node crashes.
     if (from == to) {
-        PutInFlight(from, to, bytes, number, now, nodes[from].life);
+        PutInFlight(from, to, bytes, number, now, nodes[from].incarnation);
         return;
     }
     if (cut[from * nodes.size() + to]) {
@@ -54,21 +53,21 @@ void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
         PutInFlight(from, to, bytes, number, now, 0);
         return;
     }
-    const uint64_t undisturbed = LatencyUs(bytes);
+    const uint64_t base_latency = LatencyUs(bytes);
     const MessageFaults faults =
-        calm ? MessageFaults{} : FaultsOfMessage(number);
+        healing ? MessageFaults{} : FaultsOfMessage(number);
     if (faults.lost) {
         Log("lose").Number("m", number).Whole("why", "loss");
         return;
     }
     if (faults.copied_us) {
-        const uint64_t twin = next_message++;
+        const uint64_t duplicate = next_message++;
 
-        Log("copy").Number("m", twin).Number("of", number);
-        PutInFlight(from, to, bytes, twin,
-                    now + undisturbed + *faults.copied_us, 0);
+        Log("copy").Number("m", duplicate).Number("of", number);
+        PutInFlight(from, to, bytes, duplicate,
+                    now + base_latency + *faults.copied_us, 0);
     }
-    uint64_t latency = undisturbed + faults.late_us;
+    uint64_t latency = base_latency + faults.late_us;
     latency *= std::max(nodes[from].slow, nodes[to].slow);
     PutInFlight(from, to, bytes, number, now + latency, 0);
 }
@@ -77,25 +76,25 @@ MessageFaults World::State::FaultsOfMessage(uint64_t number)
 {
     const Faults &faults = setup.faults;
     const uint64_t chances = faults.loss + faults.copy + faults.late;
-    MessageFaults it;
+    MessageFaults result;
 
-    if (ScriptMessage(number, &it))
-        return it;
+    if (ScriptMessage(number, &result))
+        return result;
     if (chances > 0) {
         // Invert the choice, so that 0 means no fault.
         const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
 
         if (drawn < faults.loss)
-            it.lost = true;
+            result.lost = true;
         else if (drawn < faults.loss + faults.copy)
-            it.copied_us = t.Choose(faults.late_ms * kMs + 1);
+            result.copied_us = t.Choose(faults.late_ms * kMs + 1);
         else if (drawn < chances)
-            it.late_us = 1 + t.Choose(faults.late_ms * kMs);
+            result.late_us = 1 + t.Choose(faults.late_ms * kMs);
     }
-    if (faults.jitter_us > 0 && !it.lost)
-        it.late_us += t.Choose(faults.jitter_us + 1);
-    TellMessage(number, it);
-    return it;
+    if (faults.jitter_us > 0 && !result.lost)
+        result.late_us += t.Choose(faults.jitter_us + 1);
+    RecordMessageFaults(number, result);
+    return result;
 }
 
 uint64_t World::State::LatencyUs(std::string_view bytes)
@@ -113,43 +112,45 @@ uint64_t World::State::LatencyUs(std::string_view bytes)
 
 void World::State::PutInFlight(uint32_t from, uint32_t to,
                                std::string_view bytes, uint64_t number,
-                               uint64_t arrives, uint32_t life)
+                               uint64_t arrives, uint32_t incarnation)
 {
     assert(from < nodes.size() && to < nodes.size());
     assert(number < next_message && in_flight.count(number) == 0);
     in_flight.emplace(number, InFlight{from, to, std::string(bytes), number,
-                                       life, NameOf(from, nodes[from].sent++)});
+                                       incarnation,
+                                       StableId(from, nodes[from].sent++)});
     if (setup.order == Order::Chosen)
         MakeReady(
-            {now, 0, What::Deliver, to, number, 0, nodes[from].depth + 1});
+            {now, 0, EventKind::Deliver, to, number, 0, nodes[from].depth + 1});
     else
-        At(arrives, What::Deliver, to, number);
+        At(arrives, EventKind::Deliver, to, number);
 }
 
 void World::State::Deliver(const Event &event)
 {
     const auto found = in_flight.find(event.id);
-    Node &it = nodes[event.node];
+    Node &state = nodes[event.node];
 
     if (found == in_flight.end())
         return;
     const InFlight &sent = found->second;
     assert(sent.number == event.id && sent.to == event.node);
-    assert(sent.life <= nodes[sent.from].life);
-    if (it.lie != Lie::None) {
+    assert(sent.incarnation <= nodes[sent.from].incarnation);
+    if (state.lie != Lie::None) {
         const InFlight taken = std::move(found->second);
 
         in_flight.erase(found);
-        Happened(event.node, event.what, taken.name, event.depth);
-        Deceive(event.node, taken);
+        RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
+        HandleAsByzantine(event.node, taken);
         return;
     }
-    if (it.host == nullptr || (sent.from == sent.to && sent.life != it.life)) {
+    if (state.host == nullptr ||
+        (sent.from == sent.to && sent.incarnation != state.incarnation)) {
         Lose(event, "down");
         return;
     }
-    if (it.paused) {
-        it.parked.push_back(event);
+    if (state.paused) {
+        state.parked.push_back(event);
         return;
     }
     Log("recv", event.node)
@@ -157,26 +158,27 @@ void World::State::Deliver(const Event &event)
         .Number("m", event.id);
     const InFlight taken = std::move(found->second);
     in_flight.erase(found);
-    Happened(event.node, event.what, taken.name, event.depth);
+    RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
     Effects effects;
     int decoded = DYN_OK;
     events++;
     Guarded(event.node, [&] {
-        effects = it.host->Message(ClockMs(event.node), nodes[taken.from].id,
-                                   Slice(taken.bytes), &decoded);
+        effects = state.host->Message(ClockMs(event.node), nodes[taken.from].id,
+                                      Slice(taken.bytes), &decoded);
     });
     Apply(event.node, effects);
 }
 
 void World::State::Lose(const Event &event, const char *why)
 {
-    const auto found = event.what == What::Deliver ? in_flight.find(event.id)
-                                                   : in_flight.end();
+    const auto found = event.kind == EventKind::Deliver
+                           ? in_flight.find(event.id)
+                           : in_flight.end();
 
     if (found == in_flight.end())
         return;
     Log("lose").Number("m", event.id).Whole("why", why);
-    lost += MixSeed(found->second.name, 0);
+    lost_hash += MixSeed(found->second.stable_id, 0);
     in_flight.erase(found);
 }
 

@@ -10,12 +10,13 @@ namespace judge
 
 uint64_t World::State::ClockMs(uint32_t node)
 {
-    Node &it = nodes[node];
-    const int64_t shown = static_cast<int64_t>(now / kMs) + it.skew_ms + 1000;
+    Node &state = nodes[node];
+    const int64_t local_ms =
+        static_cast<int64_t>(now / kMs) + state.skew_ms + 1000;
 
-    it.clock_ms = std::max(it.clock_ms,
-                           static_cast<uint64_t>(std::max<int64_t>(shown, 0)));
-    return it.clock_ms;
+    state.clock_ms = std::max(
+        state.clock_ms, static_cast<uint64_t>(std::max<int64_t>(local_ms, 0)));
+    return state.clock_ms;
 }
 
 NodeSetup NodeOf(const Setup &setup, node_id self)
@@ -33,25 +34,26 @@ NodeSetup NodeOf(const Setup &setup, node_id self)
 
 void World::State::Start(uint32_t node)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     Effects effects;
     int code = DYN_OK;
 
-    assert(it.host == nullptr);
-    it.life++;
-    Happened(node, What::Restart, it.life, 0);
-    it.timers.clear();
-    it.requests.clear();
-    if (it.lie != Lie::None)
+    assert(state.host == nullptr);
+    state.incarnation++;
+    RecordNodeEvent(node, EventKind::Restart, state.incarnation, 0);
+    state.timers.clear();
+    state.requests.clear();
+    if (state.lie != Lie::None)
         return;
-    it.host = MakeNode();
+    state.host = MakeNode();
     const NodeSetup opened = SetupOf(node);
     // Each incarnation of each node gets a different seed, even if all choices
     // are 0.
-    const uint64_t seed =
-        MixSeed(t.Choose(1u << 30), uint64_t{it.id} << 32 | it.life);
+    const uint64_t seed = MixSeed(t.Choose(1u << 30),
+                                  uint64_t{state.id} << 32 | state.incarnation);
     Guarded(node, [&] {
-        code = it.host->Open(opened, ClockMs(node), seed, it.stored, &effects);
+        code = state.host->Open(opened, ClockMs(node), seed, state.stored,
+                                &effects);
     });
     Log("open", node).Signed("code", code);
     events++;
@@ -59,9 +61,9 @@ void World::State::Start(uint32_t node)
         LogPrinted(node);
         if (code == DYN_ETODO)
             t.SawUnimplemented(UnimplementedInOpen(opened, effects));
-        Fail("open gives DYN_OK (0)",
+        Fail("open returns DYN_OK (0)",
              DescribeOpenFailure(opened, code, effects,
-                                 "open of node " + std::to_string(it.id)));
+                                 "open on node " + std::to_string(state.id)));
     }
     Apply(node, effects);
 }
@@ -93,48 +95,48 @@ void World::State::Mark(const std::string &rule, const std::string &text,
 
 void World::State::Die(uint32_t node, size_t unsynced_kept)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
     size_t lost = 0;
 
-    assert(it.host != nullptr);
-    assert(unsynced_kept <= it.undo.size());
-    while (it.undo.size() > unsynced_kept) {
-        const Undo &last = it.undo.back();
+    assert(state.host != nullptr);
+    assert(unsynced_kept <= state.undo.size());
+    while (state.undo.size() > unsynced_kept) {
+        const Undo &last = state.undo.back();
 
         if (last.had)
-            it.stored[last.key] = last.value;
+            state.stored[last.key] = last.value;
         else
-            it.stored.erase(last.key);
-        it.undo.pop_back();
+            state.stored.erase(last.key);
+        state.undo.pop_back();
         lost++;
     }
     // The number of lost writes is part of the node's state.
-    it.past = MixSeed(it.past, MixSeed(lost, 2));
-    it.undo.clear(); // the surviving writes are now durable
-    it.unsynced = false;
-    it.host.reset();
-    it.crash_armed = false;
-    it.crash_after.reset();
-    it.paused = false;
-    for (const Event &event : it.parked)
+    state.history_hash = MixSeed(state.history_hash, MixSeed(lost, 2));
+    state.undo.clear(); // the surviving writes are now durable
+    state.unsynced = false;
+    state.host.reset();
+    state.crash_armed = false;
+    state.crash_after.reset();
+    state.paused = false;
+    for (const Event &event : state.parked)
         Lose(event, "down");
-    it.parked.clear();
+    state.parked.clear();
     Log("crash", node).Number("lost", lost);
-    for (const auto &[request, op] : it.requests)
+    for (const auto &[request, op] : state.requests)
         Abandon(op);
-    it.requests.clear();
-    it.timers.clear();
+    state.requests.clear();
+    state.timers.clear();
 }
 
 size_t World::State::CrashNow(uint32_t node)
 {
-    Node &it = nodes[node];
+    Node &state = nodes[node];
 
-    if (it.host == nullptr)
+    if (state.host == nullptr)
         return 0;
-    const size_t kept = it.crash_after
-                            ? std::min(it.crash_keep, it.undo.size())
-                            : it.undo.size() - t.Choose(it.undo.size() + 1);
+    const size_t kept =
+        state.crash_after ? std::min(state.crash_keep, state.undo.size())
+                          : state.undo.size() - t.Choose(state.undo.size() + 1);
     Die(node, kept);
     return kept;
 }

@@ -8,9 +8,9 @@
 namespace judge
 {
 
-void World::State::Calm()
+void World::State::BeginHealingPhase()
 {
-    calm = true;
+    healing = true;
     next_fault = schedule.size();
     Log("phase").Whole("name", "calm");
     Heal();
@@ -44,20 +44,20 @@ void World::State::Drain(uint64_t ms, const char *rule)
         return;
     for (const Operation &operation : history)
         if (operation.returned == kNever && Pending(operation.id))
-            Fail(rule,
-                 Describe(operation) + " has no answer " +
-                     std::to_string(ms / 1000) +
-                     " seconds after everything was healed" +
-                     (queue.empty() ? ", and nothing is left that could happen"
-                                    : ""),
-                 {operation.id});
+            Fail(
+                rule,
+                Describe(operation) + " is still pending " +
+                    std::to_string(ms / 1000) +
+                    " seconds after all faults ended" +
+                    (queue.empty() ? ", and no messages or timers remain" : ""),
+                {operation.id});
     // Only an administrator's command can still be unfinished.
     if (!commands.empty())
-        Fail("a join or leave that an administrator asks for is made, or was "
-             "made before",
-             "the administrator still gets " +
-                 (said ? CodeName(*said) : "nothing"));
-    Fail(rule, "an operation has no answer");
+        Fail("an administrator's join or leave eventually succeeds, or is "
+             "reported as already applied",
+             "the last attempt got " +
+                 (command_result ? CodeName(*command_result) : "no reply"));
+    Fail(rule, "an operation never completed");
 }
 
 bool World::State::Pending(int op) const
@@ -71,9 +71,10 @@ bool World::State::Pending(int op) const
 
 std::string World::State::Describe(const Operation &operation)
 {
-    return std::string(operation.is_put ? "put " : "get ") +
-           std::to_string(operation.id) + " of \"" + TraceBytes(operation.key) +
-           "\", asked of node " + std::to_string(operation.node) + ",";
+    return "op " + std::to_string(operation.id) +
+           (operation.is_put ? " (put \"" : " (get \"") +
+           TraceBytes(operation.key) + "\") at node " +
+           std::to_string(operation.node);
 }
 
 void World::State::Run()
@@ -85,15 +86,16 @@ void World::State::Run()
         Schedule(static_cast<int>(i));
     }
     if (setup.faults.strike > 0)
-        At(setup.faults.tick_ms * kMs, What::FaultTick, 0, 0);
+        At(setup.faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
     // The fault phase is long enough for faults to start and end. Any
     // unfinished operations continue in the healing phase.
     const uint64_t until = now + kFaultsMs * kMs;
     while ((unfinished > 0 || next_fault < schedule.size()) && Step(until))
         continue;
-    Calm();
-    Drain(kCalmMs, "every request is answered, at the latest when the "
-                   "network is whole again");
+    BeginHealingPhase();
+    Drain(
+        kHealingMs,
+        "every request gets a reply, at the latest once all faults have ended");
     KnownEnds *const ends =
         setup.order == Order::Chosen ? t.EndsToSkip() : nullptr;
     if (setup.read_at_the_end &&
@@ -141,25 +143,25 @@ void World::State::ReadAll()
     for (const std::string &key : keys)
         for (const uint32_t i : honest) {
             unfinished++;
-            Ask(-1, i, false, key, "");
-            Drain(kCalmMs, "every request is answered");
+            StartOperation(-1, i, false, key, "");
+            Drain(kHealingMs, "every request gets a reply");
         }
     const size_t afterwards = history.size();
     if (!setup.afterwards.empty()) {
         unfinished++;
-        Ask(-1, HonestReplica(kAfterwards), true, kAfterwards,
-            setup.afterwards);
-        Drain(kCalmMs, "every request is answered");
+        StartOperation(-1, HonestReplica(kAfterwards), true, kAfterwards,
+                       setup.afterwards);
+        Drain(kHealingMs, "every request gets a reply");
         unfinished++;
-        Ask(-1, honest.back(), false, kAfterwards, "");
-        Drain(kCalmMs, "every request is answered");
+        StartOperation(-1, honest.back(), false, kAfterwards, "");
+        Drain(kHealingMs, "every request gets a reply");
     }
     for (size_t i = setup.calm_must_finish ? before : afterwards;
          i < history.size(); i++)
         if (history[i].code != DYN_OK)
-            Fail("when all nodes are up and the network is whole, "
-                 "operations succeed",
-                 Describe(history[i]) + " gives " + CodeName(history[i].code),
+            Fail("operations succeed once all faults have ended",
+                 Describe(history[i]) + " returned " +
+                     CodeName(history[i].code),
                  {history[i].id});
 }
 

@@ -24,42 +24,42 @@ namespace judge
 
 // Returns this process's fault script, or null if there is none or if it needs
 // faults that `limits` does not allow.
-std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &most);
+std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits);
 
 struct World::State {
     static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
     static constexpr uint64_t kLatencyUs = 1000; // default message latency
     // deadline in the healing phase
-    static constexpr uint64_t kCalmMs = 60 * 1000;
-    static constexpr size_t kInFlightMost = 50 * 1000; // messages
-    static constexpr uint64_t kBeginsAgainMs =
+    static constexpr uint64_t kHealingMs = 60 * 1000;
+    static constexpr size_t kMaxInFlight = 50 * 1000; // messages
+    static constexpr uint64_t kDiskRestartMs =
         100; // The delay before a node restarts after a disk error.
     // Timers with a longer delay never fire.
-    static constexpr uint64_t kTimerMsMost = 1000ull * 3600;
+    static constexpr uint64_t kMaxTimerMs = 1000ull * 3600;
     // The depth that is added to an overtaken event. It exceeds two
     // request/reply round trips, so a single turn can delay a message past a
     // whole phase of the protocol.
     static constexpr uint64_t kLateDepth = 6;
 
-    enum class What : uint8_t {
+    enum class EventKind : uint8_t {
         Deliver,   // deliver message `id`
         Fire,      // fire timer `id` of `node`
         Next,      // start the next operation of client `id`
         FaultTick, // possibly inject a random fault
         Restart,   // restart `node`
-        Mend,      // restore the links in cuts[id]
+        EndCut,    // restore the links in cuts[id]
         Resume,
-        Room,    // end the full-disk fault of `node`
-        Command, // send the administrator's command `id`
+        FreeDisk, // end the full-disk fault of `node`
+        Command,  // send the administrator's command `id`
     };
 
     struct Event {
         uint64_t time, sequence;
-        What what;
+        EventKind kind;
         uint32_t node;
         uint64_t id;
         // The incarnation of the node that a timer or restart applies to.
-        uint32_t life;
+        uint32_t incarnation;
         // Order::Chosen: the length of the causal chain that led to this event.
         uint64_t depth = 0;
 
@@ -74,9 +74,9 @@ struct World::State {
     struct InFlight {
         uint32_t from = 0, to = 0;
         std::string bytes;
-        uint64_t number = 0; // message number in the trace
-        uint32_t life = 0;   // the sender's, for messages to itself
-        uint64_t name = 0;   // see StableId; for Order::Chosen
+        uint64_t number = 0;      // message number in the trace
+        uint32_t incarnation = 0; // the sender's, for messages to itself
+        uint64_t stable_id = 0;   // see StableId; for Order::Chosen
     };
 
     struct Undo {
@@ -94,7 +94,7 @@ struct World::State {
         node_id id = 0;
         std::unique_ptr<NodeHost> host; // null while the node is down
         Lie lie = Lie::None;
-        uint32_t life = 0, disk = 1;
+        uint32_t incarnation = 0, disk = 1;
         Entries stored; // includes unsynced writes
         // undo log of the unsynced writes, oldest first
         std::vector<Undo> undo;
@@ -116,23 +116,23 @@ struct World::State {
         // that survive. effects_done counts the effects that the node has
         // applied during step effects_step.
         std::optional<uint64_t> crash_after;
-        uint64_t crash_keep = 0, done = 0, done_in = 0;
+        uint64_t crash_keep = 0, effects_done = 0, effects_step = 0;
         // A hash of all events that the node has handled, the numbers of
         // messages sent and requests received, and the depth of its last event.
         // Order::Chosen uses these to identify states.
-        uint64_t past = 0, sent = 0, asked = 0, depth = 0;
+        uint64_t history_hash = 0, sent = 0, request_count = 0, depth = 0;
     };
 
     struct ClientState {
         std::deque<ClientOperation> operations;
         int pending = -1; // operation in flight, or -1
         bool waiting = false;
-        uint64_t asked = 0, depth = 0;   // as in Node
+        uint64_t request_count = 0, depth = 0; // as in Node
         std::map<std::string, int> read; // last successful get of each key
     };
 
     // The context that a put carries, and the get that returned it, if any.
-    struct Carried {
+    struct PutContext {
         std::optional<int> get;
         std::string context;
     };
@@ -171,23 +171,23 @@ struct World::State {
     uint64_t now = 0, sequence = 0, next_message = 1;
     // The current time in the trace. With Order::Chosen, it advances with every
     // event.
-    uint64_t shown = 0;
+    uint64_t trace_time = 0;
     // Hashes of the clients' observations, the completed operations and the
     // lost messages. They are sums, so they do not depend on the order of
     // concurrent events.
-    uint64_t seen = 0, answered = 0, lost = 0;
+    uint64_t observed_hash = 0, completed_hash = 0, lost_hash = 0;
     std::vector<uint64_t>
         // A stable ID for each operation, derived from its client and its
         // position in that client's sequence.
-        names;
+        op_ids;
     std::map<node_id, std::optional<bool>> joined; // see World::Joined
-    size_t unweighed = 0, replied = 0;             // in bytes
+    size_t unchecked_bytes = 0, reply_bytes = 0;   // in bytes
     // The current instant, and the number of events that preceded it.
-    uint64_t moment = 0, before_moment = 0;
+    uint64_t moment = 0, events_before_moment = 0;
     uint64_t events = 0, writes = 0, digest = 0xcbf29ce484222325u;
     uint64_t last_moment = 0; // Trial::NextMoment of the last event
     uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
-    bool calm = false, ticking = false;
+    bool healing = false, ticking = false;
     std::vector<ScheduledFault>
         // The script's faults in order of time. next_fault is the index of the
         // next one.
@@ -195,16 +195,16 @@ struct World::State {
     size_t next_fault = 0;
     // `steps` counts the events taken from the queue, excluding fault ticks.
     // steps_before is its value before the first event at time steps_at.
-    uint64_t things = 0, things_before = 0, things_at = 0;
-    std::string happened; // the injected faults, as a fault script
-    uint32_t current = 0; // the node whose effects are being applied
+    uint64_t steps = 0, steps_before = 0, steps_at = 0;
+    std::string fault_log; // the injected faults, as a fault script
+    uint32_t current = 0;  // the node whose effects are being applied
     // Operations and commands that have not finished, including those not yet
     // started.
     size_t unfinished = 0;
     std::vector<struct slice> values =
         std::vector<struct slice>(REPLY_VALUES_MAX);
 
-    State(Trial &trial, const Setup &what) : t(trial), setup(what)
+    State(Trial &trial, const Setup &initial) : t(trial), setup(initial)
     {
         for (uint32_t i = 0; i < setup.nodes; i++)
             ids.push_back(i + 1);
@@ -232,17 +232,17 @@ struct World::State {
             Start(i);
     }
 
-    uint64_t Shown()
+    uint64_t TraceTime()
     {
-        return shown = std::max(shown, now);
+        return trace_time = std::max(trace_time, now);
     }
     TraceLog::Line Log(const char *kind)
     {
-        return trace.Event(kind, Shown());
+        return trace.Event(kind, TraceTime());
     }
     TraceLog::Line Log(const char *kind, uint32_t node)
     {
-        return trace.Event(kind, Shown(), nodes[node].id);
+        return trace.Event(kind, TraceTime(), nodes[node].id);
     }
 
     void Mix(uint64_t number)
@@ -256,17 +256,17 @@ struct World::State {
 
     // ---- Time ----
 
-    void At(uint64_t time, What what, uint32_t node, uint64_t id,
-            uint32_t life = 0)
+    void At(uint64_t time, EventKind kind, uint32_t node, uint64_t id,
+            uint32_t incarnation = 0)
     {
         // With Order::Chosen, ties must be broken independently of the order in
         // which the events were scheduled, or equivalent schedules would
         // diverge.
         const uint64_t rank =
             setup.order == Order::Chosen
-                ? uint64_t(what) << 60 | uint64_t{node} << 48 | id
+                ? uint64_t(kind) << 60 | uint64_t{node} << 48 | id
                 : sequence++;
-        queue.push({time, rank, what, node, id, life});
+        queue.push({time, rank, kind, node, id, incarnation});
     }
 
     uint64_t ClockMs(uint32_t node);
@@ -283,7 +283,7 @@ struct World::State {
         try {
             action();
         } catch (Violation &violation) {
-            violation.seen = "in node " + std::to_string(nodes[node].id) +
+            violation.seen = "on node " + std::to_string(nodes[node].id) +
                              ", at " + std::to_string(now / kMs) +
                              " ms: " + violation.seen;
             Mark(violation.expected.empty() ? KindName(violation.kind)
@@ -318,14 +318,14 @@ struct World::State {
     void SetFull(uint32_t node, bool full);
 
     // Crashes a node because of a disk error, and schedules its restart.
-    void EndBy(uint32_t node, const char *failure);
+    void CrashOnDiskError(uint32_t node, const char *failure);
 
     // Returns every state that a node's disk could be in after a crash,
     // starting with the current state.
     std::vector<Entries> AfterCrash(uint32_t node) const;
 
     // Returns true if no put depends on the node's disk (see Setup::held).
-    bool IsSpare(uint32_t node) const;
+    bool IsSafeToWipe(uint32_t node) const;
 
     // ---- Handler effects ----
 
@@ -335,7 +335,7 @@ struct World::State {
     }
 
     void Apply(uint32_t node, const Effects &effects);
-    void Weigh(size_t more);
+    void CheckMemoryLimit(size_t more);
     void LogPrinted(uint32_t node);
 
     int Sync(); // returns DYN_OK or DYN_EIO
@@ -376,7 +376,7 @@ struct World::State {
     uint64_t LatencyUs(std::string_view bytes);
 
     void PutInFlight(uint32_t from, uint32_t to, std::string_view bytes,
-                     uint64_t number, uint64_t arrives, uint32_t life);
+                     uint64_t number, uint64_t arrives, uint32_t incarnation);
 
     // Delivers a message by running the receiver's handler.
     void Deliver(const Event &event);
@@ -399,22 +399,23 @@ struct World::State {
 
     void Next(int client);
 
-    int Ask(int client, uint32_t node, bool is_put, const std::string &key,
-            const std::string &value, const Carried &carried = {});
+    int StartOperation(int client, uint32_t node, bool is_put,
+                       const std::string &key, const std::string &value,
+                       const PutContext &carried = {});
     std::unordered_map<uint64_t, std::string> waiting_requests;
 
-    void Hand(uint32_t node, uint64_t request, int op,
-              const std::string &bytes);
+    void DeliverRequest(uint32_t node, uint64_t request, int op,
+                        const std::string &bytes);
 
     // ---- Administrators ----
 
     std::vector<AdminCommand> commands;
-    uint64_t command = 0;    // request ID of the most recent command
-    std::optional<int> said; // the code of its reply, if any
+    uint64_t command = 0;              // request ID of the most recent command
+    std::optional<int> command_result; // the code of its reply, if any
     // Sends `node` a command to add `who`, or to remove it if `weight` is 0.
-    std::optional<int> Say(uint32_t node, node_id who, uint32_t weight);
-    void SayNextCommand(size_t number);
-    void SayCommandLater(const AdminCommand &command);
+    std::optional<int> SendCommand(uint32_t node, node_id who, uint32_t weight);
+    void RunCommand(size_t number);
+    void ScheduleCommand(const AdminCommand &command);
 
     // ---- Event loop ----
 
@@ -437,13 +438,14 @@ struct World::State {
     // Adds an event to `ready`, which is sorted by depth and then by stable ID.
     void MakeReady(const Event &event);
     // Identifies a message by its sender and the sender's message count.
-    static uint64_t NameOf(uint32_t node, uint64_t number)
+    static uint64_t StableId(uint32_t node, uint64_t number)
     {
         return uint64_t{node + 1} << 40 | number;
     }
-    uint64_t NameOf(const Event &event) const;
+    uint64_t StableId(const Event &event) const;
     // Adds an event to a node's history hash, and updates the node's depth.
-    void Happened(uint32_t node, What what, uint64_t name, uint64_t depth);
+    void RecordNodeEvent(uint32_t node, EventKind kind, uint64_t stable_id,
+                         uint64_t depth);
     uint64_t StateNow() const;
 
     // ---- Faults ----
@@ -454,34 +456,34 @@ struct World::State {
     {
         return static_cast<uint32_t>(t.Choose(nodes.size()));
     }
-    uint64_t AWhile() // Returns a random time within the next 300 ms.
+    uint64_t RandomEndTime() // Returns a random time within the next 300 ms.
     {
         return now + (1 + t.Choose(300)) * kMs;
     }
 
     // Makes a random node crash at some point during its next handler.
-    void StrikeCrash();
+    void InjectCrash();
 
     struct CutGroup {
         std::vector<std::pair<uint32_t, uint32_t>> links;
     };
     std::vector<CutGroup> cuts;
 
-    void StrikeCut();
-    void StrikeOneWay();
+    void InjectCut();
+    void InjectOneWayCut();
     // Cuts the links between two groups of nodes. If `until` is kNever, the cut
     // lasts until the healing phase.
     void CutApart(const std::vector<uint32_t> &a,
                   const std::vector<uint32_t> &b, bool one_way, uint64_t until);
     void Cut(CutGroup group, uint64_t until);
     void CutOff(uint32_t node, uint64_t until); // isolates the node
-    void MendCut(uint64_t number);
+    void RestoreLinks(uint64_t number);
     void SetCut(uint32_t from, uint32_t to, bool on);
 
-    void StrikePause();
-    void StrikeWipe();
-    void StrikeFull();
-    void StrikeWriteError();
+    void InjectPause();
+    void InjectWipe();
+    void InjectFullDisk();
+    void InjectWriteError();
     // These faults end at the given time. For FillUntil and PauseUntil, kNever
     // means the start of the healing phase.
     void WipeUntil(uint32_t node, uint64_t restart);
@@ -491,9 +493,9 @@ struct World::State {
     void PauseNow(uint32_t node);
     void ResumeNow(uint32_t node);
 
-    void StrikeSlow();
+    void InjectSlowNode();
     void SlowBy(uint32_t node, uint32_t factor);
-    void StrikeSkew();
+    void InjectSkew();
     void SkewBy(uint32_t node, int64_t ms);
 
     // ---- Fault scripts (harness/script/fault_script.h) ----
@@ -525,37 +527,37 @@ struct World::State {
     void Heal();
     // Applies the next scripted fault if it is due by `until` and no event
     // precedes it. Returns true if a fault was applied.
-    bool Struck(uint64_t until);
-    void Strike(ScheduledFault *fault);
+    bool ApplyDueFault(uint64_t until);
+    void ApplyScheduledFault(ScheduledFault *fault);
     void EndLater(const ScheduledFault &fault);
-    std::vector<uint32_t> Chosen(const NemesisNodes &said,
-                                 const ScheduledFault &fault);
+    std::vector<uint32_t> SelectNodes(const NemesisNodes &selector,
+                                      const ScheduledFault &fault);
     // Returns true if the armed crash occurs in a handler with `effects`
     // effects. If so, sets *count to the number of effects that are applied
     // before the crash.
     bool CrashArmed(uint32_t node, size_t effects, size_t *count);
-    bool ScriptMessage(uint64_t number, MessageFaults *fate);
+    bool ScriptMessage(uint64_t number, MessageFaults *faults);
 
     // Returns the number of steps that have run at the current instant.
-    uint64_t ThingsNow() const
+    uint64_t StepsNow() const
     {
-        return things_at == now ? things - things_before : 0;
+        return steps_at == now ? steps - steps_before : 0;
     }
     // Appends a fault to fault_log as a script line, if tracing is on. If
     // `in_event` is true, the line is timed just before the current event.
-    void Tell(const std::string &what, std::optional<uint64_t> until = {},
-              bool in_event = false);
-    void TellCrash(uint32_t node, size_t kept, uint64_t restart);
-    void TellMessage(uint64_t number, const MessageFaults &fate);
+    void RecordFault(const std::string &fault,
+                     std::optional<uint64_t> until = {}, bool in_event = false);
+    void RecordCrash(uint32_t node, size_t kept, uint64_t restart);
+    void RecordMessageFaults(uint64_t number, const MessageFaults &faults);
     std::string Ids(const std::vector<uint32_t> &indexes) const;
 
     // ---- Byzantine nodes ----
 
-    void Deceive(uint32_t node, const InFlight &sent);
+    void HandleAsByzantine(uint32_t node, const InFlight &sent);
 
     // ---- Phases of a run ----
 
-    void Calm();
+    void BeginHealingPhase();
 
     void Drain(uint64_t ms, const char *rule);
 
