@@ -41,10 +41,9 @@ struct NodeSetup : ConfigValues {
     std::vector<node_id> members;
     ring_config ring = {RING_TOKENS, 8, 0, 1};
     uint32_t disk = 1; // used from lab 4 on
-    bool is_peer =
-        // Whether the node runs in the host given by --peers. Direct nodes
-        // ignore this field.
-        false;
+    // Whether the node runs in the host given by --peers. Direct nodes ignore
+    // this field.
+    bool is_peer = false;
 };
 
 // Errors in the code under test are reported by throwing a Violation.

@@ -11,7 +11,7 @@ namespace judge
 namespace
 {
 
-// In bytes; enough for a dozen versions with long clocks.
+// This many bytes are enough to show a dozen versions with long clocks.
 constexpr size_t kMaxSetText = 4000;
 
 // Reads big-endian numbers and byte strings. Reading past the end sets an error

@@ -133,15 +133,15 @@ void StudentProgram::Handle(const std::string &text,
 StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
                                                     int count)
 {
-    request incoming = {};
+    request req = {};
     Questions requests;
     std::vector<Sent> sent;
     Served served;
     message decoded = {};
 
-    incoming.kind = REQUEST_GET;
-    incoming.key = Slice(key);
-    const json bytes = Binary(RequestBytes(incoming));
+    req.kind = REQUEST_GET;
+    req.key = Slice(key);
+    const json bytes = Binary(RequestBytes(req));
     t_.Host().Remark(count == 1 ? "client request: get " + key
                                 : std::to_string(count) +
                                       " client requests: get " + key);
@@ -163,7 +163,7 @@ std::optional<int> StudentProgram::Tell(node_id from,
     Served served;
     std::vector<Sent> sent;
 
-    Handle("node " + std::to_string(from) + " sends the node \"" +
+    Handle("node " + std::to_string(from) + " sends \"" +
                message_label(message.kind) + "\" for operation " +
                std::to_string(message.operation),
            "node_message",
@@ -173,28 +173,28 @@ std::optional<int> StudentProgram::Tell(node_id from,
 }
 
 // Returns the reply that a peer with an empty store would send, if any.
-static std::optional<OwnedMessage> EmptyPeerReply(const message &incoming)
+static std::optional<OwnedMessage> EmptyPeerReply(const message &req)
 {
     OwnedMessage response;
 
-    response.operation = incoming.operation;
-    response.key = View(incoming.key);
-    if (incoming.kind == MESSAGE_ASK_VERSION)
+    response.operation = req.operation;
+    response.key = View(req.key);
+    if (req.kind == MESSAGE_ASK_VERSION)
         response.kind = MESSAGE_VERSION;
-    else if (incoming.kind == MESSAGE_READ)
+    else if (req.kind == MESSAGE_READ)
         response.kind = MESSAGE_VALUE;
-    else if (incoming.kind == MESSAGE_STORE)
+    else if (req.kind == MESSAGE_STORE)
         response.kind = MESSAGE_STORED;
-    else if (incoming.kind == MESSAGE_ASK_VERSIONS)
+    else if (req.kind == MESSAGE_ASK_VERSIONS)
         response.kind = MESSAGE_VERSIONS;
-    else if (incoming.kind == MESSAGE_MERGE)
+    else if (req.kind == MESSAGE_MERGE)
         response.kind = MESSAGE_MERGED;
-    else if (incoming.kind == MESSAGE_FORWARD)
+    else if (req.kind == MESSAGE_FORWARD)
         response.kind = MESSAGE_FORWARDED;
     else
         return std::nullopt;
-    if (incoming.kind == MESSAGE_STORE)
-        response.version = incoming.version;
+    if (req.kind == MESSAGE_STORE)
+        response.version = req.version;
     return response;
 }
 
@@ -203,16 +203,16 @@ StudentProgram::Serve(const std::string &key,
                       const std::optional<std::string> &value)
 {
     constexpr size_t kLimit = 1000; // guards against infinite loops
-    request incoming = {};
+    request req = {};
     Served served;
     std::vector<Sent> sent;
 
-    incoming.kind = value ? REQUEST_PUT : REQUEST_GET;
-    incoming.key = Slice(key);
-    incoming.value = Slice(value ? *value : "");
+    req.kind = value ? REQUEST_PUT : REQUEST_GET;
+    req.key = Slice(key);
+    req.value = Slice(value ? *value : "");
     Handle(std::string("client request: ") + (value ? "put " : "get ") + key,
            "node_request",
-           json::array({kNowMs, ++requests_, Binary(RequestBytes(incoming))}),
+           json::array({kNowMs, ++requests_, Binary(RequestBytes(req))}),
            &served, &sent);
     for (size_t i = 0; i < sent.size() && i < kLimit; i++) {
         const Sent one = sent[i];
@@ -231,7 +231,7 @@ StudentProgram::Serve(const std::string &key,
             message_decode(&decoded, Slice(bytes));
         }
         std::vector<Sent> more;
-        Handle("node " + std::to_string(one.to) + " sends the node \"" +
+        Handle("node " + std::to_string(one.to) + " sends \"" +
                    message_label(decoded.kind) + "\"",
                "node_message", json::array({kNowMs, one.to, Binary(bytes)}),
                &served, &more);

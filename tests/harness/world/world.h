@@ -61,7 +61,8 @@ Faults DrawFaults(Trial &t, const Faults &limits);
 
 // How the simulator picks the next event.
 enum class Order {
-    Timed, // Messages have latencies, and events run in order of time.
+    // Messages have latencies, and events run in order of time.
+    Timed,
     // Any message in flight may be delivered next, and the messages that it
     // overtakes are delayed by a few events. Messages take no time, and timers
     // fire only when no message is in flight.
@@ -98,7 +99,7 @@ struct Setup : ConfigValues {
     // The maximum numbers of message losses, crashes and temporary node
     // isolations in a run with Order::Chosen.
     uint32_t losses_most = 0, crashes_most = 0, cuts_most = 0;
-    std::map<node_id, Lie> liars;
+    std::map<node_id, Lie> liars; // the Byzantine nodes, by node index
     // The initial clock offset of each node, by node index. A negative offset
     // puts the clock behind. The minimum is -1000.
     std::map<uint32_t, int64_t> ahead_ms;
@@ -169,10 +170,9 @@ NodeSetup NodeOf(const Setup &setup, node_id self);
 // A join or leave command from an administrator (see gossip_ms in config.def).
 struct AdminCommand {
     uint64_t after_ms = 0; // time since the start of the run
-    uint32_t node =
-        // The index of the node that receives the command. If that node is
-        // down, the command goes to the next node.
-        0;
+    // The index of the node that receives the command. If that node is down,
+    // the command goes to the next node.
+    uint32_t node = 0;
     node_id who = 0;     // the node that joins or leaves
     uint32_t weight = 1; // 0 means that the node leaves
     bool once = false;   // accept the first reply, even if it is an error

@@ -92,7 +92,7 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
     const int op = static_cast<int>(history.size());
     // The request ID is unique, and depends only on this node's request count.
     const uint64_t request = state.request_count++ * nodes.size() + node + 1;
-    struct request decoded = {};
+    struct request req = {};
     Operation operation = {};
 
     operation.id = op;
@@ -112,10 +112,10 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
     assert(contexts.size() == history.size() &&
            op_ids.size() == history.size());
     observed_hash += MixSeed(op_ids[op], completed_hash);
-    decoded.kind = is_put ? REQUEST_PUT : REQUEST_GET;
-    decoded.key = Slice(key);
-    decoded.value = Slice(value);
-    decoded.context = Slice(carried.context);
+    req.kind = is_put ? REQUEST_PUT : REQUEST_GET;
+    req.key = Slice(key);
+    req.value = Slice(value);
+    req.context = Slice(carried.context);
     {
         TraceLog::Line line = Log("invoke", node);
 
@@ -128,7 +128,7 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
         if (carried.get)
             line.Number("context_of", *carried.get);
     }
-    const std::string bytes = RequestBytes(decoded);
+    const std::string bytes = RequestBytes(req);
     assert(state.requests.count(request) == 0 && request != command);
     state.requests.emplace(request, op);
     if (state.paused) {

@@ -1,8 +1,9 @@
-// world_state.h: the inside of a world. Only for the world_*.cc beside it, each of which
-// holds a part: nodes, effects, network, clients, events, faults, liars, phases.
+// world_state.h: the private state of a simulation. Include this header only
+// from world.cc and the world_*.cc files, which implement the sections below.
 //
-// Assertions in these files check only the simulator's own bookkeeping. Anything
-// that student code or a script can cause is reported with Fail or an exception.
+// Assertions in these files check only the simulator's own bookkeeping.
+// Anything that student code or a script can cause is reported with Fail or an
+// exception.
 #pragma once
 
 #include "harness/base/violation.h"
@@ -29,11 +30,11 @@ std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits);
 struct World::State {
     static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
     static constexpr uint64_t kLatencyUs = 1000; // default message latency
-    // deadline in the healing phase
+    // The time that operations have to finish in the healing phase.
     static constexpr uint64_t kHealingMs = 60 * 1000;
     static constexpr size_t kMaxInFlight = 50 * 1000; // messages
-    static constexpr uint64_t kDiskRestartMs =
-        100; // The delay before a node restarts after a disk error.
+    // The delay before a node restarts after a disk error.
+    static constexpr uint64_t kDiskRestartMs = 100;
     // Timers with a longer delay never fire.
     static constexpr uint64_t kMaxTimerMs = 1000ull * 3600;
     // The depth that is added to an overtaken event. It exceeds two
@@ -75,7 +76,7 @@ struct World::State {
         uint32_t from = 0, to = 0;
         std::string bytes;
         uint64_t number = 0;      // message number in the trace
-        uint32_t incarnation = 0; // the sender's, for messages to itself
+        uint32_t incarnation = 0; // of the sender; set if from == to
         uint64_t stable_id = 0;   // see StableId; for Order::Chosen
     };
 
@@ -96,7 +97,7 @@ struct World::State {
         Lie lie = Lie::None;
         uint32_t incarnation = 0, disk = 1;
         Entries stored; // includes unsynced writes
-        // undo log of the unsynced writes, oldest first
+        // The undo log of the unsynced writes, oldest first.
         std::vector<Undo> undo;
         bool unsynced = false;
         bool paused = false;
@@ -117,9 +118,9 @@ struct World::State {
         // applied during step effects_step.
         std::optional<uint64_t> crash_after;
         uint64_t crash_keep = 0, effects_done = 0, effects_step = 0;
-        // A hash of all events that the node has handled, the numbers of
-        // messages sent and requests received, and the depth of its last event.
-        // Order::Chosen uses these to identify states.
+        // Order::Chosen identifies states by these fields. history_hash covers
+        // all events that the node has handled. The counters hold the numbers
+        // of messages sent and requests received, and the last event's depth.
         uint64_t history_hash = 0, sent = 0, request_count = 0, depth = 0;
     };
 
@@ -127,7 +128,7 @@ struct World::State {
         std::deque<ClientOperation> operations;
         int pending = -1; // operation in flight, or -1
         bool waiting = false;
-        uint64_t request_count = 0, depth = 0; // as in Node
+        uint64_t request_count = 0, depth = 0; // see the fields of Node
         std::map<std::string, int> read; // last successful get of each key
     };
 
@@ -176,22 +177,19 @@ struct World::State {
     // lost messages. They are sums, so they do not depend on the order of
     // concurrent events.
     uint64_t observed_hash = 0, completed_hash = 0, lost_hash = 0;
-    std::vector<uint64_t>
-        // A stable ID for each operation, derived from its client and its
-        // position in that client's sequence.
-        op_ids;
+    // A stable ID for each operation, derived from its client and its position
+    // in that client's sequence.
+    std::vector<uint64_t> op_ids;
     std::map<node_id, std::optional<bool>> joined; // see World::Joined
-    size_t unchecked_bytes = 0, reply_bytes = 0;   // in bytes
+    size_t unchecked_bytes = 0, reply_bytes = 0;
     // The current instant, and the number of events that preceded it.
     uint64_t moment = 0, events_before_moment = 0;
     uint64_t events = 0, writes = 0, digest = 0xcbf29ce484222325u;
     uint64_t last_moment = 0; // Trial::NextMoment of the last event
     uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
     bool healing = false, ticking = false;
-    std::vector<ScheduledFault>
-        // The script's faults in order of time. next_fault is the index of the
-        // next one.
-        schedule;
+    // The script's faults in order of time, and the index of the next one.
+    std::vector<ScheduledFault> schedule;
     size_t next_fault = 0;
     // `steps` counts the events taken from the queue, excluding fault ticks.
     // steps_before is its value before the first event at time steps_at.

@@ -59,7 +59,7 @@ std::string ReadAll(int from)
     return text;
 }
 
-std::string DescribeExit(int status)
+std::string ChildStatusText(int status)
 {
     return WIFSIGNALED(status)
                ? "signal " + std::to_string(WTERMSIG(status))
@@ -98,7 +98,7 @@ Transcript RunDirect(const Script &script, const std::string &program,
     try {
         return Decode(output);
     } catch (const InfraError &) {
-        transcript.error = program + " exited with " + DescribeExit(status) +
+        transcript.error = program + " exited with " + ChildStatusText(status) +
                            "; it printed: " + Tail(Printable(output), 12);
     }
     return transcript;

@@ -1,7 +1,7 @@
 // direct_main.cc: conformance-direct, a program that links the simulator and
 // the nodes into one process. It runs one script and prints the transcript.
 //
-//       conformance-direct SCRIPT SEED
+//     conformance-direct SCRIPT SEED
 #include "kit/conformance/play.h"
 #include "kit/conformance/scripts.h"
 

@@ -1,9 +1,9 @@
 // script.h: conformance scripts. A script is a sequence of requests and faults,
 // together with the results that clients must see on every kind of cluster.
 //
-//       Script script("OverwrittenAtAnotherNode", RegisterOf(3, 3, 2, 2));
-//       script.Put(1, "x", "a").Put(2, "x", "b").Crash(2);
-//       script.Get(3, "x", Value("b"));
+//     Script script("OverwrittenAtAnotherNode", RegisterOf(3, 3, 2, 2));
+//     script.Put(1, "x", "a").Put(2, "x", "b").Crash(2);
+//     script.Get(3, "x", Value("b"));
 #pragma once
 
 #include "harness/base/contract.h"

@@ -1,7 +1,7 @@
 // test_main.cc: the entry point of the conformance tests.
 //
-//       conformance-test --node=PROGRAM --direct=PROGRAM --host=PROGRAM
-//                        --lab=FILE [--seed=N] [--gtest_...]
+//     conformance-test --node=PROGRAM --direct=PROGRAM --host=PROGRAM
+//                      --lab=FILE [--seed=N] [--gtest_...]
 //
 // --node is the path of dynamo-node, --direct is the path of
 // conformance-direct, and --host is the path of the lab's host.

@@ -4,7 +4,7 @@ Interesting inputs are kept in build/fuzz/corpus/NAME, and later runs start from
 failing input is saved as build/fuzz/NAME-crash-HASH. To reproduce the failure, pass
 that file to the fuzzer as an argument.
 
-      run.py --programs build/fuzz [--only message,world] [--runs 100000] [--seed 1]
+    run.py --programs build/fuzz [--only message,world] [--runs 100000] [--seed 1]
 """
 
 from __future__ import annotations

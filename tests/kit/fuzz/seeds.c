@@ -1,8 +1,8 @@
 /* seeds.c: generates the fuzzers' seed corpus, with one valid example of each
  * kind of input.
  *
- *       seeds message FOLDER    messages of every kind, requests and replies
- *       seeds effects FOLDER    effects of every kind, singly and as one list
+ *     seeds message FOLDER    messages of every kind, requests and replies
+ *     seeds effects FOLDER    effects of every kind, singly and as one list
  *
  * Writes the files FOLDER/0, FOLDER/1 and so on. The folder must exist. */
 #include "dynamo/err.h"

@@ -47,17 +47,17 @@ TEST(Pause, QueuesAllEvents)
             EXPECT_TRUE(Succeeded(operation));
     });
     const uint64_t resumed = OfKind(trace, "resume").at(0).number;
-    std::vector<std::string> asked, others;
+    std::vector<std::string> requested, others;
 
     for (const TraceEvent &event : OfKind(trace, "note", 2)) {
         EXPECT_GT(event.number, resumed);
         EXPECT_EQ(event.time_us, 230000u);
-        (event.text->rfind("ask", 0) == 0 ? asked : others)
+        (event.text->rfind("ask", 0) == 0 ? requested : others)
             .push_back(*event.text);
     }
     // Client requests bypass the network, so they are ordered separately from
     // messages and timers.
-    EXPECT_EQ(asked, (std::vector<std::string>{"ask a", "ask b", "ask c"}));
+    EXPECT_EQ(requested, (std::vector<std::string>{"ask a", "ask b", "ask c"}));
     EXPECT_EQ(others, (std::vector<std::string>{"a", "b", "timer", "c", "d"}));
 }
 
@@ -70,14 +70,14 @@ TEST(Pause, IsEndedByACrash)
 
         world.Pause(1);
         world.Invoke(0, true, "k", "reply; send 2 {note message}");
-        const int asked = world.Invoke(1, true, "k", "reply; note request");
+        const int requested = world.Invoke(1, true, "k", "reply; note request");
         world.Quiet(10);
         world.Crash(1);
         world.Restart(1);
         world.Resume(1);
         world.Invoke(1, true, "k", "reply; note alive");
         world.Quiet(100);
-        EXPECT_EQ(world.Operations()[asked].returned, kNever);
+        EXPECT_EQ(world.Operations()[requested].returned, kNever);
     });
 
     EXPECT_EQ(Notes(trace, 2), std::vector<std::string>{"alive"});

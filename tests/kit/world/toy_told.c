@@ -133,11 +133,11 @@ static void send_message(const struct run *run, node_id to, int kind,
 static void reply(const struct run *run, struct slice value, size_t count)
 {
     static const struct slice nothing[REPLY_VALUES_MAX + 1];
-    struct reply answer = {.code = DYN_OK, .values = &value, .count = count};
+    struct reply response = {.code = DYN_OK, .values = &value, .count = count};
 
     if (count > 1)
-        answer.values = nothing;
-    env_reply(run->env, run->request, &answer);
+        response.values = nothing;
+    env_reply(run->env, run->request, &response);
 }
 
 static void defer(const struct run *run, uint64_t ms, bool repeats,
