@@ -200,7 +200,7 @@ void World::State::Reply(uint64_t request, slice bytes)
     const int op = found->second;
     state.requests.erase(found);
     if (reply_decode(&reply, values.data(), bytes) != DYN_OK)
-        Fail("every reply is valid according to message.h",
+        Fail("every reply is well formed",
              "node " + std::to_string(state.id) +
                  " sent a reply that cannot be decoded");
     std::string list;

@@ -78,7 +78,7 @@ bool World::State::Step(uint64_t until)
     assert(now >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || ready.empty());
     if (events > setup.events_most)
-        Fail("the run finishes within a bounded number of events",
+        Fail("a few operations finish within a few thousand events",
              "the run has not finished after " +
                  std::to_string(setup.events_most) +
                  " events; look for a loop in which nodes keep sending "

@@ -25,7 +25,7 @@ void World::State::Send(node_id to, slice message)
             LogMessage(&line, message);
     }
     if (!target)
-        Fail("a node sends messages only to members of the cluster",
+        Fail("messages are sent only to members of the cluster",
              "node " + std::to_string(nodes[current].id) +
                  " sent a message to node " + std::to_string(to) +
                  ", which does not exist");

@@ -102,79 +102,76 @@ TEST(NemesisParser, ReportsHelpfulErrors)
     // parser's source.
     const std::pair<const char *, const char *> wrong[] = {
         {"\n\nkill 3",
-         "f.nemesis:3: expected a command, not 'kill'; there are put, get, "
-         "expect, show, crash, cut, pause, slow, skew, wipe, fill, fail, join, "
-         "leave, restart, resume, heal, wait, settle and load"},
+         "f.nemesis:3: expected a command, not 'kill'; the commands are put, "
+         "get, expect, show, crash, cut, pause, slow, skew, wipe, fill, fail, "
+         "join, leave, restart, resume, heal, wait, settle and load"},
         {"alice put cart at 2",
          "f.nemesis:1: the value is missing, as in 'alice put cart milk at 2'"},
         {"put cart \"two eggs",
          "f.nemesis:1: the closing quotation mark is missing"},
-        {"get \"\"", "f.nemesis:1: a key has 1 to 256 bytes"},
-        {"from 1 to 5 heal",
-         "f.nemesis:1: only a fault has a duration; use 'at' and one time"},
+        {"get \"\"", "f.nemesis:1: a key must have 1 to 256 bytes"},
+        {"from 1 to 5 heal", "f.nemesis:1: only a fault can have a duration; "
+                             "use 'at' with a single time"},
         {"at 5 wait 5", "f.nemesis:1: 'wait' and 'settle' cannot be scheduled; "
                         "remove the time"},
         {"heal\ncluster n 1",
          "f.nemesis:2: the 'cluster' line must come before all commands"},
-        {"at noon crash 3",
-         "f.nemesis:1: after 'at' comes a time in milliseconds, such as 120 "
-         "or 120.5, not 'noon'"},
+        {"at noon crash 3", "f.nemesis:1: expected a time in milliseconds, "
+                            "such as 120 or 120.5, after 'at', not 'noon'"},
         {"at 99999 crash 3",
-         "f.nemesis:1: the time '99999' is too long: faults end 20000 ms "
-         "after the run begins, at the latest"},
-        {"at 120",
-         "f.nemesis:1: expected a command, not the end of the line; there are "
-         "put, get, expect, show, crash, cut, pause, slow, skew, wipe, fill, "
-         "fail, join, leave, restart, resume, heal, wait, settle and load"},
-        {"at 120 crash",
-         "f.nemesis:1: after 'crash' come nodes, by their numbers, or 'any' "
-         "or 'all', not the end of the line"},
-        {"at 120 crash 0",
-         "f.nemesis:1: after 'crash' comes a number from 1 to 1000, not '0'"},
+         "f.nemesis:1: the time '99999' is too large; the maximum is 20000 ms"},
+        {"at 120", "f.nemesis:1: expected a command, not the end of the line; "
+                   "the commands are put, get, expect, show, crash, cut, "
+                   "pause, slow, skew, wipe, fill, fail, join, leave, restart, "
+                   "resume, heal, wait, settle and load"},
+        {"at 120 crash", "f.nemesis:1: expected node numbers, 'any' or 'all' "
+                         "after 'crash', not the end of the line"},
+        {"at 120 crash 0", "f.nemesis:1: expected a number from 1 to 1000 "
+                           "after 'crash', not '0'"},
         {"at 120 crash each",
-         "f.nemesis:1: 'each' is one node after the other, which only a line "
-         "with 'every' can mean; for every node at once write 'all'"},
+         "f.nemesis:1: 'each' selects the nodes in turn, so it requires "
+         "'every'; use 'all' to select all nodes at once"},
         {"at 120 crash 3 fro 200",
-         "f.nemesis:1: what does 'fro' mean here? A line with 'crash' is "
-         "written 'at 120 crash 3 for 200'"},
+         "f.nemesis:1: unexpected word 'fro'. An example of 'crash' is 'at 120 "
+         "crash 3 for 200'"},
         {"at 120 crash 3 for 1 for 2",
-         "f.nemesis:1: how long, or how much? 'for' is said twice"},
+         "f.nemesis:1: 'for' appears more than once"},
         {"at 1 cut 1 2 for 3",
-         "f.nemesis:1: after 'cut' and its nodes comes 'from' (both ways) or "
-         "'to' (one way), not 'for', for instance 'at 300 cut 1 2 from 3 4 5 "
+         "f.nemesis:1: expected 'from' (both ways) or 'to' (one way) after the "
+         "nodes of 'cut', not 'for'; for example: 'at 300 cut 1 2 from 3 4 5 "
          "for 150'"},
-        {"at 1 cut 1 2 from 2", "f.nemesis:1: node 2 stands on both sides; "
-                                "write each node on one"},
-        {"at 1 slow 2", "f.nemesis:1: 'slow' needs 'by' and a number, for "
-                        "instance 'at 500 slow 4 by 10 for 300'"},
+        {"at 1 cut 1 2 from 2", "f.nemesis:1: node 2 is on both sides of the "
+                                "cut; remove it from one side"},
+        {"at 1 slow 2", "f.nemesis:1: 'slow' needs 'by' and a number; for "
+                        "example: 'at 500 slow 4 by 10 for 300'"},
         {"at 1 slow 2 by 0",
-         "f.nemesis:1: after 'by' comes a number from 1 to 1000, not '0'"},
-        {"from 9 to 3 pause 1", "f.nemesis:1: 'from 9 to 3' ends before it "
-                                "has begun; the later time comes last"},
+         "f.nemesis:1: expected a number from 1 to 1000 after 'by', not '0'"},
+        {"from 9 to 3 pause 1",
+         "f.nemesis:1: 'from 9 to 3' is an empty interval; the end time must "
+         "be later than the start time"},
         {"every 5 crash each",
-         "f.nemesis:1: after 'every' and its time comes 'from', not 'crash', "
-         "for instance 'every 400 from 0 to 4000 crash each for 200'"},
+         "f.nemesis:1: expected 'from' after the interval of 'every', not "
+         "'crash'; for example: 'every 400 from 0 to 4000 crash each for 200'"},
         {"from 0 to 9 lose 600 copy 500",
-         "f.nemesis:1: lose, copy and delay are of 1,000 messages, and 1100 "
-         "are more"},
+         "f.nemesis:1: lose, copy and delay are counts per 1,000 messages, but "
+         "they add up to 1100"},
         {"from 0 to 9 lose 6\nfrom 8 to 10 copy 5",
-         "f.nemesis:2: its time overlaps that of line 1, which says the like; "
-         "let one begin where the other ends"},
+         "f.nemesis:2: this interval overlaps that of line 1, which sets the "
+         "same kind of faults; make one interval start where the other ends"},
         {"from 0 to 9 strike 5 fire",
-         "f.nemesis:1: after 'strike' and its chance comes the fault: crash, "
-         "cut, one-way, pause, slow or skew, not 'fire'"},
-        {"lose 30", "f.nemesis:1: after 'lose' at the beginning of a line "
-                    "comes 'message' and its number on the trace; chances of "
-                    "messages are written 'from 0 to 900 lose 30 copy 10 "
-                    "delay 50 by 200 jitter 10'"},
-        {"delay message 3", "f.nemesis:1: 'delay' needs 'by' and "
-                            "milliseconds, for instance 'delay message 3 by "
-                            "30'"},
-        {"drawn 1 2", "f.nemesis:1: after 'drawn' comes the test that drew, "
-                      "such as Store.LosesNothingWhileNodesCrash, then "
-                      "numbers"},
-        {"at \033[2J", "f.nemesis:1: after 'at' comes a time in "
-                       "milliseconds, such as 120 or 120.5, not '?[2J'"},
+         "f.nemesis:1: expected crash, cut, one-way, pause, slow or skew after "
+         "the probability of 'strike', not 'fire'"},
+        {"lose 30",
+         "f.nemesis:1: expected 'message' and a message number from the trace "
+         "after 'lose'; for random message faults, write a line such as 'from "
+         "0 to 900 lose 30 copy 10 delay 50 by 200 jitter 10'"},
+        {"delay message 3",
+         "f.nemesis:1: 'delay' needs 'by' and a time in milliseconds; for "
+         "example: 'delay message 3 by 30'"},
+        {"drawn 1 2", "f.nemesis:1: 'drawn' needs a test name, such as "
+                      "Store.LosesNothingWhileNodesCrash, followed by numbers"},
+        {"at \033[2J", "f.nemesis:1: expected a time in milliseconds, such as "
+                       "120 or 120.5, after 'at', not '?[2J'"},
     };
 
     for (const auto &[text, message] : wrong)

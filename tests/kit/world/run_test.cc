@@ -172,7 +172,7 @@ TEST(Rules, MessagesGoToMembers)
             Broken(std::string("send ") + to + " {}; reply");
 
         EXPECT_EQ(broken.expected,
-                  "a node sends messages only to members of the cluster");
+                  "messages are sent only to members of the cluster");
         EXPECT_EQ(broken.seen, std::string("node 1 sent a message to node ") +
                                    to + ", which does not exist");
     }
@@ -195,7 +195,7 @@ TEST(Rules, RunsEnd)
     const Violation broken = Broken("times 9 {every 1 {}}");
 
     EXPECT_EQ(broken.expected,
-              "the run finishes within a bounded number of events");
+              "a few operations finish within a few thousand events");
     EXPECT_EQ(
         broken.seen.rfind("the run has not finished after 400000 events", 0),
         0u);
@@ -216,7 +216,7 @@ TEST(Rules, RepliesAreValid)
     // A malformed reply must not count as a response.
     const Violation broken = Broken("garble"), full = Broken("reply x");
 
-    EXPECT_EQ(broken.expected, "every reply is valid according to message.h");
+    EXPECT_EQ(broken.expected, "every reply is well formed");
     EXPECT_EQ(broken.seen, "node 1 sent a reply that cannot be decoded");
     EXPECT_EQ(full.expected, "the reply to a put contains no values");
     EXPECT_EQ(full.seen, "node 1 replied to a put with 1 value");
