@@ -11,7 +11,8 @@ namespace
 
 const char kAcknowledged[] = "what was acknowledged is still there in the end";
 
-// From here on no put of the key begins or is acknowledged.
+// Returns the position after which no put of the key is invoked or
+// acknowledged.
 uint64_t QuietFrom(const KeyHistory &key)
 {
     uint64_t from = 0;

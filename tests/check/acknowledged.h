@@ -1,6 +1,6 @@
-// acknowledged.h: what was acknowledged is still there in the end. For
-// registers; unlike linearizability it says nothing of reads during the run, so
-// it holds for weaker stores too.
+// acknowledged.h: checks that a register's acknowledged writes survive to the
+// end of a run. Unlike linearizability, this property does not constrain reads
+// during the run, so it also holds for weaker stores.
 #pragma once
 
 #include "check/history.h"
@@ -8,16 +8,16 @@
 namespace judge
 {
 
-// A get is quiet if all puts of its key were invoked before it, and those that
-// were acknowledged were so before it. A quiet get that succeeded returns the
-// value of a put that is not older than the last acknowledged one: no put that
-// was acknowledged was invoked after this one was acknowledged. A put of
-// unknown outcome may have been the last. If no put was acknowledged, it may
-// find nothing.
+// Checks the final reads of each key. A get is a final read if no put of its
+// key is invoked or acknowledged after the get is invoked.
 //
-// Undecided if there is a key with an acknowledged put of which no quiet get
-// succeeded: then nothing was seen of that key's end. Runs are to read every
-// key at their end.
+// A successful final read must return the value of a put that has not been
+// overwritten. A put is overwritten if an acknowledged put was invoked after
+// its acknowledgement, so a put with an unknown outcome is never overwritten.
+// If no put was acknowledged, the read may also return no value.
+//
+// The verdict is Undecided if a key has an acknowledged put but no successful
+// final read. Tests should therefore read every key at the end of a run.
 Finding AcknowledgedSurvive(const History &history);
 
 } // namespace judge

@@ -9,7 +9,8 @@ namespace
 
 using Puts = std::vector<const Operation *>;
 
-// Whether all that a get may have seen was over before `put` was invoked.
+// Returns whether every put that `get` may have read was acknowledged before
+// `put` was invoked.
 bool OlderThan(const KeyHistory &key, const Operation &get,
                const Operation &put)
 {
@@ -20,7 +21,8 @@ bool OlderThan(const KeyHistory &key, const Operation &get,
         [&](const Operation *source) { return Precedes(*source, put); });
 }
 
-// A stale read by `get`, or worse: no get at all saw `newer`.
+// Reports a stale read by `get`. The finding becomes a lost write if at least
+// two gets follow `newer` and all of them return older values.
 Finding StaleOrLost(const std::string &rule, const KeyHistory &key,
                     const Operation &get, const Operation &newer)
 {
@@ -79,7 +81,7 @@ std::optional<Finding> NewThenOld(const std::string &rule,
 {
     const Operation *first = &get;
 
-    // By return, so the last that fits is the nearest.
+    // Gets() is sorted by return time, so the first match is the earliest.
     for (const Operation *other : key.Gets())
         if (Succeeded(*other) && other->values == get.values) {
             first = other;

@@ -1,5 +1,4 @@
-// anomaly.h: the well-known ways in which a register fails to be linearizable,
-// in a sentence each.
+// anomaly.h: detects and explains well-known linearizability anomalies.
 #pragma once
 
 #include "check/key_history.h"
@@ -7,15 +6,16 @@
 namespace judge
 {
 
-// Says why a successful get cannot have returned what it did, if one of these
-// fits; each by itself proves that there is no order:
-//   invented value         nobody put it
-//   read from the future   nobody had begun to put it
-//   stale read             a put was acknowledged before the get began, and the
-//                          get returned what that put had replaced
-//   lost write             the same, and so did every get after that put
-//   new then old           a get that was over before this one began returned
-//                          a newer value
+// Explains why the result of a successful get is impossible, if the result
+// matches a known anomaly. Each anomaly alone proves that the history is not
+// linearizable:
+//   several values        the get returned more than one value
+//   invented value        no put wrote the value
+//   read from the future  the value's put was invoked after the get returned
+//   stale read            the value was overwritten by a put that was
+//                         acknowledged before the get was invoked
+//   lost write            a stale read in which no later get sees that put
+//   new then old          a get that completed earlier returned a newer value
 std::optional<Finding> FindAnomaly(const std::string &rule,
                                    const KeyHistory &key, const Operation &get);
 

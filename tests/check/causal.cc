@@ -19,14 +19,15 @@ const char kKept[] = "what was acknowledged is returned, or was replaced by a "
 
 using Verdict = Finding::Verdict;
 
-// The puts of a key, and which of them each has read.
+// The happens-before relation between the puts of one key.
 class Past
 {
   public:
     Past(const KeyHistory &key, const std::map<int, const Operation *> &gets)
         : puts_(key.Puts()), read_(puts_.size())
     {
-        // By invocation: whoever's value can have been read comes first.
+        // The puts are sorted by invocation, so a put is processed after every
+        // put that it can have read.
         for (size_t i = 0; i < puts_.size(); i++) {
             if (!by_value_.emplace(puts_[i]->value, i).second)
                 throw InfraError("the history puts " + Quoted(puts_[i]->value) +
@@ -37,7 +38,7 @@ class Past
         }
     }
 
-    // The put of a value, by its index. None: nobody ever put it.
+    // Returns the index of the put that wrote `value`, if there is one.
     std::optional<size_t> Of(const std::string &value) const
     {
         const auto found = by_value_.find(value);
@@ -54,7 +55,8 @@ class Past
     {
         return puts_.size();
     }
-    // Whether `later` had read `earlier`, and so replaces it.
+    // Returns whether `later` descends from `earlier`, and therefore replaces
+    // it.
     bool Replaces(size_t later, size_t earlier) const
     {
         return !read_[later].empty() && read_[later][earlier];
@@ -85,7 +87,7 @@ class Past
         for (const std::string &value : get.values) {
             const auto source = Of(value);
 
-            // What was not put yet is another rule's matter.
+            // Invented values are reported by a separate rule.
             if (!source)
                 continue;
             read_[put][*source] = true;
@@ -95,14 +97,18 @@ class Past
         }
     }
 
-    const std::vector<const Operation *> &puts_; // by invocation
-    std::vector<std::vector<bool>> read_;        // empty: nothing
+    const std::vector<const Operation *> &puts_; // sorted by invocation
+    // read_[i][j] is true if put i descends from put j. A row is empty if its
+    // put had no context.
+    std::vector<std::vector<bool>> read_;
     std::map<std::string, size_t> by_value_;
 };
 
-constexpr size_t kTold = 4; // more puts that did not see one say nothing new
+// The maximum number of returned values whose context is described in a
+// lost-write report.
+constexpr size_t kTold = 4;
 
-// What a put's client had read, for texts.
+// Describes the context that a put carried, for use in messages.
 std::string Basis(const Operation &put,
                   const std::map<int, const Operation *> &gets)
 {
@@ -123,7 +129,7 @@ class CausalChecker
     {
     }
 
-    // The first get that breaks a rule.
+    // Returns a finding for the first get that violates a rule.
     std::optional<Finding> Broken()
     {
         for (const Operation *get : key_.Gets()) {
@@ -138,7 +144,8 @@ class CausalChecker
         return std::nullopt;
     }
 
-    // Whether a put was acknowledged, and no get had to see it.
+    // Returns whether some acknowledged put was never checked, because no
+    // successful get was required to see it.
     bool Unseen() const
     {
         const auto &puts = key_.Puts();
@@ -224,7 +231,8 @@ class CausalChecker
         return std::nullopt;
     }
 
-    // Why `later` replaces `earlier`, in a sentence.
+    // Explains the chain of reads through which `later` descends from
+    // `earlier`.
     std::string Why(size_t later, size_t earlier) const
     {
         const Operation &put = past_.Put(later);
@@ -283,7 +291,7 @@ class CausalChecker
         return std::nullopt;
     }
 
-    // The get whose context a put carried.
+    // Appends the get whose context `put` carried, unless it is already listed.
     static void AddContext(const Operation &put, std::vector<int> *operations)
     {
         if (put.context_of && std::count(operations->begin(), operations->end(),
@@ -346,7 +354,8 @@ std::set<std::string> StandingFor(const History &history, const Operation &put)
     std::set<std::string> values = {put.value};
     std::map<int, const Operation *> gets;
 
-    // By invocation: whoever's value was read comes first.
+    // The history is sorted by invocation, so a put is processed after every
+    // put that it can have read.
     for (const Operation &operation : history) {
         if (!operation.is_put)
             gets.emplace(operation.id, &operation);

@@ -1,6 +1,6 @@
-// causal.h: that no write is lost, invented, doubled or kept too long, in a
-// store whose gets return siblings and a context. It looks at no clock: what a
-// put replaces is what its client had read.
+// causal.h: checks a store whose gets return siblings and a context for lost,
+// invented, duplicated and obsolete values. The checker never inspects vector
+// clocks. It derives causality from the values that each client had read.
 #pragma once
 
 #include "check/history.h"
@@ -12,35 +12,39 @@ namespace judge
 {
 
 struct CausalRules {
-    // A get that is invoked at this position or later sees all that was
-    // acknowledged before it was invoked. 0: every get (R + W > N, and no
-    // sloppy quorums); the position from which the replicas agree again: those
-    // at the end of the run; kNever: none, what is lost is not looked for.
+    // A get invoked at or after this position must see every put that was
+    // acknowledged before the get was invoked.
+    // - Use 0 if this applies to all gets (R + W > N with strict quorums).
+    // - Use the position at which the replicas have converged if it applies
+    //   only to the final reads.
+    // - Use kNever to disable the check for lost writes.
     uint64_t sees_all_from = 0;
 };
 
-// A put has read the values of the get whose context it carried, and whatever
-// the puts of these values had read. It replaces what it has read, whether it
-// was acknowledged or not, and nothing else. Of the gets that succeeded:
-//   - each value was put, by a put that had been invoked when the get returned;
-//   - no value is returned twice ("duplicated write"): a put that is sent again is
-//     one put;
-//   - no value is replaced by another of them ("kept too long");
-//   - where the get sees all (CausalRules), a put that was acknowledged before
-//     it was invoked is returned, or replaced by one that is ("lost write"; if
-//     a later get has it again, "stale read").
-// That is the same as: the values are those that remain of some set of puts
-// when the replaced ones are taken away, and what has to be seen is in the set.
+// A put descends from the values returned by the get whose context it carried
+// and, transitively, from their ancestors. It replaces exactly those values,
+// whether or not it was acknowledged. Every successful get must satisfy these
+// rules:
+// - Each value was written by a put that was invoked before the get returned.
+// - No value appears twice ("doubled write"), even if its put was
+//   retransmitted.
+// - No returned value replaces another returned value ("kept too long").
+// - If the get must see all earlier puts (see CausalRules), it returns each
+//   such put's value or a descendant. A violation is a "lost write", or a
+//   "stale read" if a later get does see the put.
 //
-// Undecided if sees_all_from is some position, and there is a key with an
-// acknowledged put and no get that succeeded after it and had to see it.
+// Equivalently, the get returns the maximal elements of some set of puts that
+// includes every put that the get must see.
 //
-// Puts are told apart by their values. Throws InfraError for a history in which
-// two puts of a key have the same value, or a put has the context of what is no
-// successful get of its key that had returned when the put was invoked.
+// The verdict is Undecided if sees_all_from is neither 0 nor kNever, and there
+// is an acknowledged put that no successful get was required to see.
+//
+// Puts are identified by their values. Throws InfraError if two puts of a key
+// have the same value, or if a put's context does not come from a successful
+// get of the same key that returned before the put was invoked.
 Finding NothingIsLost(const History &history, const CausalRules &rules);
 
-// The values that stand for a put: its own, and those of the puts that replace it.
+// Returns the value of `put` and the values of all puts that descend from it.
 std::set<std::string> StandingFor(const History &history, const Operation &put);
 
 } // namespace judge

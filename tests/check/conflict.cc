@@ -7,8 +7,8 @@ namespace judge
 namespace
 {
 
-// The operations without what demands nothing: of those at `relaxed`, gets are
-// taken away, and puts become ones of unknown outcome.
+// Removes the constraints imposed by the operations marked in `relaxed`. Marked
+// gets are dropped, and marked puts are given an unknown outcome.
 std::vector<RegisterOperation>
 Relax(const std::vector<RegisterOperation> &operations,
       const std::vector<bool> &relaxed)
@@ -50,7 +50,7 @@ FindConflict(const std::vector<RegisterOperation> &operations,
                 tried[kept[i]] = true;
             const OrderSearch search =
                 FindOrder(Relax(operations, tried), steps_most - steps);
-            // Looking at the operations has its cost too.
+            // Also charge for the cost of copying the operations.
             steps += search.steps + 1 + operations.size() / 16;
             if (search.ending == OrderSearch::Ending::None) {
                 relaxed = tried;

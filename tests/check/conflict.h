@@ -1,4 +1,5 @@
-// conflict.h: few operations of a register that by themselves have no order.
+// conflict.h: shrinks a non-linearizable history to a small set of conflicting
+// operations.
 #pragma once
 
 #include "check/order_search.h"
@@ -6,10 +7,10 @@
 namespace judge
 {
 
-// `operations` have no order (FindOrder). Returns the indexes of some of them,
-// ascending, that have none either, if all other gets are taken away and all
-// other puts may have come at any time or never. Tries to leave out what it
-// can; after `steps_most` steps it is content with what it has.
+// Given `operations` for which FindOrder finds no valid order, returns the
+// ascending indexes of a small subset that is still not linearizable, even if
+// all other gets are dropped and all other puts have unknown outcomes. Stops
+// shrinking after `max_steps` steps, so the subset may not be minimal.
 std::vector<size_t>
 FindConflict(const std::vector<RegisterOperation> &operations,
              uint64_t steps_most);

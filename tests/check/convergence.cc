@@ -12,7 +12,8 @@ namespace
 const char kConvergence[] =
     "when all is calm, all replicas of a key hold the same";
 
-// Content and the replicas that hold it; none: they lack the key.
+// Maps each stored value to the replicas that hold it. Replicas that lack the
+// key are listed under nullopt.
 using Holders = std::map<std::optional<std::string>, std::vector<uint32_t>>;
 
 std::string Nodes(const std::vector<uint32_t> &nodes)
@@ -24,7 +25,8 @@ std::string Nodes(const std::vector<uint32_t> &nodes)
     return Listed(words, 16);
 }
 
-// Long values that differ look the same when they are cut: says where they do.
+// Describes where two values first differ. Long values can look identical once
+// they are truncated.
 std::string FirstDifference(const std::string &a, const std::string &b)
 {
     size_t at = 0;

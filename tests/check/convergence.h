@@ -1,4 +1,5 @@
-// convergence.h: replicas hold the same in the end.
+// convergence.h: checks that the replicas of each key hold identical data at
+// the end of a run.
 #pragma once
 
 #include "check/history.h"
@@ -10,12 +11,12 @@
 namespace judge
 {
 
-// What one node holds: keys and the bytes under them.
+// The contents of one node's store.
 using Content = std::map<std::string, std::string, std::less<>>;
 
-// For each key, all of its replicas hold the same bytes, or all hold none.
-// What other nodes hold, and keys that are not named, are no matter. Undecided
-// if the content of a replica was not given.
+// Checks that, for each key in `replicas`, either all of its replicas hold the
+// same bytes or none holds the key. Other nodes and other keys are ignored. The
+// verdict is Undecided if a replica is missing from `stores`.
 Finding Converged(const std::map<uint32_t, Content> &stores,
                   const std::map<std::string, std::vector<uint32_t>> &replicas);
 

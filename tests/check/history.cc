@@ -11,9 +11,11 @@ namespace judge
 namespace
 {
 
-constexpr size_t kShown = 60; // bytes of a key or a value, as in traces
+// Keys and values are truncated to this many bytes, as in traces.
+constexpr size_t kShown = 60;
 
-// As in the story of a trace: bare where that cannot be misread.
+// Formats a key as the timeline does: without quotes, unless that would be
+// ambiguous.
 std::string BareKey(const std::string &key)
 {
     const std::string quoted = Quoted(key);

@@ -1,4 +1,5 @@
-// history.h: what the clients of a run asked and what they were told.
+// history.h: the client operations of a run, and the findings that checkers
+// report about them.
 #pragma once
 
 #include <cstdint>
@@ -12,71 +13,85 @@ namespace judge
 
 constexpr uint64_t kNever = UINT64_MAX;
 
-// One operation. Positions in the run are unique over all invocations and
-// returns: an operation that returned before another was invoked precedes it,
-// and two of which neither precedes the other are concurrent.
+// A client operation. Every invocation and every return has a unique position
+// in the run. An operation precedes another if it returned before the other was
+// invoked. Two operations are concurrent if neither precedes the other.
 struct Operation {
     int id = 0;
-    int client = 0; // negative: the test itself
+    int client = 0; // negative if issued by the test
     bool is_put = false;
     std::string key;
-    std::string value;               // what a put puts
-    std::vector<std::string> values; // what a get returned; none: never written
+    std::string value; // the value that a put writes
+    // A get's result. Empty if the key has never been written.
+    std::vector<std::string> values;
     uint64_t invoked = 0;
-    uint64_t returned = kNever; // kNever: no answer
-    // DYN_OK or an error. A put without an answer or with an error may have
-    // taken effect, may do so at any later time, or never.
+    uint64_t returned = kNever; // kNever if there was no reply
+    // DYN_OK or an error code. A put that failed or received no reply has an
+    // unknown outcome: it may take effect at any time after its invocation, or
+    // never.
     int code = 0;
     uint32_t node = 0; // the coordinator
-    // Of a put: the get whose context it carried, by its id. None: it carried
-    // no context, as if its client had read nothing.
+    // For a put, the ID of the get whose context it carried. Unset if the put
+    // had no context, as though its client had read nothing.
     std::optional<int> context_of;
-    // Of a simulated run, in virtual time: for measuring, no checker looks.
+    // Virtual times in a simulated run. Used for measurements, not by the
+    // checkers.
     uint64_t invoked_us = 0, returned_us = 0;
 };
 
 using History = std::vector<Operation>;
 
-// What a checker found. Where several keys or operations break the rule, it
-// tells of the one that shows first.
+// The result of a checker. If several keys or operations violate the rule, the
+// finding describes the earliest violation.
 struct Finding {
     enum class Verdict { Holds, Broken, Undecided };
 
     Verdict verdict = Verdict::Holds;
-    std::string rule; // what must hold, a sentence
-    std::string text; // what breaks it, or why that is unknown; else empty
-    std::vector<int> operations; // ids, the one that shows it first
-    std::optional<uint64_t> at;  // the position where it shows
+    std::string rule; // the property that was checked, as a sentence
+    // Explains a Broken or Undecided verdict. Empty if the rule holds.
+    std::string text;
+    // The IDs of the operations involved, starting with the one that exposes
+    // the violation.
+    std::vector<int> operations;
+    // The position at which the violation becomes visible.
+    std::optional<uint64_t> at;
     std::string
-        pattern; // the name of a well-known case ("stale read"), or empty
-    std::optional<int> missing = {}; // the put that a get should have seen
-    // The put whose value a get should have left out, and the one that replaced it.
+        // The name of a well-known anomaly, such as "stale read", or empty.
+        pattern;
+    // The ID of the put that a get should have seen.
+    std::optional<int> missing = {};
+    // If a get returned a superseded value, the IDs of the put that wrote the
+    // value and of the put that superseded it.
     std::optional<std::pair<int, int>> kept = {};
 };
 
-// That the rule is broken, by what `text` tells.
+// Returns a finding that reports a violation of `rule`, explained by `text`.
 Finding Broken(const std::string &rule, const std::string &text);
 
-// Whether it was answered DYN_OK.
+// Returns whether the operation completed with DYN_OK.
 bool Succeeded(const Operation &operation);
 
-// Whether `first` is known to have been over when `second` was invoked. A put
-// whose outcome is unknown never is.
+// Returns whether `first` completed successfully before `second` was invoked. A
+// put with an unknown outcome precedes no operation.
 bool Precedes(const Operation &first, const Operation &second);
 
-// ---- Words for texts ----
+// ---- Formatting helpers for messages ----
 
-// "a": one line, harmless on a terminal, cut where it is long.
+// Returns `bytes` in double quotes, with control characters escaped and long
+// strings truncated.
 std::string Quoted(const std::string &bytes);
 std::string At(uint64_t event);                   // #12
 std::string Numbered(const Operation &operation); // op 3
 std::string Name(const Operation &operation);     // op 3 (put x "b")
-// op 3 (put x "b") by client 1 at n2; op 5 (get x) by client 2 at n1
+// Formats an operation with its client and coordinator, as in: op 3 (put x "b")
+// by client 1 at n2
 std::string Told(const Operation &operation);
-std::string Outcome(const Operation &get); // "a"; nothing (never written)
-std::string Count(size_t number, const char *noun); // 1 get; 3 gets
+// Formats a get's result, such as "a" or: nothing (never written)
+std::string Outcome(const Operation &get);
+std::string Count(size_t number, const char *noun); // "1 get", "3 gets"
 
-// "put 1, get 2 and put 3"; beyond `most` the rest is counted.
+// Joins `words` into a list such as "put 1, get 2 and put 3". Items beyond
+// `max_shown` are summarised as "and N more".
 std::string Listed(const std::vector<std::string> &words, size_t most = 8);
 
 } // namespace judge

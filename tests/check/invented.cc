@@ -9,7 +9,8 @@ namespace
 
 const char kInvention[] = "a get returns only what some put of that key wrote";
 
-// Where else the value comes from: often the clue to the mistake.
+// Returns a clause that names a put of `value` under a different key, if there
+// is one. Such a put often points to the bug.
 std::string Elsewhere(const std::map<std::string, KeyHistory> &keys,
                       const std::string &value)
 {

@@ -1,5 +1,6 @@
-// invented.h: no get returns what nobody put. Holds for every store, also one
-// that returns several values, or whose replicas lie.
+// invented.h: checks that no get returns a value that was never written. This
+// property applies to every store, including stores with siblings or Byzantine
+// replicas.
 #pragma once
 
 #include "check/history.h"
@@ -7,8 +8,8 @@
 namespace judge
 {
 
-// Each value that a successful get returned is that of a put of the same key
-// which was invoked before the get returned.
+// Checks that each value returned by a successful get was written to the same
+// key, by a put that was invoked before the get returned.
 Finding NothingInvented(const History &history);
 
 } // namespace judge

@@ -9,7 +9,8 @@ namespace judge
 namespace
 {
 
-// What is known of how old the value of a get is.
+// Returns a clause that explains why the value returned by `get` is older than
+// `newer`.
 std::string Age(const KeyHistory &key, const Operation &get,
                 const Operation &newer)
 {

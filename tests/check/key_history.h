@@ -1,5 +1,5 @@
-// key_history.h: the part of a history that is about one key, and which of its
-// puts a get may still see.
+// key_history.h: the operations on a single key, indexed to determine which
+// puts a get may observe.
 #pragma once
 
 #include "check/history.h"
@@ -14,61 +14,64 @@ namespace judge
 class KeyHistory
 {
   public:
-    // Borrows the operations, which are all of one key.
+    // All operations must have the same key, and must outlive this object.
     explicit KeyHistory(std::vector<const Operation *> operations);
 
-    // By invocation.
+    // Returns the puts, sorted by invocation.
     const std::vector<const Operation *> &Puts() const
     {
         return puts_;
     }
-    // Those that were answered, with an error or not, by return.
+    // Returns the gets that received a reply, including errors, sorted by
+    // return.
     const std::vector<const Operation *> &Gets() const
     {
         return gets_;
     }
 
-    // The puts of a value, by invocation.
+    // Returns the puts that wrote `value`, sorted by invocation.
     const std::vector<const Operation *> &
     PutsOf(const std::string &value) const;
 
-    // Those of them that were invoked before a get returned: it may have seen
-    // one of these. Empty for a get that found nothing.
+    // Returns the puts that `get` may have read: those that wrote its value and
+    // were invoked before it returned. Empty if the get returned no value.
     std::vector<const Operation *> Sources(const Operation &get) const;
 
-    // Whether a put was invoked after this one had returned, and had returned
-    // itself when `get` was invoked. If so, returns the last such put; what
-    // `put` wrote was not to be read any more. NULL for `put`: what was there
-    // before all puts.
+    // Returns the latest put that overwrote `put` before `get` was invoked, or
+    // null if there is none. Such a put was invoked after `put` was
+    // acknowledged, and was acknowledged before `get` was invoked. A null `put`
+    // stands for the key's initial, empty state.
     const Operation *Replaced(const Operation *put, const Operation &get) const;
 
   private:
     std::vector<const Operation *> puts_, gets_, none_;
     std::map<std::string, std::vector<const Operation *>> by_value_;
-    // The successful puts by return, and of each the put that was invoked last
-    // among it and those before it.
+    // returned_ holds the successful puts, sorted by return. latest_[i] is the
+    // most recently invoked put among returned_[0..i].
     std::vector<const Operation *> returned_, latest_;
 };
 
-// One a key, in the order of keys. The history is borrowed. Throws InfraError
-// for an operation that returned before it was invoked.
+// Splits a history by key. The result points into `history`. Throws InfraError
+// if an operation returned before it was invoked.
 std::map<std::string, KeyHistory> SplitByKey(const History &history);
 
-// That a get returned more than one value, which no register does.
+// Reports a get that returned more than one value, which a register never does.
 std::optional<Finding> SeveralValues(const std::string &rule,
                                      const Operation &get);
 
-// That a get returned what no put had been asked to write until then.
+// Reports `get` if no put of `value` had been invoked by the time the get
+// returned.
 std::optional<Finding> Invented(const std::string &rule, const KeyHistory &key,
                                 const Operation &get, const std::string &value);
 
-// Why a get should not have returned what it did: `newer` (of Replaced) was
-// over, and the get's value older.
+// Reports a stale read: `get` returned a value that `newer` had already
+// overwritten. `newer` is a result of Replaced or ReplacedForAll.
 Finding Stale(const std::string &rule, const KeyHistory &key,
               const Operation &get, const Operation &newer);
 
-// The put that made what a get returned out of date, if every put that it may
-// have seen was replaced (or there is none, and it found nothing).
+// Returns a put that makes the result of `get` stale, or null if the result may
+// be current. A value is stale only if every put that the get may have read was
+// overwritten. An empty result is stale once any put has been acknowledged.
 const Operation *ReplacedForAll(const KeyHistory &key, const Operation &get);
 
 } // namespace judge

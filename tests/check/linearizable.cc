@@ -21,9 +21,10 @@ const char kLinearizable[] =
     "between its beginning and its end, in which every get returns the value "
     "of the last put before it";
 
-constexpr size_t kNamed = 16; // operations
+constexpr size_t kNamed = 16; // the most operations to list in a message
 
-// A key's operations, as the search takes them and as they were.
+// A key's operations in the form that FindOrder takes, and the corresponding
+// entries of the history.
 struct Register {
     std::vector<RegisterOperation> operations;
     std::vector<const Operation *> originals;
@@ -56,7 +57,8 @@ Register TheRegister(const KeyHistory &key)
     return made;
 }
 
-// What was known just after position `end`: what returns later has not.
+// Returns the prefix of the history up to position `end`. Gets that return
+// later are dropped, and puts that return later have an unknown outcome.
 Register Until(const Register &all, uint64_t end)
 {
     Register part;
@@ -74,8 +76,8 @@ Register Until(const Register &all, uint64_t end)
     return part;
 }
 
-// The first get after whose answer no order is left. (A put's answer leaves as
-// many as before: it may come last.)
+// Returns the earliest get whose return makes the history non-linearizable. A
+// put's return never has that effect, because the put can be ordered last.
 const Operation &FirstUnplaced(const Register &all, uint64_t steps_most)
 {
     std::vector<const Operation *> gets;
@@ -87,7 +89,8 @@ const Operation &FirstUnplaced(const Register &all, uint64_t steps_most)
               [](const Operation *a, const Operation *b) {
                   return a->returned < b->returned;
               });
-    size_t low = 0, high = gets.size() - 1; // `high` leaves none
+    // Invariant: the prefix that ends with gets[high] is not linearizable.
+    size_t low = 0, high = gets.size() - 1;
     while (low < high) {
         const size_t middle = low + (high - low) / 2;
         const Register part = Until(all, gets[middle]->returned);
@@ -100,7 +103,7 @@ const Operation &FirstUnplaced(const Register &all, uint64_t steps_most)
     return *gets[high];
 }
 
-// With the value that matters for the order.
+// Formats an operation, including the result if it is a get.
 std::string Step(const Operation &operation)
 {
     return Name(operation) +
@@ -116,7 +119,8 @@ std::string Period(const Operation &operation)
     return " (" + from + " to " + At(operation.returned) + ")";
 }
 
-// No well-known case: the operations that do not go together.
+// Explains a violation that matches no well-known anomaly by listing a small
+// set of conflicting operations.
 Finding Tangle(const Register &all, const Operation &get, uint64_t steps_most)
 {
     const Register part = Until(all, get.returned);
@@ -132,7 +136,8 @@ Finding Tangle(const Register &all, const Operation &get, uint64_t steps_most)
 
     for (const size_t i : conflict) {
         listed[i] = true;
-        // What it read matters too, whenever that was acknowledged.
+        // Also list the puts whose value this get read, regardless of when they
+        // were acknowledged.
         for (size_t put = 0; put < part.operations.size(); put++)
             if (part.operations[put].is_put && !part.operations[i].is_put &&
                 part.operations[put].value == part.operations[i].value)
@@ -158,7 +163,7 @@ Finding Explain(const KeyHistory &key, const Register &all, uint64_t steps_most)
     const auto anomaly = FindAnomaly(kLinearizable, key, get);
     Finding finding = anomaly ? *anomaly : Tangle(all, get, steps_most);
 
-    // One put can be the source of several gets.
+    // Remove duplicates, since several gets may have read the same put.
     std::set<int> named;
     std::vector<int> once;
     for (const int id : finding.operations)
@@ -181,7 +186,7 @@ Finding Undecided(const std::string &name, size_t count, uint64_t steps)
             ""};
 }
 
-// Takes the steps that it needs from *steps_left.
+// Checks one key, and subtracts the number of steps used from *steps_left.
 Finding CheckKey(const std::string &name, const KeyHistory &key,
                  uint64_t steps_most, uint64_t *steps_left)
 {

@@ -1,5 +1,5 @@
-// linearizable.h: linearizability of registers (Herlihy and Wing, 1990), key by
-// key.
+// linearizable.h: checks registers for linearizability (Herlihy and Wing,
+// 1990), one key at a time.
 #pragma once
 
 #include "check/history.h"
@@ -9,15 +9,17 @@ namespace judge
 
 constexpr uint64_t kLinearizableSteps = 500'000;
 
-// There is one order of the puts and the successful gets of each key in which
-// each get returns the value of the last put before it, or nothing if there is
-// none, and in which an operation that returned before another was invoked
-// comes before it. A put of unknown outcome may come at any time after it was
-// invoked, or not occur. Gets that failed or had no answer are left out.
+// Checks that the puts and successful gets of each key have a total order with
+// two properties. Each get returns the value of the most recent put, or no
+// value if there is none. An operation that returned before another was invoked
+// is ordered first. A put with an unknown outcome may take effect at any time
+// after its invocation, or never. Gets that failed or received no reply are
+// ignored.
 //
-// Broken tells of the first get with whose answer no order is left; `at` is
-// when it returned, and before that there was one. Undecided: finding out takes
-// more than `steps_most` steps. That is never a pass.
+// A Broken finding describes the earliest get whose return makes the history
+// non-linearizable, and `at` is the position of that return. The verdict is
+// Undecided if the search needs more than `max_steps` steps. Callers must not
+// treat Undecided as a pass.
 Finding Linearizable(const History &history,
                      uint64_t steps_most = kLinearizableSteps);
 

@@ -57,7 +57,7 @@ void VersionRecord::Learn(const TraceVersion &version, uint64_t at)
     const auto next = first_.lower_bound(version);
 
     if (next != first_.end() && next->second <= at)
-        return; // it knew as high a one by then
+        return; // the node already knew this version or a higher one
     const auto learned = first_.insert_or_assign(next, version, at);
     while (learned != first_.begin() && std::prev(learned)->second >= at)
         first_.erase(std::prev(learned));

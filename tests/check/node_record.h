@@ -1,5 +1,6 @@
-// node_record.h: what a trace tells of one node: when its store changed, when
-// that was durable, and when it learned of versions.
+// node_record.h: per-node state reconstructed from a trace: when the node wrote
+// to its store, when the writes became durable, and when it learned of each
+// version.
 #pragma once
 
 #include "harness/trace/reader.h"
@@ -13,23 +14,24 @@
 namespace judge
 {
 
-// Counter, then writer.
+// A version as a (counter, writer) pair.
 using TraceVersion = std::pair<uint64_t, uint64_t>;
 
-// A message without one carries {0, 0}.
+// Returns the version in a message, or {0, 0} if the message has none.
 TraceVersion VersionOf(const TraceEvent &event);
-std::string Shown(const TraceVersion &version); // 3.1
+std::string Shown(const TraceVersion &version); // for example, "3.1"
 
-// Changes of a node's store. Moments are numbers of events, in ascending order.
+// Tracks the writes to one node's store. Times are event numbers, and must be
+// passed in ascending order.
 class DiskRecord
 {
   public:
     void Change(uint64_t at);
     void Sync(uint64_t at);
-    // The latest `lost` unsynced changes are gone, the others durable.
+    // Discards the last `lost` unsynced writes and makes the rest durable.
     void Crash(uint64_t at, uint64_t lost);
 
-    // Whether a change that was made after `since` was durable before `until`.
+    // Returns whether a write made after `since` became durable before `until`.
     bool Durable(uint64_t since, uint64_t until) const;
 
   private:
@@ -40,17 +42,20 @@ class DiskRecord
     std::vector<Kept> kept_;
 };
 
-// When a node could first have held each version of a key.
+// Tracks the earliest time at which a node could have held each version of a
+// key.
 class VersionRecord
 {
   public:
     void Learn(const TraceVersion &version, uint64_t at);
 
-    // This one or a higher one; UINT64_MAX: none.
+    // Returns when the node first learned of `version` or a higher one, or
+    // UINT64_MAX if it never did.
     uint64_t Since(const TraceVersion &version) const;
 
   private:
-    // Those that it learned before any higher one: the higher, the later.
+    // Contains only versions that the node learned before any higher version,
+    // so the times increase with the versions.
     std::map<TraceVersion, uint64_t> first_;
 };
 

@@ -12,13 +12,15 @@ namespace
 constexpr uint64_t kOpen = UINT64_MAX;
 constexpr size_t kNone = SIZE_MAX;
 
-// A step of the search: what was done, and what may follow.
+// One frame of the depth-first search.
 struct Level {
-    std::vector<size_t> done; // in order
-    // Puts that may come next, after all of `unread`; kNone: only those.
+    // the operations linearized in this frame, in order
+    std::vector<size_t> done;
+    // The candidates for the next put. Each move first linearizes all puts in
+    // `unread`; the move kNone linearizes only those puts.
     std::vector<size_t> moves;
     std::vector<size_t> unread;
-    size_t next = 0; // of moves
+    size_t next = 0; // index of the next move to try
 };
 
 class Search
@@ -128,8 +130,9 @@ class Search
         levels_.pop_back();
     }
 
-    // Finds the operations not done before which none has to come. Returns
-    // before when a put of unknown outcome has to be invoked to be among them.
+    // Collects the pending operations that no other pending operation precedes.
+    // Returns the earliest return time among them. A put with an unknown
+    // outcome can be linearized next only if it was invoked before that time.
     uint64_t FindWindow(std::vector<size_t> *window)
     {
         uint64_t limit = kOpen;
@@ -148,7 +151,8 @@ class Search
         return limit;
     }
 
-    // After a move: the gets that can come at once, then what may follow.
+    // Completes a move: linearizes every get that can read the current value,
+    // then computes the possible next moves.
     void Arrive()
     {
         std::vector<size_t> window;
@@ -163,7 +167,8 @@ class Search
                 if (!operations_[i].is_put && operations_[i].value == value_)
                     Do(i);
         } while (levels_.back().done.size() > before);
-        // What comes next is a put, after which these cannot be read any more.
+        // Dead end: the next put would overwrite a value that some get still
+        // needs and that no remaining put writes.
         if (readers_[value_] > 0 && sources_[value_] == 0)
             return;
         FindMoves(window, limit);
@@ -184,7 +189,8 @@ class Search
                 puts.push_back(i);
             else
                 level.unread.push_back(i);
-        // Of two puts of one value, the one that returned first can come first.
+        // Among puts of the same value, it is enough to try the one that
+        // returned first.
         OnePerValue(puts);
         for (const size_t i : puts)
             level.moves.push_back(i);
@@ -201,7 +207,8 @@ class Search
             level.moves.push_back(kNone);
     }
 
-    // Leaves one of each value, the first that returned; in order of return.
+    // Keeps only the earliest-returning operation for each value, and sorts the
+    // result by return time.
     void OnePerValue(std::vector<size_t> &indexes) const
     {
         const auto &all = operations_;
@@ -221,9 +228,10 @@ class Search
         });
     }
 
-    // All that decides what can follow, as a key: which operations are done.
-    // What the register holds is no part of it, since a put comes next. Those
-    // done beyond the first that is not were invoked before that one returned.
+    // Returns the cache key for the current state, which identifies the set of
+    // linearized operations. The register's value is not included, because the
+    // next operation is a put. The scan can stop early: any linearized
+    // operation after first_ was invoked before first_ returned.
     std::string Configuration()
     {
         std::string key;
@@ -247,11 +255,14 @@ class Search
     const std::vector<RegisterOperation> &operations_;
     const uint64_t steps_most_;
     uint64_t steps_ = 0;
-    size_t first_ = 0;       // all operations before it are done
-    int value_ = 0;          // as every level's last put left it
-    std::vector<bool> done_; // or of unknown outcome
-    // Of each value: gets and puts still to come; puts of unknown outcome, and
-    // how many of those have come.
+    size_t first_ = 0; // the first pending operation
+    int value_ = 0;    // the value of the last linearized put
+    // Whether each operation has been linearized. Puts with an unknown outcome
+    // are always marked, and are tracked in used_ instead.
+    std::vector<bool> done_;
+    // Indexed by value: the number of pending gets (readers_) and pending puts
+    // (sources_), the puts with an unknown outcome (unknown_), and how many of
+    // these have been linearized (used_).
     std::vector<size_t> readers_, sources_;
     std::vector<std::vector<size_t>> unknown_;
     std::vector<size_t> used_;

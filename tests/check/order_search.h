@@ -1,16 +1,19 @@
-// order_search.h: looks for an order of one register's operations in which each
-// get returns what the last put before it wrote, and which respects real time.
+// order_search.h: searches for a linearization of one register's operations.
 //
-// The search is Wing and Gong's (1993): again and again choose, among those
-// operations before which no other has to come, the next one. Lowe's (2017)
-// cache keeps it from coming twice to the same set of operations done. Four
-// observations, each of which loses no order, make it fast:
-// - A get that returns what the register holds can come at once. So only puts
-//   are to be chosen, and the cache need not know what the register holds.
-// - A put that nobody reads any more may come directly before another put.
-// - A put of unknown outcome matters only directly before a get that reads it.
-// - The register cannot change while a get of its value is still to come and no
-//   put of that value is.
+// The algorithm is that of Wing and Gong (1993): repeatedly choose the next
+// operation from those that no pending operation precedes, and backtrack on
+// failure. Lowe's cache (2017) avoids revisiting the same set of linearized
+// operations. Four pruning rules speed up the search without affecting its
+// result:
+// - A get that returns the register's current value can be linearized
+//   immediately. The search therefore branches only on puts, and the cache need
+//   not record the register's value.
+// - A put whose value no pending get returns can be placed directly before
+//   another put.
+// - A put with an unknown outcome only matters directly before a get that reads
+//   it.
+// - The register's value cannot be overwritten while a pending get returns it
+//   and no pending put writes it.
 #pragma once
 
 #include <cstddef>
@@ -22,10 +25,10 @@ namespace judge
 
 struct RegisterOperation {
     bool is_put;
-    int value; // at least 0; 0: never written, what the register begins with
+    int value; // non-negative; 0 is the initial, never-written state
     uint64_t invoked;
-    // UINT64_MAX, of a put only: it may come at any time after it was invoked,
-    // or never.
+    // UINT64_MAX marks a put with an unknown outcome, which may take effect at
+    // any time after its invocation, or never. Gets must have returned.
     uint64_t returned;
 };
 
@@ -33,11 +36,12 @@ struct OrderSearch {
     enum class Ending { Found, None, GivenUp };
 
     Ending ending = Ending::GivenUp;
-    uint64_t steps = 0; // that it took
+    uint64_t steps = 0; // the number of steps used
 };
 
-// `operations` are in the order of `invoked`. Gives up after `steps_most`
-// steps; time and memory are in proportion to them.
+// Searches for a linearization of `operations`, which must be sorted by
+// `invoked`. Stops after `max_steps` steps. Time and memory use are
+// proportional to the number of steps.
 OrderSearch FindOrder(const std::vector<RegisterOperation> &operations,
                       uint64_t steps_most);
 

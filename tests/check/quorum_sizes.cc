@@ -13,7 +13,7 @@ namespace
 const char kQuorumSizes[] = "a put is answered when W replicas hold it, a get "
                             "when R replicas have answered";
 
-struct Asked { // a client's operation
+struct Asked { // the events that start a client operation
     const TraceEvent *invoke = nullptr, *request = nullptr;
 };
 
@@ -77,8 +77,9 @@ class QuorumChecker
         }
     }
 
-    // A node may have kept its own copy of a put and died before it told anybody:
-    // it holds a version then that no message names.
+    // Handles a node that stored its own copy of a put and crashed before it
+    // sent any "store" message. The node then holds a version that appears in
+    // no message.
     void KeepUntold(uint64_t node, uint64_t crash)
     {
         for (const auto &[put, since] : requested_) {
@@ -100,8 +101,8 @@ class QuorumChecker
         uint64_t since = event.number;
         if (event.label == "store") {
             stores_[{node, *event.key}].push_back(&event);
-            // The version of its own put it made, and may have put into its
-            // store, before it told anybody.
+            // A coordinator creates the version for its own put, and may have
+            // stored that version at any time since the request arrived.
             const auto found =
                 requested_.find({node, *event.key, event.value.value_or("")});
             if (found != requested_.end())
@@ -137,7 +138,7 @@ class QuorumChecker
     {
         const auto asked = asked_.find(reply.op.value_or(0));
 
-        // A program's answer to what it was not asked is the runtime's matter.
+        // Replies to unknown requests are detected by the runtime.
         if (asked == asked_.end() || asked->second.invoke == nullptr ||
             asked->second.request == nullptr)
             return;
@@ -155,8 +156,9 @@ class QuorumChecker
                found->second.count(node) > 0;
     }
 
-    // The nodes of which the coordinator knows that they hold the version or a
-    // higher one. What others say without holding it goes to *untrue.
+    // Returns the nodes that the coordinator `self` knows to hold `version` or
+    // a higher one. Replies from nodes that claim such a version without having
+    // stored it are appended to *false_claims.
     std::set<uint64_t> Holders(uint64_t self, const std::string &key,
                                const TraceVersion &version, uint64_t until,
                                std::vector<const TraceEvent *> *untrue)
@@ -193,7 +195,8 @@ class QuorumChecker
         std::vector<const TraceEvent *> untrue;
         std::optional<TraceVersion> version;
 
-        // A replica with a higher version holds the lowest one that the put got.
+        // If the put was sent under several versions, use the lowest. A replica
+        // that holds any higher version also counts.
         for (const TraceEvent *store : stores_[{self, key}])
             if (store->number > asked.request->number &&
                 store->value.value_or("") == asked.invoke->value.value_or(""))
@@ -204,7 +207,7 @@ class QuorumChecker
         if (!version && IsReplica(key, self) &&
             disks_[self].Durable(asked.request->number, reply.number)) {
             holders.insert(self);
-            // It may tell the others later, and holds it meanwhile.
+            // The coordinator holds the value, and may replicate it later.
             heard_[{self, key}].Learn({UINT64_MAX, UINT64_MAX},
                                       asked.request->number);
         }
@@ -243,7 +246,7 @@ class QuorumChecker
         const uint64_t self = asked.request->n.value_or(0);
         const uint64_t since = asked.request->number;
         std::set<uint64_t> counted, old;
-        std::string late; // answers to what it had asked before
+        std::string late; // describes replies to earlier requests
 
         for (const auto &[answer, arrived] : answers_[{self, key}]) {
             if (answer->label == "stored" ||
@@ -284,7 +287,7 @@ class QuorumChecker
         const bool put = asked.invoke->action == "put";
         const uint64_t op = reply.op.value_or(0);
         const uint64_t node = asked.request->n.value_or(0);
-        // A trace's texts have been made printable already.
+        // Strings from a trace are already escaped.
         std::string text = NodeName(node) + " answered op " +
                            std::to_string(op) + " (" + (put ? "put " : "get ") +
                            asked.invoke->key.value_or("");
@@ -305,14 +308,19 @@ class QuorumChecker
     QuorumSetting setting_;
     std::map<uint64_t, DiskRecord> disks_;
     std::map<NodeKey, VersionRecord> heard_;
-    std::map<NodeKey, std::vector<const TraceEvent *>> stores_; // sent
+    // The "store" messages that each node has sent.
+    std::map<NodeKey, std::vector<const TraceEvent *>> stores_;
     struct ReplicaAnswer {
         const TraceEvent *send = nullptr;
         uint64_t arrived = 0;
     };
-    std::map<NodeKey, std::vector<ReplicaAnswer>> answers_; // that have arrived
-    std::map<uint64_t, const TraceEvent *> messages_; // of a copy: the original
-    // A node, key and value: the first request to put that.
+    // The replies that each node has received.
+    std::map<NodeKey, std::vector<ReplicaAnswer>> answers_;
+    // Maps a message number to its send event. A duplicate maps to the send
+    // event of the original.
+    std::map<uint64_t, const TraceEvent *> messages_;
+    // Maps (node, key, value) to the event number of the first request to put
+    // that value.
     std::map<std::tuple<uint64_t, std::string, std::string>, uint64_t>
         requested_;
     std::map<uint64_t, Asked> asked_;

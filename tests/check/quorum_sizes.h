@@ -1,8 +1,10 @@
-// quorum_sizes.h: checks on a trace (labs/trace/schema.md) that a put is answered only when
-// W replicas hold it, and a get only when R have answered.
+// quorum_sizes.h: checks on a trace (labs/trace/schema.md) that a put completes
+// only after W replicas have stored it, and a get only after R replicas have
+// replied.
 //
-// A register that breaks this rule seems right until a crash or a partition comes at a bad
-// moment. Here every answer shows it.
+// A register that violates this rule appears to work until a crash or partition
+// occurs at just the wrong moment. This checker detects the bug in any
+// operation that completes too early.
 #pragma once
 
 #include "check/history.h"
@@ -15,43 +17,51 @@ namespace judge
 {
 
 struct QuorumSetting {
-    uint64_t r = 0, w = 0; // 0: as the trace's first line says
-    // The replicas of keys, as traces write keys; only they count. For a key
-    // that is not here every node does.
+    uint64_t r = 0, w = 0; // 0 selects the value in the trace's first line
+    // The replicas of each key, with keys escaped as in the trace. Only
+    // replicas count towards a quorum. If a key is not listed, every node
+    // counts.
     std::map<std::string, std::set<uint64_t>> replicas;
-    std::set<uint64_t> liars; // whose 'stored' need not be true
+    // Byzantine nodes, whose "stored" replies may be false.
+    std::set<uint64_t> liars;
 };
 
-// Put. When its coordinator replies DYN_OK, there is a version under which it
-// sent the put's key and value in "store" after the request, and W nodes hold
-// that version or a higher one:
-// - a node from which a "stored", "version" or "value" of that key with such a
-//   version has arrived at the coordinator, and which, before it sent that, had
-//   put something into its store since it learned of such a version, and synced
-//   it (it learns of it from a message, or makes it for a put of its own);
-// - the coordinator, if it has put something into its store since then, and
-//   synced it.
-// If it sent no such "store", only the coordinator may hold it.
+// Checks every operation to which a coordinator replies with DYN_OK.
 //
-// Get. When its coordinator replies DYN_OK, R nodes count: those from which a
-// "value" or "version" of that key has arrived at it, which was sent after the
-// request; and the coordinator itself, which may have looked into its store.
+// For a put, the coordinator must have sent the key and value in a "store"
+// message after the request arrived, and W nodes must hold that message's
+// version or a higher one. The following nodes count:
+// - A node whose "stored", "version" or "value" message with such a version has
+//   reached the coordinator. Between learning of the version and sending the
+//   message, the node must have written to its store and synced. A node learns
+//   of a version by receiving it, or by creating it for a put that it
+//   coordinates.
+// - The coordinator, if it has written to its store and synced since it learned
+//   of the version.
+// If no "store" message was sent, only the coordinator can count.
 //
-// So nothing depends on how a program numbers its operations, lays out its
-// store, talks to itself, asks again, or lets gets of one key share answers.
+// For a get, R nodes must count. A node counts if it sent a "value" or
+// "version" message for the key after the request arrived, and the coordinator
+// has received it. The coordinator also counts, since it may have read its
+// local store.
 //
-// Not covered:
-// - What a node puts into its store: any put by it counts, also one of a number
-//   of its own, since only its program can read them. Whether 'stored' was true
-//   shows after crashes.
-// - Which answer a get returns, and whether a get writes back: Linearizable.
-// - Whether a put asked R replicas for their versions.
-// - Two puts of one key and one value through one node at the same time: either
-//   may pass with the other's version.
-// - Values beyond 60 bytes that differ only later: traces cut them.
-// - Traces that do not begin with the run.
+// The check therefore does not depend on how a program numbers its operations,
+// lays out its store, sends messages to itself, retries, or shares replies
+// between gets of the same key.
 //
-// Undecided if R and W are not known.
+// Limitations:
+// - Stored data is opaque to the checker, so any write counts, even a write of
+//   the node's own counter. Tests with crashes reveal whether a "stored" reply
+//   was true.
+// - The value that a get returns, and its write-back, are left to Linearizable.
+// - The checker does not verify that a put first read R replicas' versions.
+// - If one node coordinates two concurrent puts of the same key and value,
+//   either put may pass on the strength of the other's version.
+// - Traces truncate values to 60 bytes, so values that differ only after that
+//   are indistinguishable.
+// - The trace must start at the beginning of the run.
+//
+// The verdict is Undecided if R or W is unknown.
 Finding QuorumSizes(const Trace &trace, const QuorumSetting &setting = {});
 
 } // namespace judge

@@ -1,8 +1,9 @@
-// regular.h: regular registers: what R + W > N gives without write-back.
+// regular.h: checks for a regular register, which is the guarantee that R + W >
+// N provides without write-back.
 //
-// A read returns what the last complete put before it wrote, or a put that is
-// concurrent with it. Each read is judged alone, so one reader may see a new
-// value and a later one the old value again, while the put goes on.
+// A read returns the value of the most recent completed put or of a concurrent
+// put. Each read is checked independently, so while a put is in progress, one
+// read may return the new value and a later read the old value.
 #pragma once
 
 #include "check/history.h"
@@ -10,12 +11,13 @@
 namespace judge
 {
 
-// Each successful get of a key returns the value of a put that was invoked
-// before the get returned, and that no put had replaced: one that was invoked
-// after it was acknowledged, and acknowledged before the get was invoked. (So
-// of several puts that were concurrent any may have been the last.) It may find
-// nothing as long as no put was acknowledged before it.
-// A put of unknown outcome is concurrent with all that comes after it.
+// Checks that each successful get returns the value of a put that was invoked
+// before the get returned and that has not been overwritten. Put A is
+// overwritten if some put B was invoked after A was acknowledged, and B was
+// acknowledged before the get was invoked. Any one of several concurrent puts
+// may therefore win. A get may return no value only if no put was acknowledged
+// before it was invoked. A put with an unknown outcome is concurrent with all
+// later operations.
 Finding Regular(const History &history);
 
 } // namespace judge

@@ -14,7 +14,7 @@ const char kSafe[] =
     "a get that no put overlaps returns the value of the last put before it; "
     "any other get returns a value that was put";
 
-// For each question 'when are puts of this key under way?'.
+// Determines whether a get overlaps any put of its key.
 class Overlaps
 {
   public:
@@ -40,7 +40,8 @@ class Overlaps
 
   private:
     const std::vector<const Operation *> &puts_;
-    std::vector<uint64_t> ends_; // of this put and all before it, the last
+    // ends_[i] is the latest end among puts_[0..i]
+    std::vector<uint64_t> ends_;
 };
 
 Finding Failed(const Operation &get)

@@ -1,5 +1,6 @@
-// safe.h: safe registers of which nothing is invented: what masking quorums
-// give (Malkhi and Reiter, 1998; dynamo/masking.h).
+// safe.h: checks for a safe register that never invents values, which is the
+// guarantee that masking quorums provide (Malkhi and Reiter, 1998; see
+// dynamo/masking.h).
 #pragma once
 
 #include "check/history.h"
@@ -8,17 +9,20 @@ namespace judge
 {
 
 enum class Answering {
-    MayFail,          // any get may be answered with an error
-    UnlessOverlapped, // only one that a put overlaps: for runs without faults
+    MayFail, // any get may fail
+    // A get may fail only if it overlaps a put. Use this for runs without
+    // faults.
+    UnlessOverlapped,
 };
 
-// A put overlaps a get of the same key if neither precedes the other. A put of
-// unknown outcome overlaps all that comes after it.
+// A put overlaps a get of the same key if neither precedes the other. A put
+// with an unknown outcome overlaps all later operations.
 //
-// A get that no put overlaps returns the value of the last put before it (if
-// the last ones were concurrent, of one of them), or nothing if there was none.
-// A get that a put overlaps may return what any put wrote that was invoked
-// before the get returned, an old one too, or nothing, or an error.
+// A get that overlaps no put must return the value of the most recent put, or
+// no value if there was none. If the most recent puts were concurrent, it may
+// return any one of their values. A get that overlaps a put may fail, return no
+// value, or return the value of any put that was invoked before the get
+// returned.
 Finding Safe(const History &history, Answering answering = Answering::MayFail);
 
 } // namespace judge

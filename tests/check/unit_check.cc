@@ -1,4 +1,4 @@
-// unit_check.cc: all checkers of histories, compiled as one.
+// unit_check.cc: unity build of all history checkers.
 #include "acknowledged.cc"
 #include "anomaly.cc"
 #include "causal.cc"

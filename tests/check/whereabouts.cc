@@ -10,10 +10,13 @@ namespace judge
 namespace
 {
 
-constexpr size_t kWhole = 40; // bytes of a value that `holds` tells whole
+// A trace's `holds` field shows values of up to this many bytes in full.
+constexpr size_t kWhole = 40;
 
-// Of words like "<1:2> a | <2:1> b" or "(1, 2) a | (1, 3) b of <1:3>" those for the
-// value: "<1:2> a". Empty: it is not among them.
+// Extracts the version of `value` from a formatted set such as "<1:2> a | <2:1>
+// b" or "(1, 2) a | (1, 3) b of <1:3>". For the first set and the value "a",
+// the result is "<1:2> a". Returns an empty string if the set does not contain
+// the value.
 std::string VersionOf(const std::string &holds, const std::string &value)
 {
     const std::string name = " " + value, between = " | ";
@@ -34,7 +37,7 @@ std::string VersionOf(const std::string &holds, const std::string &value)
     return "";
 }
 
-// Many versions would take pages.
+// Truncates a formatted set, which could otherwise fill several screens.
 std::string Short(const std::string &holds)
 {
     constexpr size_t kMost = 240;
@@ -42,11 +45,12 @@ std::string Short(const std::string &holds)
     return holds.size() <= kMost ? holds : holds.substr(0, kMost) + "...";
 }
 
-// One node's store, and in it the entries of a key, wherever the program keeps them.
+// Replays the writes to one node's store. Lookups match any store key that
+// contains the client's key, because each program chooses its own layout.
 class Store
 {
   public:
-    // Whether it may have changed.
+    // Applies an event, and returns whether it may have changed the store.
     bool Take(const TraceEvent &event)
     {
         if (event.kind == "put") {
@@ -68,7 +72,8 @@ class Store
         }
         return true;
     }
-    // Empty: it has none of that value.
+    // Returns the stored version of `value`, or an empty string if there is
+    // none.
     std::string Version(const std::string &of, const std::string &value) const
     {
         std::string version;
@@ -78,7 +83,8 @@ class Store
                 version = VersionOf(holds, value);
         return version;
     }
-    // What it holds, in words; empty: nothing.
+    // Returns the formatted set for a client's key, or an empty string if there
+    // is none.
     std::string Words(const std::string &of) const
     {
         for (const auto &[key, holds] : held_)
@@ -88,7 +94,8 @@ class Store
     }
     static bool IsOf(const std::string &key, const std::string &of)
     {
-        // Not the x of an escaped byte, nor the x1 of x10.
+        // Reject accidental matches, such as the key "x" in the escape "\x00",
+        // or "x1" in "x10".
         for (size_t at = key.find(of); at != std::string::npos;
              at = key.find(of, at + 1)) {
             const size_t end = at + of.size();
@@ -136,7 +143,8 @@ std::string WhatBecameOfIt(const TraceEvent &last)
     return "it crashed" + at + ", before it had synced it";
 }
 
-// Null: there is none, or its value is one that sets in words may not tell whole.
+// Returns the invoke event of put `op`. Returns null if there is no such event,
+// or if the value is empty or too long to appear in full in a formatted set.
 const TraceEvent *PutOf(const Trace &trace, uint64_t op)
 {
     for (const TraceEvent &event : trace.events)
@@ -147,7 +155,8 @@ const TraceEvent *PutOf(const Trace &trace, uint64_t op)
     return nullptr;
 }
 
-// A set that the trace does not put into words.
+// Returns whether the event stores data for `key` that the trace could not
+// decode as a version set.
 bool IsUntold(const TraceEvent &event, const std::string &key)
 {
     return event.kind == "put" && !event.holds && Store::IsOf(*event.key, key);
@@ -159,8 +168,9 @@ std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until)
 {
     const TraceEvent *put = PutOf(trace, op), *last = nullptr;
     std::map<uint64_t, Store> stores;
-    std::map<uint64_t, std::string> holders; // as what they hold it
-    std::string last_version, kept;          // by the node that acknowledged it
+    std::map<uint64_t, std::string> holders; // maps each node to its version
+    // `kept` is the set that the coordinator held when it acknowledged the put.
+    std::string last_version, kept;
 
     if (put == nullptr)
         return "";

@@ -1,4 +1,5 @@
-// whereabouts.h: which stores held what was put.
+// whereabouts.h: tracks a put's value through the nodes' stores, to explain
+// lost and obsolete values.
 #pragma once
 
 #include "harness/trace/reader.h"
@@ -9,15 +10,17 @@
 namespace judge
 {
 
-// A sentence on the value of put `op`, for a get that was answered at event number
-// `until` without it: that no node ever stored it, which node held it last and what became
-// of it, or which nodes still held it. Empty if the stores hold no sets of versions, since
-// the trace does not tell then.
+// Explains why a get that returned at event `until` may have missed the value
+// of put `op`. The sentence lists the nodes that still held the value,
+// describes how the last copy was lost, or states that no node ever stored it.
+// Returns an empty string if the trace does not show the stores as version
+// sets.
 std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until);
 
-// A sentence on a get that returned, at event number `until`, the values of two puts
-// of which one had replaced the other: which node was the first to hold both, or that
-// none ever did. Empty as above.
+// Explains a get that returned, at event `until`, the values of both `op` and
+// `other`, although one put replaces the other. The sentence names the first
+// node that stored both values, or states that no node did. Returns an empty
+// string if the trace does not show the stores as version sets.
 std::string WhereBothWere(const Trace &trace, uint64_t op, uint64_t other,
                           uint64_t until);
 

@@ -116,10 +116,13 @@ class Teller
         return text;
     }
 
-    // Which numbers nodes had given an operation before, and now give this one.
+    // Returns a line for each operation number that a node used for `op` after
+    // having used it for a different operation.
     std::vector<std::string> NumbersUsedAgain(uint64_t op) const
     {
-        std::map<std::pair<uint64_t, uint64_t>, uint64_t> first; // op
+        // Maps (node, operation number) to the first client operation that used
+        // the number.
+        std::map<std::pair<uint64_t, uint64_t>, uint64_t> first;
         std::set<std::string> lines;
 
         for (size_t i = 0; i < trace_.events.size(); i++) {
@@ -208,7 +211,8 @@ class Teller
         return text;
     }
 
-    // Each node once, in the order in which they did it first.
+    // Lists the other nodes that did the same, without duplicates and in order
+    // of first occurrence.
     static std::string AlsoText(const RunLine &line, uint64_t first)
     {
         std::vector<uint64_t> nodes;
@@ -274,7 +278,8 @@ class Teller
                Counted(trace_.events.size(), "event") + ".";
     }
 
-    // Where the test's own operations begin, with which it ends a run of clients.
+    // Returns the first of the operations that the test issues after its
+    // clients have finished, or kNoEvent if there are none.
     size_t FinalOperations() const
     {
         size_t begin = kNoEvent;
@@ -313,9 +318,10 @@ class Teller
     size_t most_;
     const size_t columns_;
     std::set<uint64_t> ops_, missing_;
-    std::set<uint64_t> named_; // operations by what was seen
+    std::set<uint64_t> named_; // operations mentioned in the violation's text
     std::vector<uint64_t> named_in_order_;
-    size_t told_handler_ = kNoEvent; // whose effects may follow indented
+    // The handler whose effects are currently being printed.
+    size_t told_handler_ = kNoEvent;
     uint64_t told_us_ = 0;
 };
 

@@ -1,5 +1,7 @@
-// failure_timeline.h: what the text of a failure (failure_report.h) tells of a cluster's run. The
-// trace and its page have everything; this is what the failure is about.
+// failure_timeline.h: builds the timeline in the failure report
+// (failure_report.h) of a cluster test. The timeline contains only the events
+// that are relevant to the failure; the trace and the trace viewer contain all
+// of them.
 #pragma once
 
 #include <cstddef>
@@ -9,27 +11,29 @@ namespace judge
 {
 
 struct RunStory {
-    // The operations of the violation, in the order in which they began: when,
-    // what, how it ended, and how many nodes had said what when it was answered.
-    // Empty if the violation names none.
+    // The operations involved in the violation, in order of invocation. Each is
+    // shown with its interval, its result and the replies that its coordinator
+    // had received. Empty if the violation names no operations.
     std::string operations;
-    // What was done for them, and what befell nodes and network; of all, if the
-    // violation names no operation.
+    // The events of those operations, interleaved with node and network faults.
+    // Covers all operations if the violation names none.
     std::string run;
-    // What is told and what is not, as one sentence.
+    // A note that explains which events were omitted.
     std::string left_out;
-    // "330 events are left, of which ...".
+    // A sentence that gives the number of events in the run.
     std::string length;
     // A sentence about the first operation that was answered before enough replicas
     // had replied. Empty if there is none.
     std::string missed_quorum;
-    // Whether the violation's rule is `rule`.
+    // Whether the violated rule is the `rule` passed to StoryOfRun.
     bool broken_rule = false;
 };
 
-// `lines_most` is of operations and run; what the clients of the violation did
-// is told even beyond that, and a line may be broken in two. Lines are `columns` wide. Throws
-// std::runtime_error with a sentence if `jsonl` is no trace.
+// Builds the timeline for the trace `jsonl`, wrapped to `columns`. `max_lines`
+// limits the combined length of `operations` and `run`. It is a soft limit:
+// important events, such as the client requests and replies involved in the
+// violation, are always shown, and wrapping may add lines. Throws
+// std::runtime_error if the trace is invalid.
 RunStory StoryOfRun(const std::string &jsonl, const std::string &rule,
                     size_t lines_most, size_t columns);
 

@@ -19,7 +19,7 @@ bool Is(const TraceEvent &event, std::initializer_list<const char *> kinds)
     return std::find(kinds.begin(), kinds.end(), event.kind) != kinds.end();
 }
 
-// Turns a trace into lines.
+// Converts the events of a trace to timeline lines.
 class Run
 {
   public:
@@ -41,7 +41,8 @@ class Run
     std::vector<RunLine> lines;
 
   private:
-    // All events are involved if the failure names no operation.
+    // Returns whether an event belongs to an operation involved in the
+    // violation. If the violation names no operations, every event qualifies.
     bool Involved(size_t index) const
     {
         const std::optional<uint64_t> &op = links_.events[index].op;
@@ -49,7 +50,9 @@ class Run
         return ops_.empty() || (op && ops_.count(*op) > 0);
     }
 
-    // Events after the last answer explain nothing. If an answer is missing, all may.
+    // Finds the last relevant event, which is the end of the last operation
+    // involved. If one of the operations never ended, the whole trace is
+    // relevant.
     void FindEnd()
     {
         const bool all =
@@ -68,7 +71,8 @@ class Run
                 end_ = std::max(end_, i);
     }
 
-    // Handlers that did something that is told, besides an answer.
+    // Finds the handlers that have a visible effect: a message, a reply to a
+    // client or a note.
     void FindEffects()
     {
         for (size_t i = 0; i < trace_.events.size(); i++)
@@ -81,8 +85,9 @@ class Run
         return is_answer_.count(send) > 0;
     }
 
-    // An answer is the first message that a handler sends back to the sender of the message
-    // that it handles. A reaction to an answer is none.
+    // Finds the messages that are replies. A reply is the first message that a
+    // handler sends back to the sender of the message being handled, unless the
+    // handled message is itself a reply.
     void FindAnswers()
     {
         for (size_t i = 0; i < trace_.events.size(); i++) {
@@ -98,10 +103,11 @@ class Run
         }
     }
 
-    // A crash is told with the writes that it undid.
+    // Finds the unsynced writes of each crash that lost data, so that they can
+    // be shown.
     void FindLostWrites()
     {
-        std::map<uint64_t, std::vector<size_t>> unsynced; // of a node
+        std::map<uint64_t, std::vector<size_t>> unsynced; // indexed by node
 
         for (size_t i = 0; i < trace_.events.size(); i++) {
             const TraceEvent &event = trace_.events[i];
@@ -119,8 +125,9 @@ class Run
         }
     }
 
-    // A write that the judge names, or by which something was dropped, is told with the
-    // message that brought it, whatever operation they are of.
+    // Finds the writes that the violation's text mentions, and suspicious
+    // deletions. They are shown together with the message that caused them,
+    // even if they belong to an unrelated operation.
     void FindNamedWrites()
     {
         std::set<uint64_t> numbers;
@@ -152,7 +159,8 @@ class Run
         return MessageWords(trace_, links_, index);
     }
 
-    // A message that does not arrive says so where it is sent.
+    // Returns the annotation for a sent message that is never delivered, or an
+    // empty string.
     std::string LossOf(size_t send) const
     {
         const MessageLink &message = links_.messages.at(*trace_.events[send].m);
@@ -182,7 +190,8 @@ class Run
         return line;
     }
 
-    // Repeated events are counted, such as a question to a node that is cut off.
+    // Adds a line, or increments the count of an identical earlier line. This
+    // collapses repetitions such as retries to an unreachable node.
     void AddOnce(RunLine line)
     {
         const std::string key = line.who + "|" + line.what + "|" + line.after +
@@ -242,7 +251,7 @@ class Run
         if (begins || (event.kind == "phase" && event.name == "faults"))
             return;
         if (Is(event, {"crash", "wipe"})) {
-            crashes_++; // what happens again happens to another state
+            crashes_++; // do not collapse repetitions across a crash
             line.mark = "!!";
         } else if (event.kind == "phase") {
             line.mark = "==";
@@ -251,7 +260,7 @@ class Run
         }
         line.handler = kNoEvent;
         line.important = Is(event, {"crash", "wipe", "skew"});
-        // Many links are cut at once, many nodes paused.
+        // Merge simultaneous faults of the same kind into one line.
         if (Is(event, {"cut", "join", "pause", "resume"}) && index > 0 &&
             !lines.empty() && lines.back().last + 1 == index &&
             trace_.events[index - 1].kind == event.kind &&
@@ -320,8 +329,8 @@ class Run
             AddOnce(Plain(index));
     }
 
-    // Receipt and answer are one line; the receipt of the answer is only told
-    // where something comes of it.
+    // Adds one line for a received message and the reply to it. The receipt of
+    // a reply is shown only if it has a visible effect or is suspicious.
     void TakeReceipt(size_t index)
     {
         const size_t send = links_.events[index].send;
@@ -351,7 +360,8 @@ class Run
         }
     }
 
-    // The other nodes whose answers to the same came before, and are not told.
+    // Lists the other nodes whose replies of the same kind arrived earlier.
+    // Those replies usually have no lines of their own.
     std::string AnswersBefore(size_t receipt, size_t send)
     {
         const uint64_t from = *trace_.events[send].n;
@@ -368,7 +378,9 @@ class Run
         return text;
     }
 
-    // Several nodes that get one message at a time, and do the same, are one line.
+    // Merges `line` into the previous line if another node received the same
+    // message at the same time and reacted in the same way. Returns whether it
+    // did so.
     bool SameElsewhere(const RunLine &line)
     {
         if (lines.empty() || line.mark != lines.back().mark)
@@ -387,7 +399,8 @@ class Run
         return true;
     }
 
-    // The same message to several nodes is one line.
+    // Adds a single line for identical messages that one handler sends to
+    // several nodes.
     void TakeSends(size_t index)
     {
         const TraceEvent &event = trace_.events[index];
@@ -402,7 +415,7 @@ class Run
             if (other.n != event.n)
                 continue;
             if (Is(other, {"open", "request", "recv", "fire"}))
-                break; // the node's next handler
+                break; // the node's next handler starts here
             if (other.kind == "send" &&
                 links_.events[i].handler == line.handler &&
                 is_answer_.count(i) == 0 && MessageOf(i) == MessageOf(index)) {
@@ -438,7 +451,7 @@ class Run
         const OperationLink &operation = links_.operations.at(*event.op);
         RunLine line = Plain(index);
 
-        // The client hears the answer at once.
+        // Skip the node's reply if the client receives it at the same instant.
         if (event.kind == "reply" && operation.end != kNoEvent &&
             trace_.events[operation.end].kind == "return" &&
             trace_.events[operation.end].time_us == event.time_us)
@@ -449,7 +462,9 @@ class Run
         lines.push_back(std::move(line));
     }
 
-    // A timer's number tells readers nothing, and its kind little.
+    // Adds a line for an expired timer, but only if the violation names no
+    // operations. The timer's ID is omitted, because it means nothing to the
+    // reader.
     void TakeRing(size_t index)
     {
         RunLine line = Plain(index);
@@ -460,7 +475,8 @@ class Run
         AddOnce(std::move(line));
     }
 
-    // Only a request that had to wait is told, say for a paused node.
+    // Adds a line for a request's arrival only if it was delayed, for example
+    // because the node was paused.
     void TakeRequest(size_t index)
     {
         const size_t invoke =
@@ -471,7 +487,8 @@ class Run
             lines.push_back(Plain(index));
     }
 
-    // A message that is lost stands where it is sent.
+    // Adds a line for a note or a lost message. A loss normally appears on the
+    // line of the send, so it gets its own line only if the send is unknown.
     void TakeOther(size_t index)
     {
         RunLine line = Plain(index);
@@ -489,13 +506,16 @@ class Run
     const TraceLinks &links_;
     const std::set<uint64_t> &ops_;
     size_t end_ = 0;
-    std::set<size_t> effects_;           // handlers
-    std::map<size_t, size_t> answers_;   // of the receipt: the answer's send
-    std::set<size_t> is_answer_, taken_; // sends
-    std::map<size_t, size_t> lost_in_;   // of a write: the crash
-    std::set<size_t> named_;             // writes, and their handlers
+    std::set<size_t> effects_;         // handlers with a visible effect
+    std::map<size_t, size_t> answers_; // maps a recv to the send of its reply
+    // Send events that are replies, and send events that have already been
+    // shown.
+    std::set<size_t> is_answer_, taken_;
+    std::map<size_t, size_t> lost_in_; // maps a lost write to its crash
+    // Events that are shown even if they belong to an unrelated operation.
+    std::set<size_t> named_;
     const TraceDamage damage_;
-    // The nodes that have answered a node, for an operation, with a kind of message.
+    // Maps (recipient, operation, label) to the nodes that have replied so far.
     std::map<std::tuple<uint64_t, std::optional<uint64_t>, std::string>,
              std::set<uint64_t>>
         answered_;
@@ -503,7 +523,7 @@ class Run
     size_t crashes_ = 0;
 };
 
-// Of each operation: the places of its lines.
+// Maps each operation to the indexes of its lines.
 using LinesOf = std::map<std::optional<uint64_t>, std::vector<size_t>>;
 
 void ChooseEnds(size_t count, size_t room, std::set<size_t> &chosen)
@@ -515,7 +535,8 @@ void ChooseEnds(size_t count, size_t room, std::set<size_t> &chosen)
             chosen.insert(i);
 }
 
-// Returns how many it chose.
+// Selects up to `budget` lines, taking them round-robin from the end of each
+// operation. Returns the number of lines selected.
 size_t ChooseLastOfEach(LinesOf lines, size_t room, std::set<size_t> &chosen)
 {
     size_t taken = 0;
@@ -564,7 +585,8 @@ std::set<size_t> ChooseLines(const std::vector<RunLine> &lines,
     for (size_t i = 0; i < lines.size(); i++)
         if ((i == 0 || chosen.count(i - 1) > 0) &&
             (i + 1 == lines.size() || chosen.count(i + 1) > 0))
-            chosen.insert(i); // shorter than saying it is not
+            // An omission marker would be no shorter than the line.
+            chosen.insert(i);
     return chosen;
 }
 

@@ -1,5 +1,5 @@
-// timeline_lines.h: what happened in a cluster's run, line by line, as a failure's text tells
-// it (failure_timeline.h). A line may stand for several events.
+// timeline_lines.h: builds and selects the lines of a failure's timeline
+// (failure_timeline.h). One line may represent several events.
 #pragma once
 
 #include "harness/trace/causality.h"
@@ -15,26 +15,28 @@ namespace judge
 {
 
 struct RunLine {
-    size_t index = 0, last = 0; // the first event, the last
+    size_t index = 0, last = 0; // the first and last event on the line
     size_t times = 1;
     std::string mark = "  ", who, what;
-    std::string child;          // instead of `who` below the handler's line
-    size_t handler = kNoEvent;  // whose effect it is
-    std::optional<uint64_t> op; // told after `what`, where it fits
-    std::string after;          // told after `op`
-    std::vector<uint64_t> also; // and after that: which nodes did the same
-    bool important = false;     // is told, however long the run
+    // Replaces `who` when the line is indented below its handler.
+    std::string child;
+    size_t handler = kNoEvent;  // the handler that produced the event
+    std::optional<uint64_t> op; // printed after `what` if it fits
+    std::string after;          // printed after `op`
+    std::vector<uint64_t> also; // other nodes that did the same
+    bool important = false;     // shown even if the run is too long
 };
 
-// What was done for these operations, and the faults meanwhile; of all operations if `ops`
-// is empty.
+// Returns the lines for the operations `ops` and for the faults in the run.
+// Covers all operations if `ops` is empty.
 std::vector<RunLine> LinesOfRun(const Trace &trace, const TraceLinks &links,
                                 const std::set<uint64_t> &ops);
 
-// The lines to be told, by their places, where `most` is the limit: the important ones;
-// of `missing`, a put that was lost, as much as leaves a third of the room; and as many
-// of each other operation, always the last ones. Of a run without operations the
-// beginning and more of the end.
+// Selects about `max_lines` lines and returns their indexes. Important lines
+// are always selected. The puts in `missing` get up to two thirds of the
+// remaining space, and the other operations share the rest equally, with later
+// lines preferred. If `ops` is empty, the space is instead split 1:2 between
+// the start and the end of the run.
 std::set<size_t> ChooseLines(const std::vector<RunLine> &lines,
                              const TraceLinks &links,
                              const std::set<uint64_t> &ops,

@@ -26,7 +26,8 @@ bool IsClients(const std::string &kind)
     return kind == "invoke" || kind == "return" || kind == "abandon";
 }
 
-// Which messages have a version even when a trace leaves it out as 0.0.
+// Returns whether messages with this label carry a version. Traces omit the
+// field when the version is 0.0.
 bool HasVersion(const std::string &label)
 {
     enum {
@@ -57,10 +58,11 @@ struct Linker {
     const Trace &trace;
     TraceLinks links;
 
-    std::map<std::string, size_t> latest; // of a node or client
-    std::map<uint64_t, size_t> handlers;  // that run last on a node
-    std::map<std::pair<uint64_t, uint64_t>, size_t> timers; // of a node
-    // What number a node gave to a client's operation.
+    std::map<std::string, size_t> latest; // the last event on each host
+    std::map<uint64_t, size_t> handlers;  // each node's most recent handler
+    // Maps (node, timer ID) to the event that set the timer.
+    std::map<std::pair<uint64_t, uint64_t>, size_t> timers;
+    // Maps (node, the node's own operation number) to the client operation.
     std::map<std::pair<uint64_t, uint64_t>, uint64_t> numbered;
     std::map<std::pair<uint64_t, uint64_t>, std::vector<size_t>> received;
 
@@ -90,9 +92,9 @@ struct Linker {
         link.key = links.events[from].key;
     }
 
-    // A message that does not answer the one being handled belongs to what its
-    // sender calls it, which matters when one handler serves several
-    // operations.
+    // Links a send to a client operation. Unless the message is a reply to the
+    // one being handled, its operation number decides, because one handler may
+    // serve several operations.
     void LinkSend(size_t index, const TraceEvent &event, EventLink &link)
     {
         bool answers = false;
@@ -110,8 +112,8 @@ struct Linker {
         }
         if (answers)
             return;
-        // An answer may leave long after the question, in a handler of some other
-        // operation.
+        // A reply may be sent long after the request arrived, from a handler
+        // that belongs to a different operation.
         const bool is_answer =
             event.label && event.to && IsAnswer(*event.label);
         const auto known =
@@ -143,12 +145,14 @@ struct Linker {
             received[{*link.op, *event.n}].push_back(index);
     }
 
-    // What had arrived for an operation when its node replied.
+    // Records the replica replies that the coordinator had received when it
+    // replied to the client.
     void CountAnswers(const TraceEvent &event, const EventLink &link,
                       OperationLink &operation)
     {
         std::set<std::pair<uint64_t, std::string>> counted;
-        std::string decisive; // what made the node reply
+        // the label of the message that triggered the reply
+        std::string decisive;
 
         if (link.handler != kNoEvent &&
             links.events[link.handler].send != kNoEvent)
@@ -215,8 +219,8 @@ struct Linker {
         EventLink &link = links.events[index];
 
         link.host = HostOf(event);
-        // What happens in the network has no order of its own, and what the
-        // judge finds is no cause of anything.
+        // Events on the network and judge pseudo-hosts are not ordered among
+        // themselves, and do not cause later events.
         if (link.host != "judge" && link.host != "network") {
             const auto last = latest.find(link.host);
 
@@ -283,7 +287,6 @@ std::string VersionOf(const TraceEvent &send)
     return send.version ? *send.version : HasVersion(*send.label) ? "0.0" : "";
 }
 
-// `numbered`: with the number by which a put that is handed on is known.
 TraceLinks LinkTrace(const Trace &trace)
 {
     Linker linker = {trace, {}, {}, {}, {}, {}, {}};

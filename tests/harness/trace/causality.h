@@ -1,5 +1,5 @@
-// causality.h: how the events of a trace hang together: which handler did
-// what, for which client's operation, about which key, and because of what.
+// causality.h: links each event of a trace to its handler, its client
+// operation, its key and its causes.
 #pragma once
 
 #include "harness/trace/reader.h"
@@ -14,30 +14,33 @@ namespace judge
 
 constexpr size_t kNoEvent = SIZE_MAX;
 
-// Of one event. Events are named by their index in Trace::events.
+// The links of one event. Events are identified by their index in
+// Trace::events.
 struct EventLink {
     std::string host;          // "n1", "client0", "test", "network", "judge"
-    size_t handler = kNoEvent; // the event whose handler did this
-    size_t send = kNoEvent;    // of recv, lose, copy: the message's send
+    size_t handler = kNoEvent; // the event that started the enclosing handler
+    size_t send = kNoEvent;    // for recv, lose and copy: the send event
     std::optional<uint64_t> op;
     std::optional<std::string> key;
-    // What had to happen before, directly: the event before on the same node or
-    // client, a message's send, ... Each is smaller than the event's own index.
+    // The event's direct causes, such as the previous event on the same node or
+    // client, or the sending of a received message. Causes always have smaller
+    // indexes than the event.
     std::vector<size_t> causes;
 };
 
 struct MessageLink {
-    size_t send = kNoEvent; // of a copy: of the message that was copied
-    size_t copy = kNoEvent; // the event that made it, if it is a copy
-    size_t end = kNoEvent;  // recv or lose; none: still on its way
+    size_t send = kNoEvent; // for a duplicate, the original's send event
+    size_t copy = kNoEvent; // for a duplicate, the copy event
+    // The recv or lose event, or kNoEvent if the message is still in flight.
+    size_t end = kNoEvent;
 };
 
 struct OperationLink {
     size_t invoke = kNoEvent, request = kNoEvent, reply = kNoEvent,
            end = kNoEvent; // return or abandon
-    // What the node had received when it replied: the first message of each
-    // sender and kind, of the kinds that count towards a quorum and of the one
-    // that made it reply.
+    // The messages that the coordinator had received when it replied to the
+    // client. Includes only the kinds that count towards a quorum and the kind
+    // that triggered the reply, with at most one message per sender and kind.
     std::vector<size_t> answers;
 };
 
@@ -48,19 +51,22 @@ struct TraceLinks {
     std::vector<size_t> violations;
 };
 
-// "R" or "W" for the label of a message that answers a read or a write; else "".
+// Returns "R" if `label` denotes a reply to a read, "W" for a reply to a write,
+// and "" otherwise.
 const char *QuorumOf(const std::string &label);
 
-// Whether such a message answers a question of the node that it goes to, and carries
-// the number that this node has given it.
+// Returns whether `label` denotes a reply. A reply carries the operation number
+// that its recipient chose for the request.
 bool IsAnswer(const std::string &label);
 
-// The version that a message carries, "3.1"; "" if its kind has none.
+// Returns the version in a message, such as "3.1", or "" if its kind has no
+// version.
 std::string VersionOf(const TraceEvent &send);
 
 bool IsPut(const Trace &trace, const OperationLink &operation);
 
-// What is inconsistent (a message that nobody sent) is left unlinked.
+// Computes the links for a trace. Inconsistent events, such as the receipt of a
+// message that was never sent, are left unlinked.
 TraceLinks LinkTrace(const Trace &trace);
 
 } // namespace judge

@@ -22,7 +22,8 @@ std::string Quoted(const std::string &text)
     return "\"" + text + "\"";
 }
 
-// Zeros are what most numbers that a program stores begin with.
+// Quotes a stored value and abbreviates runs of zero bytes, which are common in
+// big-endian integers.
 std::string StoredWords(const std::string &value)
 {
     const std::string zero = "\\x00";
@@ -43,7 +44,7 @@ std::string StoredWords(const std::string &value)
     return Quoted(words);
 }
 
-// A key stands bare where that cannot be misread.
+// Formats a key without quotes, unless that would be ambiguous.
 std::string KeyWords(const std::string &key)
 {
     const bool bare =
@@ -183,13 +184,14 @@ struct EventTeller {
         return "(op " + std::to_string(*event.op) + ")";
     }
 
-    // The message's send, if it is known.
+    // Returns the message's send event, or null if it is unknown.
     const TraceEvent *Send() const
     {
         return link.send == kNoEvent ? nullptr : &trace.events[link.send];
     }
 
-    // Where no client asks, puts have no other name.
+    // Returns whether to show the operation numbers of forwarded puts. In a
+    // trace without client operations, nothing else identifies a put.
     bool IsNumbered() const
     {
         return links.operations.empty();
@@ -502,7 +504,7 @@ std::string TestWords(const TraceRun &run)
                             : "");
 }
 
-// The paper writes N, R and W.
+// Capitalises N, R and W, as in the Dynamo paper.
 static std::string PaperName(const std::string &name)
 {
     return name == "n" ? "N" : name == "r" ? "R" : name == "w" ? "W" : name;

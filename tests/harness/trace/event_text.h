@@ -1,4 +1,4 @@
-// event_text.h: an event of a trace in plain words.
+// event_text.h: human-readable descriptions of trace events.
 #pragma once
 
 #include "harness/trace/causality.h"
@@ -10,33 +10,38 @@ namespace judge
 {
 
 struct Words {
-    std::string who;  // "n2 <- n1", "client 0"
-    std::string what; // "store x 3.1 \"b\""
+    std::string who;  // such as "n2 <- n1" or "client 0"
+    std::string what; // such as: store x 3.1 "b"
 };
 
-// `index` is of trace.events.
+// Describes the event trace.events[index].
 Words WordsOf(const Trace &trace, const TraceLinks &links, size_t index);
 
-// Of a send, recv, lose or copy: "store x 3.1 \"b\"".
+// Describes the message of a send, recv, lose or copy event, as in: store x 3.1
+// "b"
 std::string MessageWords(const Trace &trace, const TraceLinks &links,
                          size_t index);
 
 // Describes a "fire" event without naming its timer.
 std::string FiringWords(const TraceEvent &fire);
 
-// A place in a node's own store, as its key stands in the trace: "the hint for n5 of x".
+// Describes a key in a node's local store, as in "the hint for n5 (key x)".
+// `key` is escaped as in the trace.
 std::string PlaceWords(const std::string &key);
 
-// "put x \"b\"", "get x".
+// Describes a client operation, as in: put x "b"
 std::string OperationWords(const Trace &trace, const OperationLink &operation);
 
-// What the client heard, as "ok", "\"a\"" or "nothing"; "unknown" if nothing.
+// Describes the result that the client received: "ok", the quoted values,
+// "nothing" or an error. Returns "unknown" if the client received no reply.
 std::string OutcomeWords(const Trace &trace, const OperationLink &operation);
 
-// "12.5 ms"; all times of a trace have the same number of decimals.
+// Formats a time, such as "12.5 ms". All times in a trace have the same number
+// of decimals.
 std::string TimeWords(const Trace &trace, uint64_t time_us);
 
-// "Suite.Test, seed 0x2a, case 3", and "register on 3 nodes, ...".
+// Describe the test ("Suite.Test, seed 0x2a, case 3") and the cluster
+// ("register on 3 nodes, ...").
 std::string TestWords(const TraceRun &run);
 std::string SetupWords(const TraceRun &run);
 

@@ -28,7 +28,8 @@ std::string FileText(const std::string &path)
     return text.str();
 }
 
-// In message.def's order, which is that of the page's colours.
+// Returns the message labels in the order of message.def, which determines
+// their colours on the page.
 json MessageKinds()
 {
     json kinds = json::array();
@@ -38,8 +39,9 @@ json MessageKinds()
     return kinds;
 }
 
-// What the page would have to find out again from the trace: words, handlers,
-// causes. An event is [who, what, host, handler, op, key, causes].
+// Returns the descriptions, handlers and causes of all events, so that the page
+// need not recompute them. Each event is an array [who, what, host, handler,
+// op, key, causes].
 json LinksFor(const Trace &trace, const TraceLinks &links)
 {
     json events = json::array(), operations = json::object();
@@ -75,7 +77,7 @@ std::string Filled(const std::string &blank, const Trace &trace,
         return TextForHtml(TestWords(trace.run));
     if (blank == "root")
         return TextForHtml(to_root);
-    if (blank == "trace") // the very bytes, for saving them again
+    if (blank == "trace") // verbatim, so that the user can download it
         return JsonForScript(json(jsonl).dump());
     if (blank == "links")
         return JsonForScript(LinksFor(trace, LinkTrace(trace)).dump());
@@ -88,7 +90,8 @@ std::string JsonForScript(const std::string &json_text)
 {
     std::string safe;
 
-    // Outside its strings JSON has none of these.
+    // In valid JSON, these characters occur only inside strings, where they can
+    // be escaped.
     for (size_t i = 0; i < json_text.size(); i++) {
         const char c = json_text[i];
 
@@ -130,7 +133,8 @@ std::string TracePage(const std::string &jsonl, const std::string &folder,
     std::string out;
     size_t at = 0;
 
-    // Blanks are written {{name}}; what fills them is not looked at again.
+    // Expand each {{name}} placeholder. The substituted text is not scanned
+    // again.
     for (;;) {
         const size_t begin = page.find("{{", at);
         const size_t end = page.find("}}", begin);

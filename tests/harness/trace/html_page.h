@@ -1,4 +1,4 @@
-// html_page.h: a trace as one HTML page that needs nothing else.
+// html_page.h: renders a trace as a self-contained HTML page.
 #pragma once
 
 #include <string>
@@ -6,20 +6,20 @@
 namespace judge
 {
 
-// `folder` holds page.html and what it names (labs/trace). `to_root` is put
-// before the link to the handout: the way from where the page will lie to the
-// folder that the trace's `page` starts from, empty or with a slash at the end.
-// Throws std::runtime_error with a sentence if `jsonl` is no trace, or a file
-// of the folder is missing.
+// Renders the trace `jsonl` as HTML. `folder` contains page.html and the files
+// that it includes. `to_root` is prepended to the handout link. It is the
+// relative path from the output page to the directory that the trace's `page`
+// field is relative to, and must be empty or end with a slash. Throws
+// std::runtime_error if the trace is invalid or a template file is missing.
 std::string TracePage(const std::string &jsonl,
                       const std::string &folder = "labs/trace",
                       const std::string &to_root = "");
 
-// JSON that may stand in a <script> element: no text in it can end the element
-// or begin a comment.
+// Escapes JSON for embedding in a <script> element, so that no string in it can
+// close the element or open a comment.
 std::string JsonForScript(const std::string &json);
 
-// Text that may stand in HTML, in an attribute too.
+// Escapes text for use in HTML content or in an attribute value.
 std::string TextForHtml(const std::string &text);
 
 } // namespace judge

@@ -13,7 +13,7 @@ namespace
 
 using nlohmann::json;
 
-// What a browser can count exactly.
+// The largest integer that JavaScript can represent exactly.
 constexpr uint64_t kWholeMost = (uint64_t(1) << 53) - 1;
 
 using Whole = std::optional<uint64_t> TraceEvent::*;
@@ -57,7 +57,8 @@ const std::map<std::string, Member> &Members()
     return members;
 }
 
-// What the schema demands of a kind, beside e, t and i.
+// Returns the fields that the schema requires for each kind of event, in
+// addition to e, t and i.
 const std::map<std::string, std::vector<const char *>> &Demands()
 {
     static const std::map<std::string, std::vector<const char *>> demands = {
@@ -127,7 +128,7 @@ struct Store {
 
     void operator()(Whole member) const
     {
-        // These are the program's own, any 64 bits.
+        // The node's program chooses these values, so they may use all 64 bits.
         const bool own =
             member == &TraceEvent::arg || member == &TraceEvent::timer ||
             member == &TraceEvent::operation || member == &TraceEvent::after_ms;
@@ -140,7 +141,7 @@ struct Store {
         if (!value.is_number_integer())
             Refuse(line, std::string("has a '") + PlainText(name) +
                              "' that is no integer");
-        // An int of -1 that was written as uint64_t is -1 here too.
+        // A -1 that was written as a uint64_t converts back to -1.
         event.*member = value.get<int64_t>();
     }
     void operator()(Text member) const
@@ -178,7 +179,7 @@ void Take(TraceEvent &event, size_t line, const std::string &name,
         event.timer_kind = value.get<int64_t>();
     else if (member != Members().end())
         std::visit(Store{event, line, name.c_str(), value}, member->second);
-    else if (!value.is_structured()) // which could nest without end
+    else if (!value.is_structured()) // skip nested values of any depth
         event.others.emplace_back(PlainText(name), PlainText(value.dump()));
 }
 
@@ -193,7 +194,7 @@ TraceEvent TheEvent(size_t line, const json &object)
     event.time_us = TheWhole(line, "t", object["t"]);
     event.number = TheWhole(line, "i", object["i"]);
     const auto demands = Demands().find(event.kind);
-    if (demands != Demands().end()) // of others there is no knowledge here
+    if (demands != Demands().end()) // unknown kinds require no fields
         for (const char *name : demands->second)
             if (!object.contains(name))
                 Refuse(line, "is an event '" + event.kind + "' without '" +
@@ -252,7 +253,8 @@ json TheObject(size_t line, const std::string &text)
     return object;
 }
 
-// Bytes of the character at `at`, and its number; 1 and -1 if it is none.
+// Decodes the UTF-8 character at `at`, and returns its length and code point.
+// Returns {1, -1} for an invalid sequence.
 std::pair<size_t, int32_t> Character(const std::string &text, size_t at)
 {
     const auto byte = [&](size_t i) {
@@ -281,9 +283,11 @@ std::pair<size_t, int32_t> Character(const std::string &text, size_t at)
 bool IsHarmless(int32_t number)
 {
     return number >= 0x20 && number != 0x7f &&
-           !(number >= 0x80 && number < 0xa0) && // terminals obey these too
-           !(number >= 0x200b && number <= 0x200f) && // no width, or turning
-           !(number >= 0x2028 && number <= 0x202e) && // lines, and turning
+           !(number >= 0x80 && number < 0xa0) && // C1 control characters
+           // zero-width and direction marks
+           !(number >= 0x200b && number <= 0x200f) &&
+           // separators, bidi overrides
+           !(number >= 0x2028 && number <= 0x202e) &&
            !(number >= 0x2060 && number <= 0x206f) && number != 0xfeff;
 }
 
@@ -330,7 +334,7 @@ Trace ReadTrace(const std::string &jsonl)
         at = end + 1;
         line++;
         if (text.empty() && at >= jsonl.size() && line > 1)
-            break; // an empty last line
+            break; // ignore a trailing empty line
         const json object = TheObject(line, text);
         if (line == 1) {
             trace.run = TheRun(object);

@@ -1,4 +1,4 @@
-// reader.h: a trace (labs/trace/schema.md), read and checked.
+// reader.h: parses and validates a trace (labs/trace/schema.md).
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,8 @@
 namespace judge
 {
 
-// What the first line says of the run; what is missing is empty or 0.
+// The description of the run from the trace's first line. Missing fields are
+// empty or 0.
 struct TraceRun {
     std::string world, test, seed, program, lab, page;
     std::optional<uint64_t> case_number;
@@ -20,41 +21,44 @@ struct TraceRun {
 #include "dynamo/config.def"
 };
 
-// One event. Which fields there are depends on its kind; those that the schema
-// demands of the kind are there. Texts are printable: what could move a cursor
-// or end a line stands as \xNN or \u{NNNN}.
+// One event. The fields that the schema requires for its kind are always set.
+// Strings are safe to print: characters that could move the cursor or end a
+// line are escaped as \xNN or \u{NNNN}.
 struct TraceEvent {
     uint64_t number = 0, time_us = 0;
     std::string kind;
     std::optional<uint64_t> n, to, from, m, of, op, request, timer, after_ms,
         arg, lost, factor, operation, missing;
     std::optional<int64_t> code, ms;
-    std::optional<int64_t> client;     // -1: the test itself
-    std::optional<int64_t> timer_kind; // `kind` of a timer
-    std::optional<std::string> label;  // `kind` of a message
-    std::optional<std::string> action; // `do`: get or put
+    std::optional<int64_t> client;     // -1 if issued by the test
+    std::optional<int64_t> timer_kind; // a timer's `kind` field
+    std::optional<std::string> label;  // a message's `kind` field
+    std::optional<std::string> action; // the `do` field: get or put
     std::optional<std::string> key, value, holds, version, why, text, rule,
         name;
     std::vector<std::string> values;
     std::vector<uint64_t> ops;
-    // Fields that this reader does not know, as name and JSON.
+    // Unrecognised fields, as pairs of a name and a JSON value.
     std::vector<std::pair<std::string, std::string>> others;
 };
 
 struct Trace {
     TraceRun run;
     std::vector<TraceEvent> events;
-    int time_decimals = 1; // of a millisecond, to tell all times: 1 or 3
+    // The number of decimals (1 or 3) needed to show every time exactly in
+    // milliseconds.
+    int time_decimals = 1;
 };
 
-// Throws std::runtime_error with a sentence that names the line and the mend.
+// Parses a trace. If it is invalid, throws std::runtime_error with a message
+// that gives the line number and the problem.
 Trace ReadTrace(const std::string &jsonl);
 
-// Text without what could act on a terminal or break a line. `text` is UTF-8;
-// a byte that is not becomes \xNN.
+// Escapes control characters and line breaks in the UTF-8 string `text`, so
+// that it is safe to print on a terminal. Invalid bytes become \xNN.
 std::string PlainText(const std::string &text);
 
-// What stories call a node: "n2".
+// Returns the name of a node in reports, such as "n2".
 std::string NodeName(uint64_t node);
 
 } // namespace judge

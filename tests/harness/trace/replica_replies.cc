@@ -9,7 +9,8 @@ namespace judge
 namespace
 {
 
-// A get's coordinator that asks all replicas but one is that one.
+// Returns whether a get's coordinator read its local store. This is inferred
+// when the coordinator sent requests to only N - 1 other nodes.
 bool LooksIntoItsOwn(const Trace &trace, const TraceLinks &links,
                      const OperationLink &operation)
 {
@@ -27,15 +28,18 @@ bool LooksIntoItsOwn(const Trace &trace, const TraceLinks &links,
     return asked.size() + 1 == trace.run.n && asked.count(*invoke.n) == 0;
 }
 
-// So many replicas must hold what a get of lab 2's register returns. 0 <= R <= N.
+// Returns the number of replicas that must hold a value before a get in lab 2's
+// register may return it. Requires R <= N.
 uint64_t HoldersWanted(const TraceRun &run)
 {
     return std::min(run.w, run.n - run.r + 1);
 }
 
-// What a get of lab 2's register returns, and who is known to hold it.
+// The version that a get in lab 2's register returns, and the nodes that are
+// known to hold it.
 struct Returned {
-    std::pair<uint64_t, uint64_t> version; // counter 0: never written
+    // The counter is 0 if the key has never been written.
+    std::pair<uint64_t, uint64_t> version;
     std::set<std::string> holders;
 };
 
@@ -43,11 +47,12 @@ Returned WhatIsReturned(const std::vector<ReplicaAnswers> &all)
 {
     Returned returned;
 
-    // What came late is not what it returned.
+    // Late replies did not affect the result.
     for (const ReplicaAnswers &it : all)
         for (size_t i = 0; i + it.late < it.versions.size(); i++)
             returned.version = std::max(returned.version, it.versions[i]);
-    // It stores it where it was missing: those who had it already count as well.
+    // Count both the replicas that acknowledged the write-back and those that
+    // already had the version.
     for (const ReplicaAnswers &it : all)
         for (size_t i = 0; i < it.from.size(); i++)
             if (it.label == "stored" ||
@@ -57,7 +62,8 @@ Returned WhatIsReturned(const std::vector<ReplicaAnswers> &all)
     return returned;
 }
 
-// A put of lab 3's store that was answered before anybody had said "merged".
+// Returns whether a put in lab 3's store completed before any "merged" reply
+// arrived.
 bool LooksUnmerged(const Trace &trace, const OperationLink &operation,
                    const std::vector<ReplicaAnswers> &all)
 {
@@ -70,7 +76,8 @@ bool LooksUnmerged(const Trace &trace, const OperationLink &operation,
            });
 }
 
-// Whether the node that the client asked stores the put itself, which no message says.
+// Returns whether the coordinator wrote the put to its local store. No message
+// reports such a write.
 bool StoresItself(const Trace &trace, const TraceLinks &links,
                   const OperationLink &operation)
 {
@@ -83,7 +90,8 @@ bool StoresItself(const Trace &trace, const TraceLinks &links,
     return false;
 }
 
-// Then the node itself may hold it.
+// Returns the entry for a put with no "merged" replies. Only the coordinator
+// can have stored the put.
 ReplicaAnswers Unmerged(const Trace &trace, const TraceLinks &links,
                         const OperationLink &operation)
 {
@@ -95,8 +103,8 @@ ReplicaAnswers Unmerged(const Trace &trace, const TraceLinks &links,
     return answers;
 }
 
-// How many more replicas a get of lab 2's register had to have store what it returns,
-// where none has said that it did.
+// For a get in lab 2's register that received no "stored" replies, returns the
+// number of replicas that it still had to write back to.
 uint64_t LeftToWriteBack(const Trace &trace, const OperationLink &operation,
                          const std::vector<ReplicaAnswers> &all)
 {
@@ -114,8 +122,9 @@ uint64_t LeftToWriteBack(const Trace &trace, const OperationLink &operation,
                : wanted - std::min<uint64_t>(wanted, returned.holders.size());
 }
 
-// Where the node began to have replicas store something, for which it had heard enough:
-// answers to what it had asked before come late then.
+// Returns the event at which the coordinator began its write phase, or the
+// reply to the client if it never did. Read replies that arrive after this
+// event are late.
 size_t BeginOfWriting(const Trace &trace, const TraceLinks &links,
                       const OperationLink &operation)
 {
@@ -132,8 +141,8 @@ size_t BeginOfWriting(const Trace &trace, const TraceLinks &links,
     return operation.reply;
 }
 
-// What nobody had said, and had to say before it was answered DYN_OK, comes first: it
-// is what is wrong.
+// Adds entries for the kinds of reply that a successful operation required but
+// never received. They go first, because they point to the bug.
 void AddUnsaid(const Trace &trace, const TraceLinks &links,
                const OperationLink &operation, std::vector<ReplicaAnswers> *all)
 {
@@ -156,14 +165,14 @@ std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
                                              const TraceLinks &links,
                                              const OperationLink &operation)
 {
-    std::vector<ReplicaAnswers> all; // in the order of their first
+    std::vector<ReplicaAnswers> all; // ordered by first arrival
 
     if (operation.reply == kNoEvent || operation.invoke == kNoEvent)
         return all;
     const size_t writing = BeginOfWriting(trace, links, operation);
     for (const size_t index : operation.answers) {
         const TraceEvent &send = trace.events[links.events[index].send];
-        // A stand-in for a replica counts as one.
+        // A fallback node counts as a replica.
         const std::string label =
             *send.label == "hinted" ? "merged" : *send.label;
         std::string from = NodeName(*trace.events[index].from);
@@ -173,7 +182,8 @@ std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
             });
 
         if (kind == all.end()) {
-            // A put is handed over to any replica that is up.
+            // For a put, "versions" replies only identify a live replica to
+            // forward to, so no quorum applies.
             const std::string quorum =
                 label == "versions" && IsPut(trace, operation)
                     ? ""
@@ -199,7 +209,8 @@ std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
         if (std::sscanf(version.c_str(), "%llu.%llu", &counter, &writer) == 2)
             kind->versions.emplace_back(counter, writer);
     }
-    // A coordinator merges into its own store without a message.
+    // A coordinator accesses its local store without sending a message, so add
+    // it to the list.
     const std::string self = NodeName(*trace.events[operation.invoke].n);
     for (ReplicaAnswers &it : all)
         if (((it.label == "merged" &&
@@ -214,7 +225,8 @@ std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
         for (ReplicaAnswers &it : all)
             if (it.quorum == "W")
                 it.quorum = "", it.wanted = 0;
-    // What a put that went well has promised is that enough have stored it.
+    // List the write quorum first for a successful put, since that is the
+    // guarantee given to the client.
     if (IsPut(trace, operation) && trace.events[operation.reply].code == 0)
         std::stable_partition(
             all.begin(), all.end(),

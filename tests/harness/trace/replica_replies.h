@@ -1,5 +1,5 @@
-// replica_replies.h: which replicas had answered an operation's coordinator when it replied
-// to the client, and whether those were enough.
+// replica_replies.h: determines which replicas had replied to a coordinator
+// when it completed an operation, and whether they formed a quorum.
 #pragma once
 
 #include "harness/trace/causality.h"
@@ -12,34 +12,43 @@
 namespace judge
 {
 
-// The answers of one kind.
+// The replies of one kind.
 struct ReplicaAnswers {
-    std::string label;   // "stored"
-    std::string quorum;  // "R", "W"; "": the kind counts towards none
-    uint64_t wanted = 0; // R, W, or how many more were needed; 0: not known
-    std::vector<std::string> from; // "n1 (2.1)": which node, and the version
-    // The last so many of `from` came when the coordinator was writing already.
+    std::string label;  // such as "stored"
+    std::string quorum; // "R", "W", or empty if no quorum applies
+    // R, W, or the number of replicas that a write-back still had to reach. 0
+    // if unknown.
+    uint64_t wanted = 0;
+    // The sender and version of each reply, such as "n1 (2.1)".
+    std::vector<std::string> from;
+    // The number of entries at the end of `from` that arrived after the write
+    // phase had begun.
     size_t late = 0;
-    bool unasked = false; // no node was told to do what is missing
-    // The versions alone, as counter and writer, of those of `from` that named one.
+    // True if the replies are missing because no request was sent.
+    bool unasked = false;
+    // The versions in the replies that carried one, as (counter, writer) pairs.
     std::vector<std::pair<uint64_t, uint64_t>> versions = {};
 };
 
-// None if the coordinator did not reply. An answer that was needed for success, and that no
-// replica had given, is there with an empty `from`. Of a successful put "stored" stands
-// first.
+// Returns the replies that the coordinator had received, grouped by kind, or an
+// empty list if it never replied to the client. A kind that was required but
+// never received is included with an empty `from`. For a successful put, the
+// write quorum comes first.
 std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
                                              const TraceLinks &links,
                                              const OperationLink &operation);
 
-// "W=2", or "1 more should have held that version"; `wanted` is not 0.
+// Formats the requirement, such as "W=2" or "1 more replica must store the
+// value". `required` must be non-zero.
 std::string WantedWords(const ReplicaAnswers &answers);
 
-// ": n1 (2.1), n2 (2.1), late: n3 (1.2)"; empty if no replica had answered.
+// Formats the senders, as in ": n1 (2.1), n2 (2.1), late: n3 (1.2)". Returns an
+// empty string if there are none.
 std::string WhoAnswered(const ReplicaAnswers &answers);
 
-// All of them in words: "stored" from 2 nodes (W=2): n1, n2. Empty if the coordinator did not
-// reply, or not because of a message.
+// Summarises all replies, as in: "stored" from 2 nodes (W=2): n1, n2. Returns
+// an empty string if there is nothing to report. The trace viewer parses the
+// counts in this text (answerCounts in labs/trace/model.js).
 std::string ReplicaAnswerWords(const Trace &trace, const TraceLinks &links,
                                const OperationLink &operation);
 

@@ -26,7 +26,7 @@ std::string Json(const VectorClock &clock)
 {
     std::string json;
 
-    for (const auto &[host, count] : clock) // names need no escaping
+    for (const auto &[host, count] : clock) // host names need no escaping
         json += (json.empty() ? "\"" : ",\"") + host +
                 "\":" + std::to_string(count);
     return "{" + json + "}";
@@ -39,7 +39,7 @@ std::string ShiViz(const std::string &jsonl)
     const Trace trace = ReadTrace(jsonl);
     const TraceLinks links = LinkTrace(trace);
     std::vector<VectorClock> clocks(trace.events.size());
-    std::map<std::string, VectorClock> latest; // of a host
+    std::map<std::string, VectorClock> latest; // each host's current clock
     std::string out = std::string(kExpression) + "\n\n";
 
     for (size_t i = 0; i < trace.events.size(); i++) {

@@ -1,17 +1,17 @@
-// shiviz.h: a trace in the log format of ShiViz, which draws it, too
+// shiviz.h: exports a trace in the log format of the ShiViz visualiser
 // (https://bestchai.bitbucket.io/shiviz/).
 //
-// The first line is the regular expression that the events match, the second
-// is empty (it would separate several runs); ShiViz reads both from the file.
-// An event is two lines:
+// The first line is the regular expression that matches an event. The second
+// line would hold the delimiter between runs, and is empty. ShiViz reads both
+// from the file. Each event takes two lines:
 //
 //     n2 {"client0":1,"n1":3,"n2":5} 12.5ms #17
 //     n2 <- n1: store x 3.1 "b"
 //
-// The vector clocks count the events of nodes (n1, ...), clients (client0, ...),
-// the network (losses, copies, partitions, phases) and the judge (violations).
-// The clocks of network and judge include the messages and operations concerned; no other
-// clock includes theirs.
+// The vector clocks count the events of nodes (n1, ...), clients (client0,
+// ...), the network (losses, duplicates, partitions and phases) and the judge
+// (violations). The network and judge clocks are merged with the clocks of the
+// affected messages and operations, but are never merged into any other clock.
 #pragma once
 
 #include <string>
@@ -19,7 +19,8 @@
 namespace judge
 {
 
-// Throws std::runtime_error with a sentence if `jsonl` is no trace.
+// Converts a trace to a ShiViz log. Throws std::runtime_error if the trace is
+// invalid.
 std::string ShiViz(const std::string &jsonl);
 
 } // namespace judge

@@ -13,7 +13,9 @@ bool EndsWith(const std::string &text, const std::string &end)
            text.compare(text.size() - end.size(), end.size(), end) == 0;
 }
 
-// A program may put anything before a key that it stores.
+// Returns whether `store_key` belongs to the key of one of `ops`, or true if
+// `ops` is empty. Only the suffix is compared, because a program may add any
+// prefix to the keys that it stores.
 bool IsPlaceOf(const Trace &trace, const TraceLinks &links,
                const std::set<uint64_t> &ops, const std::string &place)
 {
@@ -45,8 +47,8 @@ std::set<size_t> FindDropped(const Trace &trace, const TraceLinks &links,
     return dropped;
 }
 
-// Answers with a number that the operation's node has given it, to a question that was
-// asked before it began.
+// Finds replies to earlier requests that the coordinator of `op` may have
+// mistaken for its own, because it reused an operation number.
 void FindMistaken(const Trace &trace, const TraceLinks &links, uint64_t op,
                   std::map<size_t, std::string> *mistaken)
 {

@@ -1,5 +1,5 @@
-// suspect_events.h: events that belong to no operation that broke a rule, and may have done
-// the damage all the same.
+// suspect_events.h: finds events that may have caused a violation, even though
+// they belong to none of the operations involved.
 #pragma once
 
 #include "harness/trace/causality.h"
@@ -14,11 +14,12 @@ namespace judge
 {
 
 struct TraceDamage {
-    // What was dropped of the operations' keys, or of any where there is no operation:
-    // the last time in each place of a node's store.
+    // The last deletion of each store key on each node. Limited to the keys of
+    // the operations involved, if there are any.
     std::set<size_t> dropped;
-    // Answers to earlier questions that an operation may have taken for its own, since
-    // its node has used their numbers again; each with words that say so.
+    // Replies to earlier requests that an operation may have mistaken for its
+    // own, because its coordinator reused an operation number. Maps each recv
+    // event to an explanation.
     std::map<size_t, std::string> mistaken;
 };
 

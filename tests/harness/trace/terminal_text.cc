@@ -99,8 +99,9 @@ class Story
         return candidates;
     }
 
-    // First the violation's own events, then faults, then the beginning and, twice as
-    // long, the end.
+    // Selects the events to print. Events involved in the violation have the
+    // highest priority, followed by faults. The remaining space is split 1:2
+    // between the start and the end of the run.
     std::set<size_t> Choose(const std::vector<size_t> &candidates) const
     {
         std::set<size_t> chosen;
@@ -109,7 +110,7 @@ class Story
 
         if (most == 0 || candidates.size() <= most)
             return {candidates.begin(), candidates.end()};
-        // Events after the violation explain nothing.
+        // Events after the violation cannot have caused it.
         const size_t last =
             links_.violations.empty() ? 0 : links_.violations.back();
         for (const size_t index : candidates)
@@ -119,7 +120,7 @@ class Story
             else if (IsFate(trace_.events[index]))
                 faults.push_back(index);
         size_t room = most - std::min(most, chosen.size());
-        // The last faults explain most.
+        // The most recent faults are the most relevant.
         const size_t told = std::min(faults.size(), room / 3);
         chosen.insert(faults.end() - static_cast<std::ptrdiff_t>(told),
                       faults.end());
@@ -136,7 +137,8 @@ class Story
         for (size_t i = 1; i + 1 < candidates.size(); i++)
             if (chosen.count(candidates[i - 1]) > 0 &&
                 chosen.count(candidates[i + 1]) > 0)
-                chosen.insert(candidates[i]); // shorter than saying it is not
+                // An omission marker would be no shorter than the event.
+                chosen.insert(candidates[i]);
         return chosen;
     }
 
@@ -169,7 +171,8 @@ class Story
         const std::string mark = std::string(MarkOf(event.kind)) +
                                  (Involved(index) ? "*" : " ") +
                                  Right(Number(trace_, index), 6);
-        // A message that is lost at once stands with the handler that sent it.
+        // Indent a handler's effects below it. A lost or duplicated message
+        // does not interrupt the group.
         const bool follows =
             link.handler != kNoEvent && link.handler == told_handler_;
 
@@ -190,7 +193,7 @@ class Story
         if (event.kind == "violation") {
             out_ += Paragraph(mark + Right(Time(event), 13) + "  ",
                               "Broken rule: " + *event.rule);
-            return; // the whole text stands at the end
+            return; // the full explanation is printed at the end
         }
         out_ += Paragraph(mark + Right(Time(event), 13) + "  " +
                               Left(words.who, kWhoColumns) + "  ",
@@ -262,7 +265,8 @@ class Story
     const TraceLinks links_;
     const NarrativeOptions &options_;
     std::set<uint64_t> involved_;
-    size_t told_handler_ = kNoEvent; // whose effects may follow indented
+    // The handler whose effects are currently being printed.
+    size_t told_handler_ = kNoEvent;
     uint64_t told_us_ = 0;
     std::string out_;
 };

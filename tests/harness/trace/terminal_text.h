@@ -1,4 +1,4 @@
-// terminal_text.h: a trace as a story for the terminal, 100 columns wide.
+// terminal_text.h: renders a trace as a timeline for a 100-column terminal.
 #pragma once
 
 #include <cstddef>
@@ -9,15 +9,16 @@ namespace judge
 {
 
 struct NarrativeOptions {
-    // Events told at most, 0: all. The beginning, the end and all that was done
-    // for the violated operations are kept, the latter even beyond the limit.
+    // The maximum number of events to print, or 0 for no limit. The start and
+    // end of the run are preferred. Events of the operations involved in a
+    // violation are always printed, even if they exceed the limit.
     size_t events_most = 0;
-    // Only what is about this key (as the trace writes it), and what happens to
-    // nodes and network.
+    // If set, prints only faults, violations and the events for this key. The
+    // key must be escaped as in the trace.
     std::optional<std::string> key;
 };
 
-// Throws std::runtime_error with a sentence if `jsonl` is no trace.
+// Renders a trace as text. Throws std::runtime_error if the trace is invalid.
 std::string Narrative(const std::string &jsonl,
                       const NarrativeOptions &options = {});
 

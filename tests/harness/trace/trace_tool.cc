@@ -1,11 +1,12 @@
-// trace_tool.cc: a trace as a page, a story, or a log for ShiViz.
+// trace_tool.cc: converts a trace to an HTML page, a text timeline or a ShiViz
+// log.
 //
 //     trace-tool page [--template=labs/trace] [--root=../] IN.jsonl OUT.html
 //     trace-tool narrative [--most=60] [--key=x] IN.jsonl OUT.txt
 //     trace-tool shiviz IN.jsonl OUT.log
 //
-// IN and OUT may be -, for standard input and output. Exit status: 0, 1 if the
-// input is no trace or a file cannot be read or written, 2 for a wrong command.
+// Use - for standard input or output. The exit status is 0 on success, 1 for an
+// invalid trace or an I/O error, and 2 for a usage error.
 #include "harness/trace/html_page.h"
 #include "harness/trace/shiviz.h"
 #include "harness/trace/terminal_text.h"

@@ -1,4 +1,5 @@
-// check_acknowledged_test.cc: what a client was promised is there in the end.
+// check_acknowledged_test.cc: tests the checker for the durability of
+// acknowledged writes.
 #include "check/acknowledged.h"
 
 #include "harness/base/contract.h"
@@ -14,7 +15,7 @@ using Ids = std::vector<int>;
 
 TEST(Acknowledged, LooksOnlyAtTheEnd)
 {
-    // Not even regular, but in the end all is well.
+    // The history is not regular, but its final read is correct.
     EXPECT_EQ(AcknowledgedSurvive({Put(1, "a", 1, 2), Get(2, {}, 3, 4),
                                    Put(3, "b", 5, 6), Get(4, "b", 7, 8)})
                   .verdict,

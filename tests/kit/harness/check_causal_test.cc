@@ -1,5 +1,5 @@
-// check_causal_test.cc: nothing that a client was promised is lost, and what a
-// put replaces is what its client had read.
+// check_causal_test.cc: tests the checker for lost, invented, duplicated and
+// obsolete values.
 #include "check/causal.h"
 
 #include "harness/base/contract.h"
@@ -41,12 +41,12 @@ Finding Check(const History &history, uint64_t sees_all_from = 0)
     return NothingIsLost(history, {sees_all_from});
 }
 
-// ---- By hand ----
+// ---- Hand-written histories ----
 
 TEST(Causal, KeepsWhatNoClientHadRead)
 {
-    // Two clients read a; each puts; both values are there until one has read
-    // both.
+    // Two clients read "a" and write concurrently. Both values remain until a
+    // client reads and replaces them.
     const History history = {Put(1, "a", 1, 2),
                              Get(2, "a", 3, 4),
                              PutAfter(3, "b", 2, 5, 6),
@@ -83,7 +83,8 @@ TEST(Causal, TellsOfTheWriteThatOneCoordinatorLoses)
 
 TEST(Causal, SaysWhichValuesStandForAPut)
 {
-    // b was made of a; d of b and c. e was made of nothing.
+    // "b" descends from "a", and "d" from both "b" and "c". "e" has no
+    // ancestors.
     const History history = {Put(1, "a", 1, 2),
                              Get(2, "a", 3, 4),
                              PutAfter(3, "b", 2, 5, 6),
@@ -110,7 +111,7 @@ TEST(Causal, TellsAStaleReadFromALoss)
 
 TEST(Causal, TellsOfAValueThatIsKeptTooLong)
 {
-    // d has read c, and c had read a.
+    // "d" descends from "c", which descends from "a".
     const Finding finding =
         Check({Put(1, "a", 1, 2), Get(2, "a", 3, 4), PutAfter(3, "c", 2, 5, 6),
                Get(4, "c", 7, 8), PutAfter(5, "d", 4, 9, 10),
@@ -202,9 +203,9 @@ TEST(Causal, RefusesAHistoryThatCannotBe)
                  InfraError);
 }
 
-// ---- Against every set of puts ----
+// ---- Comparison with a brute-force checker ----
 
-// All that the put of a value had read, straight from the definition.
+// Adds all ancestors of `value` to *read, following the definition directly.
 void AddRead(const History &history, const std::string &value,
              std::set<std::string> *read)
 {
@@ -219,7 +220,8 @@ void AddRead(const History &history, const std::string &value,
     }
 }
 
-// Whether a get may have returned what it did: tries every set of puts.
+// Returns whether the get's result is legal, by trying every subset of the
+// puts.
 bool IsLegalByForce(const History &history, const Operation &get,
                     uint64_t sees_all_from)
 {
@@ -251,7 +253,7 @@ bool IsLegalByForce(const History &history, const Operation &get,
     return false;
 }
 
-// The position of the first get that is not legal; 0: there is none.
+// Returns the position of the first illegal get, or 0 if all gets are legal.
 uint64_t FirstBreakByForce(const History &history, uint64_t sees_all_from)
 {
     uint64_t first = 0;
@@ -264,7 +266,8 @@ uint64_t FirstBreakByForce(const History &history, uint64_t sees_all_from)
     return first;
 }
 
-// Few puts and gets of one key, whose answers are anything, mostly what was put.
+// Generates a short history for one key. The gets return random sets of values,
+// most of which were actually written.
 History DrawSiblings(Choices &choices)
 {
     const size_t count = 2 + choices.Choose(7);
@@ -274,7 +277,8 @@ History DrawSiblings(Choices &choices)
 
     for (size_t i = 0; i < positions.size(); i++)
         positions[i] = i + 1;
-    // Neighbours change places: most operations follow each other.
+    // Swap adjacent positions, so that some operations overlap but most remain
+    // sequential.
     for (size_t i = 0; i < 2 * count; i++) {
         const size_t at = choices.Choose(positions.size() - 1);
         std::swap(positions[at], positions[at + 1]);
@@ -333,12 +337,13 @@ TEST(Causal, AgreesWithEverySetOfPuts)
     EXPECT_LT(broken, rounds * 3 / 4);
 }
 
-// ---- Against a store ----
+// ---- Histories from a model store ----
 
-// Three replicas that hold sets of puts, R 2 and W 2. Steps of several clients
-// take turns. What a put replaces is what its context has; with `one_entry`
-// also every earlier put through the same coordinator that reached its replica,
-// as when a version vector has one entry a coordinator.
+// A model store with three replicas, R = 2 and W = 2, which interleaves the
+// steps of concurrent operations at random. A put replaces the versions in its
+// context. With `one_entry`, it also replaces earlier puts from the same
+// coordinator that its first replica holds. This mimics a version vector with
+// one entry per coordinator.
 class SiblingStore
 {
   public:
@@ -367,7 +372,7 @@ class SiblingStore
     struct Version {
         int put;
         uint64_t coordinator;
-        std::set<int> past; // puts
+        std::set<int> past; // the IDs of the ancestor puts
     };
     struct Step {
         size_t operation, replica;
@@ -390,7 +395,7 @@ class SiblingStore
     {
         const size_t number = history_.size();
         const int id = static_cast<int>(number);
-        std::vector<size_t> seen; // gets that have returned
+        std::vector<size_t> seen; // completed gets
 
         for (size_t i = 0; i < number; i++)
             if (!history_[i].is_put && Succeeded(history_[i]))
@@ -403,7 +408,7 @@ class SiblingStore
         answers_.push_back(0);
         results_.emplace_back();
         if (is_put && !seen.empty() && choices_.Choose(4) > 0) {
-            // Clients go on from what was read lately.
+            // Use the context of one of the three most recent gets.
             const size_t back = std::min<size_t>(seen.size(), 3);
             const size_t get = seen[seen.size() - 1 - choices_.Choose(back)];
 
@@ -448,9 +453,9 @@ class SiblingStore
     Choices &choices_;
     const bool one_entry_;
     History history_;
-    std::vector<Version> versions_; // one an operation
+    std::vector<Version> versions_; // indexed by operation
     std::vector<int> answers_;
-    std::vector<std::vector<Version>> results_; // of gets
+    std::vector<std::vector<Version>> results_; // the result of each get
     std::vector<Step> steps_;
     std::vector<Version> replicas_[3];
     uint64_t now_ = 1;

@@ -1,4 +1,5 @@
-// check_convergence_test.cc: replicas that differ are named with their values.
+// check_convergence_test.cc: tests that the convergence checker reports
+// divergent replicas and their values.
 #include "check/convergence.h"
 
 #include <gtest/gtest.h>
@@ -17,7 +18,7 @@ TEST(Converged, HoldsWhenReplicasAreAlike)
                            {2, {{"a", "1"}, {"b", ""}}},
                            {3, {{"a", "old"}, {"b", ""}}}};
 
-    // Node 3 is no replica of "a"; nobody holds "c".
+    // Node 3 is not a replica of "a", and no node holds "c".
     EXPECT_EQ(
         Converged(stores, {{"a", {1, 2}}, {"b", {2, 3}}, {"c", {1, 2, 3}}})
             .verdict,
@@ -82,7 +83,8 @@ TEST(Converged, IsUndecidedWithoutAReplicasStore)
     EXPECT_EQ(finding.verdict, Verdict::Undecided);
     EXPECT_EQ(finding.text, "Key \"a\": what its replica n7 holds is not "
                             "known; its store has to be given");
-    // What is known to differ is told all the same.
+    // A known difference is reported even if another replica's store is
+    // missing.
     EXPECT_EQ(
         Converged({{1, {{"b", "1"}}}, {2, {}}}, {{"a", {1, 7}}, {"b", {1, 2}}})
             .verdict,

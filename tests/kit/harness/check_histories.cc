@@ -10,10 +10,10 @@ namespace judge
 namespace
 {
 
-// ---- A real register ----
+// ---- A linearizable register ----
 
 struct Client {
-    size_t operation = SIZE_MAX; // its pending one
+    size_t operation = SIZE_MAX; // the pending operation, if any
     bool took_effect = false;
 };
 
@@ -75,7 +75,8 @@ class Registers
         history_.push_back(made);
         if (!put || choices_.Choose(100) >= uint64_t(what_.unknown))
             return;
-        // Nobody will know; every other one with an error, at once.
+        // Give the put an unknown outcome. Half of these puts fail immediately,
+        // and the rest never return.
         if (choices_.Choose(2) == 0) {
             history_.back().returned = now_++;
             history_.back().code = DYN_EUNAVAILABLE;
@@ -103,7 +104,7 @@ class Registers
     uint64_t now_ = 1;
 };
 
-// ---- Every order ----
+// ---- Brute-force search over all orders ----
 
 class Force
 {
@@ -116,7 +117,8 @@ class Force
         placed_.resize(operations_.size());
     }
 
-    // Whether what is not placed yet can follow.
+    // Returns whether the current partial order can be extended to all required
+    // operations.
     bool Try()
     {
         bool complete = true;

@@ -1,5 +1,5 @@
-// check_histories.h: histories for the tests of the checkers: written down by
-// hand, and drawn at random.
+// check_histories.h: helpers that build hand-written and random histories for
+// the checker tests.
 #pragma once
 
 #include "check/history.h"
@@ -11,7 +11,7 @@
 namespace judge
 {
 
-// By client 1 at node 1, unless a test changes it.
+// Returns a put of key "x" by client 1 at node 1.
 inline Operation Put(int id, const std::string &value, uint64_t invoked,
                      uint64_t returned, int code = 0)
 {
@@ -29,7 +29,8 @@ inline Operation Put(int id, const std::string &value, uint64_t invoked,
     return made;
 }
 
-// By client 2 at node 2. No value: it found nothing.
+// Returns a get of key "x" by client 2 at node 2. If `value` is unset, the get
+// returned no value.
 inline Operation Get(int id, const std::optional<std::string> &value,
                      uint64_t invoked, uint64_t returned, int code = 0)
 {
@@ -53,20 +54,21 @@ inline Operation Of(Operation operation, const std::string &key)
     return operation;
 }
 
-// What clients of real registers see: operations take effect at one moment
-// between their beginning and their end, or, where the outcome stays unknown,
-// later or never.
+// Parameters for DrawReal, which generates a linearizable history. Each
+// operation takes effect atomically between its invocation and its return. A
+// put with an unknown outcome takes effect later, or never.
 struct RealRegister {
     int operations = 60, clients = 5, keys = 1;
-    int unknown = 0; // in 100 puts
+    int unknown = 0; // percentage of puts with an unknown outcome
 };
 History DrawReal(Choices &choices, const RealRegister &what);
 
-// Few operations, with anything in them: values that occur twice or that nobody
-// put, errors, no answers.
+// Generates a short, arbitrary history, which may contain repeated values,
+// invented values, errors and missing replies.
 History DrawAny(Choices &choices, int operations_most);
 
-// Whether there is one order of all operations on all keys: tries every one.
+// Returns whether the whole history is linearizable, by trying every order of
+// its operations.
 bool HasOrderByForce(const History &history);
 
 } // namespace judge

@@ -1,5 +1,5 @@
-// check_invented_test.cc: a value out of nowhere is noticed whatever else the
-// store promises, and a value from somewhere never accused.
+// check_invented_test.cc: tests that the checker reports values that were never
+// written, and accepts values that are merely stale.
 #include "check/invented.h"
 
 #include "kit/harness/check_histories.h"

@@ -1,5 +1,6 @@
-// check_linearizable_test.cc: a checker that is wrong makes every verdict on a
-// register worthless, so it is held against one that tries every order.
+// check_linearizable_test.cc: tests the linearizability checker. Every verdict
+// on a register depends on it, so it is also compared with brute-force
+// implementations.
 #include "check/linearizable.h"
 
 #include "check/anomaly.h"
@@ -40,7 +41,7 @@ void Holds(const History &history)
     EXPECT_EQ(finding.text, "");
 }
 
-// ---- By hand ----
+// ---- Hand-written histories ----
 
 TEST(Linearizable, HoldsForOneAfterTheOther)
 {
@@ -182,8 +183,8 @@ TEST(Linearizable, TellsOfSeveralValues)
 
 TEST(Linearizable, TellsOfATangleByTheFewestOperations)
 {
-    // Two readers disagree on the order of two concurrent puts; the rest is
-    // there to be left out.
+    // Two readers disagree on the order of two concurrent puts. The first two
+    // operations are irrelevant and must not be reported.
     Broken({Put(0, "z", 1, 2), Get(1, "z", 3, 4), Put(2, "a", 5, 30),
             Put(3, "b", 6, 31), Get(4, "a", 7, 9), Get(5, "b", 8, 11),
             Get(6, "b", 10, 15), Get(7, "a", 12, 16)},
@@ -226,9 +227,10 @@ TEST(Linearizable, RefusesAHistoryThatRunsBackwards)
     EXPECT_THROW(Linearizable({Put(0, "a", 2, 1)}), InfraError);
 }
 
-// ---- A budget ----
+// ---- The step limit ----
 
-// Many puts at once, of few values: hard for every search.
+// Returns a history that is expensive to search, with many concurrent puts and
+// few distinct values.
 History Hard()
 {
     History history;
@@ -240,7 +242,8 @@ History Hard()
                               std::string(1, char('a' + (i * 7) % 12)),
                               100 + 2 * i, 101 + 2 * i));
     }
-    // Seen once, and never again overwritten by itself: no order.
+    // "once" is written once, but is read both before and after another value,
+    // so the history is not linearizable.
     history.push_back(Put(200, "once", 70, 2000));
     for (int i = 0; i < 3; i++)
         history.push_back(
@@ -270,9 +273,9 @@ TEST(Linearizable, PrefersABrokenKeyToAnUndecidedOne)
     EXPECT_EQ(Linearizable(Hard(), 50).verdict, Verdict::Undecided);
 }
 
-// ---- Against every order ----
+// ---- Comparison with a brute-force checker ----
 
-// What was known just after `end`.
+// Returns the prefix of the history up to position `end`.
 History Until(const History &history, uint64_t end)
 {
     History part;
@@ -326,7 +329,8 @@ TEST(Linearizable, AgreesWithEveryOrderOfSmallHistories)
 
 TEST(Linearizable, AgreesWithEveryOrderOfNearlyRightHistories)
 {
-    // Random answers are mostly wrong at once; these are wrong in one place.
+    // Random histories usually fail very early, so start from a valid history
+    // and change a single result.
     Choices choices(1);
     int broken = 0;
     const int rounds = 5000;
@@ -382,10 +386,11 @@ TEST(Linearizable, HasNoAnomalyWhereAValueIsWrittenTwice)
         EXPECT_FALSE(FindAnomaly("", key, history[5]));
 }
 
-// ---- Against all that can be reached ----
+// ---- Comparison with a breadth-first search ----
 
-// Of one key: a table of every set of operations that may have come, with every
-// value that the register may then hold. Slow, but not as slow as every order.
+// Checks a single-key history by enumerating all reachable pairs of (set of
+// linearized operations, register value). This is slow, but faster than trying
+// every order.
 bool HasOrderByTable(const History &all)
 {
     std::vector<const Operation *> operations;
@@ -425,8 +430,8 @@ bool HasOrderByTable(const History &all)
 
 TEST(Linearizable, AgreesWithAllThatCanBeReachedWhenMuchOverlaps)
 {
-    // Few values, written again and again, so that what the register holds does
-    // not follow from which operations have come.
+    // Write a few values repeatedly, so that the set of linearized operations
+    // does not determine the register's value.
     Choices choices(10);
     int broken = 0;
     const int rounds = 1500;
@@ -462,7 +467,8 @@ TEST(Linearizable, AgreesWithAllThatCanBeReachedWhenMuchOverlaps)
 
 TEST(Linearizable, RemembersWhichUnansweredPutsHaveCome)
 {
-    // The same acknowledged puts have come, with more or fewer of the others.
+    // The search reaches the same set of acknowledged puts with and without the
+    // unacknowledged put, and must treat the two states as different.
     const History history = {
         Put(0, "a", 1, kNever), Put(1, "b", 2, 5),    Put(2, "a", 3, 4),
         Get(3, "a", 6, 7),      Put(4, "b", 8, 14),   Get(5, "b", 9, 12),
@@ -473,7 +479,7 @@ TEST(Linearizable, RemembersWhichUnansweredPutsHaveCome)
     Holds(history);
 }
 
-// ---- Against a real register ----
+// ---- Histories from a linearizable register ----
 
 TEST(Linearizable, HoldsForWhatARealRegisterDid)
 {
@@ -522,7 +528,7 @@ TEST(Linearizable, IsOftenBrokenByOneWrongAnswer)
     EXPECT_EQ(patterns.count("read from the future"), 1u);
 }
 
-// ---- Large histories; no test of time, but a slow search would be felt ----
+// ---- Large histories (not timed, but a slow search would be noticeable) ----
 
 TEST(Linearizable, DecidesLargeHistories)
 {
@@ -549,7 +555,7 @@ TEST(Linearizable, DecidesManyUnansweredPuts)
         history.push_back(Get(100 + i, "v" + std::to_string((i * 7) % 40),
                               100 + 2 * i, 101 + 2 * i));
     Holds(history);
-    history.push_back(Get(200, "v0", 300, 301)); // a second time
+    history.push_back(Get(200, "v0", 300, 301)); // read "v0" again
     EXPECT_EQ(Linearizable(history).verdict, Verdict::Broken);
 }
 

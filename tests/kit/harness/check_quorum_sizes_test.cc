@@ -1,5 +1,5 @@
-// check_quorum_sizes_test.cc: an answer that came too early is noticed in every
-// run, and no way of building a right register is taken for one.
+// check_quorum_sizes_test.cc: tests that the checker detects every premature
+// reply, and accepts all valid ways of implementing a register.
 #include "check/quorum_sizes.h"
 
 #include "harness/base/contract.h"
@@ -14,7 +14,7 @@ namespace
 using Verdict = Finding::Verdict;
 using Ids = std::vector<int>;
 
-// A trace, event by event, as a world writes it.
+// Builds a trace event by event, as the simulated cluster would.
 class Story
 {
   public:
@@ -37,7 +37,7 @@ class Story
         return trace.events.back();
     }
 
-    // A client asks, and the request arrives.
+    // Records a client's invocation and the arrival of its request.
     void Ask(uint64_t op, uint64_t node, const std::string &action,
              const std::string &value = "")
     {
@@ -94,13 +94,14 @@ class Story
         return *copy.m;
     }
 
-    void Keep(uint64_t node) // puts into its store, durably
+    void Keep(uint64_t node) // writes to the store and syncs
     {
         Event("put", node).key = "whatever";
         Event("sync", node);
     }
 
-    // A message there and back: `node` is told to store, does so, and says so.
+    // Records a "store" request to `node` and its "stored" reply. The node
+    // actually writes the value only if `persists` is true.
     void Store(uint64_t coordinator, uint64_t node, const std::string &version,
                const std::string &value, bool keeps = true)
     {
@@ -167,7 +168,9 @@ TEST(QuorumSizes, CountsTheCoordinatorThatStoresForItself)
     run.Ask(3, 1, "put", "a");
     run.Event("put", 1).key = "k";
     const uint64_t m = run.Send(1, 2, "store", "1.1", "a");
-    run.Event("sync", 1); // a world syncs before a send; any time will do here
+    // The simulator syncs before a send, but the checker does not require that
+    // order.
+    run.Event("sync", 1);
     run.Receive(2, 1, m);
     run.Keep(2);
     run.Receive(1, 2, run.Send(2, 1, "stored", "1.1"));
@@ -254,7 +257,7 @@ TEST(QuorumSizes, TellsOfANodeThatSaysStoredAndDidNot)
            "one was durable there; n2 sent \"stored\" at #10 without having "
            "stored anything since it heard of that version",
            3);
-    Holds(run, {0, 0, {}, {2}}); // it is a liar: that was to be expected
+    Holds(run, {0, 0, {}, {2}}); // a Byzantine node may send false replies
 }
 
 TEST(QuorumSizes, DoesNotCountWhatIsNotSynced)
@@ -284,7 +287,8 @@ TEST(QuorumSizes, DoesNotCountWhatACrashUndid)
         run.Event("put", 2);
         run.Event("crash", 2).lost = lost;
         run.Event("open", 2);
-        // It says so again, though after a loss it has nothing.
+        // The node acknowledges the duplicate request even if the crash lost
+        // its write.
         run.Receive(2, 1, run.Copy(m));
         run.Event("sync", 2);
         run.Receive(1, 2, run.Send(2, 1, "stored", "1.1"));
@@ -298,17 +302,18 @@ TEST(QuorumSizes, CountsANodeThatHoldsAHigherVersionAlready)
 {
     Story run(2, 2);
 
-    // Node 3 writes for itself first and tells the others later.
+    // Node 3 writes locally before it replicates the value.
     run.Ask(2, 3, "put", "b");
     run.Event("put", 3);
     const uint64_t later = run.Send(3, 2, "store", "1.3", "b");
     run.Event("sync", 3);
     run.Ask(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
-    run.Store(1, 3, "1.1", "a", false); // 1.3 is higher
+    run.Store(1, 3, "1.1", "a", false); // node 3 already holds 1.3
     run.Reply(3, 1);
     Holds(run);
-    // Node 2 learned of 1.3 by a message, and keeps nothing for a lower one.
+    // Node 2 receives version 1.3 in a message, and so does not need to store a
+    // lower version.
     run.Receive(2, 3, later);
     run.Keep(2);
     run.Ask(4, 1, "put", "c");
@@ -335,7 +340,7 @@ TEST(QuorumSizes, CountsOnlyWhatTheCoordinatorWasTold)
 {
     Story run(2, 2);
 
-    // Node 2 holds it, but said so of something older only.
+    // Node 2 holds the version, but has only acknowledged an older one.
     run.Ask(3, 1, "put", "a");
     run.Store(1, 1, "2.1", "a");
     run.Receive(2, 1, run.Send(1, 2, "store", "2.1", "a"));
@@ -468,7 +473,7 @@ TEST(QuorumSizes, DoesNotCountAnswersFromBeforeTheGet)
     run.Reply(5, 1);
     const Finding found = run.Check();
     EXPECT_EQ(found.verdict, Verdict::Broken);
-    // What did the damage is named, once.
+    // The stale reply is mentioned exactly once, even though it was duplicated.
     const std::string blamed = "the \"value\" of n3 that arrived at #";
     EXPECT_NE(found.text.find(blamed), std::string::npos) << found.text;
     EXPECT_EQ(found.text.find(blamed), found.text.rfind(blamed)) << found.text;
@@ -486,7 +491,7 @@ TEST(QuorumSizes, LetsGetsShareAnswersThatAreNewEnough)
     Holds(run);
 }
 
-// ---- What comes in ----
+// ---- Input handling ----
 
 TEST(QuorumSizes, ReadsATraceAsWritten)
 {

@@ -1,5 +1,5 @@
-// check_regular_test.cc: a regular register may go back in time while a put is
-// under way, and nothing worse.
+// check_regular_test.cc: tests the checker for regular registers, which may
+// return an old value only while a put is in progress.
 #include "check/regular.h"
 
 #include "check/acknowledged.h"

@@ -1,4 +1,5 @@
-// check_safe_test.cc: what masking quorums promise, and no more than that.
+// check_safe_test.cc: tests that the checker for safe registers enforces
+// exactly the guarantees of masking quorums.
 #include "check/safe.h"
 
 #include "harness/base/contract.h"
@@ -33,7 +34,7 @@ TEST(Safe, TakesAnUnansweredPutToOverlapAllThatFollows)
                     Get(4, {}, 6, 7)})
                   .verdict,
               Verdict::Holds);
-    // A put of another key overlaps nothing here.
+    // A put of a different key does not count as overlapping.
     EXPECT_EQ(Safe({Put(1, "a", 1, 2), Of(Put(2, "b", 3, kNever), "y"),
                     Get(4, {}, 6, 7)})
                   .verdict,
@@ -50,7 +51,8 @@ TEST(Safe, LetsAnyOfConcurrentPutsBeTheLast)
 
 TEST(Safe, KnowsThatALongPutStillOverlaps)
 {
-    // The put that was invoked last is over; the one before it is not.
+    // The most recently invoked put has completed, but an earlier put is still
+    // in progress.
     EXPECT_EQ(
         Safe({Put(1, "a", 1, 20), Put(2, "b", 2, 3), Get(3, {}, 4, 5)}).verdict,
         Verdict::Holds);

@@ -1,4 +1,5 @@
-// check_whereabouts_test.cc: a put that is missing is followed through the stores.
+// check_whereabouts_test.cc: tests the tracking of a missing value through the
+// nodes' stores.
 #include "check/whereabouts.h"
 
 #include <functional>
@@ -14,7 +15,8 @@ namespace
 const char kAsked[] =
     R"("e":"invoke","op":7,"client":0,"n":1,"do":"put","key":"x","value":"a")";
 
-// What `tell` says of these events, for a get answered at the end.
+// Builds a trace from `invocation` and `events`, and returns the result of
+// `explain` for a get that returns after the last event.
 std::string
 SaidOf(const std::string &asked, const std::vector<std::string> &events,
        const std::function<std::string(const Trace &, uint64_t)> &tell)
@@ -32,7 +34,7 @@ SaidOf(const std::string &asked, const std::vector<std::string> &events,
     return tell(ReadTrace(trace), number);
 }
 
-// Of op 7, put x "a".
+// Returns the explanation for op 7, which writes "a" to key x.
 std::string Said(const std::vector<std::string> &events,
                  const std::string &asked = kAsked)
 {
@@ -76,7 +78,7 @@ TEST(Whereabouts, FollowsDisks)
     EXPECT_EQ(Said({Put(1, "<1:1> a"), R"("e":"sync","n":1)",
                     R"("e":"crash","n":1,"lost":0)", R"("e":"wipe","n":1)"}),
               had + "lost its disk at #4");
-    // A crash brings back what unsynced writes had replaced, as many as were lost.
+    // A crash rolls back only as many unsynced writes as it reports lost.
     EXPECT_EQ(Said({Put(1, "<1:1> a"), R"("e":"sync","n":1)", Put(1, "<1:2> b"),
                     R"("e":"crash","n":1,"lost":1)"}),
               "At #5 n1 held \"a\"");
@@ -101,7 +103,7 @@ TEST(Whereabouts, SaysThatNobodyEverHadIt)
               "No node ever stored \"a\": when n1 acknowledged it, it held "
               "<1:1> b");
     EXPECT_EQ(Said({reply}), "");
-    // Of another key.
+    // Writes to other keys are ignored.
     EXPECT_EQ(Said({Put(1, "<1:1> b", "ky"), reply}), "");
 }
 
@@ -109,7 +111,7 @@ TEST(Whereabouts, SaysNothingWhereStoresCannotBeRead)
 {
     EXPECT_EQ(Said({Put(1, "<1:1> a"), Put(2, ""), Put(1, "<1:2> b")}), "");
     EXPECT_EQ(Whereabouts(ReadTrace("{\"trace\":1}\n"), 7, 9), "");
-    // A value that `holds` would cut.
+    // This value is too long to appear in full in the `holds` field.
     const std::string value(41, 'v');
     EXPECT_EQ(
         Said({Put(1, "<1:1> " + value), Put(1, "<1:2> b")},

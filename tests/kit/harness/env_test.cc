@@ -1,4 +1,5 @@
-// env_test.cc: what handlers record, and what a runtime makes of it (labs/env).
+// env_test.cc: tests how labs/env records, applies and encodes the effects of
+// handlers.
 #include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 
@@ -19,7 +20,7 @@ extern "C" {
 namespace
 {
 
-// A store in memory whose calls fail from a certain one on.
+// An in-memory store that starts to fail after a given number of calls.
 struct FailingStore {
     store base;
     store *inner;
@@ -134,7 +135,7 @@ TEST_F(Env, EffectsComeInTheOrderOfTheCallsWithAllThatWasPassed)
     env_cancel(env_, timer);
     EXPECT_EQ(env_delete(env_, Slice(key)), DYN_OK);
     env_note(env_, "%s has %d", "node", 3);
-    key = "XXX", value = "XXXXX"; // what was passed has been copied
+    key = "XXX", value = "XXXXX"; // the env must have copied its arguments
 
     const std::vector<effect> got = Recorded();
     ASSERT_EQ(Kinds(), (std::vector<effect_kind>{
@@ -161,7 +162,7 @@ TEST_F(Env, EffectsComeInTheOrderOfTheCallsWithAllThatWasPassed)
     EXPECT_EQ(env_error(env_), DYN_OK);
 }
 
-// Recording must not move what was recorded before, however much it is.
+// Earlier effects must stay valid as the buffer grows.
 TEST_F(Env, EffectsStayWholeHoweverManyThereAre)
 {
     for (int round = 0; round < 3; round++) {
@@ -191,7 +192,7 @@ TEST_F(Env, ANewEventForgetsTheLast)
     EXPECT_EQ(env_now_ms(env_), 1001u);
 }
 
-// A world that tells timers apart by their ids must never meet one twice.
+// Runtimes identify timers by ID, so an ID must never be reused.
 TEST_F(Env, TimersAreNeverZeroAndNeverUsedTwice)
 {
     std::set<timer_id> seen;
@@ -296,15 +297,16 @@ TEST_F(Env, NextWalksTheKeysInOrderAPrefixFirst)
     }
     EXPECT_EQ(walked, keys);
     EXPECT_EQ(Text(key), longest) << "at the end nothing is written";
-    // From keys that no store can hold.
+    // Start from keys that are too long to be stored.
     EXPECT_EQ(env_next(env_, Slice(longest + "x"), &key, &value), DYN_ENOENT);
     EXPECT_EQ(env_next(env_, Slice("a" + std::string(600, 'z')), &key, &value),
               DYN_OK);
     EXPECT_EQ(Text(key), "b");
 }
 
-// env.h lends a value until the handler returns or changes that key, though an
-// engine may forget it with the next write.
+// env.h guarantees that a returned value stays valid until the handler returns
+// or modifies that key, even though the engine may invalidate its own copy on
+// the next write.
 TEST_F(Env, AValueThatWasLentOutlivesChangesOfOtherKeys)
 {
     slice lent;
@@ -315,7 +317,7 @@ TEST_F(Env, AValueThatWasLentOutlivesChangesOfOtherKeys)
     ASSERT_EQ(env_delete(env_, Slice("b")), DYN_OK);
     inner_->engine->sync(inner_);
     EXPECT_EQ(Text(lent), "first");
-    // It may be what is put, even under its own key.
+    // The returned slice can be passed to env_put, even for the same key.
     ASSERT_EQ(env_put(env_, Slice("a"), lent), DYN_OK);
     EXPECT_EQ(Get("a"), "first");
 }
@@ -323,8 +325,8 @@ TEST_F(Env, AValueThatWasLentOutlivesChangesOfOtherKeys)
 #if defined(__SANITIZE_ADDRESS__)
 extern "C" int __asan_address_is_poisoned(const volatile void *);
 
-// Reading longer, or beyond the end, must show: with LMDB it reads whatever is
-// there by then.
+// The sanitizer must catch reads of an expired slice and reads past its end.
+// With LMDB, such reads would silently return unrelated data.
 TEST_F(Env, AValueThatWasLentEndsWithItsKeyOrItsHandler)
 {
     slice value, key;
@@ -350,8 +352,8 @@ TEST_F(Env, AValueThatWasLentEndsWithItsKeyOrItsHandler)
 
 // ---- Errors ----
 
-// A node whose store failed ends as in a crash: what it did before may happen,
-// and nothing that it did after.
+// A store error is treated like a crash. Effects recorded before the error may
+// still be applied, but no later effects are recorded.
 TEST_F(Env, NothingIsRecordedFromAnErrorOn)
 {
     Send("before");
@@ -394,7 +396,7 @@ TEST_F(Env, EveryCallOnTheStoreTellsItsError)
     }
 }
 
-// A handler that never stops sending must not take all memory there is.
+// A handler that sends in an endless loop must not exhaust memory.
 TEST_F(Env, WhatAnEventMayRecordIsBounded)
 {
     for (int i = 0; i < EFFECTS_MAX; i++)
@@ -422,9 +424,9 @@ TEST_F(Env, WhatAnEventMayRecordIsBounded)
     EXPECT_EQ(env_error(env_), DYN_ERANGE);
 }
 
-// ---- Applying ----
+// ---- Applying effects ----
 
-// A world that writes down what it is told.
+// A fake runtime that logs every action.
 struct World {
     std::string log;
     int syncs_that_succeed = INT_MAX;
@@ -472,7 +474,8 @@ world_actions Actions()
     return actions;
 }
 
-// A node that answers before its store is durable forgets what it has promised.
+// A node that replied before syncing could lose an acknowledged write in a
+// crash.
 TEST_F(Env, AppliesInOrderAndSyncsBeforeAnythingLeaves)
 {
     const reply answer = {DYN_OK, nullptr, 0, {}};
@@ -497,7 +500,7 @@ TEST_F(Env, AppliesInOrderAndSyncsBeforeAnythingLeaves)
               "send2 reply8 put:c= ");
     EXPECT_TRUE(unsynced);
 
-    // The put waits for the next event's reply.
+    // The last put is synced just before the next event's reply.
     env_begin(env_, 0);
     env_timer(env_, 1, 1, 1);
     env_reply(env_, 9, &answer);
@@ -532,7 +535,7 @@ TEST_F(Env, NothingUnsyncedLeavesWhenTheSyncFails)
     EXPECT_TRUE(unsynced);
 }
 
-// ---- Effects as bytes ----
+// ---- Encoding effects ----
 
 class Codec : public Env
 {
@@ -556,7 +559,8 @@ class Codec : public Env
                   size);
         return bytes;
     }
-    // From a block of exactly their size.
+    // Decodes from an exactly sized heap block, so that the sanitizer catches
+    // overreads.
     int Decode(const std::string &bytes)
     {
         exact_.reset(new uint8_t[bytes.size()]);
@@ -614,7 +618,8 @@ TEST_F(Codec, EffectsComeBackAsTheyWere)
     EXPECT_EQ(Encode(got), Encode(sent));
 }
 
-// The bytes come from a process that runs students' code.
+// The input is untrusted, because it comes from a process that runs student
+// code.
 TEST_F(Codec, DamagedBytesAreRefusedOrReadButNeverBelieved)
 {
     const reply answer = {};

@@ -1,5 +1,5 @@
-// failure_timeline_test.cc: the text of a failure tells first what is wrong, and
-// then what led to it and nothing else.
+// failure_timeline_test.cc: tests that a failure's timeline shows the failing
+// operations first, followed by only the events that led to the failure.
 #include "harness/report/failure_timeline.h"
 
 #include "kit/harness/trace_sample.h"
@@ -20,7 +20,7 @@ RunStory Told(const std::string &trace, size_t lines_most = 40,
     return StoryOfRun(trace, "Register.Sees", lines_most, columns);
 }
 
-// A trace of the events, each after its number and time.
+// Builds a trace from `events`, adding a number and a time to each.
 std::string TraceOf(const std::vector<std::string> &events)
 {
     std::string trace = "{\"trace\":1,\"nodes\":[1,2],\"w\":2}\n";
@@ -85,8 +85,9 @@ TEST(RunStoryTest, SaysThatNobodyHadStored)
         << story.operations;
 }
 
-// A get from n1 that n2 and n3 have answered with these versions, and that then stored
-// the first at this node, or at none.
+// Returns the summary of a get at n1, to which n2 and n3 reply with the
+// versions `one` and `other`. If `stored_at` names a node, the get writes the
+// first version back to that node.
 std::string GetOf(const std::string &one, const std::string &other,
                   const std::string &stored_at = "")
 {
@@ -147,7 +148,7 @@ TEST(RunStoryTest, SaysThatAGetHasStoredNothing)
     EXPECT_FALSE(says(GetOf("\"1.2\"", "\"1.2\"")));
 }
 
-// Who had the value already counts too.
+// A replica that already had the version counts towards the write-back.
 TEST(RunStoryTest, SaysWhetherAGetHasStoredEnough)
 {
     const std::string enough = GetOf("\"2.1\"", "\"1.1\"", "3"),
@@ -161,7 +162,8 @@ TEST(RunStoryTest, SaysWhetherAGetHasStoredEnough)
         << few;
 }
 
-// What was answered to a question that the node had heard enough of is no mistake of its.
+// Replies that arrive after the quorum was reached are marked as late, and are
+// not counted.
 TEST(RunStoryTest, TellsWhichAnswersCameLate)
 {
     const std::string question =
@@ -200,7 +202,8 @@ TEST(RunStoryTest, TellsWhichAnswersCameLate)
         << text;
 }
 
-// A number that comes again has the answers to the one put counted for the other.
+// Reusing an operation number can make a node count one put's replies for
+// another put.
 TEST(RunStoryTest, SaysWhichNumberCameAgain)
 {
     std::string trace =
@@ -230,7 +233,7 @@ op 2   #5 to #10       put x "b" by client 0 at n1: ok
 )");
 }
 
-// Else nobody sees that a node had forgotten what it was asked for.
+// Without these events, the reader could not tell why a node lost its data.
 TEST(RunStoryTest, TellsWhatBefellDisks)
 {
     const RunStory story = Told(TraceOf(
@@ -359,11 +362,12 @@ TEST(RunStoryTest, LeavesOutOtherOperationsAndLongRuns)
             .run;
     EXPECT_NE(one.find("(op 1)"), std::string::npos) << one;
     EXPECT_EQ(one.find("(op 2)"), std::string::npos) << one;
-    // It matters from then on.
+    // Clock skew is always shown, because it affects all later events.
     EXPECT_NE(one.find("its clock is 5 ms behind"), std::string::npos) << one;
 }
 
-// What the judge has seen names a write of another operation, and another get.
+// The violation's text mentions a write and a get that belong to other
+// operations. Both must be shown.
 TEST(RunStoryTest, TellsTheWriteThatIsNamed)
 {
     const std::string get = R"(,"client":0,"n":1,"do":"get","key":"x")",
@@ -394,7 +398,8 @@ op 4   #10 to #11      get x by client 0 at n1: nothing
     EXPECT_EQ(story.run.find("op 3"), std::string::npos) << story.run;
 }
 
-// In so many lines the story of two operations that are too long for them.
+// Returns the timeline of two operations that do not fit into `max_lines`
+// lines.
 std::string TwoLongOperations(size_t lines_most, const std::string &violation)
 {
     std::vector<std::string> events;
@@ -417,7 +422,8 @@ std::string TwoLongOperations(size_t lines_most, const std::string &violation)
     return Told(TraceOf(events), lines_most).run;
 }
 
-// The first may be the wrong one, and the last only show it.
+// Both operations must be shown, because the bug may be in the first and only
+// become visible in the second.
 TEST(RunStoryTest, TellsTheLastLinesOfEachOperation)
 {
     const std::string run = TwoLongOperations(24, "");

@@ -1,4 +1,4 @@
-// placement_test.cc: who owns a key, against the model of lab 1's ring.
+// placement_test.cc: compares Placement with the model of lab 1's ring.
 #include "harness/api/placement_model.h"
 
 #include "lab1-ring/ring_model.h"
@@ -10,7 +10,8 @@ namespace judge
 namespace
 {
 
-// Owners that no ring has, so that tests look for a key where nobody keeps it.
+// If Placement disagreed with the ring, tests would look for keys on the wrong
+// nodes.
 TEST(Placement, IsThatOfTheRing)
 {
     for (const ring_config &config : {Tokens(8), Tokens(1, 7)}) {

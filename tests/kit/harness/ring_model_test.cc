@@ -1,5 +1,5 @@
-// ring_model_test.cc: the model that students are measured against, measured
-// against cases worked out by hand and against brute force.
+// ring_model_test.cc: tests the model that students' rings are compared with,
+// using hand-computed cases and brute force.
 #include "lab1-ring/ring_model.h"
 
 #include "harness/cases/choices.h"
@@ -14,7 +14,8 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kSixteenth = uint64_t{1} << 60; // of the circle, as hi
+// 1/16 of the ring, in Position::hi
+constexpr uint64_t kSixteenth = uint64_t{1} << 60;
 
 ring_config Config(ring_strategy strategy, uint32_t tokens, uint32_t partitions,
                    uint64_t seed = 1)
@@ -36,7 +37,7 @@ bool Is(Position seen, uint64_t hi, uint64_t lo)
     return seen == Position{hi, lo};
 }
 
-// ---- Positions; the digests are md5sum's ----
+// ---- Positions (the expected digests come from md5sum) ----
 
 TEST(ModelPosition, IsTheBigEndianMd5)
 {
@@ -77,18 +78,20 @@ TEST(ModelJoin, KeepsEveryShareAtOnePartitionOrMore)
 {
     RingModel model(Config(RING_PARTITIONS, 0, 4));
 
-    EXPECT_EQ(model.Join(1, RING_WEIGHT_MAX), DYN_OK); // alone it has all four
-    EXPECT_EQ(model.Join(2, 1), DYN_ERANGE);           // 4 * 1 / 1025 < 1
-    EXPECT_EQ(model.Join(2, 342), DYN_OK);             // 4 * 342 / 1366 > 1
-    EXPECT_EQ(model.Join(3, RING_WEIGHT_MAX), DYN_ERANGE); // too little for 2
+    // The only node owns all four partitions.
+    EXPECT_EQ(model.Join(1, RING_WEIGHT_MAX), DYN_OK);
+    EXPECT_EQ(model.Join(2, 1), DYN_ERANGE); // 4 * 1 / 1025 < 1
+    EXPECT_EQ(model.Join(2, 342), DYN_OK);   // 4 * 342 / 1366 > 1
+    // Node 2 would get less than one partition.
+    EXPECT_EQ(model.Join(3, RING_WEIGHT_MAX), DYN_ERANGE);
     EXPECT_EQ(model.JoinAt(3, {{1, 1}}), DYN_EINVAL);
     EXPECT_EQ(model.Members(), (Nodes{1, 2}));
-    // The limit itself: 4 * 342 = 1368 >= 1024 + 342 + 2.
+    // Just over the limit: 4 * 342 = 1368 >= 1024 + 342 + 2, but 4 * 2 < 1368.
     EXPECT_EQ(model.Join(3, 2), DYN_ERANGE);
 
     RingModel even(Config(RING_PARTITIONS, 0, 3));
     for (node_id node = 0; node < 3; node++)
-        EXPECT_EQ(even.Join(node, 7), DYN_OK); // each exactly one partition
+        EXPECT_EQ(even.Join(node, 7), DYN_OK); // exactly one partition each
     EXPECT_EQ(even.Join(3, 7), DYN_ERANGE);
     EXPECT_EQ(even.Size(), 3u);
 }
@@ -131,13 +134,13 @@ TEST(ModelWalk, OfStrategy2StartsWhereTheNextPartitionBegins)
     RingModel model(Config(RING_TOKENS_PARTITIONS, 1, 4));
     const uint64_t quarter = uint64_t{1} << 62;
 
-    model.JoinAt(1, {{quarter - 1, UINT64_MAX}}); // the last of partition 0
-    model.JoinAt(2, {{quarter, 0}});              // the first of partition 1
+    model.JoinAt(1, {{quarter - 1, UINT64_MAX}}); // end of partition 0
+    model.JoinAt(2, {{quarter, 0}});              // start of partition 1
     model.JoinAt(3, {{0, 0}});
     EXPECT_EQ(model.Walk({0, 0}), (Nodes{2, 3, 1}));
     EXPECT_EQ(model.Walk({quarter - 1, UINT64_MAX}), (Nodes{2, 3, 1}));
     EXPECT_EQ(model.Walk({quarter, 0}), (Nodes{3, 1, 2}));
-    // Behind the last partition comes position 0.
+    // After the last partition, the walk wraps around to position 0.
     EXPECT_EQ(model.Walk({3 * quarter, 0}), (Nodes{3, 1, 2}));
     EXPECT_EQ(model.Walk({UINT64_MAX, UINT64_MAX}), (Nodes{3, 1, 2}));
 }
@@ -190,8 +193,9 @@ TEST(ModelPartition, BeginsAtTheSmallestPositionThatHasIt)
 
 // ---- Shares ----
 
-// With every border on a sixteenth of the circle, all positions within one
-// sixteenth have one walk, so sixteen walks give the exact shares.
+// Computes the shares by sampling. All boundaries are multiples of 1/16 of the
+// ring, so the walk is constant within each sixteenth and sixteen samples give
+// the exact result.
 std::map<node_id, double> SharesBySampling(const RingModel &model, size_t n,
                                            const Nodes &owners)
 {
@@ -261,7 +265,7 @@ TEST(ModelShares, SeeGapsThatCrossZeroAndDifferInTheLowHalf)
 {
     RingModel model(Config(RING_TOKENS, 1, 0));
 
-    // 1 owns what lies after 2's token and up to its own, over the top.
+    // Node 1's range starts after node 2's token and wraps around zero.
     model.JoinAt(1, {{kSixteenth, 0}});
     model.JoinAt(2, {{15 * kSixteenth, 1}});
     const std::vector<double> shares = model.Shares(1);
@@ -269,26 +273,26 @@ TEST(ModelShares, SeeGapsThatCrossZeroAndDifferInTheLowHalf)
     EXPECT_NEAR(shares[1], 14.0 / 16, 1e-12);
 }
 
-// ---- Quotas, and the fewest moves ----
+// ---- Quotas and minimal movement ----
 
 TEST(ModelQuotas, AreTheShareRoundedDownAndUp)
 {
     RingModel model(Config(RING_PARTITIONS, 0, 10));
 
     model.Join(1, 1);
-    model.Join(2, 3); // s = 2.5 and 7.5
+    model.Join(2, 3); // the ideal shares are 2.5 and 7.5
     EXPECT_EQ(model.Quotas().at(1).least, 2u);
     EXPECT_EQ(model.Quotas().at(1).most, 3u);
     EXPECT_EQ(model.Quotas().at(2).least, 7u);
     EXPECT_EQ(model.Quotas().at(2).most, 8u);
-    model.Join(3, 1); // s = 2, 6, 2
+    model.Join(3, 1); // the ideal shares are 2, 6 and 2
     for (const auto &[node, quota] : model.Quotas()) {
         EXPECT_EQ(quota.least, node == 2 ? 6u : 2u);
         EXPECT_EQ(quota.most, quota.least);
     }
 }
 
-// Tries every table there is.
+// Computes the minimum number of moves by trying every possible owner table.
 uint64_t FewestMovesByTrying(const RingModel &model, const Nodes &before)
 {
     const std::map<node_id, Quota> quotas = model.Quotas();
@@ -330,7 +334,8 @@ TEST(ModelFewestMoves, AreThoseOfTheBestOfAllTables)
 
         for (node_id node = 0; node < 3; node++)
             model.Join(node, static_cast<uint32_t>(1 + choices.Choose(4)));
-        // Node 9 has left; tables that no history leads to are compared too.
+        // Node 9 has left the ring. The table is random, so it may be one that
+        // no sequence of joins and leaves could produce.
         for (uint32_t p = 0; p < q; p++) {
             const node_id owner = static_cast<node_id>(choices.Choose(4));
 
@@ -356,7 +361,7 @@ TEST(ModelFewestMoves, AreNoneWhereAllIsWell)
     EXPECT_EQ(model.FewestMoves({{1, 2}, {2, 2}, {3, 3}}), 3u);
 }
 
-// ---- The rest ----
+// ---- Encoding and metadata ----
 
 TEST(ModelEncoding, IsTheContractsBytes)
 {

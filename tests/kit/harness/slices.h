@@ -1,4 +1,4 @@
-// slices.h: strings as slices, and back.
+// slices.h: conversions between strings and slices.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -6,20 +6,20 @@
 #include <cstddef>
 #include <string>
 
-// As long as the string lasts.
+// The slice points into `bytes` and is valid as long as that string is.
 inline slice Slice(const std::string &bytes)
 {
     return {reinterpret_cast<const uint8_t *>(bytes.data()), bytes.size()};
 }
 
-// Of a literal, which lasts.
+// The slice points to a string literal, so it is always valid.
 template <size_t N>
 slice Slice(const char (&literal)[N])
 {
     return {reinterpret_cast<const uint8_t *>(literal), N - 1};
 }
 
-// Bytes of a literal, zeros and all.
+// Converts a string literal to a std::string, keeping embedded NUL bytes.
 template <size_t N>
 std::string Raw(const char (&literal)[N])
 {

@@ -1,4 +1,5 @@
-// store_test.cc: the local stores (labs/store), each against a std::map.
+// store_test.cc: tests the local storage engines (labs/store) against a
+// std::map.
 #include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 
@@ -38,7 +39,7 @@ int Remove(store *s, const std::string &key)
 {
     return s->engine->remove(s, Slice(key));
 }
-// The value, or the name of the error.
+// Returns the value of `key`, or the name of the error.
 std::string Get(store *s, const std::string &key)
 {
     slice value;
@@ -47,7 +48,8 @@ std::string Get(store *s, const std::string &key)
     return rv == DYN_OK ? Text(value) : dyn_error_name(rv);
 }
 
-// All that it holds, walked by next: in order, each key once.
+// Returns the store's contents, and checks that `next` visits the keys in
+// strictly ascending order.
 Map Contents(store *s)
 {
     Map contents;
@@ -64,7 +66,7 @@ Map Contents(store *s)
     return contents;
 }
 
-// A folder for a test, removed with all in it.
+// A temporary directory that is deleted recursively by the destructor.
 class Folder
 {
   public:
@@ -118,7 +120,8 @@ INSTANTIATE_TEST_SUITE_P(Engines, BothStores, testing::Values("memory", "lmdb"),
 
 std::string RandomKey(prng *random)
 {
-    // Few and short ones, so that they meet again, and now and then a long one.
+    // Most keys are short, so that they repeat often. One in twenty may be
+    // long.
     const size_t size = prng_below(random, 20) == 0
                             ? 1 + prng_below(random, STORE_KEY_MAX)
                             : 1 + prng_below(random, 3);
@@ -169,7 +172,7 @@ TEST_P(BothStores, AgreeWithAMapOverRandomOperations)
             break;
         }
         default:
-            // Seldom, since a real one waits for the disk.
+            // Sync rarely, because LMDB waits for the disk.
             if (prng_below(&random, 50) == 0) {
                 ASSERT_EQ(store_->engine->sync(store_), DYN_OK);
             }
@@ -216,16 +219,17 @@ TEST_P(BothStores, HoldTheLargestKeyAndValue)
     EXPECT_EQ(Get(store_, key), "");
 }
 
-// ---- Memory: crashes ----
+// ---- The in-memory engine ----
 
-// A crash loses the latest writes first, and none that was synced.
+// A crash loses the most recent writes first, and never loses a synced write.
 TEST(StoreInMemory, RollsBackToWhatItHeldThatManyWritesAgo)
 {
     prng random = prng_seeded(2);
 
     for (int round = 0; round < 200; round++) {
         store *s = store_memory();
-        std::vector<Map> after = {{}}; // after each write since the last sync
+        // The contents after each write since the last sync.
+        std::vector<Map> after = {{}};
         for (int step = 0; step < 100; step++) {
             Map map = after.back();
             const std::string key(1, char('a' + prng_below(&random, 6)));
@@ -253,7 +257,7 @@ TEST(StoreInMemory, RollsBackToWhatItHeldThatManyWritesAgo)
     }
 }
 
-// Its lists must not degrade into one, in whichever order keys come.
+// The skip list must not degenerate into a linked list.
 TEST(StoreInMemory, FindsItsWayAmongManyKeys)
 {
     constexpr int kKeys = 200000;
@@ -268,7 +272,7 @@ TEST(StoreInMemory, FindsItsWayAmongManyKeys)
     s->engine->close(s);
 }
 
-// ---- LMDB: the disk ----
+// ---- The LMDB engine ----
 
 TEST(StoreOnDisk, KeepsWhatWasSyncedAndForgetsTheRest)
 {
@@ -287,8 +291,7 @@ TEST(StoreOnDisk, KeepsWhatWasSyncedAndForgetsTheRest)
     s->engine->close(s);
 }
 
-// Runs it in a process of its own, which it may leave as it likes. What wait
-// gives.
+// Calls `run` in a child process and returns the child's wait status.
 template <typename Run>
 int InAnotherProcess(Run run)
 {
@@ -329,10 +332,10 @@ std::string ReadFile(const std::string &path)
     return {std::istreambuf_iterator<char>(in), {}};
 }
 
-// The power fails while a transaction is written: any of its pages are there, not there
-// or there in part, in any order, all but the page that says that it counts, which is
-// written last and fits a sector. A simulated crash promises no more and no less: what
-// was synced, and nothing in part.
+// Simulates a power failure during a commit. Any subset of the data pages may
+// have been written, fully or partially. The meta page, which is written last
+// and fits in one sector, has not. The store must then contain exactly the data
+// that was synced earlier, which is also what the simulated crashes guarantee.
 TEST(StoreOnDisk, DropsAWriteThatWasTorn)
 {
     constexpr size_t kPage = 4096, kMetaPages = 2;
@@ -372,14 +375,14 @@ TEST(StoreOnDisk, DropsAWriteThatWasTorn)
             torn.replace(at, kept, after, at, kept);
         }
         EXPECT_GT(changed, 5u);
-        // All pages but that one are there in the last round.
+        // In the last round, only the meta pages are left unwritten.
         if (round == 59)
             torn = before.substr(0, kMetaPages * kPage) +
                    after.substr(kMetaPages * kPage);
         std::ofstream(path, std::ios::binary) << torn;
         s = folder.Open();
         EXPECT_EQ(Contents(s), synced) << round;
-        // And it can go on from there.
+        // The recovered store must accept new writes.
         Put(s, "large", "d");
         EXPECT_EQ(s->engine->sync(s), DYN_OK);
         s->engine->close(s);
@@ -394,7 +397,8 @@ TEST(StoreOnDisk, DropsAWriteThatWasTorn)
     s->engine->close(s);
 }
 
-// The code and the sentence, which must say what is wrong.
+// Checks that opening the store fails with `code` and a message that contains
+// `fragment`.
 void ExpectRefused(const char *folder, size_t size, int code,
                    const std::string &words)
 {
@@ -406,7 +410,7 @@ void ExpectRefused(const char *folder, size_t size, int code,
     EXPECT_EQ(s, reinterpret_cast<store *>(1));
 }
 
-// Two nodes that write to one store would each believe in their own.
+// Two nodes that shared a store would corrupt each other's state.
 TEST(StoreOnDisk, BelongsToOneProcess)
 {
     const Folder folder;
@@ -436,7 +440,7 @@ TEST(StoreOnDisk, SaysWhyAFolderCannotBeUsed)
     ExpectRefused(file.c_str(), kSize, DYN_EINVAL, "not a folder");
     ExpectRefused(folder.Path(), 0, DYN_EINVAL, "size");
     ExpectRefused(folder.Path(), size_t(1) << 60, DYN_ENOMEM, "no memory");
-    // Nothing of that keeps the folder from being used.
+    // The failed attempts must leave the folder usable.
     store *s = folder.Open();
     s->engine->close(s);
 
@@ -458,7 +462,7 @@ TEST(StoreOnDisk, SaysThatAFolderMayNotBeWrittenTo)
                                      std::filesystem::perms::others_read |
                                      std::filesystem::perms::others_exec);
     const int status = InAnotherProcess([&] {
-        // Root may write anywhere.
+        // Drop privileges, because root ignores file permissions.
         if (geteuid() == 0 && setuid(kNobody) != 0)
             _exit(kStillRoot);
         ExpectRefused(folder.Path(), kSize, DYN_EIO, "is not writable");
@@ -470,7 +474,8 @@ TEST(StoreOnDisk, SaysThatAFolderMayNotBeWrittenTo)
     EXPECT_EQ(status, 0);
 }
 
-// What was not synced is lost with a write that failed, so nothing goes on.
+// A failed write also discards the unsynced writes, so every later call must
+// fail.
 TEST(StoreOnDisk, IsBrokenOnceItIsFull)
 {
     const Folder folder;

@@ -1,5 +1,5 @@
-// trace_causality_test.cc: a wrong link blames an event that had nothing to do with
-// it, and a student looks for the mistake there.
+// trace_causality_test.cc: tests the links between trace events. A wrong link
+// would direct the student to an unrelated event.
 #include "harness/trace/causality.h"
 
 #include "kit/harness/trace_sample.h"
@@ -56,20 +56,23 @@ TEST_F(TraceLinksTest, FollowAnOperationThroughItsMessages)
     for (const size_t index : {17, 18, 19, 20, 21, 22, 23, 24})
         EXPECT_EQ(links_.events[index].op, 1u) << index;
     EXPECT_EQ(links_.events[16].op, std::nullopt);
-    EXPECT_EQ(links_.events[4].key, "x"); // not the store's own "kx"
+    // the client's key, not the store's "kx"
+    EXPECT_EQ(links_.events[4].key, "x");
 }
 
 TEST_F(TraceLinksTest, SayWhatHadToHappenBefore)
 {
     Link(kStaleGet);
     EXPECT_EQ(CausesOf(0), Causes{});
-    EXPECT_EQ(CausesOf(3), (Causes{0, 2}));   // the node before, the client
-    EXPECT_EQ(CausesOf(8), (Causes{6}));      // lost: only its send
-    EXPECT_EQ(CausesOf(11), (Causes{10}));    // sent by the event before
-    EXPECT_EQ(CausesOf(15), (Causes{2, 14})); // its invoke, the reply
-    EXPECT_EQ(CausesOf(17), Causes{});        // another client
-    EXPECT_EQ(CausesOf(25), (Causes{15, 23, 24})); // ends of ops, the node
-    EXPECT_EQ(CausesOf(26), (Causes{6, 23})); // a copy: the original's send
+    EXPECT_EQ(CausesOf(3), (Causes{0, 2}));   // previous event on n1, invoke
+    EXPECT_EQ(CausesOf(8), (Causes{6}));      // a loss depends only on the send
+    EXPECT_EQ(CausesOf(11), (Causes{10}));    // the previous event is the send
+    EXPECT_EQ(CausesOf(15), (Causes{2, 14})); // the invoke and the reply
+    EXPECT_EQ(CausesOf(17), Causes{});        // a new client's first event
+    // The ends of both operations, and the last event on the node.
+    EXPECT_EQ(CausesOf(25), (Causes{15, 23, 24}));
+    // A duplicate depends on the send event of the original.
+    EXPECT_EQ(CausesOf(26), (Causes{6, 23}));
 }
 
 TEST_F(TraceLinksTest, TellWhatBecameOfMessages)
@@ -88,7 +91,8 @@ TEST_F(TraceLinksTest, CountTheAnswersThatANodeHad)
     EXPECT_EQ(links_.operations.at(1).answers, (Causes{22}));
 }
 
-// A quorum is of nodes: one that answers twice is counted once.
+// A quorum consists of distinct nodes, so a node that replies twice counts
+// once.
 TEST_F(TraceLinksTest, CountEachNodeOnce)
 {
     const std::string again =
@@ -106,19 +110,20 @@ TEST_F(TraceLinksTest, CountEachNodeOnce)
     EXPECT_EQ(links_.operations.at(0).answers, (Causes{14}));
 }
 
-// An answer repeats the asker's number, which may be one of the node's own.
+// A reply carries the requester's operation number, which the replying node may
+// also be using for an operation of its own.
 TEST_F(TraceLinksTest, TakeAnAnswersNumberForTheAskers)
 {
     Link(
         std::string(kStaleGet) +
         R"({"i":28,"t":2500,"e":"send","n":2,"to":1,"m":7,"kind":"stored","operation":1,"key":"x","version":"1.1"})"
         "\n");
-    EXPECT_EQ(links_.events[19].op, 1u); // n2's own operation 1
-    EXPECT_EQ(links_.events[28].op, 0u); // n1's
+    EXPECT_EQ(links_.events[19].op, 1u); // n2's operation number 1
+    EXPECT_EQ(links_.events[28].op, 0u); // n1's operation number 1
 }
 
-// It leaves in a handler of another operation, which its sender has given the same
-// number.
+// The reply is sent from the handler of another operation, for which the
+// replying node uses the same number.
 TEST_F(TraceLinksTest, TakeALateAnswersNumberForTheAskers)
 {
     Link(R"({"trace":1,"world":"isolated","nodes":[1,2],"n":2,"r":1,"w":1}
@@ -156,7 +161,8 @@ TEST_F(TraceLinksTest, FollowATimerToItsOperation)
     EXPECT_EQ(links_.events[4].handler, 3u);
 }
 
-// One handler may serve several operations; the messages say for which.
+// One handler may serve several operations. Each message's operation number
+// identifies the operation that it belongs to.
 TEST_F(TraceLinksTest, BelieveTheSendersNumbersOfOperations)
 {
     const auto request = [](int i, int op) {

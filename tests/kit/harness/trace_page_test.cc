@@ -1,5 +1,6 @@
-// trace_page_test.cc: what a node wrote must stay text on the page. What the
-// page shows is tested in a browser (tests/kit/trace/test_page.py).
+// trace_page_test.cc: tests that text from a node cannot inject markup into the
+// page. The page's behaviour is tested in a browser by
+// tests/kit/trace/test_page.py.
 #include "harness/trace/html_page.h"
 
 #include "kit/harness/trace_sample.h"
@@ -59,7 +60,7 @@ TEST_F(TracePageTest, LetsNoTextEndItsElement)
         "{{title}}\"}\n";
     const std::string page = TracePage(hostile, folder_);
 
-    EXPECT_EQ(Times(page, "</script"), 2u); // the template's own
+    EXPECT_EQ(Times(page, "</script"), 2u); // only the tags from the template
     EXPECT_EQ(Times(page, "<script"), 2u);
     EXPECT_EQ(Times(page, "</title"), 1u);
     EXPECT_EQ(Times(page, "<!--"), 0u);

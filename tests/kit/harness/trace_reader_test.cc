@@ -1,6 +1,6 @@
-// trace_reader_test.cc: a trace may come from a run that died half-way, so what
-// is wrong with it must be named by its line, and nothing in it may act on a
-// terminal.
+// trace_reader_test.cc: tests the trace parser. A trace may come from a run
+// that crashed, so errors must give a line number, and strings must be safe to
+// print on a terminal.
 #include "harness/trace/reader.h"
 
 #include <gtest/gtest.h>

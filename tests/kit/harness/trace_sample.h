@@ -1,5 +1,5 @@
-// trace_sample.h: a small trace for the tests, in which a get misses a put that
-// had been acknowledged too early; and what to look at in what is made of it.
+// trace_sample.h: shared test data and helpers. In the sample trace, a get
+// misses a put that was acknowledged too early.
 #pragma once
 
 #include <cstddef>
@@ -41,7 +41,7 @@ const char kStaleGet[] =
 {"i":27,"t":2500,"e":"note","n":2,"text":"too late"}
 )";
 
-// How often `part` is in the text.
+// Counts the occurrences of `part` in `text`.
 inline size_t Times(const std::string &text, const std::string &part)
 {
     size_t times = 0;

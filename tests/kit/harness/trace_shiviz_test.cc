@@ -1,5 +1,5 @@
-// trace_shiviz_test.cc: ShiViz draws what the clocks say, so a wrong clock is a
-// wrong picture.
+// trace_shiviz_test.cc: tests the ShiViz export, in particular the vector
+// clocks from which ShiViz draws its diagram.
 #include "harness/base/regex.h"
 #include "harness/trace/shiviz.h"
 
@@ -44,17 +44,18 @@ n1 {"client0":1,"n1":6} 1.0ms #9
 
     EXPECT_EQ(log.substr(0, begin.size()), begin);
     for (const char *part :
-         // The judge has seen both operations; nobody has seen the judge.
+         // The judge's clock includes both operations.
          {"\njudge {\"client0\":2,\"client1\":2,\"judge\":1,\"n1\":11,"
           "\"n2\":7} 2.2ms #25\nn2: BROKEN",
-          // A copy brings what its original knew.
+          // A duplicate carries the original's clock, and no node's clock
+          // includes the judge.
           "\nn2 {\"client0\":1,\"client1\":1,\"n1\":5,\"n2\":8} 2.5ms #26\n"
           "n2 <- n1: store x 1.1 \"b\"  [the copy]\n"})
         EXPECT_NE(log.find(part), std::string::npos) << part << log;
 }
 
-// What ShiViz demands: each host counts its own events by one, and every clock
-// holds its host.
+// ShiViz requires every clock to contain an entry for its own host, which
+// increases by one with each event.
 TEST(ShiVizTest, CountsEachHostsEvents)
 {
     std::istringstream log(ShiViz(kStaleGet));

@@ -1,5 +1,5 @@
-// trace_suspect_events_test.cc: a story tells what did the damage, also where that belongs to no
-// operation that broke the rule.
+// trace_suspect_events_test.cc: tests that the timeline shows likely causes of
+// a violation, even if they belong to none of the operations involved.
 #include "harness/report/failure_timeline.h"
 
 #include <gtest/gtest.h>
@@ -30,7 +30,8 @@ const char kHolderHears[] = R"("e":"recv","n":1,"from":2,"m":2)";
 const char kHintIsDropped[] =
     R"("e":"delete","n":1,"key":"\\xf1\\x00\\x00\\x00\\x02x")";
 
-// Nothing is sent when a hint is dropped: only the store tells.
+// Dropping a hint sends no message, so only the deletion from the store reveals
+// it.
 TEST(TraceDamageTest, TellsWhatWasDropped)
 {
     const std::string story =
@@ -64,7 +65,7 @@ TEST(TraceDamageTest, TellsWhatWasDroppedOfTheKeyOfAnOperation)
         << story_of("y");
 }
 
-// The first operation may have number 0.
+// 0 is a valid operation number.
 TEST(TraceDamageTest, TellsWhichAnswerWasTakenForAnother)
 {
     const std::string ask = R"(,"kind":"read?","operation":0,"key":"x")";

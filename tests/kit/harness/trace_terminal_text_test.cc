@@ -1,5 +1,5 @@
-// trace_terminal_text_test.cc: the story is all that a student sees of a failure in
-// the terminal; it must fit, and must not leave out what broke.
+// trace_terminal_text_test.cc: tests the text timeline, which must fit the
+// terminal and must always include the events of the violation.
 #include "harness/trace/terminal_text.h"
 
 #include "kit/harness/trace_sample.h"
@@ -68,7 +68,8 @@ TEST(NarrativeTest, TellsTheWholeStory)
     EXPECT_EQ(Narrative(kStaleGet), kStory);
 }
 
-// A trace whose first operation is in the violation, and then nothing of note.
+// Returns a trace with one failing operation in the middle, padded with
+// irrelevant notes.
 std::string LongTrace(int events)
 {
     std::string trace = "{\"trace\":1,\"nodes\":[1]}\n";
@@ -107,9 +108,11 @@ TEST(NarrativeTest, KeepsBeginningEndAndTheViolatedOperations)
           "CRASHES, and 2 unsynced writes are lost", "restarts",
           "events left out (#", "#998 ", "BROKEN at #999"})
         EXPECT_NE(story.find(part), std::string::npos) << part << "\n" << story;
-    EXPECT_EQ(Times(story, "notes: early"), 4u); // a third of what is left
+    // a third of the remaining space
+    EXPECT_EQ(Times(story, "notes: early"), 4u);
     EXPECT_EQ(Times(story, "notes: late"), 9u);
-    options.events_most = 3; // the violated operation stays whole
+    // The failing operation is shown in full despite the limit.
+    options.events_most = 3;
     EXPECT_NE(Narrative(LongTrace(1000), options).find("get x arrives"),
               std::string::npos);
 }
@@ -178,7 +181,7 @@ TEST(NarrativeTest, SaysThatNothingBroke)
     EXPECT_THROW(Narrative("{\"trace\":1}\n{"), std::runtime_error);
 }
 
-// Each kind of event has words of its own.
+// Each kind of event has its own description.
 TEST(NarrativeTest, HasWordsForEveryKind)
 {
     std::string trace = "{\"trace\":1,\"nodes\":[1,2]}\n";

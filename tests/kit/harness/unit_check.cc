@@ -1,4 +1,4 @@
-// unit_check.cc: the tests of the checkers, compiled as one.
+// unit_check.cc: unity build of the checker tests.
 #include "check_acknowledged_test.cc"
 #include "check_causal_test.cc"
 #include "check_convergence_test.cc"

@@ -1,4 +1,4 @@
-// unit_trace.cc: the tests of traces, compiled as one.
+// unit_trace.cc: unity build of the trace tests.
 #include "trace_causality_test.cc"
 #include "trace_page_test.cc"
 #include "trace_reader_test.cc"

@@ -1,4 +1,5 @@
-// wire_test.cc: messages, requests and replies as bytes (labs/wire).
+// wire_test.cc: tests the encoding of messages, requests and replies
+// (labs/wire).
 #include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 
@@ -21,8 +22,8 @@ namespace
 
 using Bytes = std::string;
 
-// A copy in a block of exactly its size, so that the sanitizer sees a step
-// beyond it.
+// A copy of some bytes in an exactly sized heap block, so that the sanitizer
+// catches overreads.
 class Exact
 {
   public:
@@ -69,7 +70,7 @@ Bytes Encoded(const reply &value)
     return Encoded(value, reply_encode);
 }
 
-// ---- Decoding that shows whether the result was left alone ----
+// ---- Decoders that check that a failure leaves the output unchanged ----
 
 struct Reply {
     reply value;
@@ -127,8 +128,8 @@ const reply &Value(const Reply &value)
     return value.value;
 }
 
-// Whatever the bytes are: they give an error, or a value whose one encoding
-// gives the same value again. (So a decoder takes nothing for granted.)
+// Decodes arbitrary bytes. The decoder must either return an error or produce a
+// value that survives another round trip.
 template <typename T>
 int DecodeAnything(const Bytes &bytes)
 {
@@ -146,7 +147,7 @@ int DecodeAnything(const Bytes &bytes)
     return code;
 }
 
-// Every beginning of the bytes, and every change of one of them.
+// Decodes every prefix and every single-byte corruption of `valid`.
 template <typename T>
 void DamageEverywhere(const Bytes &valid)
 {
@@ -170,7 +171,7 @@ const std::vector<message_kind> kKinds = {
 #include "dynamo/message.def"
 };
 
-// What differs from kind to kind, in words of message.def.
+// Returns the names of the fields that message.def lists for `kind`.
 std::set<std::string> FieldsOf(message_kind kind)
 {
     switch (kind) {
@@ -185,8 +186,8 @@ std::set<std::string> FieldsOf(message_kind kind)
     return {};
 }
 
-// A message of a kind with all its fields, the others 0. What the slices point
-// to outlives the test.
+// Returns a message with all fields of its kind set and the other fields
+// zeroed. The slices point to static data.
 message Example(message_kind kind)
 {
     static const Bytes key = "cart:17", value("\0\xff value", 8);
@@ -263,8 +264,8 @@ TEST(Wire, EveryKindOfMessageComesBackAsItWas)
     EXPECT_STREQ(message_label(static_cast<message_kind>(INT_MAX)), "?");
 }
 
-// Another implementation must be able to read it, so the form is given here
-// byte for byte.
+// The exact bytes are checked, because other implementations depend on the wire
+// format.
 TEST(Wire, AMessageIsAMapOfItsFieldsInAscendingOrder)
 {
     static const Bytes key = "k", value = "vw";
@@ -278,12 +279,12 @@ TEST(Wire, AMessageIsAMapOfItsFieldsInAscendingOrder)
 
     EXPECT_EQ(Encoded(sent), Raw("\x85\x00\x03\x01\x05\x02\xc4\x01k"
                                  "\x03\x92\x01\xcc\xc8\x04\xc4\x02vw"));
-    sent.kind = MESSAGE_READ; // which has neither version nor value
+    sent.kind = MESSAGE_READ; // has neither a version nor a value
     EXPECT_EQ(Encoded(sent), Raw("\x83\x00\x05\x01\x05\x02\xc4\x01k"));
 }
 
-// Else a node of today is not understood by one that was built before the field was, or
-// does not understand it.
+// Omitting unset optional fields keeps the format compatible with nodes that
+// were built before those fields existed.
 TEST(Wire, AFieldThatAKindMayHaveIsLeftOutWhereItIsZero)
 {
     static const Bytes key = "k", value = "vw";
@@ -301,7 +302,7 @@ TEST(Wire, AFieldThatAKindMayHaveIsLeftOutWhereItIsZero)
     sent.disk = 2;
     EXPECT_EQ(Encoded(sent), Raw("\x85\x00\x08\x01\x05\x02\xc4\x01k"
                                  "\x05\xc4\x02vw\x0d\x02"));
-    sent.kind = MESSAGE_MERGE; // which may not have it
+    sent.kind = MESSAGE_MERGE; // has no `disk` field
     EXPECT_EQ(Encoded(sent),
               Raw("\x84\x00\x09\x01\x05\x02\xc4\x01k\x05\xc4\x02vw"));
 }
@@ -312,7 +313,8 @@ TEST(Wire, DamagedMessagesAreRefusedOrReadButNeverBelieved)
         DamageEverywhere<message>(Encoded(Example(kind)));
 }
 
-// Nodes of different ages must be able to talk.
+// Nodes that run different versions of the protocol must be able to
+// communicate.
 TEST(Wire, FieldsThatAKindHasNotAreSkipped)
 {
     const Bytes ask("\x83\x00\x01\x01\x05\x02\xc4\x01k", 9);
@@ -320,11 +322,11 @@ TEST(Wire, FieldsThatAKindHasNotAreSkipped)
         Raw("\x63\xc0"),                  // 99: nil
         Raw("\x63\x92\x81\x01\x02\xa1x"), // 99: [{1: 2}, "x"]
         Raw("\x63\xd4\x01\x02"),          // 99: an extension
-        Raw("\x63\xc7\x02\x01zz"),        // 99: another
+        Raw("\x63\xc7\x02\x01zz"),        // 99: a variable-length extension
         Raw("\xcf\xff\xff\xff\xff\xff\xff\xff\xff\xcb"
             "12345678"),         // 2^64 - 1: a double
         Raw("\x03\x92\x01\x02"), // 3: a version
-        Raw("\x03\xa1x"),        // 3, of another type
+        Raw("\x03\xa1x"),        // 3: a value of the wrong type
         Raw("\x40\xc3"),         // 64: true
     };
 
@@ -345,7 +347,8 @@ TEST(Wire, FieldsThatAKindHasNotAreSkipped)
     }
 }
 
-// One value must have one form, else two nodes may read one message as two.
+// The decoder rejects ambiguous encodings, so that two nodes never interpret
+// the same message differently.
 TEST(Wire, WhatNoEncoderWritesIsRefused)
 {
     const std::vector<std::pair<const char *, Bytes>> cases = {
@@ -388,7 +391,7 @@ TEST(Wire, AMessageOfAnUnknownKindIsToldFromADamagedOne)
         EXPECT_EQ(Decode(Slice(Raw("\x82\x00") + kind + "\x01\xc0"), &got),
                   DYN_EUNKNOWN);
     EXPECT_EQ(Decode(Slice(Raw("\x82\x00\x7f\x01")), &got), DYN_ECORRUPT);
-    // What a node sends of such a kind is seen by whoever gets it.
+    // An invalid kind can be encoded, and the receiver reports it as unknown.
     message sent = Example(MESSAGE_STORE);
     sent.kind = static_cast<message_kind>(-1);
     EXPECT_EQ(Decode(Slice(Encoded(sent)), &got), DYN_EUNKNOWN);
@@ -410,7 +413,7 @@ TEST(Wire, SizesAreBoundedAtTheLimitsOfTheContract)
     EXPECT_EQ(code(0, 0), DYN_ECORRUPT);
     EXPECT_EQ(code(KEY_SIZE_MAX + 1, 0), DYN_ECORRUPT);
     EXPECT_EQ(code(1, VALUE_SIZE_MAX + 1), DYN_ECORRUPT);
-    // A node that lies about a size makes no message of 2^40 bytes.
+    // A bogus size must not make the encoder produce a message of 2^40 bytes.
     sent.key = {Slice(large).data, 1};
     sent.value = {Slice(large).data, size_t(1) << 40};
     EXPECT_EQ(Decode(Slice(Encoded(sent)), &got), DYN_ECORRUPT);
@@ -434,7 +437,7 @@ TEST(Wire, RequestsComeBackAsTheyWere)
     EXPECT_EQ(Text(got.key) + Text(got.value) + Text(got.context),
               key + value + context);
 
-    // A get has no value, whatever the struct holds.
+    // A get's value is not encoded, even if the struct has one.
     request odd = put;
     odd.kind = REQUEST_GET;
     EXPECT_EQ(Encoded(odd), Encoded(get));
@@ -594,11 +597,12 @@ TEST(Wire, ACursorStaysWhereAValueIsNotWhole)
     }
 }
 
-// Deep nesting must cost no stack, and wrong counts no time.
+// Deep nesting must not overflow the stack, and bogus element counts must not
+// slow down skipping.
 TEST(Wire, SkippingIsLinearHoweverDeepTheNesting)
 {
     const size_t depth = 1 << 20;
-    Bytes deep(depth, '\x91'); // arrays of one
+    Bytes deep(depth, '\x91'); // nested one-element arrays
     cursor in = cursor_begin(Slice(deep));
 
     EXPECT_FALSE(cursor_skip(&in)) << "the innermost is empty-handed";
@@ -608,7 +612,7 @@ TEST(Wire, SkippingIsLinearHoweverDeepTheNesting)
     EXPECT_TRUE(cursor_skip(&in));
     EXPECT_TRUE(cursor_at_end(&in));
 
-    Bytes wide; // arrays of 65,535, each within the one before
+    Bytes wide; // nested arrays that each claim 65,535 elements
     for (int i = 0; i < 10000; i++)
         wide += Raw("\xdc\xff\xff");
     in = cursor_begin(Slice(wide));
