@@ -97,7 +97,7 @@ function bandOf(interval) {
 // Returns an event's description, with stored values decoded as on the rest of the page.
 function descriptionOf(event) {
   return event.kind === "put"
-    ? `own store: ${event.fields.key} = ${storedText(event.fields)}`
+    ? `local store: ${event.fields.key} = ${storedText(event.fields)}`
     : event.what;
 }
 

@@ -9,7 +9,8 @@ namespace judge
 namespace
 {
 
-const char kAcknowledged[] = "what was acknowledged is still there in the end";
+const char kAcknowledged[] =
+    "every acknowledged write is durable until it is overwritten";
 
 // Returns the position after which no put of the key is invoked or
 // acknowledged.
@@ -34,19 +35,19 @@ std::optional<Finding> CheckAcknowledgedGet(const KeyHistory &key,
             finding = Stale(kAcknowledged, key, get, *newer);
             finding->pattern = "lost write";
             finding->text +=
-                ". No put of that key began or was acknowledged any more";
+                ". No later put of that key was invoked or acknowledged";
         }
     return finding;
 }
 
-Finding Unseen(const std::vector<std::string> &keys)
+Finding NoFinalRead(const std::vector<std::string> &keys)
 {
     return {
         Finding::Verdict::Undecided,
         kAcknowledged,
         "puts of " + Count(keys.size(), "key") + " (" + Listed(keys) +
-            ") were acknowledged, but no get succeeded that began "
-            "after the last of them: let the run end with a get of each key",
+            ") were acknowledged, but no get that was invoked after the last "
+            "put succeeded; end the run with a get of each key",
         {},
         {},
         ""};
@@ -57,28 +58,28 @@ Finding Unseen(const std::vector<std::string> &keys)
 Finding AcknowledgedSurvive(const History &history)
 {
     Finding first = {Finding::Verdict::Holds, kAcknowledged, "", {}, {}, ""};
-    std::vector<std::string> unseen;
+    std::vector<std::string> unread;
 
     for (const auto &[name, key] : SplitByKey(history)) {
         const uint64_t quiet = QuietFrom(key);
         const bool acknowledged =
             std::any_of(key.Puts().begin(), key.Puts().end(),
                         [](const Operation *put) { return Succeeded(*put); });
-        bool seen = false;
+        bool was_read = false;
 
         for (const Operation *get : key.Gets()) {
             if (!Succeeded(*get) || get->invoked < quiet)
                 continue;
             const auto finding = CheckAcknowledgedGet(key, *get);
-            seen = true;
+            was_read = true;
             if (finding && (!first.at || *finding->at < *first.at))
                 first = *finding;
         }
-        if (acknowledged && !seen)
-            unseen.push_back(Quoted(name));
+        if (acknowledged && !was_read)
+            unread.push_back(Quoted(name));
     }
-    if (first.verdict == Finding::Verdict::Holds && !unseen.empty())
-        return Unseen(unseen);
+    if (first.verdict == Finding::Verdict::Holds && !unread.empty())
+        return NoFinalRead(unread);
     return first;
 }
 

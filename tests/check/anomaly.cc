@@ -40,39 +40,44 @@ Finding StaleOrLost(const std::string &rule, const KeyHistory &key,
         return finding;
     finding.pattern = "lost write";
     finding.text += ". None of the " + Count(later, "get") +
-                    " asked for after the acknowledgement returned " +
-                    Quoted(newer.value) + " or anything newer";
+                    " invoked after the acknowledgement returned " +
+                    Quoted(newer.value) + " or a newer value";
     return finding;
 }
 
-// Why what `get` returned cannot follow what `before` did; empty if that is not
-// known. `first` is the first get that returned what `get` did. Sets *cites_first if the explanation refers to `first`.
+// Explains why the result of `get` cannot follow the result of the earlier get
+// `before`. Returns an empty string if no contradiction can be shown. `first`
+// is the earliest get with the same result as `get`. Sets *cites_first if the
+// explanation refers to `first`.
 std::string WhyOlder(const KeyHistory &key, const Operation &get,
                      const Operation &before, const Operation &first,
                      bool *cites_first)
 {
-    const Puts old = key.Sources(get), recent = key.Sources(before);
+    const Puts sources = key.Sources(get),
+               earlier_sources = key.Sources(before);
 
     if (before.values.empty() || get.values == before.values)
         return "";
     if (get.values.empty())
-        return "Once written, a key is never unwritten";
-    if (old.empty() || recent.empty())
+        return "A key that has been written cannot become empty again";
+    if (sources.empty() || earlier_sources.empty())
         return "";
-    if (std::all_of(recent.begin(), recent.end(), [&](const Operation *put) {
-            return OlderThan(key, get, *put);
-        }))
-        return Outcome(get) + " is older: " + Name(*old.back()) +
-               " was acknowledged at " + At(old.back()->returned) +
-               ", before " + Name(*recent.front()) + " was asked for at " +
-               At(recent.front()->invoked);
-    *cites_first = old.size() == 1 && Precedes(first, before);
+    if (std::all_of(
+            earlier_sources.begin(), earlier_sources.end(),
+            [&](const Operation *put) { return OlderThan(key, get, *put); }))
+        return Outcome(get) + " is older: " + Name(*sources.back()) +
+               " was acknowledged at " + At(sources.back()->returned) +
+               ", before " + Name(*earlier_sources.front()) +
+               " was invoked at " + At(earlier_sources.front()->invoked);
+    *cites_first = sources.size() == 1 && Precedes(first, before);
     if (*cites_first)
-        return Name(first) + " had returned " + Outcome(get) + " at " +
-               At(first.returned) + " already, before " + Numbered(before) +
-               " was asked for at " + At(before.invoked) + ", and " +
-               Name(*old.back()) + " wrote it only once: " + Numbered(before) +
-               " or " + Numbered(get) + " returned an old value";
+        return Name(first) + " had already returned " + Outcome(get) + " at " +
+               At(first.returned) + ", before " + Numbered(before) +
+               " was invoked at " + At(before.invoked) + ", and " +
+               Name(*sources.back()) +
+               " was the only put of that value, so either " +
+               Numbered(before) + " or " + Numbered(get) +
+               " returned a stale value";
     return "";
 }
 
@@ -100,7 +105,7 @@ std::optional<Finding> NewThenOld(const std::string &rule,
                            rule,
                            Told(before) + " returned " + Outcome(before) +
                                " at " + At(before.returned) + ", and " +
-                               Told(get) + ", asked later, at " +
+                               Told(get) + ", invoked later at " +
                                At(get.invoked) + ", returned " + Outcome(get) +
                                " at " + At(get.returned) + ". " + why,
                            {get.id, before.id},

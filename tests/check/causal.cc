@@ -11,35 +11,40 @@ namespace judge
 namespace
 {
 
-const char kPut[] = "a get returns only what was put";
-const char kOnce[] = "a put is one write, however often it is sent";
-const char kReplaced[] = "a get leaves out what another of its values replaces";
-const char kKept[] = "what was acknowledged is returned, or was replaced by a "
-                     "put whose client had read it";
+const char kOnlyWrittenValues[] =
+    "a get returns only values that were written to that key";
+const char kAtMostOnce[] =
+    "a put takes effect at most once, even if it is retransmitted";
+const char kNoReplacedValues[] =
+    "a get never returns both a value and the value that replaced it";
+const char kNoLostWrites[] = "a get returns every acknowledged value, unless a "
+                             "client has read that value and replaced it";
 
 using Verdict = Finding::Verdict;
 
 // The happens-before relation between the puts of one key.
-class Past
+class Ancestry
 {
   public:
-    Past(const KeyHistory &key, const std::map<int, const Operation *> &gets)
+    Ancestry(const KeyHistory &key,
+             const std::map<int, const Operation *> &gets)
         : puts_(key.Puts()), read_(puts_.size())
     {
         // The puts are sorted by invocation, so a put is processed after every
         // put that it can have read.
         for (size_t i = 0; i < puts_.size(); i++) {
             if (!by_value_.emplace(puts_[i]->value, i).second)
-                throw InfraError("the history puts " + Quoted(puts_[i]->value) +
-                                 " twice under one key; tests that look for "
-                                 "lost writes give each put its own value");
+                throw InfraError("invalid history: " + Quoted(puts_[i]->value) +
+                                 " is written twice to the same key; a test "
+                                 "that checks for lost writes must give each "
+                                 "put a unique value");
             if (puts_[i]->context_of)
                 Read(i, ContextOf(*puts_[i], gets));
         }
     }
 
     // Returns the index of the put that wrote `value`, if there is one.
-    std::optional<size_t> Of(const std::string &value) const
+    std::optional<size_t> IndexOf(const std::string &value) const
     {
         const auto found = by_value_.find(value);
 
@@ -72,12 +77,12 @@ class Past
         if (found == gets.end() || !Succeeded(*found->second) ||
             found->second->key != put.key ||
             found->second->returned >= put.invoked)
-            throw InfraError("the history's " + Name(put) +
+            throw InfraError("invalid history: " + Name(put) +
                              " has the context of op " +
                              std::to_string(*put.context_of) +
-                             ", which is no successful get of that key before "
-                             "it; whoever recorded the history has to say "
-                             "where each context came from");
+                             ", which is not an earlier successful get of "
+                             "the same key; record the get that each context "
+                             "came from");
         return *found->second;
     }
 
@@ -85,7 +90,7 @@ class Past
     {
         read_[put].resize(puts_.size());
         for (const std::string &value : get.values) {
-            const auto source = Of(value);
+            const auto source = IndexOf(value);
 
             // Invented values are reported by a separate rule.
             if (!source)
@@ -106,11 +111,11 @@ class Past
 
 // The maximum number of returned values whose context is described in a
 // lost-write report.
-constexpr size_t kTold = 4;
+constexpr size_t kContextsShownMax = 4;
 
 // Describes the context that a put carried, for use in messages.
-std::string Basis(const Operation &put,
-                  const std::map<int, const Operation *> &gets)
+std::string ContextText(const Operation &put,
+                        const std::map<int, const Operation *> &gets)
 {
     if (!put.context_of)
         return Name(put) + " carried no context";
@@ -125,7 +130,7 @@ class CausalChecker
     CausalChecker(const KeyHistory &key,
                   const std::map<int, const Operation *> &gets,
                   const CausalRules &rules)
-        : key_(key), gets_(gets), rules_(rules), past_(key, gets)
+        : key_(key), gets_(gets), rules_(rules), ancestry_(key, gets)
     {
     }
 
@@ -136,7 +141,7 @@ class CausalChecker
             if (!Succeeded(*get))
                 continue;
             for (const auto rule :
-                 {&CausalChecker::Unput, &CausalChecker::Doubled,
+                 {&CausalChecker::NeverWritten, &CausalChecker::Doubled,
                   &CausalChecker::KeptTooLong, &CausalChecker::Lost})
                 if (auto finding = (this->*rule)(*get))
                     return finding;
@@ -146,7 +151,7 @@ class CausalChecker
 
     // Returns whether some acknowledged put was never checked, because no
     // successful get was required to see it.
-    bool Unseen() const
+    bool HasUncheckedPut() const
     {
         const auto &puts = key_.Puts();
 
@@ -171,17 +176,18 @@ class CausalChecker
     {
         return std::any_of(get.values.begin(), get.values.end(),
                            [&](const std::string &value) {
-                               const auto source = past_.Of(value);
+                               const auto source = ancestry_.IndexOf(value);
 
-                               return source && (*source == put ||
-                                                 past_.Replaces(*source, put));
+                               return source &&
+                                      (*source == put ||
+                                       ancestry_.Replaces(*source, put));
                            });
     }
 
-    std::optional<Finding> Unput(const Operation &get)
+    std::optional<Finding> NeverWritten(const Operation &get)
     {
         for (const std::string &value : get.values)
-            if (auto finding = Invented(kPut, key_, get, value))
+            if (auto finding = Invented(kOnlyWrittenValues, key_, get, value))
                 return finding;
         return std::nullopt;
     }
@@ -193,13 +199,13 @@ class CausalChecker
         for (const std::string &value : get.values) {
             if (seen.insert(value).second)
                 continue;
-            const Operation &put = past_.Put(*past_.Of(value));
+            const Operation &put = ancestry_.Put(*ancestry_.IndexOf(value));
             return Finding{Verdict::Broken,
-                           kOnce,
+                           kAtMostOnce,
                            Told(get) + " returned " + Outcome(get) + " at " +
                                At(get.returned) + ": " + Quoted(value) +
-                               " is there more than once, but " + Told(put) +
-                               " is the only put of it",
+                               " appears more than once, but " + Told(put) +
+                               " was the only put of that value",
                            {get.id, put.id},
                            get.returned,
                            "doubled write"};
@@ -211,81 +217,84 @@ class CausalChecker
     {
         for (const std::string &old : get.values)
             for (const std::string &value : get.values) {
-                const size_t earlier = *past_.Of(old);
-                const size_t later = *past_.Of(value);
+                const size_t earlier = *ancestry_.IndexOf(old);
+                const size_t later = *ancestry_.IndexOf(value);
 
-                if (!past_.Replaces(later, earlier))
+                if (!ancestry_.Replaces(later, earlier))
                     continue;
                 return Finding{
                     Verdict::Broken,
-                    kReplaced,
+                    kNoReplacedValues,
                     Told(get) + " returned " + Outcome(get) + " at " +
                         At(get.returned) + ", but " + Quoted(value) +
-                        " replaces " + Quoted(old) + ": " + Why(later, earlier),
-                    {get.id, past_.Put(later).id, past_.Put(earlier).id},
+                        " replaces " + Quoted(old) + ": " +
+                        WhyReplaces(later, earlier),
+                    {get.id, ancestry_.Put(later).id,
+                     ancestry_.Put(earlier).id},
                     get.returned,
                     "kept too long",
                     {},
-                    {{past_.Put(earlier).id, past_.Put(later).id}}};
+                    {{ancestry_.Put(earlier).id, ancestry_.Put(later).id}}};
             }
         return std::nullopt;
     }
 
     // Explains the chain of reads through which `later` descends from
     // `earlier`.
-    std::string Why(size_t later, size_t earlier) const
+    std::string WhyReplaces(size_t later, size_t earlier) const
     {
-        const Operation &put = past_.Put(later);
+        const Operation &put = ancestry_.Put(later);
         const Operation &read = *gets_.at(*put.context_of);
-        const std::string text = Basis(put, gets_);
-        const std::string &old = past_.Put(earlier).value;
+        const std::string text = ContextText(put, gets_);
+        const std::string &old = ancestry_.Put(earlier).value;
 
         if (std::count(read.values.begin(), read.values.end(), old) > 0)
             return text;
         for (const std::string &value : read.values) {
-            const auto source = past_.Of(value);
+            const auto source = ancestry_.IndexOf(value);
 
-            if (source && past_.Replaces(*source, earlier))
-                return text + "; " + Why(*source, earlier);
+            if (source && ancestry_.Replaces(*source, earlier))
+                return text + "; " + WhyReplaces(*source, earlier);
         }
         return text;
     }
 
     std::optional<Finding> Lost(const Operation &get)
     {
-        for (size_t i = 0; i < past_.Size(); i++) {
-            const Operation &put = past_.Put(i);
+        for (size_t i = 0; i < ancestry_.Size(); i++) {
+            const Operation &put = ancestry_.Put(i);
 
             if (!MustSee(get, put) || Sees(get, i))
                 continue;
             Finding finding = {
                 Verdict::Broken,
-                kKept,
+                kNoLostWrites,
                 Told(put) + " was acknowledged at " + At(put.returned) +
-                    ", and " + Told(get) + ", asked later, at " +
+                    ", and " + Told(get) + ", invoked later at " +
                     At(get.invoked) + ", returned " + Outcome(get) + " at " +
-                    At(get.returned) + ": neither " + Quoted(put.value) +
-                    " nor a value whose client had read it. " +
-                    Basis(put, gets_),
+                    At(get.returned) + ". The result contains neither " +
+                    Quoted(put.value) + " nor a value that descends from it. " +
+                    ContextText(put, gets_),
                 {get.id, put.id},
                 get.returned,
                 SeenAgain(get, i) ? "stale read" : "lost write",
                 put.id};
-            size_t told = 0;
+            size_t count = 0;
             for (const std::string &value : get.values) {
-                const Operation &other = past_.Put(*past_.Of(value));
+                const Operation &other =
+                    ancestry_.Put(*ancestry_.IndexOf(value));
 
-                if (told++ < kTold)
-                    finding.text += ". " + Basis(other, gets_);
+                if (count++ < kContextsShownMax)
+                    finding.text += ". " + ContextText(other, gets_);
                 finding.operations.push_back(other.id);
                 if (get.values.size() == 1)
                     AddContext(other, &finding.operations);
             }
             AddContext(put, &finding.operations);
-            if (told > kTold)
+            if (count > kContextsShownMax)
                 finding.text += ". The clients of the other " +
-                                std::to_string(told - kTold) +
-                                " had not read it either";
+                                std::to_string(count - kContextsShownMax) +
+                                " values had not read it either";
             return finding;
         }
         return std::nullopt;
@@ -312,16 +321,16 @@ class CausalChecker
     const KeyHistory &key_;
     const std::map<int, const Operation *> &gets_;
     const CausalRules &rules_;
-    const Past past_;
+    const Ancestry ancestry_;
 };
 
 } // namespace
 
 Finding NothingIsLost(const History &history, const CausalRules &rules)
 {
-    Finding first = {Verdict::Holds, kKept, "", {}, {}, ""};
+    Finding first = {Verdict::Holds, kNoLostWrites, "", {}, {}, ""};
     std::map<int, const Operation *> gets;
-    std::vector<std::string> unseen;
+    std::vector<std::string> unchecked;
 
     for (const Operation &operation : history)
         if (!operation.is_put)
@@ -333,16 +342,16 @@ Finding NothingIsLost(const History &history, const CausalRules &rules)
         if (finding && (!first.at || *finding->at < *first.at))
             first = *finding;
         if (rules.sees_all_from != kNever && rules.sees_all_from > 0 &&
-            checker.Unseen())
-            unseen.push_back(Quoted(name));
+            checker.HasUncheckedPut())
+            unchecked.push_back(Quoted(name));
     }
-    if (first.verdict == Verdict::Holds && !unseen.empty())
+    if (first.verdict == Verdict::Holds && !unchecked.empty())
         return {Verdict::Undecided,
-                kKept,
-                "puts of " + Count(unseen.size(), "key") + " (" +
-                    Listed(unseen) +
-                    ") were acknowledged, but no get succeeded that had to see "
-                    "them: let the run end with a get of each key",
+                kNoLostWrites,
+                "puts of " + Count(unchecked.size(), "key") + " (" +
+                    Listed(unchecked) +
+                    ") were acknowledged, but no successful get was required "
+                    "to see them; end the run with a get of each key",
                 {},
                 {},
                 ""};

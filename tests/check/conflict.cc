@@ -29,7 +29,7 @@ Relax(const std::vector<RegisterOperation> &operations,
 
 std::vector<size_t>
 FindConflict(const std::vector<RegisterOperation> &operations,
-             uint64_t steps_most)
+             uint64_t max_steps)
 {
     std::vector<bool> relaxed(operations.size());
     std::vector<size_t> kept;
@@ -42,17 +42,17 @@ FindConflict(const std::vector<RegisterOperation> &operations,
     }
     for (size_t size = std::max<size_t>(kept.size() / 2, 1); size > 0;
          size /= 2) {
-        for (size_t at = 0; at < kept.size() && steps < steps_most;) {
+        for (size_t at = 0; at < kept.size() && steps < max_steps;) {
             const size_t end = std::min(at + size, kept.size());
             std::vector<bool> tried = relaxed;
 
             for (size_t i = at; i < end; i++)
                 tried[kept[i]] = true;
             const OrderSearch search =
-                FindOrder(Relax(operations, tried), steps_most - steps);
+                FindOrder(Relax(operations, tried), max_steps - steps);
             // Also charge for the cost of copying the operations.
             steps += search.steps + 1 + operations.size() / 16;
-            if (search.ending == OrderSearch::Ending::None) {
+            if (search.status == OrderSearch::Status::None) {
                 relaxed = tried;
                 kept.erase(kept.begin() + static_cast<ptrdiff_t>(at),
                            kept.begin() + static_cast<ptrdiff_t>(end));

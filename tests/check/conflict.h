@@ -13,6 +13,6 @@ namespace judge
 // shrinking after `max_steps` steps, so the subset may not be minimal.
 std::vector<size_t>
 FindConflict(const std::vector<RegisterOperation> &operations,
-             uint64_t steps_most);
+             uint64_t max_steps);
 
 } // namespace judge

@@ -10,7 +10,7 @@ namespace
 {
 
 const char kConvergence[] =
-    "when all is calm, all replicas of a key hold the same";
+    "all replicas of a key converge once the faults have ended";
 
 // Maps each stored value to the replicas that hold it. Replicas that lack the
 // key are listed under nullopt.
@@ -47,7 +47,7 @@ std::string Difference(const std::string &key, const Holders &holders)
 
         text += (&nodes == &holders.begin()->second ? "" : ", ") +
                 Nodes(nodes) +
-                (!bytes ? (one ? " does not hold it" : " do not hold it")
+                (!bytes ? (one ? " has no copy" : " have no copy")
                         : (one ? " holds " : " hold ") + Quoted(*bytes));
         if (!bytes)
             continue;
@@ -80,9 +80,10 @@ Finding Converged(const std::map<uint32_t, Content> &stores,
                 holders[held ? std::optional(found->second) : std::nullopt]
                     .push_back(node);
             } else if (unknown.empty()) {
-                unknown = "Key " + Quoted(key) + ": what its replica " +
+                unknown = "Key " + Quoted(key) + ": the contents of replica " +
                           Nodes({node}) +
-                          " holds is not known; its store has to be given";
+                          " are unknown; pass that node's store to the "
+                          "checker";
             }
         }
         if (holders.size() <= 1)

@@ -12,7 +12,7 @@ namespace
 {
 
 // Keys and values are truncated to this many bytes, as in traces.
-constexpr size_t kShown = 60;
+constexpr size_t kQuotedBytesMax = 60;
 
 // Formats a key as the timeline does: without quotes, unless that would be
 // ambiguous.
@@ -46,9 +46,9 @@ std::string Quoted(const std::string &bytes)
 {
     std::string text = "\"";
 
-    for (const char c : Printable(bytes.substr(0, kShown)))
+    for (const char c : Printable(bytes.substr(0, kQuotedBytesMax)))
         text += c == '\n' ? "\\x0a" : c == '\t' ? "\\x09" : std::string(1, c);
-    if (bytes.size() > kShown)
+    if (bytes.size() > kQuotedBytesMax)
         text += "...(" + std::to_string(bytes.size()) + " bytes)";
     return text + "\"";
 }
@@ -93,9 +93,9 @@ std::string Count(size_t number, const char *noun)
     return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
 }
 
-std::string Listed(const std::vector<std::string> &words, size_t most)
+std::string Listed(const std::vector<std::string> &words, size_t max_shown)
 {
-    const size_t shown = std::min(words.size(), most);
+    const size_t shown = std::min(words.size(), max_shown);
     const size_t more = words.size() - shown;
     std::string text;
 

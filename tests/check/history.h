@@ -92,6 +92,6 @@ std::string Count(size_t number, const char *noun); // "1 get", "3 gets"
 
 // Joins `words` into a list such as "put 1, get 2 and put 3". Items beyond
 // `max_shown` are summarised as "and N more".
-std::string Listed(const std::vector<std::string> &words, size_t most = 8);
+std::string Listed(const std::vector<std::string> &words, size_t max_shown = 8);
 
 } // namespace judge

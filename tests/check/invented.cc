@@ -7,16 +7,18 @@ namespace judge
 namespace
 {
 
-const char kInvention[] = "a get returns only what some put of that key wrote";
+const char kInvention[] =
+    "a get returns only values that were written to that key";
 
 // Returns a clause that names a put of `value` under a different key, if there
 // is one. Such a put often points to the bug.
-std::string Elsewhere(const std::map<std::string, KeyHistory> &keys,
-                      const std::string &value)
+std::string PutUnderOtherKey(const std::map<std::string, KeyHistory> &keys,
+                             const std::string &value)
 {
     for (const auto &[name, key] : keys)
         for (const Operation *put : key.PutsOf(value))
-            return ", but " + Name(*put) + " did under key " + Quoted(name);
+            return "; however, " + Name(*put) + " wrote it to key " +
+                   Quoted(name);
     return "";
 }
 
@@ -37,7 +39,7 @@ Finding NothingInvented(const History &history)
                 if (!finding || (first.at && *first.at <= *finding->at))
                     continue;
                 if (finding->pattern == "invented value")
-                    finding->text += Elsewhere(keys, value);
+                    finding->text += PutUnderOtherKey(keys, value);
                 first = *finding;
             }
         }

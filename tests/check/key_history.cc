@@ -11,16 +11,16 @@ namespace
 
 // Returns a clause that explains why the value returned by `get` is older than
 // `newer`.
-std::string Age(const KeyHistory &key, const Operation &get,
-                const Operation &newer)
+std::string WhyStale(const KeyHistory &key, const Operation &get,
+                     const Operation &newer)
 {
     const auto sources = key.Sources(get);
 
     if (sources.empty())
-        return ", as if " + Numbered(newer) + " had never been";
+        return ", as if " + Numbered(newer) + " had never happened";
     const Operation &source = *sources.back();
-    return ", the value of " + Name(source) + ", acknowledged at " +
-           At(source.returned) + ", which " + Numbered(newer) + " had replaced";
+    return ", the value of " + Name(source) + ", which was acknowledged at " +
+           At(source.returned) + " and then overwritten by " + Numbered(newer);
 }
 
 } // namespace
@@ -94,9 +94,9 @@ std::map<std::string, KeyHistory> SplitByKey(const History &history)
     for (const Operation &operation : history) {
         if (operation.returned <= operation.invoked)
             throw InfraError(
-                "the history's " + Name(operation) +
-                " returned before it was invoked; whoever "
-                "recorded the history has to number both in order");
+                "invalid history: " + Name(operation) +
+                " returned before it was invoked; invocations and returns "
+                "must be numbered in order");
         parts[operation.key].push_back(&operation);
     }
     for (auto &[key, operations] : parts)
@@ -109,14 +109,15 @@ std::optional<Finding> SeveralValues(const std::string &rule,
 {
     if (get.values.size() <= 1)
         return std::nullopt;
-    return Finding{
-        Finding::Verdict::Broken,
-        rule,
-        Told(get) + " returned " + Count(get.values.size(), "value") + " at " +
-            At(get.returned) + ": " + Outcome(get) + "; a register holds one",
-        {get.id},
-        get.returned,
-        "several values"};
+    return Finding{Finding::Verdict::Broken,
+                   rule,
+                   Told(get) + " returned " +
+                       Count(get.values.size(), "value") + " at " +
+                       At(get.returned) + ": " + Outcome(get) +
+                       ", but a register holds only one value",
+                   {get.id},
+                   get.returned,
+                   "several values"};
 }
 
 std::optional<Finding> Invented(const std::string &rule, const KeyHistory &key,
@@ -132,14 +133,14 @@ std::optional<Finding> Invented(const std::string &rule, const KeyHistory &key,
         return Finding{Finding::Verdict::Broken,
                        rule,
                        text + ", before " + Told(*puts.front()) +
-                           ", the first to put that value, was asked for at " +
+                           ", the first put of that value, was invoked at " +
                            At(puts.front()->invoked),
                        {get.id, puts.front()->id},
                        get.returned,
                        "read from the future"};
     return Finding{Finding::Verdict::Broken,
                    rule,
-                   text + ", which no client ever put under that key",
+                   text + ", but no client ever wrote that value to the key",
                    {get.id},
                    get.returned,
                    "invented value"};
@@ -152,9 +153,9 @@ Finding Stale(const std::string &rule, const KeyHistory &key,
         Finding::Verdict::Broken,
         rule,
         Told(newer) + " was acknowledged at " + At(newer.returned) + ", and " +
-            Told(get) + ", asked later, at " + At(get.invoked) +
+            Told(get) + ", invoked later at " + At(get.invoked) +
             ", did not see it. " + Numbered(get) + " returned " + Outcome(get) +
-            " at " + At(get.returned) + Age(key, get, newer),
+            " at " + At(get.returned) + WhyStale(key, get, newer),
         {get.id, newer.id},
         get.returned,
         "stale read",

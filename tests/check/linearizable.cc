@@ -14,14 +14,14 @@ namespace judge
 namespace
 {
 
-using Ending = OrderSearch::Ending;
+using Status = OrderSearch::Status;
 
 const char kLinearizable[] =
-    "the register is linearizable: all operations fit into one order, each "
-    "between its beginning and its end, in which every get returns the value "
-    "of the last put before it";
+    "the register is linearizable: the operations can be arranged in one "
+    "order, consistent with real time, in which every get returns the value "
+    "of the most recent put";
 
-constexpr size_t kNamed = 16; // the most operations to list in a message
+constexpr size_t kListedMax = 16; // operations listed per message
 
 // A key's operations in the form that FindOrder takes, and the corresponding
 // entries of the history.
@@ -30,31 +30,31 @@ struct Register {
     std::vector<const Operation *> originals;
 };
 
-Register TheRegister(const KeyHistory &key)
+Register ToRegister(const KeyHistory &key)
 {
-    Register made;
+    Register result;
     std::map<std::string, int> values;
     const auto number = [&](const std::string &value) {
         return values.emplace(value, values.size() + 1).first->second;
     };
 
-    made.originals = key.Puts();
+    result.originals = key.Puts();
     for (const Operation *get : key.Gets())
         if (Succeeded(*get))
-            made.originals.push_back(get);
-    std::sort(made.originals.begin(), made.originals.end(),
+            result.originals.push_back(get);
+    std::sort(result.originals.begin(), result.originals.end(),
               [](const Operation *a, const Operation *b) {
                   return a->invoked < b->invoked;
               });
-    for (const Operation *it : made.originals) {
+    for (const Operation *it : result.originals) {
         const int value = it->is_put           ? number(it->value)
                           : it->values.empty() ? 0
                                                : number(it->values.front());
 
-        made.operations.push_back({it->is_put, value, it->invoked,
-                                   Succeeded(*it) ? it->returned : kNever});
+        result.operations.push_back({it->is_put, value, it->invoked,
+                                     Succeeded(*it) ? it->returned : kNever});
     }
-    return made;
+    return result;
 }
 
 // Returns the prefix of the history up to position `end`. Gets that return
@@ -78,7 +78,7 @@ Register Until(const Register &all, uint64_t end)
 
 // Returns the earliest get whose return makes the history non-linearizable. A
 // put's return never has that effect, because the put can be ordered last.
-const Operation &FirstUnplaced(const Register &all, uint64_t steps_most)
+const Operation &FirstViolatingGet(const Register &all, uint64_t max_steps)
 {
     std::vector<const Operation *> gets;
 
@@ -95,7 +95,7 @@ const Operation &FirstUnplaced(const Register &all, uint64_t steps_most)
         const size_t middle = low + (high - low) / 2;
         const Register part = Until(all, gets[middle]->returned);
 
-        if (FindOrder(part.operations, steps_most).ending == Ending::None)
+        if (FindOrder(part.operations, max_steps).status == Status::None)
             high = middle;
         else
             low = middle + 1;
@@ -110,21 +110,22 @@ std::string Step(const Operation &operation)
            (operation.is_put ? "" : " -> " + Outcome(operation));
 }
 
-std::string Period(const Operation &operation)
+std::string Interval(const Operation &operation)
 {
     const std::string from = At(operation.invoked);
 
     if (!Succeeded(operation))
-        return " (from " + from + " on, outcome unknown)";
+        return " (from " + from + " onwards, outcome unknown)";
     return " (" + from + " to " + At(operation.returned) + ")";
 }
 
 // Explains a violation that matches no well-known anomaly by listing a small
 // set of conflicting operations.
-Finding Tangle(const Register &all, const Operation &get, uint64_t steps_most)
+Finding ExplainConflict(const Register &all, const Operation &get,
+                        uint64_t max_steps)
 {
     const Register part = Until(all, get.returned);
-    const auto conflict = FindConflict(part.operations, steps_most);
+    const auto conflict = FindConflict(part.operations, max_steps);
     std::vector<bool> listed(part.operations.size());
     std::vector<std::string> words;
     Finding finding = {Finding::Verdict::Broken,
@@ -146,30 +147,33 @@ Finding Tangle(const Register &all, const Operation &get, uint64_t steps_most)
     for (size_t i = 0; i < listed.size(); i++) {
         if (!listed[i])
             continue;
-        words.push_back(Step(*part.originals[i]) + Period(*part.originals[i]));
+        words.push_back(Step(*part.originals[i]) +
+                        Interval(*part.originals[i]));
         if (part.originals[i] != &get)
             finding.operations.push_back(part.originals[i]->id);
     }
-    finding.text = "When " + Told(get) + " returned " + Outcome(get) + " at " +
-                   At(get.returned) + ", no order was left. No order fits " +
-                   "even these " + std::to_string(words.size()) +
-                   " alone: " + Listed(words, kNamed);
+    finding.text =
+        "When " + Told(get) + " returned " + Outcome(get) + " at " +
+        At(get.returned) +
+        ", the history stopped being linearizable. There is no valid order " +
+        "even for these " + std::to_string(words.size()) +
+        " operations: " + Listed(words, kListedMax);
     return finding;
 }
 
-Finding Explain(const KeyHistory &key, const Register &all, uint64_t steps_most)
+Finding Explain(const KeyHistory &key, const Register &all, uint64_t max_steps)
 {
-    const Operation &get = FirstUnplaced(all, steps_most);
+    const Operation &get = FirstViolatingGet(all, max_steps);
     const auto anomaly = FindAnomaly(kLinearizable, key, get);
-    Finding finding = anomaly ? *anomaly : Tangle(all, get, steps_most);
+    Finding finding = anomaly ? *anomaly : ExplainConflict(all, get, max_steps);
 
     // Remove duplicates, since several gets may have read the same put.
     std::set<int> named;
-    std::vector<int> once;
+    std::vector<int> unique;
     for (const int id : finding.operations)
         if (named.insert(id).second)
-            once.push_back(id);
-    finding.operations = once;
+            unique.push_back(id);
+    finding.operations = unique;
     return finding;
 }
 
@@ -178,9 +182,10 @@ Finding Undecided(const std::string &name, size_t count, uint64_t steps)
     return {Finding::Verdict::Undecided,
             kLinearizable,
             "Key " + Quoted(name) + ": after " + Count(steps, "step") +
-                " it is not known whether its " + Count(count, "operation") +
-                " have an order, because too many overlap; use more keys, "
-                "fewer clients, or a larger number of steps",
+                ", the search has not determined whether its " +
+                Count(count, "operation") +
+                " are linearizable, because too many of them overlap; use "
+                "more keys, fewer clients or a higher step limit",
             {},
             {},
             ""};
@@ -188,32 +193,32 @@ Finding Undecided(const std::string &name, size_t count, uint64_t steps)
 
 // Checks one key, and subtracts the number of steps used from *steps_left.
 Finding CheckKey(const std::string &name, const KeyHistory &key,
-                 uint64_t steps_most, uint64_t *steps_left)
+                 uint64_t max_steps, uint64_t *steps_left)
 {
     for (const Operation *get : key.Gets())
         if (Succeeded(*get))
             if (auto finding = SeveralValues(kLinearizable, *get))
                 return *finding;
-    const Register all = TheRegister(key);
+    const Register all = ToRegister(key);
     const OrderSearch search = FindOrder(all.operations, *steps_left);
 
     *steps_left -= std::min(*steps_left, search.steps);
-    if (search.ending == Ending::Found)
+    if (search.status == Status::Found)
         return {Finding::Verdict::Holds, kLinearizable, "", {}, {}, ""};
-    if (search.ending == Ending::GivenUp)
-        return Undecided(name, all.operations.size(), steps_most);
-    return Explain(key, all, steps_most);
+    if (search.status == Status::StepLimit)
+        return Undecided(name, all.operations.size(), max_steps);
+    return Explain(key, all, max_steps);
 }
 
 } // namespace
 
-Finding Linearizable(const History &history, uint64_t steps_most)
+Finding Linearizable(const History &history, uint64_t max_steps)
 {
     Finding worst = {Finding::Verdict::Holds, kLinearizable, "", {}, {}, ""};
-    uint64_t steps_left = steps_most;
+    uint64_t steps_left = max_steps;
 
     for (const auto &[name, key] : SplitByKey(history)) {
-        const Finding finding = CheckKey(name, key, steps_most, &steps_left);
+        const Finding finding = CheckKey(name, key, max_steps, &steps_left);
         const bool broken = finding.verdict == Finding::Verdict::Broken;
 
         if (broken ? !worst.at || *finding.at < *worst.at

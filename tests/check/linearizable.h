@@ -21,6 +21,6 @@ constexpr uint64_t kLinearizableSteps = 500'000;
 // Undecided if the search needs more than `max_steps` steps. Callers must not
 // treat Undecided as a pass.
 Finding Linearizable(const History &history,
-                     uint64_t steps_most = kLinearizableSteps);
+                     uint64_t max_steps = kLinearizableSteps);
 
 } // namespace judge

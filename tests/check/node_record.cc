@@ -25,31 +25,30 @@ std::string Shown(const TraceVersion &version)
 
 void DiskRecord::Change(uint64_t at)
 {
-    waiting_.push_back(at);
+    unsynced_.push_back(at);
 }
 
 void DiskRecord::Sync(uint64_t at)
 {
-    for (const uint64_t change : waiting_)
-        kept_.push_back({change, at});
-    waiting_.clear();
+    for (const uint64_t change : unsynced_)
+        durable_.push_back({change, at});
+    unsynced_.clear();
 }
 
 void DiskRecord::Crash(uint64_t at, uint64_t lost)
 {
-    waiting_.resize(waiting_.size() -
-                    std::min<uint64_t>(lost, waiting_.size()));
+    unsynced_.resize(unsynced_.size() -
+                     std::min<uint64_t>(lost, unsynced_.size()));
     Sync(at);
 }
 
 bool DiskRecord::Durable(uint64_t since, uint64_t until) const
 {
-    const auto found =
-        std::partition_point(kept_.begin(), kept_.end(), [&](const Kept &kept) {
-            return kept.changed <= since;
-        });
+    const auto found = std::partition_point(
+        durable_.begin(), durable_.end(),
+        [&](const DurableWrite &write) { return write.changed <= since; });
 
-    return found != kept_.end() && found->durable < until;
+    return found != durable_.end() && found->durable < until;
 }
 
 void VersionRecord::Learn(const TraceVersion &version, uint64_t at)

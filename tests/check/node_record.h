@@ -35,11 +35,11 @@ class DiskRecord
     bool Durable(uint64_t since, uint64_t until) const;
 
   private:
-    struct Kept {
+    struct DurableWrite {
         uint64_t changed, durable;
     };
-    std::vector<uint64_t> waiting_;
-    std::vector<Kept> kept_;
+    std::vector<uint64_t> unsynced_;
+    std::vector<DurableWrite> durable_;
 };
 
 // Tracks the earliest time at which a node could have held each version of a

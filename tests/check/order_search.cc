@@ -26,9 +26,8 @@ struct Level {
 class Search
 {
   public:
-    Search(const std::vector<RegisterOperation> &operations,
-           uint64_t steps_most)
-        : operations_(operations), steps_most_(steps_most)
+    Search(const std::vector<RegisterOperation> &operations, uint64_t max_steps)
+        : operations_(operations), max_steps_(max_steps)
     {
         int values = 1;
 
@@ -57,37 +56,37 @@ class Search
 
         for (size_t value = 1; value < readers_.size(); value++)
             if (readers_[value] > 0 && sources_[value] == 0)
-                result.ending = OrderSearch::Ending::None;
-        if (result.ending == OrderSearch::Ending::None)
+                result.status = OrderSearch::Status::None;
+        if (result.status == OrderSearch::Status::None)
             return result;
-        result.ending = Explore();
+        result.status = Explore();
         result.steps = steps_;
         return result;
     }
 
   private:
-    OrderSearch::Ending Explore()
+    OrderSearch::Status Explore()
     {
         levels_.emplace_back();
-        Arrive();
+        Expand();
         while (first_ < operations_.size()) {
             Level &level = levels_.back();
 
-            if (steps_ > steps_most_)
-                return OrderSearch::Ending::GivenUp;
+            if (steps_ > max_steps_)
+                return OrderSearch::Status::StepLimit;
             if (level.next < level.moves.size()) {
-                Make(level.moves[level.next++]);
-                Arrive();
+                Apply(level.moves[level.next++]);
+                Expand();
                 continue;
             }
             Undo();
             if (levels_.empty())
-                return OrderSearch::Ending::None;
+                return OrderSearch::Status::None;
         }
-        return OrderSearch::Ending::Found;
+        return OrderSearch::Status::Found;
     }
 
-    void Do(size_t i)
+    void Linearize(size_t i)
     {
         const RegisterOperation &it = operations_[i];
 
@@ -101,15 +100,15 @@ class Search
             value_ = it.value;
     }
 
-    void Make(size_t put)
+    void Apply(size_t put)
     {
         const std::vector<size_t> unread = levels_.back().unread;
 
         levels_.emplace_back();
         for (const size_t i : unread)
-            Do(i);
+            Linearize(i);
         if (put != kNone)
-            Do(put);
+            Linearize(put);
     }
 
     void Undo()
@@ -153,7 +152,7 @@ class Search
 
     // Completes a move: linearizes every get that can read the current value,
     // then computes the possible next moves.
-    void Arrive()
+    void Expand()
     {
         std::vector<size_t> window;
         uint64_t limit;
@@ -165,7 +164,7 @@ class Search
             limit = FindWindow(&window);
             for (const size_t i : window)
                 if (!operations_[i].is_put && operations_[i].value == value_)
-                    Do(i);
+                    Linearize(i);
         } while (levels_.back().done.size() > before);
         // Dead end: the next put would overwrite a value that some get still
         // needs and that no remaining put writes.
@@ -253,7 +252,7 @@ class Search
     }
 
     const std::vector<RegisterOperation> &operations_;
-    const uint64_t steps_most_;
+    const uint64_t max_steps_;
     uint64_t steps_ = 0;
     size_t first_ = 0; // the first pending operation
     int value_ = 0;    // the value of the last linearized put
@@ -274,9 +273,9 @@ class Search
 } // namespace
 
 OrderSearch FindOrder(const std::vector<RegisterOperation> &operations,
-                      uint64_t steps_most)
+                      uint64_t max_steps)
 {
-    return Search(operations, steps_most).Run();
+    return Search(operations, max_steps).Run();
 }
 
 } // namespace judge

@@ -33,9 +33,9 @@ struct RegisterOperation {
 };
 
 struct OrderSearch {
-    enum class Ending { Found, None, GivenUp };
+    enum class Status { Found, None, StepLimit };
 
-    Ending ending = Ending::GivenUp;
+    Status status = Status::StepLimit;
     uint64_t steps = 0; // the number of steps used
 };
 
@@ -43,6 +43,6 @@ struct OrderSearch {
 // `invoked`. Stops after `max_steps` steps. Time and memory use are
 // proportional to the number of steps.
 OrderSearch FindOrder(const std::vector<RegisterOperation> &operations,
-                      uint64_t steps_most);
+                      uint64_t max_steps);
 
 } // namespace judge

@@ -7,8 +7,8 @@ namespace judge
 namespace
 {
 
-const char kRegular[] = "a get returns the value of the last put before it, or "
-                        "of a put that is concurrent with it";
+const char kRegular[] = "a get returns the value of the most recent completed "
+                        "put, or of a concurrent put";
 
 std::optional<Finding> CheckRegularGet(const KeyHistory &key,
                                        const Operation &get)

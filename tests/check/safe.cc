@@ -11,8 +11,8 @@ namespace
 {
 
 const char kSafe[] =
-    "a get that no put overlaps returns the value of the last put before it; "
-    "any other get returns a value that was put";
+    "a get that does not overlap a put returns the latest value; any other "
+    "get returns only values that were written";
 
 // Determines whether a get overlaps any put of its key.
 class Overlaps
@@ -47,10 +47,11 @@ class Overlaps
 Finding Failed(const Operation &get)
 {
     return {Finding::Verdict::Broken,
-            "a get that no put overlaps is answered",
-            Told(get) + " was asked for at " + At(get.invoked) +
-                " and answered " + dyn_error_name(get.code) + " at " +
-                At(get.returned) + ", though no put of that key was under way",
+            "a get that does not overlap a put succeeds",
+            Told(get) + " was invoked at " + At(get.invoked) +
+                " and failed with " + dyn_error_name(get.code) + " at " +
+                At(get.returned) +
+                ", although no put of that key was in progress",
             {get.id},
             get.returned,
             "unanswered read"};
@@ -73,7 +74,7 @@ std::optional<Finding> CheckSafeGet(const KeyHistory &key,
     if (!finding && !overlapped)
         if (const Operation *newer = ReplacedForAll(key, get)) {
             finding = Stale(kSafe, key, get, *newer);
-            finding->text += ". No put was under way meanwhile";
+            finding->text += ". No put was in progress during the get";
         }
     return finding;
 }

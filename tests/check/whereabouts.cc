@@ -11,7 +11,7 @@ namespace
 {
 
 // A trace's `holds` field shows values of up to this many bytes in full.
-constexpr size_t kWhole = 40;
+constexpr size_t kUntruncatedMax = 40;
 
 // Extracts the version of `value` from a formatted set such as "<1:2> a | <2:1>
 // b" or "(1, 2) a | (1, 3) b of <1:3>". For the first set and the value "a",
@@ -40,9 +40,10 @@ std::string VersionOf(const std::string &holds, const std::string &value)
 // Truncates a formatted set, which could otherwise fill several screens.
 std::string Short(const std::string &holds)
 {
-    constexpr size_t kMost = 240;
+    constexpr size_t kMaxLength = 240;
 
-    return holds.size() <= kMost ? holds : holds.substr(0, kMost) + "...";
+    return holds.size() <= kMaxLength ? holds
+                                      : holds.substr(0, kMaxLength) + "...";
 }
 
 // Replays the writes to one node's store. Lookups match any store key that
@@ -51,7 +52,7 @@ class Store
 {
   public:
     // Applies an event, and returns whether it may have changed the store.
-    bool Take(const TraceEvent &event)
+    bool Apply(const TraceEvent &event)
     {
         if (event.kind == "put") {
             Change(*event.key, event.holds);
@@ -74,31 +75,32 @@ class Store
     }
     // Returns the stored version of `value`, or an empty string if there is
     // none.
-    std::string Version(const std::string &of, const std::string &value) const
+    std::string Version(const std::string &client_key,
+                        const std::string &value) const
     {
         std::string version;
 
         for (const auto &[key, holds] : held_)
-            if (version.empty() && IsOf(key, of))
+            if (version.empty() && BelongsTo(key, client_key))
                 version = VersionOf(holds, value);
         return version;
     }
     // Returns the formatted set for a client's key, or an empty string if there
     // is none.
-    std::string Words(const std::string &of) const
+    std::string SetText(const std::string &client_key) const
     {
         for (const auto &[key, holds] : held_)
-            if (IsOf(key, of))
+            if (BelongsTo(key, client_key))
                 return holds;
         return "";
     }
-    static bool IsOf(const std::string &key, const std::string &of)
+    static bool BelongsTo(const std::string &key, const std::string &client_key)
     {
         // Reject accidental matches, such as the key "x" in the escape "\x00",
         // or "x1" in "x10".
-        for (size_t at = key.find(of); at != std::string::npos;
-             at = key.find(of, at + 1)) {
-            const size_t end = at + of.size();
+        for (size_t at = key.find(client_key); at != std::string::npos;
+             at = key.find(client_key, at + 1)) {
+            const size_t end = at + client_key.size();
 
             if ((at == 0 || key[at - 1] != '\\') &&
                 (end == key.size() || key[end] < '0' || key[end] > '9'))
@@ -130,17 +132,17 @@ class Store
     std::vector<std::pair<std::string, Entry>> unsynced_;
 };
 
-std::string WhatBecameOfIt(const TraceEvent &last)
+std::string HowValueWasLost(const TraceEvent &last)
 {
     const std::string at = " at " + At(last.number);
 
     if (last.kind == "put")
-        return "it stored " + Short(*last.holds) + " in its place" + at;
+        return "it overwrote that version with " + Short(*last.holds) + at;
     if (last.kind == "delete")
-        return "it deleted it" + at;
+        return "it deleted the entry" + at;
     if (last.kind == "wipe")
         return "it lost its disk" + at;
-    return "it crashed" + at + ", before it had synced it";
+    return "it crashed" + at + " without having synced the write";
 }
 
 // Returns the invoke event of put `op`. Returns null if there is no such event,
@@ -149,7 +151,7 @@ const TraceEvent *PutOf(const Trace &trace, uint64_t op)
 {
     for (const TraceEvent &event : trace.events)
         if (event.kind == "invoke" && event.op == op && event.value)
-            return event.value->empty() || event.value->size() > kWhole
+            return event.value->empty() || event.value->size() > kUntruncatedMax
                        ? nullptr
                        : &event;
     return nullptr;
@@ -157,9 +159,10 @@ const TraceEvent *PutOf(const Trace &trace, uint64_t op)
 
 // Returns whether the event stores data for `key` that the trace could not
 // decode as a version set.
-bool IsUntold(const TraceEvent &event, const std::string &key)
+bool IsUndecodedWrite(const TraceEvent &event, const std::string &key)
 {
-    return event.kind == "put" && !event.holds && Store::IsOf(*event.key, key);
+    return event.kind == "put" && !event.holds &&
+           Store::BelongsTo(*event.key, key);
 }
 
 } // namespace
@@ -178,10 +181,10 @@ std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until)
         if (event.number > until)
             break;
         if (event.kind == "reply" && event.op == op)
-            kept = stores[*event.n].Words(*put->key);
-        if (IsUntold(event, *put->key))
+            kept = stores[*event.n].SetText(*put->key);
+        if (IsUndecodedWrite(event, *put->key))
             return "";
-        if (!event.n || !stores[*event.n].Take(event))
+        if (!event.n || !stores[*event.n].Apply(event))
             continue;
         const Store &store = stores[*event.n];
         const std::string version = store.Version(*put->key, *put->value);
@@ -203,41 +206,43 @@ std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until)
         return "At " + At(until) + " " + Listed(names) + " held " + value;
     }
     if (last != nullptr)
-        return NodeName(*last->n) + " was the last to hold " + value + ", as " +
-               last_version + ", until " + WhatBecameOfIt(*last);
+        return NodeName(*last->n) + " was the last node to hold " + value +
+               ", as " + last_version + ", until " + HowValueWasLost(*last);
     if (kept.empty())
         return "";
     return "No node ever stored " + value + ": when " + NodeName(*put->n) +
-           " acknowledged it, it held " + Short(kept);
+           " acknowledged the put, its store held " + Short(kept);
 }
 
 std::string WhereBothWere(const Trace &trace, uint64_t op, uint64_t other,
                           uint64_t until)
 {
-    const TraceEvent *one = PutOf(trace, op), *two = PutOf(trace, other);
+    const TraceEvent *first = PutOf(trace, op), *second = PutOf(trace, other);
     std::map<uint64_t, Store> stores;
-    bool told = false;
+    bool any_set_stored = false;
 
-    if (one == nullptr || two == nullptr)
+    if (first == nullptr || second == nullptr)
         return "";
-    const std::string &key = *one->key;
+    const std::string &key = *first->key;
     for (const TraceEvent &event : trace.events) {
         if (event.number > until)
             break;
-        if (IsUntold(event, key))
+        if (IsUndecodedWrite(event, key))
             return "";
-        if (!event.n || !stores[*event.n].Take(event))
+        if (!event.n || !stores[*event.n].Apply(event))
             continue;
         const Store &store = stores[*event.n];
-        told = told || !store.Words(key).empty();
-        if (!store.Version(key, *one->value).empty() &&
-            !store.Version(key, *two->value).empty())
-            return NodeName(*event.n) + " was the first to hold both, " +
-                   Short(store.Words(key)) + ", at " + At(event.number);
+        any_set_stored = any_set_stored || !store.SetText(key).empty();
+        if (!store.Version(key, *first->value).empty() &&
+            !store.Version(key, *second->value).empty())
+            return NodeName(*event.n) +
+                   " was the first node to hold both values, " +
+                   Short(store.SetText(key)) + ", at " + At(event.number);
     }
-    return told ? "No node had held both before: they met when the get's "
-                  "coordinator merged the replies"
-                : "";
+    return any_set_stored
+               ? "No node had stored both values; they were first combined "
+                 "when the get's coordinator merged the replies"
+               : "";
 }
 
 } // namespace judge

@@ -19,11 +19,11 @@ std::string Counted(size_t number, const std::string &noun)
     return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
 }
 
-class Teller
+class TimelineWriter
 {
   public:
-    Teller(const Trace &trace, size_t lines_most, size_t columns)
-        : trace_(trace), links_(LinkTrace(trace)), most_(lines_most),
+    TimelineWriter(const Trace &trace, size_t max_lines, size_t columns)
+        : trace_(trace), links_(LinkTrace(trace)), max_lines_(max_lines),
           columns_(columns)
     {
         for (const size_t index : links_.violations) {
@@ -33,29 +33,31 @@ class Teller
             if (!event.ops.empty())
                 for (const uint64_t op :
                      ReferencesIn(*event.text, kOperationPrefix))
-                    if (named_.insert(op).second)
-                        named_in_order_.push_back(op);
+                    if (mentioned_.insert(op).second)
+                        mentioned_in_order_.push_back(op);
             if (event.missing)
                 missing_.insert(*event.missing);
         }
     }
 
-    RunStory Tell(const std::string &rule)
+    RunStory Render(const std::string &rule)
     {
-        RunStory story;
+        RunStory timeline;
 
         for (const uint64_t op : InOrder())
-            story.operations += Operation(op);
-        most_ -= std::min(most_, static_cast<size_t>(
-                                     std::count(story.operations.begin(),
-                                                story.operations.end(), '\n')));
-        story.run = TellRun();
-        story.left_out = LeftOut();
-        story.length = Length();
-        story.missed_quorum = MissedQuorum();
+            timeline.operations += Operation(op);
+        max_lines_ -= std::min(
+            max_lines_,
+            static_cast<size_t>(std::count(timeline.operations.begin(),
+                                           timeline.operations.end(), '\n')));
+        timeline.run = RenderEvents();
+        timeline.left_out = OmissionNote();
+        timeline.length = Length();
+        timeline.missed_quorum = MissedQuorum();
         for (const size_t index : links_.violations)
-            story.broken_rule |= trace_.events[index].rule == PlainText(rule);
-        return story;
+            timeline.broken_rule |=
+                trace_.events[index].rule == PlainText(rule);
+        return timeline;
     }
 
   private:
@@ -74,7 +76,7 @@ class Teller
                                                     : found->second.invoke;
         };
 
-        for (const uint64_t op : named_)
+        for (const uint64_t op : mentioned_)
             if (ops_.count(op) == 0 && begin(op) != kNoEvent)
                 order.push_back(op);
         std::stable_sort(order.begin(), order.end(),
@@ -93,23 +95,24 @@ class Teller
         const OperationLink &operation = found->second;
         const TraceEvent &invoke = trace_.events[operation.invoke];
         const std::string range =
-            Number(operation.invoke) + " to " +
-            (operation.end == kNoEvent ? "no end" : Number(operation.end));
+            Number(operation.invoke) + (operation.end == kNoEvent
+                                            ? " onwards"
+                                            : " to " + Number(operation.end));
         std::string text = Paragraph(
             first + Left(range, 14) + "  ",
-            OperationWords(trace_, operation) + " by " +
-                WordsOf(trace_, links_, operation.invoke).who + " at " +
-                NodeName(*invoke.n) + ": " + OutcomeWords(trace_, operation),
+            DescribeClientOp(trace_, operation) + " by " +
+                DescribeEvent(trace_, links_, operation.invoke).who + " at " +
+                NodeName(*invoke.n) + ": " + DescribeOutcome(trace_, operation),
             columns_);
 
         std::vector<std::string> lines;
         if (missing_.count(op) > 0)
-            lines.push_back("This is the put that is missing.");
-        const std::vector<std::string> answers = AnswerLines(operation);
-        const std::vector<std::string> used = NumbersUsedAgain(op);
+            lines.push_back("This is the put whose value is missing.");
+        const std::vector<std::string> replies = ReplyLines(operation);
+        const std::vector<std::string> reused = ReusedNumbers(op);
 
-        lines.insert(lines.end(), answers.begin(), answers.end());
-        lines.insert(lines.end(), used.begin(), used.end());
+        lines.insert(lines.end(), replies.begin(), replies.end());
+        lines.insert(lines.end(), reused.begin(), reused.end());
         for (const std::string &line : lines)
             text +=
                 Paragraph(std::string(Width(first) + 16, ' '), line, columns_);
@@ -118,7 +121,7 @@ class Teller
 
     // Returns a line for each operation number that a node used for `op` after
     // having used it for a different operation.
-    std::vector<std::string> NumbersUsedAgain(uint64_t op) const
+    std::vector<std::string> ReusedNumbers(uint64_t op) const
     {
         // Maps (node, operation number) to the first client operation that used
         // the number.
@@ -127,48 +130,51 @@ class Teller
 
         for (size_t i = 0; i < trace_.events.size(); i++) {
             const TraceEvent &event = trace_.events[i];
-            const std::optional<uint64_t> &of = links_.events[i].op;
+            const std::optional<uint64_t> &owner = links_.events[i].op;
 
-            if (event.kind != "send" || !of || !event.operation || !event.key ||
-                IsAnswer(*event.label))
+            if (event.kind != "send" || !owner || !event.operation ||
+                !event.key || IsReplyLabel(*event.label))
                 continue;
             const uint64_t before =
-                first.emplace(std::pair{*event.n, *event.operation}, *of)
+                first.emplace(std::pair{*event.n, *event.operation}, *owner)
                     .first->second;
-            if (*of == op && before != op)
-                lines.insert(NodeName(*event.n) + " asks for it under number " +
-                             std::to_string(*event.operation) + ", as for op " +
+            if (*owner == op && before != op)
+                lines.insert(NodeName(*event.n) + " reuses operation number " +
+                             std::to_string(*event.operation) + " from op " +
                              std::to_string(before));
         }
         return {lines.begin(), lines.end()};
     }
 
     // Describes how many replicas had replied, and how many were required.
-    static std::string ReplyCount(const ReplicaAnswers &it)
+    static std::string ReplyCount(const ReplicaReplies &it)
     {
         const size_t nodes = it.from.size() - it.late;
-        std::string line = it.wanted > nodes && nodes > 0 ? "only " : "";
+        std::string line = it.required > nodes && nodes > 0 ? "only " : "";
 
-        line += it.unasked ? "no node was asked to store it"
-                           : (nodes == 0 ? "no node" : Counted(nodes, "node")) +
-                                 " had said \"" + it.label + "\"";
-        return it.wanted > 0 ? line + ", " + WantedWords(it) : line;
+        line += it.not_requested
+                    ? "no write request was sent"
+                    : (nodes == 0 ? "no node" : Counted(nodes, "node")) +
+                          " had replied \"" + it.label + "\"";
+        return it.required > 0 ? line + " (" + DescribeRequirement(it) + ")"
+                               : line;
     }
 
-    std::vector<std::string> AnswerLines(const OperationLink &operation) const
+    std::vector<std::string> ReplyLines(const OperationLink &operation) const
     {
         std::vector<std::string> lines;
 
-        for (const ReplicaAnswers &it :
-             ReplicaAnswersTo(trace_, links_, operation))
-            lines.push_back(ReplyCount(it) + WhoAnswered(it));
+        for (const ReplicaReplies &it :
+             ReplicaRepliesTo(trace_, links_, operation))
+            lines.push_back(ReplyCount(it) + DescribeSenders(it));
         return lines;
     }
 
-    // Prefers the operations that the violation's text mentions first.
+    // Describes one operation that completed without a quorum. Operations are
+    // tried in the order in which the violation's text mentions them.
     std::string MissedQuorum() const
     {
-        std::vector<uint64_t> ops = named_in_order_;
+        std::vector<uint64_t> ops = mentioned_in_order_;
 
         for (const uint64_t op : InOrder())
             ops.push_back(op);
@@ -177,34 +183,36 @@ class Teller
 
             if (found == links_.operations.end())
                 continue;
-            for (const ReplicaAnswers &it :
-                 ReplicaAnswersTo(trace_, links_, found->second))
-                if (it.from.size() - it.late < std::max<uint64_t>(it.wanted, 1))
-                    return "When op " + std::to_string(op) + " was answered, " +
+            for (const ReplicaReplies &it :
+                 ReplicaRepliesTo(trace_, links_, found->second))
+                if (it.from.size() - it.late <
+                    std::max<uint64_t>(it.required, 1))
+                    return "When op " + std::to_string(op) + " completed, " +
                            ReplyCount(it);
         }
         return "";
     }
 
-    std::string TellRun()
+    std::string RenderEvents()
     {
-        const std::vector<RunLine> lines = LinesOfRun(trace_, links_, ops_);
+        const std::vector<TimelineLine> lines =
+            BuildTimelineLines(trace_, links_, ops_);
         const std::set<size_t> chosen =
-            ChooseLines(lines, links_, ops_, missing_, most_);
-        std::string text = Paragraph("", SetupWords(trace_.run), columns_);
-        size_t left_out = 0;
+            SelectTimelineLines(lines, links_, ops_, missing_, max_lines_);
+        std::string text = Paragraph("", DescribeSetup(trace_.run), columns_);
+        size_t omitted = 0;
 
         for (size_t i = 0; i <= lines.size(); i++) {
             if (i < lines.size() && chosen.count(i) == 0) {
-                left_out++;
+                omitted++;
                 continue;
             }
-            if (left_out > 0) {
-                text += Right("...", 9) + "  " + Counted(left_out, "line") +
-                        " left out\n";
-                told_handler_ = kNoEvent;
+            if (omitted > 0) {
+                text += Right("...", 9) + "  " + Counted(omitted, "line") +
+                        " omitted\n";
+                current_handler_ = kNoEvent;
             }
-            left_out = 0;
+            omitted = 0;
             if (i < lines.size())
                 text += Line(lines[i]);
         }
@@ -213,7 +221,7 @@ class Teller
 
     // Lists the other nodes that did the same, without duplicates and in order
     // of first occurrence.
-    static std::string AlsoText(const RunLine &line, uint64_t first)
+    static std::string AlsoText(const TimelineLine &line, uint64_t first)
     {
         std::vector<uint64_t> nodes;
         std::string text;
@@ -223,38 +231,38 @@ class Teller
                 std::find(nodes.begin(), nodes.end(), node) == nodes.end())
                 nodes.push_back(node);
         for (const uint64_t node : nodes)
-            text += (text.empty() ? "; the same at " : ", ") + NodeName(node);
+            text += (text.empty() ? "; same at " : ", ") + NodeName(node);
         return text +
                (line.also.size() > nodes.size() ? ", more than once" : "");
     }
 
-    std::string Line(const RunLine &line)
+    std::string Line(const TimelineLine &line)
     {
         const TraceEvent &event = trace_.events[line.index];
         const bool follows = line.handler != kNoEvent &&
-                             line.handler == told_handler_ &&
+                             line.handler == current_handler_ &&
                              !line.child.empty();
         const bool sends = event.kind == "send";
         std::string first = line.mark + Right(Number(line.index), 7);
 
-        if (follows && event.time_us == told_us_)
+        if (follows && event.time_us == last_time_us_)
             first += std::string(13, ' ');
         else
-            first += Right(TimeWords(trace_, event.time_us), 13);
+            first += Right(FormatTraceTime(trace_, event.time_us), 13);
         if (follows)
             first += std::string(2 + kWhoColumns + 4, ' ') +
                      (sends ? line.child : "");
         else
             first += "  " + Left(line.who, kWhoColumns) + "  ";
-        told_us_ = event.time_us;
-        told_handler_ = line.handler != kNoEvent ? line.handler : line.index;
+        last_time_us_ = event.time_us;
+        current_handler_ = line.handler != kNoEvent ? line.handler : line.index;
         const std::string op =
             line.op ? " (op " + std::to_string(*line.op) + ")" : "";
         const std::string also = AlsoText(line, event.n.value_or(0));
         const std::string times =
             line.times == 1 ? ""
                             : "  [" + std::to_string(line.times) +
-                                  " times, the last " + Number(line.last) + "]";
+                                  " times, last at " + Number(line.last) + "]";
         const bool fits = Width(first + line.what + op + line.after + also +
                                 times) <= columns_;
         const bool fits_without =
@@ -266,15 +274,15 @@ class Teller
                          columns_);
     }
 
-    std::string LeftOut() const
+    std::string OmissionNote() const
     {
         return (ops_.empty()
-                    ? std::string("This is the run in short.")
-                    : "This shows only the events of " +
+                    ? std::string("This is an abridged timeline.")
+                    : "The timeline shows only the events of " +
                           std::string(ops_.size() == 1 ? "this operation"
                                                        : "these operations") +
-                          ", without timers and most writes to stores.") +
-               " The picture, and the .jsonl next to it, have all " +
+                          ", and omits timers and most local writes.") +
+               " The trace viewer and the .jsonl file next to it contain all " +
                Counted(trace_.events.size(), "event") + ".";
     }
 
@@ -303,36 +311,35 @@ class Teller
     std::string Length() const
     {
         const size_t all = trace_.events.size(), end = FinalOperations();
-        std::string text =
-            Counted(all, "event") + (all == 1 ? " is left" : " are left");
+        std::string text = "The shrunk run has " + Counted(all, "event");
 
         if (end != kNoEvent)
-            text += ", the last " + std::to_string(all - end) +
-                    " of them, from " + Number(end) +
-                    " on, while the test itself asks at the end";
+            text += ", including " + std::to_string(all - end) + " (" +
+                    Number(end) + " onwards) during the test's final checks";
         return text + ".";
     }
 
     const Trace &trace_;
     const TraceLinks links_;
-    size_t most_;
+    size_t max_lines_;
     const size_t columns_;
     std::set<uint64_t> ops_, missing_;
-    std::set<uint64_t> named_; // operations mentioned in the violation's text
-    std::vector<uint64_t> named_in_order_;
+    std::set<uint64_t>
+        mentioned_; // operations mentioned in the violation's text
+    std::vector<uint64_t> mentioned_in_order_;
     // The handler whose effects are currently being printed.
-    size_t told_handler_ = kNoEvent;
-    uint64_t told_us_ = 0;
+    size_t current_handler_ = kNoEvent;
+    uint64_t last_time_us_ = 0;
 };
 
 } // namespace
 
 RunStory StoryOfRun(const std::string &jsonl, const std::string &rule,
-                    size_t lines_most, size_t columns)
+                    size_t max_lines, size_t columns)
 {
     const Trace trace = ReadTrace(jsonl);
 
-    return Teller(trace, lines_most, columns).Tell(rule);
+    return TimelineWriter(trace, max_lines, columns).Render(rule);
 }
 
 } // namespace judge

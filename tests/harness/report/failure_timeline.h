@@ -22,8 +22,8 @@ struct RunStory {
     std::string left_out;
     // A sentence that gives the number of events in the run.
     std::string length;
-    // A sentence about the first operation that was answered before enough replicas
-    // had replied. Empty if there is none.
+    // A sentence about the first operation that completed before enough
+    // replicas had replied. Empty if there is none.
     std::string missed_quorum;
     // Whether the violated rule is the `rule` passed to StoryOfRun.
     bool broken_rule = false;
@@ -35,6 +35,6 @@ struct RunStory {
 // violation, are always shown, and wrapping may add lines. Throws
 // std::runtime_error if the trace is invalid.
 RunStory StoryOfRun(const std::string &jsonl, const std::string &rule,
-                    size_t lines_most, size_t columns);
+                    size_t max_lines, size_t columns);
 
 } // namespace judge

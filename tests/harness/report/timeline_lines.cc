@@ -20,25 +20,25 @@ bool Is(const TraceEvent &event, std::initializer_list<const char *> kinds)
 }
 
 // Converts the events of a trace to timeline lines.
-class Run
+class LineBuilder
 {
   public:
-    Run(const Trace &trace, const TraceLinks &links,
-        const std::set<uint64_t> &ops)
+    LineBuilder(const Trace &trace, const TraceLinks &links,
+                const std::set<uint64_t> &ops)
         : trace_(trace), links_(links), ops_(ops),
-          damage_(DamageIn(trace, links, ops))
+          suspects_(FindSuspectEvents(trace, links, ops))
     {
         FindEnd();
         FindEffects();
-        FindAnswers();
+        FindReplies();
         FindLostWrites();
-        FindNamedWrites();
+        FindPinnedEvents();
         for (size_t i = 0; i < trace_.events.size(); i++)
             if (i <= end_ || trace_.events[i].kind == "violation")
-                Take(i);
+                AddEvent(i);
     }
 
-    std::vector<RunLine> lines;
+    std::vector<TimelineLine> lines;
 
   private:
     // Returns whether an event belongs to an operation involved in the
@@ -80,15 +80,15 @@ class Run
                 effects_.insert(links_.events[i].handler);
     }
 
-    bool IsAnswer(size_t send) const
+    bool IsReply(size_t send) const
     {
-        return is_answer_.count(send) > 0;
+        return is_reply_.count(send) > 0;
     }
 
     // Finds the messages that are replies. A reply is the first message that a
     // handler sends back to the sender of the message being handled, unless the
     // handled message is itself a reply.
-    void FindAnswers()
+    void FindReplies()
     {
         for (size_t i = 0; i < trace_.events.size(); i++) {
             const TraceEvent &event = trace_.events[i];
@@ -97,9 +97,9 @@ class Run
             if (event.kind == "send" && handler != kNoEvent &&
                 trace_.events[handler].kind == "recv" &&
                 trace_.events[handler].from == event.to &&
-                !IsAnswer(links_.events[handler].send) &&
-                answers_.emplace(handler, i).second)
-                is_answer_.insert(i);
+                !IsReply(links_.events[handler].send) &&
+                replies_.emplace(handler, i).second)
+                is_reply_.insert(i);
         }
     }
 
@@ -128,14 +128,14 @@ class Run
     // Finds the writes that the violation's text mentions, and suspicious
     // deletions. They are shown together with the message that caused them,
     // even if they belong to an unrelated operation.
-    void FindNamedWrites()
+    void FindPinnedEvents()
     {
         std::set<uint64_t> numbers;
 
-        for (const size_t index : damage_.dropped)
+        for (const size_t index : suspects_.dropped)
             numbers.insert(trace_.events[index].number);
-        for (const auto &[receipt, why] : damage_.mistaken)
-            named_.insert(receipt);
+        for (const auto &[receipt, why] : suspects_.mistaken)
+            pinned_.insert(receipt);
 
         for (const size_t index : links_.violations)
             for (const uint64_t number :
@@ -146,17 +146,17 @@ class Run
                 numbers.count(trace_.events[i].number) > 0) {
                 const size_t handler = links_.events[i].handler;
 
-                named_.insert(i);
+                pinned_.insert(i);
                 if (handler != kNoEvent &&
                     (trace_.events[handler].kind == "recv" ||
                      !Involved(handler)))
-                    named_.insert(handler);
+                    pinned_.insert(handler);
             }
     }
 
     std::string MessageOf(size_t index) const
     {
-        return MessageWords(trace_, links_, index);
+        return DescribeMessage(trace_, links_, index);
     }
 
     // Returns the annotation for a sent message that is never delivered, or an
@@ -178,21 +178,22 @@ class Run
         return end != kNoEvent && trace_.events[end].kind == "lose";
     }
 
-    RunLine Plain(size_t index) const
+    TimelineLine Plain(size_t index) const
     {
-        const Words words = WordsOf(trace_, links_, index);
-        RunLine line;
+        const EventDescription description =
+            DescribeEvent(trace_, links_, index);
+        TimelineLine line;
 
         line.index = line.last = index;
-        line.who = words.who;
-        line.what = words.what;
+        line.who = description.who;
+        line.what = description.what;
         line.handler = links_.events[index].handler;
         return line;
     }
 
     // Adds a line, or increments the count of an identical earlier line. This
     // collapses repetitions such as retries to an unreachable node.
-    void AddOnce(RunLine line)
+    void AddOnce(TimelineLine line)
     {
         const std::string key = line.who + "|" + line.what + "|" + line.after +
                                 "|" + std::to_string(line.op.value_or(0)) +
@@ -207,27 +208,27 @@ class Run
         lines[at->second].last = line.index;
     }
 
-    void Take(size_t index)
+    void AddEvent(size_t index)
     {
         const TraceEvent &event = trace_.events[index];
 
         if (Is(event,
                {"cut", "join", "pause", "resume", "slow", "skew", "crash",
                 "wipe", "full", "room", "fail", "open", "phase"}))
-            TakeFault(index);
+            AddFault(index);
         else if (event.kind == "violation")
-            TakeViolation(index);
+            AddViolation(index);
         else if (lost_in_.count(index) > 0)
-            TakeLostWrite(index);
-        else if (named_.count(index) > 0 && event.kind != "recv")
-            TakeNamed(index);
-        else if (Involved(index) || named_.count(index) > 0)
-            TakeStep(index);
+            AddLostWrite(index);
+        else if (pinned_.count(index) > 0 && event.kind != "recv")
+            AddPinned(index);
+        else if (Involved(index) || pinned_.count(index) > 0)
+            AddStep(index);
     }
 
-    void TakeNamed(size_t index)
+    void AddPinned(size_t index)
     {
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
 
         line.child = line.what;
         line.op = links_.events[index].op;
@@ -235,10 +236,10 @@ class Run
         lines.push_back(std::move(line));
     }
 
-    void TakeFault(size_t index)
+    void AddFault(size_t index)
     {
         const TraceEvent &event = trace_.events[index];
-        const bool begins =
+        const bool first_start =
             event.kind == "open" && event.code == 0 &&
             std::none_of(trace_.events.begin(),
                          trace_.events.begin() +
@@ -246,9 +247,9 @@ class Run
                          [&](const TraceEvent &e) {
                              return e.kind == "crash" && e.n == event.n;
                          });
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
 
-        if (begins || (event.kind == "phase" && event.name == "faults"))
+        if (first_start || (event.kind == "phase" && event.name == "faults"))
             return;
         if (Is(event, {"crash", "wipe"})) {
             crashes_++; // do not collapse repetitions across a crash
@@ -265,12 +266,12 @@ class Run
             !lines.empty() && lines.back().last + 1 == index &&
             trace_.events[index - 1].kind == event.kind &&
             trace_.events[index - 1].time_us == event.time_us) {
-            RunLine &before = lines.back();
+            TimelineLine &before = lines.back();
             if (event.n) {
                 before.who += ", " + line.who;
                 before.what = event.kind == "pause"
-                                  ? "are paused: messages wait"
-                                  : "go on";
+                                  ? "are paused: incoming messages are queued"
+                                  : "resume";
                 before.last = index;
                 return;
             }
@@ -286,21 +287,21 @@ class Run
         lines.push_back(std::move(line));
     }
 
-    void TakeViolation(size_t index)
+    void AddViolation(size_t index)
     {
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
 
         line.mark = "!!";
-        line.what = "here the judge found the failure";
+        line.what = "the judge detected the failure here";
         line.important = true;
         lines.push_back(std::move(line));
     }
 
-    void TakeLostWrite(size_t index)
+    void AddLostWrite(size_t index)
     {
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
 
-        line.after = "  [undone by the crash, #" +
+        line.after = "  [lost in the crash at #" +
                      std::to_string(trace_.events[lost_in_[index]].number) +
                      "]";
         line.child = line.what;
@@ -308,22 +309,22 @@ class Run
         lines.push_back(std::move(line));
     }
 
-    void TakeStep(size_t index)
+    void AddStep(size_t index)
     {
         const TraceEvent &event = trace_.events[index];
 
         if (event.kind == "recv")
-            TakeReceipt(index);
+            AddReceipt(index);
         else if (event.kind == "send")
-            TakeSends(index);
+            AddSends(index);
         else if (Is(event, {"invoke", "return", "abandon", "reply"}))
-            TakeOperation(index);
+            AddOperation(index);
         else if (event.kind == "fire")
-            TakeRing(index);
+            AddTimer(index);
         else if (event.kind == "request")
-            TakeRequest(index);
+            AddRequest(index);
         else if (event.kind == "note" || event.kind == "lose")
-            TakeOther(index);
+            AddOther(index);
         else if (!Is(event,
                      {"timer", "cancel", "put", "delete", "sync", "copy"}))
             AddOnce(Plain(index));
@@ -331,48 +332,48 @@ class Run
 
     // Adds one line for a received message and the reply to it. The receipt of
     // a reply is shown only if it has a visible effect or is suspicious.
-    void TakeReceipt(size_t index)
+    void AddReceipt(size_t index)
     {
         const size_t send = links_.events[index].send;
-        const auto answer = answers_.find(index);
-        RunLine line = Plain(index);
+        const auto reply = replies_.find(index);
+        TimelineLine line = Plain(index);
 
         line.op = links_.events[index].op;
-        if (send != kNoEvent && is_answer_.count(send) > 0) {
-            line.after = AnswersBefore(index, send);
-            if (effects_.count(index) == 0 && named_.count(index) == 0)
+        if (send != kNoEvent && is_reply_.count(send) > 0) {
+            line.after = EarlierReplies(index, send);
+            if (effects_.count(index) == 0 && pinned_.count(index) == 0)
                 return;
         }
-        if (const auto why = damage_.mistaken.find(index);
-            why != damage_.mistaken.end())
+        if (const auto why = suspects_.mistaken.find(index);
+            why != suspects_.mistaken.end())
             line.after = why->second;
-        if (answer != answers_.end()) {
-            line.after += "; answers " + MessageOf(answer->second) +
-                          LossOf(answer->second);
-            if (Lost(answer->second))
+        if (reply != replies_.end()) {
+            line.after +=
+                "; reply: " + MessageOf(reply->second) + LossOf(reply->second);
+            if (Lost(reply->second))
                 line.mark = "xx";
         }
-        if (named_.count(index) > 0) {
+        if (pinned_.count(index) > 0) {
             line.important = true;
             lines.push_back(std::move(line));
-        } else if (!SameElsewhere(line)) {
+        } else if (!MergeWithPrevious(line)) {
             AddOnce(std::move(line));
         }
     }
 
     // Lists the other nodes whose replies of the same kind arrived earlier.
     // Those replies usually have no lines of their own.
-    std::string AnswersBefore(size_t receipt, size_t send)
+    std::string EarlierReplies(size_t receipt, size_t send)
     {
         const uint64_t from = *trace_.events[send].n;
         std::set<uint64_t> &nodes =
-            answered_[{*trace_.events[receipt].n, links_.events[receipt].op,
-                       *trace_.events[send].label}];
+            replied_[{*trace_.events[receipt].n, links_.events[receipt].op,
+                      *trace_.events[send].label}];
         std::string text;
 
         for (const uint64_t node : nodes)
             if (node != from)
-                text += (text.empty() ? ", after those of " : ", ") +
+                text += (text.empty() ? ", after replies from " : ", ") +
                         NodeName(node);
         nodes.insert(from);
         return text;
@@ -381,11 +382,11 @@ class Run
     // Merges `line` into the previous line if another node received the same
     // message at the same time and reacted in the same way. Returns whether it
     // did so.
-    bool SameElsewhere(const RunLine &line)
+    bool MergeWithPrevious(const TimelineLine &line)
     {
         if (lines.empty() || line.mark != lines.back().mark)
             return false;
-        RunLine &before = lines.back();
+        TimelineLine &before = lines.back();
         const TraceEvent &first = trace_.events[before.index];
         const TraceEvent &event = trace_.events[line.index];
 
@@ -401,13 +402,13 @@ class Run
 
     // Adds a single line for identical messages that one handler sends to
     // several nodes.
-    void TakeSends(size_t index)
+    void AddSends(size_t index)
     {
         const TraceEvent &event = trace_.events[index];
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
         std::vector<size_t> sends;
 
-        if (is_answer_.count(index) > 0 || taken_.count(index) > 0)
+        if (is_reply_.count(index) > 0 || shown_.count(index) > 0)
             return;
         for (size_t i = index; i < trace_.events.size(); i++) {
             const TraceEvent &other = trace_.events[i];
@@ -418,9 +419,9 @@ class Run
                 break; // the node's next handler starts here
             if (other.kind == "send" &&
                 links_.events[i].handler == line.handler &&
-                is_answer_.count(i) == 0 && MessageOf(i) == MessageOf(index)) {
+                is_reply_.count(i) == 0 && MessageOf(i) == MessageOf(index)) {
                 sends.push_back(i);
-                taken_.insert(i);
+                shown_.insert(i);
             }
         }
         line.what = MessageOf(index);
@@ -445,11 +446,11 @@ class Run
         AddOnce(std::move(line));
     }
 
-    void TakeOperation(size_t index)
+    void AddOperation(size_t index)
     {
         const TraceEvent &event = trace_.events[index];
         const OperationLink &operation = links_.operations.at(*event.op);
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
 
         // Skip the node's reply if the client receives it at the same instant.
         if (event.kind == "reply" && operation.end != kNoEvent &&
@@ -465,19 +466,19 @@ class Run
     // Adds a line for an expired timer, but only if the violation names no
     // operations. The timer's ID is omitted, because it means nothing to the
     // reader.
-    void TakeRing(size_t index)
+    void AddTimer(size_t index)
     {
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
 
         if (!ops_.empty())
             return;
-        line.what = "a timer " + FiringWords(trace_.events[index]);
+        line.what = "a timer " + DescribeFiring(trace_.events[index]);
         AddOnce(std::move(line));
     }
 
     // Adds a line for a request's arrival only if it was delayed, for example
     // because the node was paused.
-    void TakeRequest(size_t index)
+    void AddRequest(size_t index)
     {
         const size_t invoke =
             links_.operations.at(*trace_.events[index].op).invoke;
@@ -489,9 +490,9 @@ class Run
 
     // Adds a line for a note or a lost message. A loss normally appears on the
     // line of the send, so it gets its own line only if the send is unknown.
-    void TakeOther(size_t index)
+    void AddOther(size_t index)
     {
-        RunLine line = Plain(index);
+        TimelineLine line = Plain(index);
 
         if (trace_.events[index].kind == "lose") {
             if (links_.events[index].send != kNoEvent)
@@ -507,42 +508,43 @@ class Run
     const std::set<uint64_t> &ops_;
     size_t end_ = 0;
     std::set<size_t> effects_;         // handlers with a visible effect
-    std::map<size_t, size_t> answers_; // maps a recv to the send of its reply
+    std::map<size_t, size_t> replies_; // maps a recv to the send of its reply
     // Send events that are replies, and send events that have already been
     // shown.
-    std::set<size_t> is_answer_, taken_;
+    std::set<size_t> is_reply_, shown_;
     std::map<size_t, size_t> lost_in_; // maps a lost write to its crash
     // Events that are shown even if they belong to an unrelated operation.
-    std::set<size_t> named_;
-    const TraceDamage damage_;
+    std::set<size_t> pinned_;
+    const SuspectEvents suspects_;
     // Maps (recipient, operation, label) to the nodes that have replied so far.
     std::map<std::tuple<uint64_t, std::optional<uint64_t>, std::string>,
              std::set<uint64_t>>
-        answered_;
+        replied_;
     std::map<std::string, size_t> known_;
     size_t crashes_ = 0;
 };
 
 // Maps each operation to the indexes of its lines.
-using LinesOf = std::map<std::optional<uint64_t>, std::vector<size_t>>;
+using LinesByOperation = std::map<std::optional<uint64_t>, std::vector<size_t>>;
 
-void ChooseEnds(size_t count, size_t room, std::set<size_t> &chosen)
+void ChooseEnds(size_t count, size_t budget, std::set<size_t> &chosen)
 {
-    const size_t head = std::min(count, room / 3);
+    const size_t head = std::min(count, budget / 3);
 
     for (size_t i = 0; i < count; i++)
-        if (i < head || i + (room - head) >= count)
+        if (i < head || i + (budget - head) >= count)
             chosen.insert(i);
 }
 
 // Selects up to `budget` lines, taking them round-robin from the end of each
 // operation. Returns the number of lines selected.
-size_t ChooseLastOfEach(LinesOf lines, size_t room, std::set<size_t> &chosen)
+size_t ChooseLastOfEach(LinesByOperation lines, size_t budget,
+                        std::set<size_t> &chosen)
 {
     size_t taken = 0;
 
-    while (taken < room && !lines.empty())
-        for (auto at = lines.begin(); taken < room && at != lines.end();
+    while (taken < budget && !lines.empty())
+        for (auto at = lines.begin(); taken < budget && at != lines.end();
              taken++) {
             chosen.insert(at->second.back());
             at->second.pop_back();
@@ -553,34 +555,36 @@ size_t ChooseLastOfEach(LinesOf lines, size_t room, std::set<size_t> &chosen)
 
 } // namespace
 
-std::vector<RunLine> LinesOfRun(const Trace &trace, const TraceLinks &links,
-                                const std::set<uint64_t> &ops)
+std::vector<TimelineLine> BuildTimelineLines(const Trace &trace,
+                                             const TraceLinks &links,
+                                             const std::set<uint64_t> &ops)
 {
-    return Run(trace, links, ops).lines;
+    return LineBuilder(trace, links, ops).lines;
 }
 
-std::set<size_t> ChooseLines(const std::vector<RunLine> &lines,
-                             const TraceLinks &links,
-                             const std::set<uint64_t> &ops,
-                             const std::set<uint64_t> &missing, size_t most)
+std::set<size_t> SelectTimelineLines(const std::vector<TimelineLine> &lines,
+                                     const TraceLinks &links,
+                                     const std::set<uint64_t> &ops,
+                                     const std::set<uint64_t> &missing,
+                                     size_t max_lines)
 {
     std::set<size_t> chosen;
-    LinesOf of_missing, rest;
+    LinesByOperation of_missing, rest;
 
     for (size_t i = 0; i < lines.size(); i++) {
         const std::optional<uint64_t> &op = links.events[lines[i].index].op;
 
-        if (lines.size() <= most || (lines[i].important && !ops.empty()))
+        if (lines.size() <= max_lines || (lines[i].important && !ops.empty()))
             chosen.insert(i);
         else
             (op && missing.count(*op) > 0 ? of_missing : rest)[op].push_back(i);
     }
-    size_t room = most - std::min(most, chosen.size());
+    size_t budget = max_lines - std::min(max_lines, chosen.size());
     if (ops.empty()) {
-        ChooseEnds(lines.size(), room, chosen);
+        ChooseEnds(lines.size(), budget, chosen);
     } else {
-        room -= ChooseLastOfEach(of_missing, room - room / 3, chosen);
-        ChooseLastOfEach(rest, room, chosen);
+        budget -= ChooseLastOfEach(of_missing, budget - budget / 3, chosen);
+        ChooseLastOfEach(rest, budget, chosen);
     }
     for (size_t i = 0; i < lines.size(); i++)
         if ((i == 0 || chosen.count(i - 1) > 0) &&

@@ -14,7 +14,7 @@
 namespace judge
 {
 
-struct RunLine {
+struct TimelineLine {
     size_t index = 0, last = 0; // the first and last event on the line
     size_t times = 1;
     std::string mark = "  ", who, what;
@@ -29,20 +29,23 @@ struct RunLine {
 
 // Returns the lines for the operations `ops` and for the faults in the run.
 // Covers all operations if `ops` is empty.
-std::vector<RunLine> LinesOfRun(const Trace &trace, const TraceLinks &links,
-                                const std::set<uint64_t> &ops);
+std::vector<TimelineLine> BuildTimelineLines(const Trace &trace,
+                                             const TraceLinks &links,
+                                             const std::set<uint64_t> &ops);
 
 // Selects about `max_lines` lines and returns their indexes. Important lines
 // are always selected. The puts in `missing` get up to two thirds of the
 // remaining space, and the other operations share the rest equally, with later
 // lines preferred. If `ops` is empty, the space is instead split 1:2 between
 // the start and the end of the run.
-std::set<size_t> ChooseLines(const std::vector<RunLine> &lines,
-                             const TraceLinks &links,
-                             const std::set<uint64_t> &ops,
-                             const std::set<uint64_t> &missing, size_t most);
+std::set<size_t> SelectTimelineLines(const std::vector<TimelineLine> &lines,
+                                     const TraceLinks &links,
+                                     const std::set<uint64_t> &ops,
+                                     const std::set<uint64_t> &missing,
+                                     size_t max_lines);
 
-// Returns the numbers that follow `prefix` (trace/format.h) in `text`, in order.
+// Returns the numbers that follow `prefix` (trace/format.h) in `text`, in
+// order of appearance.
 std::vector<uint64_t> ReferencesIn(const std::string &text,
                                    const std::string &prefix);
 

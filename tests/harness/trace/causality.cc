@@ -21,7 +21,7 @@ bool IsEffect(const std::string &kind)
            kind == "note" || kind == "reply";
 }
 
-bool IsClients(const std::string &kind)
+bool IsClientEvent(const std::string &kind)
 {
     return kind == "invoke" || kind == "return" || kind == "abandon";
 }
@@ -70,7 +70,7 @@ struct Linker {
     {
         if (event.kind == "violation")
             return "judge";
-        if (IsClients(event.kind))
+        if (IsClientEvent(event.kind))
             return event.client.value_or(-1) < 0
                        ? "test"
                        : "client" + std::to_string(*event.client);
@@ -97,7 +97,7 @@ struct Linker {
     // serve several operations.
     void LinkSend(size_t index, const TraceEvent &event, EventLink &link)
     {
-        bool answers = false;
+        bool is_response = false;
 
         if (event.key)
             link.key = event.key;
@@ -107,20 +107,20 @@ struct Linker {
         if (link.handler != kNoEvent) {
             const TraceEvent &cause = trace.events[link.handler];
 
-            answers = cause.kind == "recv" && cause.from == event.to &&
-                      event.to != event.n;
+            is_response = cause.kind == "recv" && cause.from == event.to &&
+                          event.to != event.n;
         }
-        if (answers)
+        if (is_response)
             return;
         // A reply may be sent long after the request arrived, from a handler
         // that belongs to a different operation.
-        const bool is_answer =
-            event.label && event.to && IsAnswer(*event.label);
+        const bool is_reply =
+            event.label && event.to && IsReplyLabel(*event.label);
         const auto known =
-            numbered.find({is_answer ? *event.to : *event.n, *event.operation});
+            numbered.find({is_reply ? *event.to : *event.n, *event.operation});
         if (known != numbered.end())
             link.op = known->second;
-        else if (link.op && !is_answer)
+        else if (link.op && !is_reply)
             numbered[{*event.n, *event.operation}] = *link.op;
     }
 
@@ -147,8 +147,8 @@ struct Linker {
 
     // Records the replica replies that the coordinator had received when it
     // replied to the client.
-    void CountAnswers(const TraceEvent &event, const EventLink &link,
-                      OperationLink &operation)
+    void CollectReplies(const TraceEvent &event, const EventLink &link,
+                        OperationLink &operation)
     {
         std::set<std::pair<uint64_t, std::string>> counted;
         // the label of the message that triggered the reply
@@ -163,7 +163,7 @@ struct Linker {
 
             if ((label == decisive || *QuorumOf(label) != '\0') &&
                 counted.insert({*trace.events[index].from, label}).second)
-                operation.answers.push_back(index);
+                operation.replies.push_back(index);
         }
     }
 
@@ -187,7 +187,7 @@ struct Linker {
             Cause(link, index, operation.invoke);
         } else if (event.kind == "reply") {
             if (operation.reply == kNoEvent)
-                CountAnswers(event, link, operation);
+                CollectReplies(event, link, operation);
             once(operation.reply);
         } else if (event.kind == "return") {
             once(operation.end);
@@ -237,7 +237,7 @@ struct Linker {
         } else if (event.kind == "recv" || event.kind == "lose" ||
                    event.kind == "copy") {
             LinkMessage(index, event, link);
-        } else if (IsClients(event.kind) || event.kind == "request" ||
+        } else if (IsClientEvent(event.kind) || event.kind == "request" ||
                    event.kind == "reply") {
             LinkOperation(index, event, link);
         } else if (event.kind == "timer") {
@@ -271,7 +271,7 @@ const char *QuorumOf(const std::string &label)
                                                                        : "";
 }
 
-bool IsAnswer(const std::string &label)
+bool IsReplyLabel(const std::string &label)
 {
     return label == "forwarded" || *QuorumOf(label) != '\0';
 }

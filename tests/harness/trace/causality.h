@@ -41,7 +41,7 @@ struct OperationLink {
     // The messages that the coordinator had received when it replied to the
     // client. Includes only the kinds that count towards a quorum and the kind
     // that triggered the reply, with at most one message per sender and kind.
-    std::vector<size_t> answers;
+    std::vector<size_t> replies;
 };
 
 struct TraceLinks {
@@ -57,7 +57,7 @@ const char *QuorumOf(const std::string &label);
 
 // Returns whether `label` denotes a reply. A reply carries the operation number
 // that its recipient chose for the request.
-bool IsAnswer(const std::string &label);
+bool IsReplyLabel(const std::string &label);
 
 // Returns the version in a message, such as "3.1", or "" if its kind has no
 // version.

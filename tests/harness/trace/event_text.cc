@@ -24,10 +24,10 @@ std::string Quoted(const std::string &text)
 
 // Quotes a stored value and abbreviates runs of zero bytes, which are common in
 // big-endian integers.
-std::string StoredWords(const std::string &value)
+std::string DescribeStoredValue(const std::string &value)
 {
     const std::string zero = "\\x00";
-    std::string words;
+    std::string result;
 
     for (size_t at = 0; at < value.size();) {
         size_t count = 0;
@@ -35,17 +35,17 @@ std::string StoredWords(const std::string &value)
         while (value.compare(at + count * zero.size(), zero.size(), zero) == 0)
             count++;
         if (count < 3) {
-            words += value[at++];
+            result += value[at++];
             continue;
         }
-        words += zero + "*" + std::to_string(count);
+        result += zero + "*" + std::to_string(count);
         at += count * zero.size();
     }
-    return Quoted(words);
+    return Quoted(result);
 }
 
 // Formats a key without quotes, unless that would be ambiguous.
-std::string KeyWords(const std::string &key)
+std::string DescribeKey(const std::string &key)
 {
     const bool bare =
         !key.empty() && key.find_first_of(" \",:;()[]") == std::string::npos;
@@ -62,7 +62,7 @@ std::string ClientName(const TraceEvent &event)
                : "client " + std::to_string(*event.client);
 }
 
-std::string CodeWords(int64_t code)
+std::string DescribeErrorCode(int64_t code)
 {
     const bool known = code <= 0 && code > -1000;
 
@@ -82,12 +82,12 @@ std::string Listed(const std::vector<std::string> &items)
     return list;
 }
 
-std::string ReplyWords(const TraceEvent &event, bool is_put)
+std::string DescribeResult(const TraceEvent &event, bool is_put)
 {
     std::vector<std::string> values;
 
     if (event.code != 0)
-        return "fails, " + CodeWords(*event.code);
+        return "fails with " + DescribeErrorCode(*event.code);
     if (is_put)
         return "ok";
     if (event.values.empty())
@@ -96,33 +96,33 @@ std::string ReplyWords(const TraceEvent &event, bool is_put)
         values.push_back(Quoted(value));
     return Listed(values) +
            (values.size() > 1
-                ? ", " + std::to_string(values.size()) + " side by side"
+                ? " (" + std::to_string(values.size()) + " siblings)"
                 : "");
 }
 
-std::string MessageWords(const TraceEvent &send, bool numbered)
+std::string DescribeMessage(const TraceEvent &send, bool numbered)
 {
-    std::string words = *send.label;
-    const bool is_handed_on =
-        words == "forward" || words == "stand in" || words == "forwarded";
+    std::string result = *send.label;
+    const bool is_forwarding =
+        result == "forward" || result == "stand in" || result == "forwarded";
 
     if (send.key)
-        words += " " + KeyWords(*send.key);
+        result += " " + DescribeKey(*send.key);
     if (!VersionOf(send).empty())
-        words += " " + VersionOf(send);
+        result += " " + VersionOf(send);
     if (send.value)
-        words += " " + Quoted(*send.value);
+        result += " " + Quoted(*send.value);
     for (const auto &[name, value] : send.others)
-        words += " " + name + "=" + value;
-    if (numbered && is_handed_on && send.operation)
-        words += " number=" + std::to_string(*send.operation);
+        result += " " + name + "=" + value;
+    if (numbered && is_forwarding && send.operation)
+        result += " number=" + std::to_string(*send.operation);
     if (send.code.value_or(0) != 0)
-        words +=
+        result +=
             std::string(": ") + dyn_error_name(static_cast<int>(*send.code));
-    return words;
+    return result;
 }
 
-std::string TimerWords(const TraceEvent &event)
+std::string DescribeTimer(const TraceEvent &event)
 {
     return "timer " + std::to_string(*event.timer);
 }
@@ -139,9 +139,9 @@ std::string TimerKind(int64_t kind)
     case TIMER_GOSSIP:
         return "lab 4: gossip";
     case TIMER_MOVE:
-        return "lab 4: keys that move";
+        return "lab 4: key transfer";
     case TIMER_READ:
-        return "lab 4: reads while keys move";
+        return "lab 4: reads during transfer";
     default:
         return "kind " + std::to_string(kind);
     }
@@ -152,22 +152,22 @@ std::string TimerDetail(const TraceEvent &event)
     return TimerKind(*event.timer_kind) + ", arg " + std::to_string(*event.arg);
 }
 
-std::string LossWords(const std::string &why)
+std::string DescribeLoss(const std::string &why)
 {
     if (why == "loss")
-        return "the network lost it";
+        return "dropped by the network";
     if (why == "cut")
-        return "there is a partition";
+        return "the network is partitioned";
     if (why == "down")
-        return "the node is down";
+        return "the recipient is down";
     if (why == "wipe")
-        return "its sender has lost its disk since";
+        return "the sender lost its disk after sending it";
     if (why == "malformed")
-        return "it cannot be read";
+        return "it is malformed";
     return why;
 }
 
-struct EventTeller {
+struct EventFormatter {
     const Trace &trace;
     const TraceLinks &links;
     size_t index;
@@ -179,7 +179,7 @@ struct EventTeller {
         return links.operations.at(*event.op);
     }
 
-    std::string About() const
+    std::string OpSuffix() const
     {
         return "(op " + std::to_string(*event.op) + ")";
     }
@@ -199,11 +199,11 @@ struct EventTeller {
 
     std::string Message() const
     {
-        return Send() != nullptr ? MessageWords(*Send(), IsNumbered())
+        return Send() != nullptr ? DescribeMessage(*Send(), IsNumbered())
                                  : "message " + std::to_string(*event.m);
     }
 
-    Words Sent() const
+    EventDescription Sent() const
     {
         const MessageLink &message = links.messages.at(*event.m);
         std::string loss;
@@ -213,18 +213,18 @@ struct EventTeller {
         else if (trace.events[message.end].kind == "lose")
             loss = "  [lost: " + *trace.events[message.end].why + "]";
         return {NodeName(*event.n) + " -> " + NodeName(*event.to),
-                MessageWords(event, IsNumbered()) + loss};
+                DescribeMessage(event, IsNumbered()) + loss};
     }
 
-    Words Received() const
+    EventDescription Received() const
     {
         const MessageLink &message = links.messages.at(*event.m);
 
         return {NodeName(*event.n) + " <- " + NodeName(*event.from),
-                Message() + (message.copy != kNoEvent ? "  [the copy]" : "")};
+                Message() + (message.copy != kNoEvent ? "  [duplicate]" : "")};
     }
 
-    Words InNetwork() const
+    EventDescription NetworkEvent() const
     {
         const TraceEvent *send = Send();
         const std::string mark = event.kind == "lose" ? " -x " : " => ";
@@ -233,18 +233,18 @@ struct EventTeller {
                     ? "network"
                     : NodeName(*send->n) + mark + NodeName(*send->to),
                 event.kind == "lose"
-                    ? Message() + " is lost: " + LossWords(*event.why)
+                    ? Message() + " is lost: " + DescribeLoss(*event.why)
                     : Message() + " is duplicated by the network"};
     }
 
-    Words OfNode() const
+    EventDescription NodeEvent() const
     {
-        return {NodeName(*event.n), NodeDoes()};
+        return {NodeName(*event.n), NodeAction()};
     }
 
     std::string Opened() const
     {
-        const bool again = std::any_of(
+        const bool is_restart = std::any_of(
             trace.events.begin(),
             trace.events.begin() + static_cast<std::ptrdiff_t>(index),
             [&](const TraceEvent &e) {
@@ -252,17 +252,17 @@ struct EventTeller {
             });
 
         if (event.code != 0)
-            return "fails to open: " + CodeWords(*event.code);
-        return again ? "restarts, with the data in its store" : "begins";
+            return "fails to start: " + DescribeErrorCode(*event.code);
+        return is_restart ? "restarts with the data in its store" : "starts";
     }
 
-    std::string FailWords() const
+    std::string DiskFailure() const
     {
         for (const auto &[name, value] : event.others)
             if (name == "what" &&
                 value.find(kFailedByFullDisk) != std::string::npos)
-                return "cannot put: its disk is full, and it ends";
-        return "cannot sync: its disk fails, and it ends";
+                return "cannot write because its disk is full, and exits";
+        return "cannot sync because of a disk error, and exits";
     }
 
     std::string Crashed() const
@@ -278,17 +278,18 @@ struct EventTeller {
     std::string Replied() const
     {
         const OperationLink &operation = Operation();
-        const std::string answers =
+        const std::string replies =
             operation.reply == index
-                ? ReplicaAnswerWords(trace, links, operation)
+                ? DescribeReplicaReplies(trace, links, operation)
                 : "";
 
-        return "answers " + OperationWords(trace, operation) + " " + About() +
-               ": " + ReplyWords(event, IsPut(trace, operation)) +
-               (answers.empty() ? "" : "; it had " + answers);
+        return "replies to " + DescribeClientOp(trace, operation) + " " +
+               OpSuffix() + ": " +
+               DescribeResult(event, IsPut(trace, operation)) +
+               (replies.empty() ? "" : "; it had received " + replies);
     }
 
-    std::string NodeDoes() const
+    std::string NodeAction() const
     {
         const std::string &kind = event.kind;
 
@@ -297,97 +298,100 @@ struct EventTeller {
         if (kind == "crash")
             return Crashed();
         if (kind == "timer")
-            return "sets " + TimerWords(event) + " for " +
-                   std::to_string(*event.after_ms) + " ms from now (" +
+            return "sets " + DescribeTimer(event) + " for " +
+                   std::to_string(*event.after_ms) + " ms (" +
                    TimerDetail(event) + ")";
         if (kind == "fire")
-            return TimerWords(event) + " " + FiringWords(event);
+            return DescribeTimer(event) + " " + DescribeFiring(event);
         if (kind == "cancel")
-            return "cancels " + TimerWords(event);
+            return "cancels " + DescribeTimer(event);
         if (kind == "put")
-            return "own store: " + PlaceWords(*event.key) + " = " +
-                   (event.holds ? *event.holds : StoredWords(*event.value));
+            return "local store: " + PlaceWords(*event.key) + " = " +
+                   (event.holds ? *event.holds
+                                : DescribeStoredValue(*event.value));
         if (kind == "delete")
-            return "own store: " + PlaceWords(*event.key) + " is deleted";
+            return "local store: " + PlaceWords(*event.key) + " is deleted";
         if (kind == "sync")
-            return "own store is synced";
+            return "local store is synced";
         if (kind == "note")
-            return "notes: " + *event.text;
+            return "note: " + *event.text;
         if (kind == "request")
-            return OperationWords(trace, Operation()) + " arrives " + About();
+            return DescribeClientOp(trace, Operation()) + " arrives " +
+                   OpSuffix();
         if (kind == "reply")
             return Replied();
         if (kind == "wipe")
-            return "LOSES ITS DISK: it restarts with an empty store";
+            return "LOSES ITS DISK and will restart with an empty store";
         if (kind == "full")
-            return "its disk is full: it ends when it puts anything";
+            return "its disk is full: its next write will be fatal";
         if (kind == "room")
-            return "its disk has room again";
+            return "its disk has free space again";
         if (kind == "fail")
-            return FailWords();
+            return DiskFailure();
         if (kind == "pause")
-            return "is paused: messages wait";
+            return "is paused: incoming messages are queued";
         if (kind == "resume")
-            return "goes on";
+            return "resumes";
         if (kind == "slow")
             return *event.factor <= 1
-                       ? "is as quick as before"
+                       ? "returns to normal speed"
                        : "is slow: its messages take " +
                              std::to_string(*event.factor) + " times as long";
         return "its clock is " + std::to_string(std::abs(*event.ms)) + " ms " +
                (*event.ms < 0 ? "behind" : "ahead");
     }
 
-    Words OfClient() const
+    EventDescription ClientEvent() const
     {
         const OperationLink &operation = Operation();
-        std::string what = OperationWords(trace, operation);
+        std::string what = DescribeClientOp(trace, operation);
 
         if (event.kind == "invoke") {
-            what += " begins " + About() + ", asked of " + NodeName(*event.n);
+            what += " begins " + OpSuffix() + ", sent to " + NodeName(*event.n);
         } else if (event.kind == "abandon") {
-            what += " is given up " + About() +
-                    ": whether it happens stays unknown";
+            what += " is abandoned " + OpSuffix() + ": its outcome is unknown";
         } else {
-            what += " ends " + About() + ": " +
-                    ReplyWords(event, IsPut(trace, operation));
+            what += " ends " + OpSuffix() + ": " +
+                    DescribeResult(event, IsPut(trace, operation));
             if (operation.invoke != kNoEvent)
                 what += ", after " +
-                        TimeWords(trace,
-                                  event.time_us -
-                                      trace.events[operation.invoke].time_us);
+                        FormatTraceTime(
+                            trace, event.time_us -
+                                       trace.events[operation.invoke].time_us);
         }
         return {ClientName(event), what};
     }
 
-    Words OfWorld() const
+    EventDescription ClusterEvent() const
     {
         if (event.kind == "phase" && event.name == "faults")
-            return {"world", "faults may happen from here on"};
+            return {"cluster", "fault phase: faults may occur from now on"};
         if (event.kind == "phase" && event.name == "calm")
-            return {"world", "calm begins: all is healed, everything must end"};
+            return {
+                "cluster",
+                "healing phase: faults end, and all operations must finish"};
         if (event.kind == "phase")
-            return {"world", "phase " + *event.name};
+            return {"cluster", "phase " + *event.name};
         if (event.kind == "violation")
-            return {event.n ? NodeName(*event.n) : "world",
+            return {event.n ? NodeName(*event.n) : "cluster",
                     "BROKEN: " + *event.rule + ": " + *event.text};
-        return {NodeName(*event.from) +
-                    (event.kind == "cut" ? " -| " : " -> ") +
-                    NodeName(*event.to),
-                event.kind == "cut" ? "partition: messages are lost from now on"
-                                    : "messages pass again"};
+        return {
+            NodeName(*event.from) + (event.kind == "cut" ? " -| " : " -> ") +
+                NodeName(*event.to),
+            event.kind == "cut" ? "partition: messages are dropped from now on"
+                                : "messages are delivered again"};
     }
 
-    Words Unknown() const
+    EventDescription Unknown() const
     {
         std::string what = event.kind;
 
         for (const auto &[name, value] : event.others)
             what += " " + name + "=" + value;
-        return {event.n ? NodeName(*event.n) : "world", what};
+        return {event.n ? NodeName(*event.n) : "cluster", what};
     }
 
-    Words Tell() const
+    EventDescription Format() const
     {
         const std::string &kind = event.kind;
         const auto among = [&](std::initializer_list<const char *> kinds) {
@@ -399,24 +403,24 @@ struct EventTeller {
         if (kind == "recv")
             return Received();
         if (among({"lose", "copy"}))
-            return InNetwork();
+            return NetworkEvent();
         if (among({"invoke", "return", "abandon"}))
-            return OfClient();
+            return ClientEvent();
         if (among({"phase", "violation", "cut", "join"}))
-            return OfWorld();
+            return ClusterEvent();
         if (among({"open", "crash", "timer", "fire", "cancel", "put", "delete",
                    "sync", "note", "request", "reply", "pause", "resume",
                    "slow", "skew", "wipe", "full", "room", "fail"}))
-            return OfNode();
+            return NodeEvent();
         return Unknown();
     }
 };
 
 } // namespace
 
-std::string FiringWords(const TraceEvent &fire)
+std::string DescribeFiring(const TraceEvent &fire)
 {
-    return "rings (" + TimerDetail(fire) + ")";
+    return " fires (" + TimerDetail(fire) + ")";
 }
 
 std::string PlaceWords(const std::string &key)
@@ -434,54 +438,55 @@ std::string PlaceWords(const std::string &key)
     const unsigned long prefix = byte();
 
     if (prefix == NAME_KEY && at == key.size())
-        return "the number of names it has given up";
+        return "the number of retired actor IDs";
     if (prefix != HINT_PREFIX)
-        return KeyWords(key);
+        return DescribeKey(key);
     unsigned long owner = 0;
     for (int i = 0; i < 4; i++)
         owner = owner << 8 | byte();
-    return at >= key.size() ? KeyWords(key)
-                            : "the hint for " + NodeName(owner) + " of " +
-                                  KeyWords(key.substr(at));
+    return at >= key.size() ? DescribeKey(key)
+                            : "the hint for " + NodeName(owner) + " (key " +
+                                  DescribeKey(key.substr(at)) + ")";
 }
 
-Words WordsOf(const Trace &trace, const TraceLinks &links, size_t index)
+EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
+                               size_t index)
 {
-    return EventTeller{trace, links, index, trace.events[index],
-                       links.events[index]}
-        .Tell();
+    return EventFormatter{trace, links, index, trace.events[index],
+                          links.events[index]}
+        .Format();
 }
 
-std::string MessageWords(const Trace &trace, const TraceLinks &links,
-                         size_t index)
+std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
+                            size_t index)
 {
     const size_t send =
         trace.events[index].kind == "send" ? index : links.events[index].send;
 
     return send == kNoEvent
                ? "message " + std::to_string(*trace.events[index].m)
-               : MessageWords(trace.events[send], links.operations.empty());
+               : DescribeMessage(trace.events[send], links.operations.empty());
 }
 
-std::string OperationWords(const Trace &trace, const OperationLink &operation)
+std::string DescribeClientOp(const Trace &trace, const OperationLink &operation)
 {
     if (operation.invoke == kNoEvent)
         return "an operation";
     const TraceEvent &invoke = trace.events[operation.invoke];
 
-    return *invoke.action + " " + KeyWords(*invoke.key) +
+    return *invoke.action + " " + DescribeKey(*invoke.key) +
            (invoke.value ? " " + Quoted(*invoke.value) : "");
 }
 
-std::string OutcomeWords(const Trace &trace, const OperationLink &operation)
+std::string DescribeOutcome(const Trace &trace, const OperationLink &operation)
 {
     if (operation.end == kNoEvent ||
         trace.events[operation.end].kind == "abandon")
         return "unknown";
-    return ReplyWords(trace.events[operation.end], IsPut(trace, operation));
+    return DescribeResult(trace.events[operation.end], IsPut(trace, operation));
 }
 
-std::string TimeWords(const Trace &trace, uint64_t time_us)
+std::string FormatTraceTime(const Trace &trace, uint64_t time_us)
 {
     char text[40];
 
@@ -496,7 +501,7 @@ std::string TimeWords(const Trace &trace, uint64_t time_us)
     return text;
 }
 
-std::string TestWords(const TraceRun &run)
+std::string DescribeTest(const TraceRun &run)
 {
     return (run.test.empty() ? "a run" : run.test) +
            (run.seed.empty() ? "" : ", seed " + run.seed) +
@@ -510,20 +515,20 @@ static std::string PaperName(const std::string &name)
     return name == "n" ? "N" : name == "r" ? "R" : name == "w" ? "W" : name;
 }
 
-std::string SetupWords(const TraceRun &run)
+std::string DescribeSetup(const TraceRun &run)
 {
-    std::string words = run.program.empty() ? "a program" : run.program;
+    std::string result = run.program.empty() ? "a program" : run.program;
 
-    words += " on " + std::to_string(run.nodes.size()) +
-             (run.nodes.size() == 1 ? " node" : " nodes");
-#define CONFIG_VALUE(name, least, most, usual, text)                           \
+    result += " on " + std::to_string(run.nodes.size()) +
+              (run.nodes.size() == 1 ? " node" : " nodes");
+#define CONFIG_VALUE(name, min, max, fallback, text)                           \
     if (run.name > 0)                                                          \
-        words += ", " + PaperName(#name) + "=" + std::to_string(run.name);
-#define CONFIG_VALUE_LAB4(name, least, most, usual, text)
+        result += ", " + PaperName(#name) + "=" + std::to_string(run.name);
+#define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
     if (!run.world.empty())
-        words += " (" + run.world + " world)";
-    return words;
+        result += " (" + run.world + " world)";
+    return result;
 }
 
 } // namespace judge

@@ -9,40 +9,42 @@
 namespace judge
 {
 
-struct Words {
+struct EventDescription {
     std::string who;  // such as "n2 <- n1" or "client 0"
     std::string what; // such as: store x 3.1 "b"
 };
 
 // Describes the event trace.events[index].
-Words WordsOf(const Trace &trace, const TraceLinks &links, size_t index);
+EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
+                               size_t index);
 
 // Describes the message of a send, recv, lose or copy event, as in: store x 3.1
 // "b"
-std::string MessageWords(const Trace &trace, const TraceLinks &links,
-                         size_t index);
+std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
+                            size_t index);
 
 // Describes a "fire" event without naming its timer.
-std::string FiringWords(const TraceEvent &fire);
+std::string DescribeFiring(const TraceEvent &fire);
 
 // Describes a key in a node's local store, as in "the hint for n5 (key x)".
 // `key` is escaped as in the trace.
 std::string PlaceWords(const std::string &key);
 
 // Describes a client operation, as in: put x "b"
-std::string OperationWords(const Trace &trace, const OperationLink &operation);
+std::string DescribeClientOp(const Trace &trace,
+                             const OperationLink &operation);
 
 // Describes the result that the client received: "ok", the quoted values,
 // "nothing" or an error. Returns "unknown" if the client received no reply.
-std::string OutcomeWords(const Trace &trace, const OperationLink &operation);
+std::string DescribeOutcome(const Trace &trace, const OperationLink &operation);
 
 // Formats a time, such as "12.5 ms". All times in a trace have the same number
 // of decimals.
-std::string TimeWords(const Trace &trace, uint64_t time_us);
+std::string FormatTraceTime(const Trace &trace, uint64_t time_us);
 
 // Describe the test ("Suite.Test, seed 0x2a, case 3") and the cluster
 // ("register on 3 nodes, ...").
-std::string TestWords(const TraceRun &run);
-std::string SetupWords(const TraceRun &run);
+std::string DescribeTest(const TraceRun &run);
+std::string DescribeSetup(const TraceRun &run);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// format.h: strings of the trace format that both writers and readers depend on.
+// format.h: strings that are shared by the writers and readers of traces.
 #pragma once
 
 namespace judge
@@ -7,8 +7,9 @@ namespace judge
 // The prefix of a note that contains a line printed by student code.
 constexpr char kPrints[] = "prints: ";
 
-// The text of a violation refers to operations as "op 3" and to events as "#178".
-// The timeline of a failure report shows everything that is referenced this way.
+// The text of a violation refers to operations as "op 3" and to events as
+// "#178". The timeline of a failure report shows everything that is referenced
+// this way.
 constexpr char kOperationPrefix[] = "op ";
 constexpr char kEventPrefix[] = "#";
 

@@ -22,8 +22,8 @@ std::string FileText(const std::string &path)
 
     if (!file)
         throw std::runtime_error(
-            "the trace page's file " + path +
-            " cannot be read; name the folder labs/trace of the kit");
+            "cannot read the trace viewer's file " + path +
+            "; the template folder must be the kit's labs/trace");
     text << file.rdbuf();
     return text.str();
 }
@@ -48,40 +48,41 @@ json LinksFor(const Trace &trace, const TraceLinks &links)
 
     for (size_t i = 0; i < trace.events.size(); i++) {
         const EventLink &link = links.events[i];
-        const Words words = WordsOf(trace, links, i);
+        const EventDescription description = DescribeEvent(trace, links, i);
 
         events.push_back(
-            {words.who, words.what, link.host,
+            {description.who, description.what, link.host,
              link.handler == kNoEvent ? json(-1) : json(link.handler),
              link.op ? json(*link.op) : json(),
              link.key ? json(*link.key) : json(), link.causes});
     }
     for (const auto &[number, operation] : links.operations)
         operations[std::to_string(number)] = {
-            {"words", OperationWords(trace, operation)},
-            {"outcome", OutcomeWords(trace, operation)},
-            {"answers", ReplicaAnswerWords(trace, links, operation)}};
-    return {{"test", TestWords(trace.run)},
-            {"setup", SetupWords(trace.run)},
+            {"words", DescribeClientOp(trace, operation)},
+            {"outcome", DescribeOutcome(trace, operation)},
+            {"answers", DescribeReplicaReplies(trace, links, operation)}};
+    return {{"test", DescribeTest(trace.run)},
+            {"setup", DescribeSetup(trace.run)},
             {"decimals", trace.time_decimals},
             {"kinds", MessageKinds()},
             {"events", events},
             {"operations", operations}};
 }
 
-std::string Filled(const std::string &blank, const Trace &trace,
-                   const std::string &jsonl, const std::string &folder,
-                   const std::string &to_root)
+std::string PlaceholderValue(const std::string &placeholder, const Trace &trace,
+                             const std::string &jsonl,
+                             const std::string &folder,
+                             const std::string &to_root)
 {
-    if (blank == "title")
-        return TextForHtml(TestWords(trace.run));
-    if (blank == "root")
+    if (placeholder == "title")
+        return TextForHtml(DescribeTest(trace.run));
+    if (placeholder == "root")
         return TextForHtml(to_root);
-    if (blank == "trace") // verbatim, so that the user can download it
+    if (placeholder == "trace") // verbatim, so that the user can download it
         return JsonForScript(json(jsonl).dump());
-    if (blank == "links")
+    if (placeholder == "links")
         return JsonForScript(LinksFor(trace, LinkTrace(trace)).dump());
-    return FileText(folder + "/" + blank);
+    return FileText(folder + "/" + placeholder);
 }
 
 } // namespace
@@ -142,8 +143,8 @@ std::string TracePage(const std::string &jsonl, const std::string &folder,
         if (begin == std::string::npos || end == std::string::npos)
             break;
         out.append(page, at, begin - at);
-        out += Filled(page.substr(begin + 2, end - begin - 2), trace, jsonl,
-                      folder, to_root);
+        out += PlaceholderValue(page.substr(begin + 2, end - begin - 2), trace,
+                                jsonl, folder, to_root);
         at = end + 2;
     }
     return out + page.substr(at);

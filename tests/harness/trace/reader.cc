@@ -14,14 +14,15 @@ namespace
 using nlohmann::json;
 
 // The largest integer that JavaScript can represent exactly.
-constexpr uint64_t kWholeMost = (uint64_t(1) << 53) - 1;
+constexpr uint64_t kSafeIntegerMax = (uint64_t(1) << 53) - 1;
 
-using Whole = std::optional<uint64_t> TraceEvent::*;
+using UnsignedField = std::optional<uint64_t> TraceEvent::*;
 using Integer = std::optional<int64_t> TraceEvent::*;
 using Text = std::optional<std::string> TraceEvent::*;
 using Texts = std::vector<std::string> TraceEvent::*;
-using Wholes = std::vector<uint64_t> TraceEvent::*;
-using Member = std::variant<Whole, Integer, Text, Texts, Wholes>;
+using UnsignedListField = std::vector<uint64_t> TraceEvent::*;
+using Member =
+    std::variant<UnsignedField, Integer, Text, Texts, UnsignedListField>;
 
 const std::map<std::string, Member> &Members()
 {
@@ -59,9 +60,9 @@ const std::map<std::string, Member> &Members()
 
 // Returns the fields that the schema requires for each kind of event, in
 // addition to e, t and i.
-const std::map<std::string, std::vector<const char *>> &Demands()
+const std::map<std::string, std::vector<const char *>> &RequiredFields()
 {
-    static const std::map<std::string, std::vector<const char *>> demands = {
+    static const std::map<std::string, std::vector<const char *>> required = {
         {"open", {"n", "code"}},
         {"crash", {"n", "lost"}},
         {"send", {"n", "to", "m", "kind"}},
@@ -92,31 +93,30 @@ const std::map<std::string, std::vector<const char *>> &Demands()
         {"skew", {"n", "ms"}},
         {"phase", {"name"}},
         {"violation", {"rule", "text"}}};
-    return demands;
+    return required;
 }
 
-[[noreturn]] void Refuse(size_t line, const std::string &why)
+[[noreturn]] void RejectLine(size_t line, const std::string &why)
 {
-    throw std::runtime_error("the trace's line " + std::to_string(line) + " " +
-                             why +
-                             " (labs/trace/schema.md says what a line holds)");
+    throw std::runtime_error("trace line " + std::to_string(line) + " " + why +
+                             " (see labs/trace/schema.md for the format)");
 }
 
-uint64_t TheWhole(size_t line, const char *name, const json &value,
-                  uint64_t most = kWholeMost)
+uint64_t ParseUnsigned(size_t line, const char *name, const json &value,
+                       uint64_t max = kSafeIntegerMax)
 {
-    if (!value.is_number_unsigned() || value.get<uint64_t>() > most)
-        Refuse(line, std::string("has a '") + PlainText(name) +
-                         "' that is no whole number from 0 to " +
-                         std::to_string(most));
+    if (!value.is_number_unsigned() || value.get<uint64_t>() > max)
+        RejectLine(line, std::string("has a field '") + PlainText(name) +
+                             "' that is not an integer from 0 to " +
+                             std::to_string(max));
     return value.get<uint64_t>();
 }
 
-std::string TheText(size_t line, const char *name, const json &value)
+std::string ParseString(size_t line, const char *name, const json &value)
 {
     if (!value.is_string())
-        Refuse(line, std::string("has a '") + PlainText(name) +
-                         "' that is no string");
+        RejectLine(line, std::string("has a field '") + PlainText(name) +
+                             "' that is not a string");
     return PlainText(value.get<std::string>());
 }
 
@@ -126,48 +126,48 @@ struct Store {
     const char *name;
     const json &value;
 
-    void operator()(Whole member) const
+    void operator()(UnsignedField member) const
     {
         // The node's program chooses these values, so they may use all 64 bits.
-        const bool own =
+        const bool unrestricted =
             member == &TraceEvent::arg || member == &TraceEvent::timer ||
             member == &TraceEvent::operation || member == &TraceEvent::after_ms;
 
-        event.*member =
-            TheWhole(line, name, value, own ? UINT64_MAX : kWholeMost);
+        event.*member = ParseUnsigned(
+            line, name, value, unrestricted ? UINT64_MAX : kSafeIntegerMax);
     }
     void operator()(Integer member) const
     {
         if (!value.is_number_integer())
-            Refuse(line, std::string("has a '") + PlainText(name) +
-                             "' that is no integer");
+            RejectLine(line, std::string("has a field '") + PlainText(name) +
+                                 "' that is not an integer");
         // A -1 that was written as a uint64_t converts back to -1.
         event.*member = value.get<int64_t>();
     }
     void operator()(Text member) const
     {
-        event.*member = TheText(line, name, value);
+        event.*member = ParseString(line, name, value);
     }
     void operator()(Texts member) const
     {
         if (!value.is_array())
-            Refuse(line, std::string("has a '") + PlainText(name) +
-                             "' that is no list");
-        for (const json &one : value)
-            (event.*member).push_back(TheText(line, name, one));
+            RejectLine(line, std::string("has a field '") + PlainText(name) +
+                                 "' that is not an array");
+        for (const json &item : value)
+            (event.*member).push_back(ParseString(line, name, item));
     }
-    void operator()(Wholes member) const
+    void operator()(UnsignedListField member) const
     {
         if (!value.is_array())
-            Refuse(line, std::string("has a '") + PlainText(name) +
-                             "' that is no list");
-        for (const json &one : value)
-            (event.*member).push_back(TheWhole(line, name, one));
+            RejectLine(line, std::string("has a field '") + PlainText(name) +
+                                 "' that is not an array");
+        for (const json &item : value)
+            (event.*member).push_back(ParseUnsigned(line, name, item));
     }
 };
 
-void Take(TraceEvent &event, size_t line, const std::string &name,
-          const json &value)
+void SetEventField(TraceEvent &event, size_t line, const std::string &name,
+                   const json &value)
 {
     const auto member = Members().find(name);
 
@@ -183,73 +183,74 @@ void Take(TraceEvent &event, size_t line, const std::string &name,
         event.others.emplace_back(PlainText(name), PlainText(value.dump()));
 }
 
-TraceEvent TheEvent(size_t line, const json &object)
+TraceEvent ParseEvent(size_t line, const json &object)
 {
     TraceEvent event;
 
     for (const char *name : {"e", "t", "i"})
         if (!object.contains(name))
-            Refuse(line, std::string("lacks '") + name + "'");
-    event.kind = TheText(line, "e", object["e"]);
-    event.time_us = TheWhole(line, "t", object["t"]);
-    event.number = TheWhole(line, "i", object["i"]);
-    const auto demands = Demands().find(event.kind);
-    if (demands != Demands().end()) // unknown kinds require no fields
-        for (const char *name : demands->second)
+            RejectLine(line, std::string("lacks the field '") + name + "'");
+    event.kind = ParseString(line, "e", object["e"]);
+    event.time_us = ParseUnsigned(line, "t", object["t"]);
+    event.number = ParseUnsigned(line, "i", object["i"]);
+    const auto required = RequiredFields().find(event.kind);
+    if (required != RequiredFields().end()) // unknown kinds require no fields
+        for (const char *name : required->second)
             if (!object.contains(name))
-                Refuse(line, "is an event '" + event.kind + "' without '" +
-                                 name + "'");
+                RejectLine(line, "is an event of kind '" + event.kind +
+                                     "' without the field '" + name + "'");
     for (const auto &[name, value] : object.items())
-        Take(event, line, name, value);
+        SetEventField(event, line, name, value);
     if (event.kind == "send" && !event.label)
-        Refuse(line, "is a send whose 'kind' is no string");
+        RejectLine(line, "is a send event whose 'kind' is not a string");
     if ((event.kind == "timer" || event.kind == "fire") && !event.timer_kind)
-        Refuse(line, "is a timer whose 'kind' is no integer");
+        RejectLine(line, "is a timer event whose 'kind' is not an integer");
     return event;
 }
 
-TraceRun TheRun(const json &object)
+TraceRun ParseRunHeader(const json &object)
 {
     TraceRun run;
 
     if (!object.contains("trace") || object["trace"] != 1)
-        Refuse(1, "does not say \"trace\":1; is this file a trace?");
+        RejectLine(1, "does not contain \"trace\":1; is this file a trace?");
     for (const auto &[name, text] : {std::pair{"world", &run.world},
                                      {"test", &run.test},
                                      {"program", &run.program},
                                      {"lab", &run.lab},
                                      {"page", &run.page}})
         if (object.contains(name))
-            *text = TheText(1, name, object[name]);
-#define CONFIG_VALUE(name, least, most, usual, text)                           \
+            *text = ParseString(1, name, object[name]);
+#define CONFIG_VALUE(name, min, max, fallback, text)                           \
     if (object.contains(#name))                                                \
-        run.name = TheWhole(1, #name, object[#name]);
-#define CONFIG_VALUE_LAB4(name, least, most, usual, text)
+        run.name = ParseUnsigned(1, #name, object[#name]);
+#define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
     if (object.contains("seed"))
         run.seed = object["seed"].is_number_unsigned()
                        ? std::to_string(object["seed"].get<uint64_t>())
-                       : TheText(1, "seed", object["seed"]);
+                       : ParseString(1, "seed", object["seed"]);
     if (object.contains("case"))
-        run.case_number = TheWhole(1, "case", object["case"]);
+        run.case_number = ParseUnsigned(1, "case", object["case"]);
     if (object.contains("nodes")) {
         if (!object["nodes"].is_array())
-            Refuse(1, "has 'nodes' that are no list");
+            RejectLine(1, "has a field 'nodes' that is not an array");
         for (const json &node : object["nodes"])
-            run.nodes.push_back(TheWhole(1, "nodes", node));
+            run.nodes.push_back(ParseUnsigned(1, "nodes", node));
     }
     return run;
 }
 
-json TheObject(size_t line, const std::string &text)
+json ParseObject(size_t line, const std::string &text)
 {
     json object = json::parse(text, nullptr, false);
 
     if (object.is_discarded())
-        Refuse(line, "is no JSON: '" + PlainText(text.substr(0, 40)) +
-                         (text.size() > 40 ? "...'" : "'"));
+        RejectLine(line, "is not valid JSON: '" +
+                             PlainText(text.substr(0, 40)) +
+                             (text.size() > 40 ? "...'" : "'"));
     if (!object.is_object())
-        Refuse(line, "is JSON, but no object");
+        RejectLine(line, "is not a JSON object");
     return object;
 }
 
@@ -335,31 +336,31 @@ Trace ReadTrace(const std::string &jsonl)
         line++;
         if (text.empty() && at >= jsonl.size() && line > 1)
             break; // ignore a trailing empty line
-        const json object = TheObject(line, text);
+        const json object = ParseObject(line, text);
         if (line == 1) {
-            trace.run = TheRun(object);
+            trace.run = ParseRunHeader(object);
             continue;
         }
-        TraceEvent event = TheEvent(line, object);
+        TraceEvent event = ParseEvent(line, object);
         if (!trace.events.empty()) {
             const TraceEvent &last = trace.events.back();
 
             if (event.number <= last.number)
-                Refuse(line, "has number " + std::to_string(event.number) +
-                                 " after number " +
-                                 std::to_string(last.number) +
-                                 ", but 'i' must grow");
+                RejectLine(line, "has event number " +
+                                     std::to_string(event.number) + " after " +
+                                     std::to_string(last.number) +
+                                     ", but 'i' must increase");
             if (event.time_us < last.time_us)
-                Refuse(line, "goes back in time, from " +
-                                 std::to_string(last.time_us) + " to " +
-                                 std::to_string(event.time_us));
+                RejectLine(line, "goes back in time, from " +
+                                     std::to_string(last.time_us) + " to " +
+                                     std::to_string(event.time_us));
         }
         if (event.time_us % 100 != 0)
             trace.time_decimals = 3;
         trace.events.push_back(std::move(event));
     }
     if (line == 0)
-        Refuse(1, "is missing: the file is empty");
+        RejectLine(1, "is missing: the file is empty");
     return trace;
 }
 

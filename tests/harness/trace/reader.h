@@ -16,8 +16,8 @@ struct TraceRun {
     std::string world, test, seed, program, lab, page;
     std::optional<uint64_t> case_number;
     std::vector<uint64_t> nodes;
-#define CONFIG_VALUE(name, least, most, usual, text) uint64_t name = 0;
-#define CONFIG_VALUE_LAB4(name, least, most, usual, text)
+#define CONFIG_VALUE(name, min, max, fallback, text) uint64_t name = 0;
+#define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
 };
 

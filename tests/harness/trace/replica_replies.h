@@ -13,19 +13,19 @@ namespace judge
 {
 
 // The replies of one kind.
-struct ReplicaAnswers {
+struct ReplicaReplies {
     std::string label;  // such as "stored"
     std::string quorum; // "R", "W", or empty if no quorum applies
     // R, W, or the number of replicas that a write-back still had to reach. 0
     // if unknown.
-    uint64_t wanted = 0;
+    uint64_t required = 0;
     // The sender and version of each reply, such as "n1 (2.1)".
     std::vector<std::string> from;
     // The number of entries at the end of `from` that arrived after the write
     // phase had begun.
     size_t late = 0;
     // True if the replies are missing because no request was sent.
-    bool unasked = false;
+    bool not_requested = false;
     // The versions in the replies that carried one, as (counter, writer) pairs.
     std::vector<std::pair<uint64_t, uint64_t>> versions = {};
 };
@@ -34,22 +34,22 @@ struct ReplicaAnswers {
 // empty list if it never replied to the client. A kind that was required but
 // never received is included with an empty `from`. For a successful put, the
 // write quorum comes first.
-std::vector<ReplicaAnswers> ReplicaAnswersTo(const Trace &trace,
+std::vector<ReplicaReplies> ReplicaRepliesTo(const Trace &trace,
                                              const TraceLinks &links,
                                              const OperationLink &operation);
 
 // Formats the requirement, such as "W=2" or "1 more replica must store the
 // value". `required` must be non-zero.
-std::string WantedWords(const ReplicaAnswers &answers);
+std::string DescribeRequirement(const ReplicaReplies &replies);
 
 // Formats the senders, as in ": n1 (2.1), n2 (2.1), late: n3 (1.2)". Returns an
 // empty string if there are none.
-std::string WhoAnswered(const ReplicaAnswers &answers);
+std::string DescribeSenders(const ReplicaReplies &replies);
 
 // Summarises all replies, as in: "stored" from 2 nodes (W=2): n1, n2. Returns
 // an empty string if there is nothing to report. The trace viewer parses the
 // counts in this text (answerCounts in labs/trace/model.js).
-std::string ReplicaAnswerWords(const Trace &trace, const TraceLinks &links,
-                               const OperationLink &operation);
+std::string DescribeReplicaReplies(const Trace &trace, const TraceLinks &links,
+                                   const OperationLink &operation);
 
 } // namespace judge

@@ -44,8 +44,9 @@ std::string ShiViz(const std::string &jsonl)
 
     for (size_t i = 0; i < trace.events.size(); i++) {
         const EventLink &link = links.events[i];
-        const Words words = WordsOf(trace, links, i);
-        const std::string time = TimeWords(trace, trace.events[i].time_us);
+        const EventDescription description = DescribeEvent(trace, links, i);
+        const std::string time =
+            FormatTraceTime(trace, trace.events[i].time_us);
         VectorClock &clock = clocks[i];
 
         clock = latest[link.host];
@@ -55,8 +56,8 @@ std::string ShiViz(const std::string &jsonl)
         latest[link.host] = clock;
         out += link.host + " " + Json(clock) + " " +
                time.substr(0, time.find(' ')) + "ms #" +
-               std::to_string(trace.events[i].number) + "\n" + words.who +
-               ": " + words.what + "\n";
+               std::to_string(trace.events[i].number) + "\n" + description.who +
+               ": " + description.what + "\n";
     }
     return out;
 }

@@ -16,15 +16,15 @@ bool EndsWith(const std::string &text, const std::string &end)
 // Returns whether `store_key` belongs to the key of one of `ops`, or true if
 // `ops` is empty. Only the suffix is compared, because a program may add any
 // prefix to the keys that it stores.
-bool IsPlaceOf(const Trace &trace, const TraceLinks &links,
-               const std::set<uint64_t> &ops, const std::string &place)
+bool IsStoreKeyOf(const Trace &trace, const TraceLinks &links,
+                  const std::set<uint64_t> &ops, const std::string &store_key)
 {
     for (const uint64_t op : ops) {
         const auto found = links.operations.find(op);
 
         if (found != links.operations.end() &&
             found->second.invoke != kNoEvent &&
-            EndsWith(place, *trace.events[found->second.invoke].key))
+            EndsWith(store_key, *trace.events[found->second.invoke].key))
             return true;
     }
     return ops.empty();
@@ -39,10 +39,11 @@ std::set<size_t> FindDropped(const Trace &trace, const TraceLinks &links,
     for (size_t i = 0; i < trace.events.size(); i++) {
         const TraceEvent &event = trace.events[i];
 
-        if (event.kind == "delete" && IsPlaceOf(trace, links, ops, *event.key))
+        if (event.kind == "delete" &&
+            IsStoreKeyOf(trace, links, ops, *event.key))
             last[{*event.n, *event.key}] = i;
     }
-    for (const auto &[place, index] : last)
+    for (const auto &[store_key, index] : last)
         dropped.insert(index);
     return dropped;
 }
@@ -66,32 +67,34 @@ void FindMistaken(const Trace &trace, const TraceLinks &links, uint64_t op,
         if (event.n != invoke.n)
             continue;
         if (event.kind == "send" && link.op == op && event.operation &&
-            event.key && !IsAnswer(*event.label))
+            event.key && !IsReplyLabel(*event.label))
             numbers.insert(*event.operation);
         if (event.kind != "recv" || link.send == kNoEvent || link.op == op)
             continue;
-        const TraceEvent &answer = trace.events[link.send];
-        if (IsAnswer(*answer.label) && answer.operation &&
-            answer.key == invoke.key && numbers.count(*answer.operation) > 0)
-            mistaken->emplace(
-                i, ", which answers " +
-                       (link.op ? "op " + std::to_string(*link.op)
-                                : std::string("an earlier question")) +
-                       "; op " + std::to_string(op) + " has the same number, " +
-                       std::to_string(*answer.operation));
+        const TraceEvent &reply_message = trace.events[link.send];
+        if (IsReplyLabel(*reply_message.label) && reply_message.operation &&
+            reply_message.key == invoke.key &&
+            numbers.count(*reply_message.operation) > 0)
+            mistaken->emplace(i, ", a reply to " +
+                                     (link.op
+                                          ? "op " + std::to_string(*link.op)
+                                          : std::string("an earlier request")) +
+                                     "; op " + std::to_string(op) +
+                                     " uses the same number, " +
+                                     std::to_string(*reply_message.operation));
     }
 }
 
 } // namespace
 
-TraceDamage DamageIn(const Trace &trace, const TraceLinks &links,
-                     const std::set<uint64_t> &ops)
+SuspectEvents FindSuspectEvents(const Trace &trace, const TraceLinks &links,
+                                const std::set<uint64_t> &ops)
 {
-    TraceDamage damage = {FindDropped(trace, links, ops), {}};
+    SuspectEvents suspects = {FindDropped(trace, links, ops), {}};
 
     for (const uint64_t op : ops)
-        FindMistaken(trace, links, op, &damage.mistaken);
-    return damage;
+        FindMistaken(trace, links, op, &suspects.mistaken);
+    return suspects;
 }
 
 } // namespace judge

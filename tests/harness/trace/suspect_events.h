@@ -13,7 +13,7 @@
 namespace judge
 {
 
-struct TraceDamage {
+struct SuspectEvents {
     // The last deletion of each store key on each node. Limited to the keys of
     // the operations involved, if there are any.
     std::set<size_t> dropped;
@@ -23,7 +23,7 @@ struct TraceDamage {
     std::map<size_t, std::string> mistaken;
 };
 
-TraceDamage DamageIn(const Trace &trace, const TraceLinks &links,
-                     const std::set<uint64_t> &ops);
+SuspectEvents FindSuspectEvents(const Trace &trace, const TraceLinks &links,
+                                const std::set<uint64_t> &ops);
 
 } // namespace judge

@@ -31,7 +31,7 @@ const char *MarkOf(const std::string &kind)
     return mark == marks.end() ? "  " : mark->second;
 }
 
-bool IsFate(const TraceEvent &event)
+bool IsFaultOrRecovery(const TraceEvent &event)
 {
     return event.kind == "crash" || event.kind == "cut" ||
            event.kind == "join" || event.kind == "pause" ||
@@ -41,10 +41,10 @@ bool IsFate(const TraceEvent &event)
            event.kind == "full" || event.kind == "room" || event.kind == "fail";
 }
 
-class Story
+class NarrativeWriter
 {
   public:
-    Story(const Trace &trace, const NarrativeOptions &options)
+    NarrativeWriter(const Trace &trace, const NarrativeOptions &options)
         : trace_(trace), links_(LinkTrace(trace)), options_(options)
     {
         for (const size_t index : links_.violations)
@@ -52,24 +52,24 @@ class Story
                              trace.events[index].ops.end());
     }
 
-    std::string Tell()
+    std::string Render()
     {
         const std::vector<size_t> candidates = Candidates();
         const std::set<size_t> chosen = Choose(candidates);
-        size_t left_out = 0, first_out = kNoEvent, last_out = kNoEvent;
+        size_t omitted = 0, first_omitted = kNoEvent, last_omitted = kNoEvent;
 
         Head();
         for (const size_t index : candidates) {
             if (chosen.count(index) == 0) {
-                first_out = left_out++ == 0 ? index : first_out;
-                last_out = index;
+                first_omitted = omitted++ == 0 ? index : first_omitted;
+                last_omitted = index;
                 continue;
             }
-            Gap(left_out, first_out, last_out);
-            left_out = 0;
+            Gap(omitted, first_omitted, last_omitted);
+            omitted = 0;
             Line(index);
         }
-        Gap(left_out, first_out, last_out);
+        Gap(omitted, first_omitted, last_omitted);
         Tail();
         return out_;
     }
@@ -89,11 +89,11 @@ class Story
         for (size_t i = 0; i < trace_.events.size(); i++) {
             const TraceEvent &event = trace_.events[i];
             const EventLink &link = links_.events[i];
-            const bool about = link.key == options_.key ||
-                               event.key == options_.key || IsFate(event) ||
-                               event.kind == "violation";
+            const bool relevant =
+                link.key == options_.key || event.key == options_.key ||
+                IsFaultOrRecovery(event) || event.kind == "violation";
 
-            if (!options_.key || about)
+            if (!options_.key || relevant)
                 candidates.push_back(i);
         }
         return candidates;
@@ -106,9 +106,9 @@ class Story
     {
         std::set<size_t> chosen;
         std::vector<size_t> faults, rest;
-        const size_t most = options_.events_most;
+        const size_t limit = options_.max_events;
 
-        if (most == 0 || candidates.size() <= most)
+        if (limit == 0 || candidates.size() <= limit)
             return {candidates.begin(), candidates.end()};
         // Events after the violation cannot have caused it.
         const size_t last =
@@ -117,19 +117,19 @@ class Story
             if ((Involved(index) && index < last) ||
                 trace_.events[index].kind == "violation")
                 chosen.insert(index);
-            else if (IsFate(trace_.events[index]))
+            else if (IsFaultOrRecovery(trace_.events[index]))
                 faults.push_back(index);
-        size_t room = most - std::min(most, chosen.size());
+        size_t budget = limit - std::min(limit, chosen.size());
         // The most recent faults are the most relevant.
-        const size_t told = std::min(faults.size(), room / 3);
-        chosen.insert(faults.end() - static_cast<std::ptrdiff_t>(told),
+        const size_t fault_count = std::min(faults.size(), budget / 3);
+        chosen.insert(faults.end() - static_cast<std::ptrdiff_t>(fault_count),
                       faults.end());
-        room -= told;
+        budget -= fault_count;
         for (const size_t index : candidates)
             if (chosen.count(index) == 0)
                 rest.push_back(index);
-        const size_t head = std::min(rest.size(), room / 3);
-        const size_t tail = std::min(rest.size() - head, room - head);
+        const size_t head = std::min(rest.size(), budget / 3);
+        const size_t tail = std::min(rest.size() - head, budget - head);
         chosen.insert(rest.begin(),
                       rest.begin() + static_cast<std::ptrdiff_t>(head));
         chosen.insert(rest.end() - static_cast<std::ptrdiff_t>(tail),
@@ -144,67 +144,71 @@ class Story
 
     void Head()
     {
-        out_ += Paragraph("", TestWords(trace_.run));
-        out_ += Paragraph(
-            "", SetupWords(trace_.run) +
-                    (options_.key ? "; only the events of key " + *options_.key
-                                  : ""));
+        out_ += Paragraph("", DescribeTest(trace_.run));
+        out_ +=
+            Paragraph("", DescribeSetup(trace_.run) +
+                              (options_.key ? "; showing only events for key " +
+                                                  *options_.key
+                                            : ""));
         out_ += "\n";
     }
 
-    void Gap(size_t left_out, size_t first, size_t last)
+    void Gap(size_t omitted, size_t first, size_t last)
     {
-        if (left_out == 0)
+        if (omitted == 0)
             return;
-        out_ += Right("...", 9) + "  " + std::to_string(left_out) +
-                (left_out == 1 ? " event" : " events") + " left out (" +
+        out_ += Right("...", 9) + "  " + std::to_string(omitted) +
+                (omitted == 1 ? " event" : " events") + " omitted (" +
                 Number(trace_, first) +
-                (left_out == 1 ? "" : " to " + Number(trace_, last)) + ")\n";
-        told_handler_ = kNoEvent;
+                (omitted == 1 ? "" : " to " + Number(trace_, last)) + ")\n";
+        current_handler_ = kNoEvent;
     }
 
     void Line(size_t index)
     {
         const TraceEvent &event = trace_.events[index];
         const EventLink &link = links_.events[index];
-        const Words words = WordsOf(trace_, links_, index);
+        const EventDescription description =
+            DescribeEvent(trace_, links_, index);
         const std::string mark = std::string(MarkOf(event.kind)) +
                                  (Involved(index) ? "*" : " ") +
                                  Right(Number(trace_, index), 6);
         // Indent a handler's effects below it. A lost or duplicated message
         // does not interrupt the group.
         const bool follows =
-            link.handler != kNoEvent && link.handler == told_handler_;
+            link.handler != kNoEvent && link.handler == current_handler_;
 
         if (follows) {
             const bool send = event.kind == "send";
             const std::string to =
-                send ? words.who.substr(words.who.find("->")) : "";
+                send ? description.who.substr(description.who.find("->")) : "";
 
             out_ += Paragraph(
-                mark + Right(event.time_us == told_us_ ? "" : Time(event), 13) +
+                mark +
+                    Right(event.time_us == last_time_us_ ? "" : Time(event),
+                          13) +
                     std::string(2 + kWhoColumns + 2, ' ') + "  " +
                     (send ? Left(to, 6) + " " : ""),
-                words.what);
-            told_us_ = event.time_us;
+                description.what);
+            last_time_us_ = event.time_us;
             return;
         }
-        told_us_ = event.time_us;
+        last_time_us_ = event.time_us;
         if (event.kind == "violation") {
             out_ += Paragraph(mark + Right(Time(event), 13) + "  ",
                               "Broken rule: " + *event.rule);
             return; // the full explanation is printed at the end
         }
         out_ += Paragraph(mark + Right(Time(event), 13) + "  " +
-                              Left(words.who, kWhoColumns) + "  ",
-                          words.what);
+                              Left(description.who, kWhoColumns) + "  ",
+                          description.what);
         if (event.kind != "lose" && event.kind != "copy")
-            told_handler_ = link.handler != kNoEvent ? link.handler : index;
+            current_handler_ = link.handler != kNoEvent ? link.handler : index;
     }
 
     std::string Time(const TraceEvent &event) const
     {
-        return TimeWords(trace_, event.time_us);
+        return FormatTraceTime(trace_, event.time_us);
     }
 
     void Tail()
@@ -223,9 +227,9 @@ class Story
                 Operation(op);
         }
         if (links_.violations.empty())
-            out_ += "\nNothing is marked as broken.\n";
+            out_ += "\nThe trace contains no violations.\n";
         if (!involved_.empty())
-            out_ += "Lines with * belong to these operations.\n";
+            out_ += "Lines marked * belong to these operations.\n";
         if (!trace_.run.page.empty())
             out_ += "The rule is explained in " + trace_.run.page + "\n";
     }
@@ -243,22 +247,23 @@ class Story
         const OperationLink &operation = found->second;
         const TraceEvent &invoke = trace_.events[operation.invoke];
         const std::string range =
-            Number(trace_, operation.invoke) + " to " +
-            (operation.end == kNoEvent ? "no end"
-                                       : Number(trace_, operation.end));
-        const std::string answers =
-            ReplicaAnswerWords(trace_, links_, operation);
+            Number(trace_, operation.invoke) +
+            (operation.end == kNoEvent
+                 ? " onwards"
+                 : " to " + Number(trace_, operation.end));
+        const std::string replies =
+            DescribeReplicaReplies(trace_, links_, operation);
 
         out_ += Paragraph(first + Left(range, 14) + "  ",
-                          WordsOf(trace_, links_, operation.invoke).who +
+                          DescribeEvent(trace_, links_, operation.invoke).who +
                               " through " + NodeName(*invoke.n) + ": " +
-                              OperationWords(trace_, operation) + " -> " +
-                              OutcomeWords(trace_, operation));
-        if (!answers.empty())
+                              DescribeClientOp(trace_, operation) + " -> " +
+                              DescribeOutcome(trace_, operation));
+        if (!replies.empty())
             out_ += Paragraph(std::string(28, ' '),
-                              "when it answered (" +
+                              "when the coordinator replied (" +
                                   Number(trace_, operation.reply) +
-                                  ") it had " + answers);
+                                  "), it had received " + replies);
     }
 
     const Trace &trace_;
@@ -266,8 +271,8 @@ class Story
     const NarrativeOptions &options_;
     std::set<uint64_t> involved_;
     // The handler whose effects are currently being printed.
-    size_t told_handler_ = kNoEvent;
-    uint64_t told_us_ = 0;
+    size_t current_handler_ = kNoEvent;
+    uint64_t last_time_us_ = 0;
     std::string out_;
 };
 
@@ -277,7 +282,7 @@ std::string Narrative(const std::string &jsonl, const NarrativeOptions &options)
 {
     const Trace trace = ReadTrace(jsonl);
 
-    return Story(trace, options).Tell();
+    return NarrativeWriter(trace, options).Render();
 }
 
 } // namespace judge

@@ -12,7 +12,7 @@ struct NarrativeOptions {
     // The maximum number of events to print, or 0 for no limit. The start and
     // end of the run are preferred. Events of the operations involved in a
     // violation are always printed, even if they exceed the limit.
-    size_t events_most = 0;
+    size_t max_events = 0;
     // If set, prints only faults, violations and the events for this key. The
     // key must be escaped as in the trace.
     std::optional<std::string> key;

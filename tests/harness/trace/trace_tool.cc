@@ -30,7 +30,7 @@ struct Usage : std::runtime_error {
 };
 
 struct Command {
-    std::string what, in, out;
+    std::string format, in, out;
     std::string folder = "labs/trace", root;
     NarrativeOptions narrative;
 };
@@ -38,11 +38,11 @@ struct Command {
 bool Flag(const std::string &argument, const std::string &name,
           std::string *value)
 {
-    const std::string begin = "--" + name + "=";
+    const std::string prefix = "--" + name + "=";
 
-    if (argument.compare(0, begin.size(), begin) != 0)
+    if (argument.compare(0, prefix.size(), prefix) != 0)
         return false;
-    *value = argument.substr(begin.size());
+    *value = argument.substr(prefix.size());
     return true;
 }
 
@@ -50,8 +50,7 @@ size_t Count(const std::string &text)
 {
     if (text.empty() || text.size() > 9 ||
         text.find_first_not_of("0123456789") != std::string::npos)
-        throw Usage("--most needs a whole number below a thousand million, "
-                    "not '" +
+        throw Usage("--most must be an integer from 0 to 999999999, not '" +
                     text + "'");
     return std::stoul(text);
 }
@@ -59,7 +58,7 @@ size_t Count(const std::string &text)
 Command Parse(const std::vector<std::string> &arguments)
 {
     Command command;
-    std::vector<std::string> names;
+    std::vector<std::string> positional;
     std::string value;
 
     for (const std::string &argument : arguments)
@@ -68,23 +67,23 @@ Command Parse(const std::vector<std::string> &arguments)
         else if (Flag(argument, "root", &value))
             command.root = value;
         else if (Flag(argument, "most", &value))
-            command.narrative.events_most = Count(value);
+            command.narrative.max_events = Count(value);
         else if (Flag(argument, "key", &value))
             command.narrative.key = value;
         else if (argument.compare(0, 2, "--") == 0)
-            throw Usage("there is no option " + argument);
+            throw Usage("unknown option " + argument);
         else
-            names.push_back(argument);
-    if (names.size() != 3)
-        throw Usage("three names are needed: what to make, the trace, and the "
-                    "file to write");
-    command.what = names[0];
-    command.in = names[1];
-    command.out = names[2];
-    if (command.what != "page" && command.what != "narrative" &&
-        command.what != "shiviz")
-        throw Usage("'" + command.what +
-                    "' cannot be made; choose page, narrative or shiviz");
+            positional.push_back(argument);
+    if (positional.size() != 3)
+        throw Usage("expected three arguments: the output format, the input "
+                    "trace and the output file");
+    command.format = positional[0];
+    command.in = positional[1];
+    command.out = positional[2];
+    if (command.format != "page" && command.format != "narrative" &&
+        command.format != "shiviz")
+        throw Usage("unknown format '" + command.format +
+                    "'; choose page, narrative or shiviz");
     return command;
 }
 
@@ -99,7 +98,7 @@ std::string Read(const std::string &path)
     std::ifstream file(path, std::ios::binary);
     if (!file || !(text << file.rdbuf()))
         throw std::runtime_error(
-            path + " cannot be read, or is empty" +
+            path + " is unreadable or empty" +
             (errno != 0 ? std::string(": ") + std::strerror(errno) : ""));
     return text.str();
 }
@@ -109,24 +108,24 @@ void Write(const std::string &path, const std::string &text)
     if (path == "-") {
         std::cout << text << std::flush;
         if (!std::cout)
-            throw std::runtime_error("standard output cannot be written");
+            throw std::runtime_error("cannot write to standard output");
         return;
     }
     std::ofstream file(path, std::ios::binary);
     file << text << std::flush;
     if (!file)
-        throw std::runtime_error(path +
-                                 " cannot be written: " + std::strerror(errno));
+        throw std::runtime_error("cannot write " + path + ": " +
+                                 std::strerror(errno));
 }
 
-std::string Make(const Command &command)
+std::string Convert(const Command &command)
 {
     const std::string jsonl = Read(command.in);
 
     try {
-        if (command.what == "page")
+        if (command.format == "page")
             return TracePage(jsonl, command.folder, command.root);
-        if (command.what == "narrative")
+        if (command.format == "narrative")
             return Narrative(jsonl, command.narrative);
         return ShiViz(jsonl);
     } catch (const std::runtime_error &error) {
@@ -139,7 +138,7 @@ int Main(const std::vector<std::string> &arguments)
     try {
         const Command command = Parse(arguments);
 
-        Write(command.out, Make(command));
+        Write(command.out, Convert(command));
         return 0;
     } catch (const Usage &error) {
         std::cerr << "trace-tool: " << error.what()

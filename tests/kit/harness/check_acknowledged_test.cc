@@ -13,7 +13,7 @@ namespace
 using Verdict = Finding::Verdict;
 using Ids = std::vector<int>;
 
-TEST(Acknowledged, LooksOnlyAtTheEnd)
+TEST(Acknowledged, ChecksOnlyFinalReads)
 {
     // The history is not regular, but its final read is correct.
     EXPECT_EQ(AcknowledgedSurvive({Put(1, "a", 1, 2), Get(2, {}, 3, 4),
@@ -39,7 +39,7 @@ TEST(Acknowledged, LetsAConcurrentOrUnansweredPutBeTheLast)
     EXPECT_EQ(AcknowledgedSurvive(history).verdict, Verdict::Broken);
 }
 
-TEST(Acknowledged, DemandsNothingWhereNothingWasAcknowledged)
+TEST(Acknowledged, HoldsWithoutAcknowledgedPuts)
 {
     EXPECT_EQ(AcknowledgedSurvive({Put(1, "a", 1, kNever)}).verdict,
               Verdict::Holds);
@@ -49,26 +49,27 @@ TEST(Acknowledged, DemandsNothingWhereNothingWasAcknowledged)
     EXPECT_EQ(AcknowledgedSurvive({}).verdict, Verdict::Holds);
 }
 
-TEST(Acknowledged, TellsOfALostWrite)
+TEST(Acknowledged, ReportsALostWrite)
 {
     const Finding finding =
         AcknowledgedSurvive({Put(1, "a", 1, 2), Put(2, "b", 3, 4),
                              Get(3, "a", 5, 6), Get(4, "a", 7, 8)});
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
-    EXPECT_EQ(finding.rule, "what was acknowledged is still there in the end");
+    EXPECT_EQ(finding.rule,
+              "every acknowledged write is durable until it is overwritten");
     EXPECT_EQ(finding.text,
               "op 2 (put x \"b\") by client 1 at n1 was acknowledged at #4, "
-              "and op 3 (get x) by client 2 at n2, asked later, at #5, did not "
-              "see it. op 3 returned \"a\" at #6, the value of op 1 (put x "
-              "\"a\"), acknowledged at #2, which op 2 had replaced. No put of "
-              "that key began or was acknowledged any more");
+              "and op 3 (get x) by client 2 at n2, invoked later at #5, did "
+              "not see it. op 3 returned \"a\" at #6, the value of op 1 (put x "
+              "\"a\"), which was acknowledged at #2 and then overwritten by op "
+              "2. No later put of that key was invoked or acknowledged");
     EXPECT_EQ(finding.operations, (Ids{3, 2, 1}));
     EXPECT_EQ(finding.at, 6u);
     EXPECT_EQ(finding.pattern, "lost write");
 }
 
-TEST(Acknowledged, IsUndecidedWhenNobodyLooked)
+TEST(Acknowledged, IsUndecidedWithoutAFinalRead)
 {
     const Finding finding = AcknowledgedSurvive(
         {Put(1, "a", 1, 2), Get(2, "a", 3, 5), Put(3, "b", 4, 6),
@@ -78,9 +79,8 @@ TEST(Acknowledged, IsUndecidedWhenNobodyLooked)
     EXPECT_EQ(finding.verdict, Verdict::Undecided);
     EXPECT_EQ(
         finding.text,
-        "puts of 1 key (\"x\") were acknowledged, but no get succeeded "
-        "that began after the last of them: let the run end with a get of "
-        "each key");
+        "puts of 1 key (\"x\") were acknowledged, but no get that was invoked "
+        "after the last put succeeded; end the run with a get of each key");
 }
 
 } // namespace

@@ -21,19 +21,19 @@ using Values = std::vector<std::string>;
 Operation PutAfter(int id, const std::string &value, int context_of,
                    uint64_t invoked, uint64_t returned, int code = 0)
 {
-    Operation made = Put(id, value, invoked, returned, code);
+    Operation operation = Put(id, value, invoked, returned, code);
 
-    made.context_of = context_of;
-    return made;
+    operation.context_of = context_of;
+    return operation;
 }
 
 Operation GetAll(int id, const Values &values, uint64_t invoked,
                  uint64_t returned)
 {
-    Operation made = Get(id, std::nullopt, invoked, returned);
+    Operation operation = Get(id, std::nullopt, invoked, returned);
 
-    made.values = values;
-    return made;
+    operation.values = values;
+    return operation;
 }
 
 Finding Check(const History &history, uint64_t sees_all_from = 0)
@@ -43,7 +43,7 @@ Finding Check(const History &history, uint64_t sees_all_from = 0)
 
 // ---- Hand-written histories ----
 
-TEST(Causal, KeepsWhatNoClientHadRead)
+TEST(Causal, AcceptsConcurrentSiblings)
 {
     // Two clients read "a" and write concurrently. Both values remain until a
     // client reads and replaces them.
@@ -58,30 +58,29 @@ TEST(Causal, KeepsWhatNoClientHadRead)
     EXPECT_EQ(Check(history).verdict, Verdict::Holds) << Check(history).text;
 }
 
-TEST(Causal, TellsOfTheWriteThatOneCoordinatorLoses)
+TEST(Causal, ReportsAConcurrentWriteThatWasLost)
 {
     const Finding finding =
         Check({Put(1, "a", 1, 2), Get(2, "a", 3, 4), PutAfter(3, "b", 2, 5, 6),
                PutAfter(4, "c", 2, 7, 8), Get(5, "c", 9, 10)});
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
-    EXPECT_EQ(finding.rule,
-              "what was acknowledged is returned, or was replaced by a put "
-              "whose client had read it");
+    EXPECT_EQ(finding.rule, "a get returns every acknowledged value, unless a "
+                            "client has read that value and replaced it");
     EXPECT_EQ(finding.text,
               "op 3 (put x \"b\") by client 1 at n1 was acknowledged at #6, "
-              "and op 5 (get x) by client 2 at n2, asked later, at #9, "
-              "returned \"c\" at #10: neither \"b\" nor a value whose client "
-              "had read it. op 3 (put x \"b\") carried the context of op 2, "
-              "which had returned \"a\". op 4 (put x \"c\") carried the "
-              "context of op 2, which had returned \"a\"");
+              "and op 5 (get x) by client 2 at n2, invoked later at #9, "
+              "returned \"c\" at #10. The result contains neither \"b\" nor a "
+              "value that descends from it. op 3 (put x \"b\") carried the "
+              "context of op 2, which had returned \"a\". op 4 (put x \"c\") "
+              "carried the context of op 2, which had returned \"a\"");
     EXPECT_EQ(finding.operations, (Ids{5, 3, 4, 2}));
     EXPECT_EQ(finding.missing, 3);
     EXPECT_EQ(finding.at, 10u);
     EXPECT_EQ(finding.pattern, "lost write");
 }
 
-TEST(Causal, SaysWhichValuesStandForAPut)
+TEST(Causal, ListsTheDescendantsOfAPut)
 {
     // "b" descends from "a", and "d" from both "b" and "c". "e" has no
     // ancestors.
@@ -100,7 +99,7 @@ TEST(Causal, SaysWhichValuesStandForAPut)
     EXPECT_EQ(StandingFor(history, history[6]), (std::set<std::string>{"e"}));
 }
 
-TEST(Causal, TellsAStaleReadFromALoss)
+TEST(Causal, DistinguishesStaleReadsFromLostWrites)
 {
     const Finding finding =
         Check({Put(1, "a", 1, 2), GetAll(2, {}, 3, 4), Get(3, "a", 5, 6)});
@@ -109,7 +108,7 @@ TEST(Causal, TellsAStaleReadFromALoss)
     EXPECT_EQ(finding.at, 4u);
 }
 
-TEST(Causal, TellsOfAValueThatIsKeptTooLong)
+TEST(Causal, ReportsAValueThatIsKeptTooLong)
 {
     // "d" descends from "c", which descends from "a".
     const Finding finding =
@@ -118,8 +117,9 @@ TEST(Causal, TellsOfAValueThatIsKeptTooLong)
                GetAll(6, {"d", "a"}, 11, 12)});
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
-    EXPECT_EQ(finding.rule,
-              "a get leaves out what another of its values replaces");
+    EXPECT_EQ(
+        finding.rule,
+        "a get never returns both a value and the value that replaced it");
     EXPECT_EQ(finding.text,
               "op 6 (get x) by client 2 at n2 returned \"d\" and \"a\" at #12, "
               "but \"d\" replaces \"a\": op 5 (put x \"d\") carried the "
@@ -129,20 +129,21 @@ TEST(Causal, TellsOfAValueThatIsKeptTooLong)
     EXPECT_EQ(finding.pattern, "kept too long");
 }
 
-TEST(Causal, TellsOfAPutThatBecameTwo)
+TEST(Causal, ReportsADuplicatedPut)
 {
     const Finding finding =
         Check({Put(1, "a", 1, 2), GetAll(2, {"a", "a"}, 3, 4)});
 
-    EXPECT_EQ(finding.rule, "a put is one write, however often it is sent");
+    EXPECT_EQ(finding.rule,
+              "a put takes effect at most once, even if it is retransmitted");
     EXPECT_EQ(finding.text,
               "op 2 (get x) by client 2 at n2 returned \"a\" and \"a\" at #4: "
-              "\"a\" is there more than once, but op 1 (put x \"a\") by client "
-              "1 at n1 is the only put of it");
+              "\"a\" appears more than once, but op 1 (put x \"a\") by client "
+              "1 at n1 was the only put of that value");
     EXPECT_EQ(finding.pattern, "doubled write");
 }
 
-TEST(Causal, TellsOfWhatNobodyPut)
+TEST(Causal, ReportsInventedValues)
 {
     EXPECT_EQ(Check({Get(1, "a", 1, 2)}).pattern, "invented value");
     EXPECT_EQ(Check({Get(1, "a", 1, 2), Put(2, "a", 3, 4)}).pattern,
@@ -177,23 +178,23 @@ TEST(Causal, LetsGetsBeStaleUntilTheReplicasAgree)
     EXPECT_EQ(Check(history, kNever).verdict, Verdict::Holds);
 }
 
-TEST(Causal, IsUndecidedWhenNobodyLooked)
+TEST(Causal, IsUndecidedWithoutAFinalRead)
 {
     const Finding finding = Check(
         {Put(1, "a", 1, 2), Get(2, "a", 3, 4), Of(Put(3, "b", 5, 6), "y")}, 3);
 
     EXPECT_EQ(finding.verdict, Verdict::Undecided);
     EXPECT_EQ(finding.text,
-              "puts of 1 key (\"y\") were acknowledged, but no get succeeded "
-              "that had to see them: let the run end with a get of each key");
+              "puts of 1 key (\"y\") were acknowledged, but no successful get "
+              "was required to see them; end the run with a get of each key");
 }
 
-TEST(Causal, TakesTheBreachThatShowsFirst)
+TEST(Causal, ReportsTheEarliestViolation)
 {
     EXPECT_EQ(Check({Get(1, "a", 5, 6), Of(Get(2, "b", 1, 2), "y")}).at, 2u);
 }
 
-TEST(Causal, RefusesAHistoryThatCannotBe)
+TEST(Causal, RejectsInvalidHistories)
 {
     EXPECT_THROW(Check({Put(1, "a", 1, 2), Put(2, "a", 3, 4)}), InfraError);
     EXPECT_THROW(Check({PutAfter(1, "a", 7, 1, 2)}), InfraError);
@@ -222,8 +223,8 @@ void AddRead(const History &history, const std::string &value,
 
 // Returns whether the get's result is legal, by trying every subset of the
 // puts.
-bool IsLegalByForce(const History &history, const Operation &get,
-                    uint64_t sees_all_from)
+bool IsLegalByBruteForce(const History &history, const Operation &get,
+                         uint64_t sees_all_from)
 {
     std::vector<const Operation *> puts;
     Values returned = get.values;
@@ -254,14 +255,15 @@ bool IsLegalByForce(const History &history, const Operation &get,
 }
 
 // Returns the position of the first illegal get, or 0 if all gets are legal.
-uint64_t FirstBreakByForce(const History &history, uint64_t sees_all_from)
+uint64_t FirstViolationByBruteForce(const History &history,
+                                    uint64_t sees_all_from)
 {
     uint64_t first = 0;
 
     for (const Operation &it : history)
         if (!it.is_put && Succeeded(it) &&
             (first == 0 || it.returned < first) &&
-            !IsLegalByForce(history, it, sees_all_from))
+            !IsLegalByBruteForce(history, it, sees_all_from))
             first = it.returned;
     return first;
 }
@@ -286,13 +288,13 @@ History DrawSiblings(Choices &choices)
     for (size_t i = 0; i < count; i++) {
         const auto [from, to] =
             std::minmax(positions[2 * i], positions[2 * i + 1]);
-        const uint64_t fate = choices.Choose(8);
+        const uint64_t outcome = choices.Choose(8);
         const int id = static_cast<int>(i);
 
         if (choices.Choose(2) == 0) {
             history.push_back(Put(id, std::string(1, value++), from,
-                                  fate == 6 ? kNever : to,
-                                  fate == 7 ? DYN_EUNAVAILABLE : DYN_OK));
+                                  outcome == 6 ? kNever : to,
+                                  outcome == 7 ? DYN_EUNAVAILABLE : DYN_OK));
             std::vector<int> contexts;
             for (const Operation &it : history)
                 if (!it.is_put && Succeeded(it) && it.returned < from)
@@ -313,7 +315,7 @@ History DrawSiblings(Choices &choices)
     return history;
 }
 
-TEST(Causal, AgreesWithEverySetOfPuts)
+TEST(Causal, AgreesWithBruteForce)
 {
     Choices choices(20071014);
     int broken = 0;
@@ -324,7 +326,7 @@ TEST(Causal, AgreesWithEverySetOfPuts)
         const uint64_t from =
             std::vector<uint64_t>{0, 0, 9, kNever}[choices.Choose(4)];
         const Finding finding = Check(history, from);
-        const uint64_t first = FirstBreakByForce(history, from);
+        const uint64_t first = FirstViolationByBruteForce(history, from);
 
         ASSERT_EQ(finding.verdict == Verdict::Broken, first != 0)
             << "history " << round << " " << finding.text;
@@ -362,7 +364,7 @@ class SiblingStore
                 const Step step = steps_[at];
 
                 steps_.erase(steps_.begin() + at);
-                Take(step);
+                Execute(step);
             }
         }
         return history_;
@@ -405,7 +407,7 @@ class SiblingStore
                                   : Get(id, std::nullopt, now_, kNever));
         now_++;
         versions_.push_back({id, choices_.Choose(3), {}});
-        answers_.push_back(0);
+        reply_counts_.push_back(0);
         results_.emplace_back();
         if (is_put && !seen.empty() && choices_.Choose(4) > 0) {
             // Use the context of one of the three most recent gets.
@@ -422,13 +424,14 @@ class SiblingStore
             steps_.push_back({number, replica});
     }
 
-    void Take(const Step &step)
+    void Execute(const Step &step)
     {
         Operation &operation = history_[step.operation];
         std::vector<Version> &held = replicas_[step.replica];
         Version &version = versions_[step.operation];
 
-        if (operation.is_put && answers_[step.operation] == 0 && one_entry_)
+        if (operation.is_put && reply_counts_[step.operation] == 0 &&
+            one_entry_)
             for (const Version &it : held)
                 if (it.coordinator == version.coordinator)
                     version.past.insert(it.put);
@@ -437,7 +440,7 @@ class SiblingStore
         else if (operation.returned == kNever)
             for (const Version &it : held)
                 Add(&results_[step.operation], it);
-        if (++answers_[step.operation] != 2)
+        if (++reply_counts_[step.operation] != 2)
             return;
         operation.returned = now_++;
         if (!operation.is_put)
@@ -454,7 +457,7 @@ class SiblingStore
     const bool one_entry_;
     History history_;
     std::vector<Version> versions_; // indexed by operation
-    std::vector<int> answers_;
+    std::vector<int> reply_counts_;
     std::vector<std::vector<Version>> results_; // the result of each get
     std::vector<Step> steps_;
     std::vector<Version> replicas_[3];
@@ -473,7 +476,7 @@ TEST(Causal, HoldsForAStoreThatLosesNothing)
     }
 }
 
-TEST(Causal, FindsWhatOneEntryACoordinatorLoses)
+TEST(Causal, DetectsWritesLostByPerCoordinatorClocks)
 {
     Choices choices(2007);
     std::set<std::string> patterns;

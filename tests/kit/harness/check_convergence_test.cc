@@ -12,7 +12,7 @@ namespace
 using Verdict = Finding::Verdict;
 using Stores = std::map<uint32_t, Content>;
 
-TEST(Converged, HoldsWhenReplicasAreAlike)
+TEST(Converged, HoldsWhenReplicasAgree)
 {
     const Stores stores = {{1, {{"a", "1"}, {"own", "x"}}},
                            {2, {{"a", "1"}, {"b", ""}}},
@@ -37,15 +37,15 @@ TEST(Converged, NamesKeyNodesAndValues)
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
     EXPECT_EQ(finding.rule,
-              "when all is calm, all replicas of a key hold the same");
-    EXPECT_EQ(finding.text, "Key \"a\": n4 does not hold it, n1 and n3 hold "
+              "all replicas of a key converge once the faults have ended");
+    EXPECT_EQ(finding.text, "Key \"a\": n4 has no copy, n1 and n3 hold "
                             "\"new\\x0a\", n2 holds \"old\"");
 }
 
-TEST(Converged, TellsAnEmptyValueFromNone)
+TEST(Converged, DistinguishesEmptyFromMissing)
 {
     EXPECT_EQ(Converged({{1, {{"a", ""}}}, {2, {}}}, {{"a", {1, 2}}}).text,
-              "Key \"a\": n2 does not hold it, n1 holds \"\"");
+              "Key \"a\": n2 has no copy, n1 holds \"\"");
 }
 
 TEST(Converged, CountsTheOtherKeys)
@@ -60,8 +60,8 @@ TEST(Converged, CountsTheOtherKeys)
     EXPECT_EQ(Converged({{1, {{"a", "1"}, {"b", "1"}}}, {2, {}}},
                         {{"a", {1, 2}}, {"b", {1, 2}}})
                   .text,
-              "Key \"a\": n2 does not hold it, n1 holds \"1\"; 1 other key "
-              "differs too: \"b\"");
+              "Key \"a\": n2 has no copy, n1 holds \"1\"; 1 other key differs "
+              "too: \"b\"");
 }
 
 TEST(Converged, SaysWhereLongValuesDiffer)
@@ -81,8 +81,8 @@ TEST(Converged, IsUndecidedWithoutAReplicasStore)
     const Finding finding = Converged({{1, {{"a", "1"}}}}, {{"a", {1, 7}}});
 
     EXPECT_EQ(finding.verdict, Verdict::Undecided);
-    EXPECT_EQ(finding.text, "Key \"a\": what its replica n7 holds is not "
-                            "known; its store has to be given");
+    EXPECT_EQ(finding.text, "Key \"a\": the contents of replica n7 are "
+                            "unknown; pass that node's store to the checker");
     // A known difference is reported even if another replica's store is
     // missing.
     EXPECT_EQ(

@@ -20,14 +20,14 @@ struct Client {
 class Registers
 {
   public:
-    Registers(Choices &choices, const RealRegister &what)
-        : choices_(choices), what_(what), clients_(what.clients)
+    Registers(Choices &choices, const RealRegister &config)
+        : choices_(choices), config_(config), clients_(config.clients)
     {
     }
 
     History Draw()
     {
-        while (Busy() || history_.size() < size_t(what_.operations))
+        while (Busy() || history_.size() < size_t(config_.operations))
             Step();
         return history_;
     }
@@ -50,7 +50,7 @@ class Registers
             TakeEffect(late_[at]);
             late_.erase(late_.begin() + static_cast<ptrdiff_t>(at));
         } else if (client.operation == SIZE_MAX) {
-            if (history_.size() < size_t(what_.operations))
+            if (history_.size() < size_t(config_.operations))
                 Invoke(client, number);
         } else if (!client.took_effect) {
             TakeEffect(client.operation);
@@ -66,14 +66,14 @@ class Registers
         const int id = static_cast<int>(history_.size());
         const std::string value = "v" + std::to_string(id);
         const bool put = choices_.Choose(2) == 0;
-        Operation made =
+        Operation operation =
             put ? Put(id, value, now_++, kNever) : Get(id, {}, now_++, kNever);
 
-        made.client = number;
-        made.key = "k" + std::to_string(choices_.Choose(what_.keys));
+        operation.client = number;
+        operation.key = "k" + std::to_string(choices_.Choose(config_.keys));
         client = {history_.size(), false};
-        history_.push_back(made);
-        if (!put || choices_.Choose(100) >= uint64_t(what_.unknown))
+        history_.push_back(operation);
+        if (!put || choices_.Choose(100) >= uint64_t(config_.unknown))
             return;
         // Give the put an unknown outcome. Half of these puts fail immediately,
         // and the rest never return.
@@ -96,7 +96,7 @@ class Registers
     }
 
     Choices &choices_;
-    RealRegister what_;
+    RealRegister config_;
     std::vector<Client> clients_;
     History history_;
     std::map<std::string, std::vector<std::string>> content_;
@@ -106,10 +106,10 @@ class Registers
 
 // ---- Brute-force search over all orders ----
 
-class Force
+class BruteForceSearch
 {
   public:
-    explicit Force(const History &history)
+    explicit BruteForceSearch(const History &history)
     {
         for (const Operation &it : history)
             if (it.is_put || (it.returned != kNever && it.code == DYN_OK))
@@ -173,15 +173,15 @@ class Force
 
 } // namespace
 
-History DrawReal(Choices &choices, const RealRegister &what)
+History DrawReal(Choices &choices, const RealRegister &config)
 {
-    return Registers(choices, what).Draw();
+    return Registers(choices, config).Draw();
 }
 
-History DrawAny(Choices &choices, int operations_most)
+History DrawAny(Choices &choices, int max_operations)
 {
     const char *const values[] = {"a", "b", "c"};
-    const size_t count = 1 + choices.Choose(operations_most);
+    const size_t count = 1 + choices.Choose(max_operations);
     const bool two_keys = choices.Choose(3) == 0;
     std::vector<uint64_t> positions(2 * count);
     History history;
@@ -193,9 +193,9 @@ History DrawAny(Choices &choices, int operations_most)
     for (size_t i = 0; i < count; i++) {
         const auto [from, to] =
             std::minmax(positions[2 * i], positions[2 * i + 1]);
-        const uint64_t fate = choices.Choose(8);
-        const uint64_t end = fate == 6 ? kNever : to;
-        const int code = fate == 7 ? DYN_EUNAVAILABLE : DYN_OK;
+        const uint64_t outcome = choices.Choose(8);
+        const uint64_t end = outcome == 6 ? kNever : to;
+        const int code = outcome == 7 ? DYN_EUNAVAILABLE : DYN_OK;
         const int id = static_cast<int>(i);
         const uint64_t value = choices.Choose(4);
 
@@ -211,9 +211,9 @@ History DrawAny(Choices &choices, int operations_most)
     return history;
 }
 
-bool HasOrderByForce(const History &history)
+bool HasOrderByBruteForce(const History &history)
 {
-    return Force(history).Try();
+    return BruteForceSearch(history).Try();
 }
 
 } // namespace judge

@@ -15,18 +15,18 @@ namespace judge
 inline Operation Put(int id, const std::string &value, uint64_t invoked,
                      uint64_t returned, int code = 0)
 {
-    Operation made;
+    Operation operation;
 
-    made.id = id;
-    made.client = 1;
-    made.is_put = true;
-    made.key = "x";
-    made.value = value;
-    made.invoked = invoked;
-    made.returned = returned;
-    made.code = code;
-    made.node = 1;
-    return made;
+    operation.id = id;
+    operation.client = 1;
+    operation.is_put = true;
+    operation.key = "x";
+    operation.value = value;
+    operation.invoked = invoked;
+    operation.returned = returned;
+    operation.code = code;
+    operation.node = 1;
+    return operation;
 }
 
 // Returns a get of key "x" by client 2 at node 2. If `value` is unset, the get
@@ -34,18 +34,18 @@ inline Operation Put(int id, const std::string &value, uint64_t invoked,
 inline Operation Get(int id, const std::optional<std::string> &value,
                      uint64_t invoked, uint64_t returned, int code = 0)
 {
-    Operation made;
+    Operation operation;
 
-    made.id = id;
-    made.client = 2;
-    made.key = "x";
+    operation.id = id;
+    operation.client = 2;
+    operation.key = "x";
     if (value)
-        made.values = {*value};
-    made.invoked = invoked;
-    made.returned = returned;
-    made.code = code;
-    made.node = 2;
-    return made;
+        operation.values = {*value};
+    operation.invoked = invoked;
+    operation.returned = returned;
+    operation.code = code;
+    operation.node = 2;
+    return operation;
 }
 
 inline Operation Of(Operation operation, const std::string &key)
@@ -61,14 +61,14 @@ struct RealRegister {
     int operations = 60, clients = 5, keys = 1;
     int unknown = 0; // percentage of puts with an unknown outcome
 };
-History DrawReal(Choices &choices, const RealRegister &what);
+History DrawReal(Choices &choices, const RealRegister &config);
 
 // Generates a short, arbitrary history, which may contain repeated values,
 // invented values, errors and missing replies.
-History DrawAny(Choices &choices, int operations_most);
+History DrawAny(Choices &choices, int max_operations);
 
 // Returns whether the whole history is linearizable, by trying every order of
 // its operations.
-bool HasOrderByForce(const History &history);
+bool HasOrderByBruteForce(const History &history);
 
 } // namespace judge

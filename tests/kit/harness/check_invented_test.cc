@@ -23,53 +23,53 @@ TEST(NothingInvented, HoldsForStaleAndUnfinishedValues)
 
     EXPECT_EQ(finding.verdict, Verdict::Holds) << finding.text;
     EXPECT_EQ(finding.rule,
-              "a get returns only what some put of that key wrote");
+              "a get returns only values that were written to that key");
 }
 
-TEST(NothingInvented, LooksOnlyAtGetsThatSucceeded)
+TEST(NothingInvented, IgnoresFailedGets)
 {
     EXPECT_EQ(NothingInvented({Get(0, "q", 1, kNever), Get(1, "q", 2, 3, -8)})
                   .verdict,
               Verdict::Holds);
 }
 
-TEST(NothingInvented, TellsOfAValueThatNobodyPut)
+TEST(NothingInvented, ReportsAValueThatNobodyPut)
 {
     const Finding finding =
         NothingInvented({Put(0, "a", 1, 2), Get(1, "forged", 3, 4)});
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
     EXPECT_EQ(finding.text,
-              "op 1 (get x) by client 2 at n2 returned \"forged\" at #4, which "
-              "no client ever put under that key");
+              "op 1 (get x) by client 2 at n2 returned \"forged\" at #4, but "
+              "no client ever wrote that value to the key");
     EXPECT_EQ(finding.operations, Ids{1});
     EXPECT_EQ(finding.at, 4u);
     EXPECT_EQ(finding.pattern, "invented value");
 }
 
-TEST(NothingInvented, TellsOfAValueOfAnotherKey)
+TEST(NothingInvented, ReportsAValueOfAnotherKey)
 {
     const Finding finding =
         NothingInvented({Of(Put(0, "a", 1, 2), "y"), Get(1, "a", 3, 4)});
 
-    EXPECT_EQ(
-        finding.text,
-        "op 1 (get x) by client 2 at n2 returned \"a\" at #4, which no client "
-        "ever put under that key, but op 0 (put y \"a\") did under key \"y\"");
+    EXPECT_EQ(finding.text,
+              "op 1 (get x) by client 2 at n2 returned \"a\" at #4, but no "
+              "client ever wrote that value to the key; however, op 0 (put y "
+              "\"a\") wrote it to key \"y\"");
 }
 
-TEST(NothingInvented, TellsOfOneAmongSeveralValues)
+TEST(NothingInvented, ReportsOneAmongSeveralValues)
 {
     Operation get = Get(1, "a", 3, 4);
 
     get.values.push_back("q");
     get.client = -1;
     EXPECT_EQ(NothingInvented({Put(0, "a", 1, 2), get}).text,
-              "op 1 (get x) by the test at n2 returned \"q\" at #4, which no "
-              "client ever put under that key");
+              "op 1 (get x) by the test at n2 returned \"q\" at #4, but no "
+              "client ever wrote that value to the key");
 }
 
-TEST(NothingInvented, TellsOfAReadFromTheFutureAndOfTheFirst)
+TEST(NothingInvented, ReportsAnEarlierReadFromTheFutureFirst)
 {
     const Finding finding =
         NothingInvented({Get(0, "q", 5, 6), Of(Get(1, "b", 1, 2), "y"),
@@ -77,7 +77,7 @@ TEST(NothingInvented, TellsOfAReadFromTheFutureAndOfTheFirst)
 
     EXPECT_EQ(finding.text, "op 1 (get y) by client 2 at n2 returned \"b\" at "
                             "#2, before op 2 (put y \"b\") by client 1 at n1, "
-                            "the first to put that value, was asked for at #3");
+                            "the first put of that value, was invoked at #3");
     EXPECT_EQ(finding.operations, (Ids{1, 2}));
     EXPECT_EQ(finding.pattern, "read from the future");
 }

@@ -43,14 +43,14 @@ void Holds(const History &history)
 
 // ---- Hand-written histories ----
 
-TEST(Linearizable, HoldsForOneAfterTheOther)
+TEST(Linearizable, HoldsForSequentialHistories)
 {
     Holds({});
     Holds({Get(0, {}, 1, 2), Put(1, "a", 3, 4), Get(2, "a", 5, 6),
            Put(3, "b", 7, 8), Get(4, "b", 9, 10)});
 }
 
-TEST(Linearizable, LetsAGetSeeAPutThatIsUnderWay)
+TEST(Linearizable, LetsAGetSeeAPutInProgress)
 {
     Holds({Put(0, "a", 1, 10), Get(1, {}, 2, 3), Get(2, "a", 4, 5)});
 }
@@ -64,124 +64,125 @@ TEST(Linearizable, LetsAnUnansweredPutComeLateOrNever)
            Get(2, "b", 5, 6), Get(3, "a", 7, 8)});
 }
 
-TEST(Linearizable, LeavesOutGetsWithoutAnAnswer)
+TEST(Linearizable, IgnoresUnsuccessfulGets)
 {
     Holds({Put(0, "a", 1, 2), Get(1, "z", 3, kNever),
            Get(2, {}, 4, 5, DYN_EUNAVAILABLE)});
 }
 
-TEST(Linearizable, TakesAnEmptyValueForAValue)
+TEST(Linearizable, DistinguishesEmptyFromMissing)
 {
     Holds({Put(0, "", 1, 2), Get(1, "", 3, 4)});
     EXPECT_EQ(Linearizable({Put(0, "", 1, 2), Get(1, {}, 3, 4)}).verdict,
               Verdict::Broken);
 }
 
-TEST(Linearizable, KeepsKeysApart)
+TEST(Linearizable, ChecksKeysIndependently)
 {
     Holds({Put(0, "a", 1, 2), Of(Get(1, {}, 3, 4), "y"), Get(2, "a", 5, 6)});
 }
 
-TEST(Linearizable, TellsOfAStaleRead)
+TEST(Linearizable, ReportsAStaleRead)
 {
     Broken({Put(1, "a", 1, 12), Get(2, "a", 13, 14), Put(3, "b", 30, 41),
             Get(5, "a", 44, 47), Get(6, "b", 50, 51)},
            "stale read",
            "op 3 (put x \"b\") by client 1 at n1 was acknowledged at #41, and "
-           "op 5 (get x) by client 2 at n2, asked later, at #44, did not see "
+           "op 5 (get x) by client 2 at n2, invoked later at #44, did not see "
            "it. op 5 returned \"a\" at #47, the value of op 1 (put x \"a\"), "
-           "acknowledged at #12, which op 3 had replaced",
+           "which was acknowledged at #12 and then overwritten by op 3",
            {5, 3, 1}, 47);
 }
 
-TEST(Linearizable, TellsOfAReadThatFindsNothing)
+TEST(Linearizable, ReportsAReadThatFindsNothing)
 {
     Broken(
         {Put(1, "a", 1, 2), Get(2, {}, 3, 4)}, "stale read",
         "op 1 (put x \"a\") by client 1 at n1 was acknowledged at #2, and op 2 "
-        "(get x) by client 2 at n2, asked later, at #3, did not see it. op 2 "
-        "returned nothing (never written) at #4, as if op 1 had never been",
+        "(get x) by client 2 at n2, invoked later at #3, did not see it. op 2 "
+        "returned nothing (never written) at #4, as if op 1 had never happened",
         {2, 1}, 4);
 }
 
-TEST(Linearizable, TellsOfALostWrite)
+TEST(Linearizable, ReportsALostWrite)
 {
     Broken(
         {Put(1, "a", 1, 2), Put(2, "b", 3, 4), Get(3, "a", 5, 6),
          Get(4, "a", 7, 8), Get(5, "a", 9, 10)},
         "lost write",
-        "op 2 (put x \"b\") by client 1 at n1 was acknowledged at #4, and op "
-        "3 (get x) by client 2 at n2, asked later, at #5, did not see it. op "
-        "3 returned \"a\" at #6, the value of op 1 (put x \"a\"), "
-        "acknowledged at #2, which op 2 had replaced. None of the 3 gets "
-        "asked for after the acknowledgement returned \"b\" or anything newer",
+        "op 2 (put x \"b\") by client 1 at n1 was acknowledged at #4, and op 3 "
+        "(get x) by client 2 at n2, invoked later at #5, did not see it. op 3 "
+        "returned \"a\" at #6, the value of op 1 (put x \"a\"), which was "
+        "acknowledged at #2 and then overwritten by op 2. None of the 3 gets "
+        "invoked after the acknowledgement returned \"b\" or a newer value",
         {3, 2, 1}, 6);
 }
 
-TEST(Linearizable, TellsOfNewThenOldByTheOrderOfPuts)
+TEST(Linearizable, ReportsNewThenOldByTheOrderOfPuts)
 {
     Broken({Put(1, "a", 1, 2), Put(2, "b", 3, 20), Get(3, "b", 4, 5),
             Get(4, "a", 6, 7)},
            "new then old",
            "op 3 (get x) by client 2 at n2 returned \"b\" at #5, and op 4 (get "
-           "x) by client 2 at n2, asked later, at #6, returned \"a\" at #7. "
+           "x) by client 2 at n2, invoked later at #6, returned \"a\" at #7. "
            "\"a\" is older: op 1 (put x \"a\") was acknowledged at #2, before "
-           "op 2 (put x \"b\") was asked for at #3",
+           "op 2 (put x \"b\") was invoked at #3",
            {4, 3, 1, 2}, 7);
 }
 
-TEST(Linearizable, TellsOfNewThenOldByAnEarlierGet)
+TEST(Linearizable, ReportsNewThenOldByAnEarlierGet)
 {
     Broken({Put(1, "a", 1, 30), Put(2, "b", 2, 31), Get(3, "a", 3, 4),
             Get(4, "b", 5, 6), Get(5, "a", 7, 8)},
            "new then old",
            "op 4 (get x) by client 2 at n2 returned \"b\" at #6, and op 5 (get "
-           "x) by client 2 at n2, asked later, at #7, returned \"a\" at #8. op "
-           "3 (get x) had returned \"a\" at #4 already, before op 4 was asked "
-           "for at #5, and op 1 (put x \"a\") wrote it only once: op 4 or op 5 "
-           "returned an old value",
+           "x) by client 2 at n2, invoked later at #7, returned \"a\" at #8. "
+           "op 3 (get x) had already returned \"a\" at #4, before op 4 was "
+           "invoked at #5, and op 1 (put x \"a\") was the only put of that "
+           "value, so either op 4 or op 5 returned a stale value",
            {5, 4, 1, 2, 3}, 8);
 }
 
-TEST(Linearizable, TellsOfNewThenNothing)
+TEST(Linearizable, ReportsNewThenNothing)
 {
-    Broken({Put(1, "a", 1, 20), Get(2, "a", 2, 3), Get(3, {}, 4, 5)},
-           "new then old",
-           "op 2 (get x) by client 2 at n2 returned \"a\" at #3, and op 3 (get "
-           "x) by client 2 at n2, asked later, at #4, returned nothing (never "
-           "written) at #5. Once written, a key is never unwritten",
-           {3, 2, 1}, 5);
+    Broken(
+        {Put(1, "a", 1, 20), Get(2, "a", 2, 3), Get(3, {}, 4, 5)},
+        "new then old",
+        "op 2 (get x) by client 2 at n2 returned \"a\" at #3, and op 3 (get x) "
+        "by client 2 at n2, invoked later at #4, returned nothing (never "
+        "written) at #5. A key that has been written cannot become empty again",
+        {3, 2, 1}, 5);
 }
 
-TEST(Linearizable, TellsOfAnInventedValue)
+TEST(Linearizable, ReportsAnInventedValue)
 {
     Broken({Put(1, "a", 1, 2), Get(2, "q", 3, 4)}, "invented value",
-           "op 2 (get x) by client 2 at n2 returned \"q\" at #4, which no "
-           "client ever put under that key",
+           "op 2 (get x) by client 2 at n2 returned \"q\" at #4, but no client "
+           "ever wrote that value to the key",
            {2}, 4);
 }
 
-TEST(Linearizable, TellsOfAReadFromTheFuture)
+TEST(Linearizable, ReportsAReadFromTheFuture)
 {
     Broken({Get(1, "a", 1, 2), Put(2, "a", 3, 4)}, "read from the future",
            "op 1 (get x) by client 2 at n2 returned \"a\" at #2, before op 2 "
-           "(put x \"a\") by client 1 at n1, the first to put that value, was "
-           "asked for at #3",
+           "(put x \"a\") by client 1 at n1, the first put of that value, was "
+           "invoked at #3",
            {1, 2}, 2);
 }
 
-TEST(Linearizable, TellsOfSeveralValues)
+TEST(Linearizable, ReportsSeveralValues)
 {
     Operation get = Get(2, "a", 5, 6);
 
     get.values.push_back("b");
     Broken({Put(0, "a", 1, 2), Put(1, "b", 3, 4), get}, "several values",
            "op 2 (get x) by client 2 at n2 returned 2 values at #6: \"a\" and "
-           "\"b\"; a register holds one",
+           "\"b\", but a register holds only one value",
            {2}, 6);
 }
 
-TEST(Linearizable, TellsOfATangleByTheFewestOperations)
+TEST(Linearizable, ReportsAMinimalConflict)
 {
     // Two readers disagree on the order of two concurrent puts. The first two
     // operations are irrelevant and must not be reported.
@@ -189,15 +190,16 @@ TEST(Linearizable, TellsOfATangleByTheFewestOperations)
             Put(3, "b", 6, 31), Get(4, "a", 7, 9), Get(5, "b", 8, 11),
             Get(6, "b", 10, 15), Get(7, "a", 12, 16)},
            "",
-           "When op 7 (get x) by client 2 at n2 returned \"a\" at #16, no "
-           "order was left. No order fits even these 6 alone: op 2 (put x "
-           "\"a\") (#5 to #30), op 3 (put x \"b\") (#6 to #31), op 4 (get x) "
-           "-> \"a\" (#7 to #9), op 5 (get x) -> \"b\" (#8 to #11), op 6 (get "
-           "x) -> \"b\" (#10 to #15) and op 7 (get x) -> \"a\" (#12 to #16)",
+           "When op 7 (get x) by client 2 at n2 returned \"a\" at #16, the "
+           "history stopped being linearizable. There is no valid order even "
+           "for these 6 operations: op 2 (put x \"a\") (#5 to #30), op 3 (put "
+           "x \"b\") (#6 to #31), op 4 (get x) -> \"a\" (#7 to #9), op 5 (get "
+           "x) -> \"b\" (#8 to #11), op 6 (get x) -> \"b\" (#10 to #15) and op "
+           "7 (get x) -> \"a\" (#12 to #16)",
            {7, 2, 3, 4, 5, 6}, 16);
 }
 
-TEST(Linearizable, TellsOfTheKeyThatBreaksFirst)
+TEST(Linearizable, ReportsTheKeyThatBreaksFirst)
 {
     const Finding finding =
         Linearizable({Put(0, "a", 1, 2), Get(1, {}, 7, 8),
@@ -207,7 +209,7 @@ TEST(Linearizable, TellsOfTheKeyThatBreaksFirst)
     EXPECT_EQ(finding.text.rfind("op 2 (put y ", 0), 0u) << finding.text;
 }
 
-TEST(Linearizable, ShowsHostileBytesHarmlessly)
+TEST(Linearizable, EscapesUnprintableBytes)
 {
     const std::string bytes = "\x1b[31m\n\t\xff" + std::string(1, '\0');
     const Finding finding =
@@ -218,11 +220,11 @@ TEST(Linearizable, ShowsHostileBytesHarmlessly)
                                 "...(1000 bytes)\") by client 2 at n2 returned "
                                 "\"\\x1b[31m\\x0a\\x09\\xff\\x00" +
                                 std::string(51, 'y') +
-                                "...(1048585 bytes)\" at #2, which no client "
-                                "ever put under that key");
+                                "...(1048585 bytes)\" at #2, but no client "
+                                "ever wrote that value to the key");
 }
 
-TEST(Linearizable, RefusesAHistoryThatRunsBackwards)
+TEST(Linearizable, RejectsAReturnBeforeItsInvocation)
 {
     EXPECT_THROW(Linearizable({Put(0, "a", 2, 1)}), InfraError);
 }
@@ -251,15 +253,16 @@ History Hard()
     return history;
 }
 
-TEST(Linearizable, IsNeverSaidToHoldWhenStepsRunOut)
+TEST(Linearizable, IsUndecidedAtTheStepLimit)
 {
     const Finding finding = Linearizable(Hard(), 50);
 
     EXPECT_EQ(finding.verdict, Verdict::Undecided);
-    EXPECT_EQ(finding.text,
-              "Key \"x\": after 50 steps it is not known whether its 124 "
-              "operations have an order, because too many overlap; use more "
-              "keys, fewer clients, or a larger number of steps");
+    EXPECT_EQ(
+        finding.text,
+        "Key \"x\": after 50 steps, the search has not determined whether its "
+        "124 operations are linearizable, because too many of them overlap; "
+        "use more keys, fewer clients or a higher step limit");
 }
 
 TEST(Linearizable, PrefersABrokenKeyToAnUndecidedOne)
@@ -292,7 +295,7 @@ History Until(const History &history, uint64_t end)
     return part;
 }
 
-uint64_t FirstBreakByForce(const History &history)
+uint64_t FirstViolationByBruteForce(const History &history)
 {
     std::set<uint64_t> returns;
 
@@ -300,12 +303,12 @@ uint64_t FirstBreakByForce(const History &history)
         if (Succeeded(it))
             returns.insert(it.returned);
     for (const uint64_t end : returns)
-        if (!HasOrderByForce(Until(history, end)))
+        if (!HasOrderByBruteForce(Until(history, end)))
             return end;
     return 0;
 }
 
-TEST(Linearizable, AgreesWithEveryOrderOfSmallHistories)
+TEST(Linearizable, AgreesWithBruteForceOnSmallHistories)
 {
     Choices choices(20071014);
     int broken = 0;
@@ -314,20 +317,21 @@ TEST(Linearizable, AgreesWithEveryOrderOfSmallHistories)
     for (int round = 0; round < rounds; round++) {
         const History history = DrawAny(choices, 6);
         const Finding finding = Linearizable(history);
-        const bool order = HasOrderByForce(history);
+        const bool order = HasOrderByBruteForce(history);
 
         ASSERT_EQ(finding.verdict, order ? Verdict::Holds : Verdict::Broken)
             << "history " << round << " " << finding.text;
         if (order)
             continue;
         broken++;
-        ASSERT_EQ(finding.at, FirstBreakByForce(history)) << finding.text;
+        ASSERT_EQ(finding.at, FirstViolationByBruteForce(history))
+            << finding.text;
     }
     EXPECT_GT(broken, rounds / 4);
     EXPECT_LT(broken, rounds * 3 / 4);
 }
 
-TEST(Linearizable, AgreesWithEveryOrderOfNearlyRightHistories)
+TEST(Linearizable, AgreesWithBruteForceOnNearlyValidHistories)
 {
     // Random histories usually fail very early, so start from a valid history
     // and change a single result.
@@ -344,10 +348,10 @@ TEST(Linearizable, AgreesWithEveryOrderOfNearlyRightHistories)
             else if (!it.values.empty())
                 it.values[0] = std::string(
                     1, char('a' + std::stoi(it.values[0].substr(1)) % 3));
-        Operation &one = history[choices.Choose(history.size())];
-        if (!one.is_put)
-            one.values = {std::string(1, char('a' + choices.Choose(3)))};
-        const bool order = HasOrderByForce(history);
+        Operation &changed = history[choices.Choose(history.size())];
+        if (!changed.is_put)
+            changed.values = {std::string(1, char('a' + choices.Choose(3)))};
+        const bool order = HasOrderByBruteForce(history);
         ASSERT_EQ(Linearizable(history).verdict,
                   order ? Verdict::Holds : Verdict::Broken)
             << "history " << round;
@@ -363,7 +367,7 @@ TEST(Linearizable, HasNoAnomalyWhereThereIsAnOrder)
     for (int round = 0; round < 30000; round++) {
         const History history = DrawAny(choices, 6);
 
-        if (!HasOrderByForce(history))
+        if (!HasOrderByBruteForce(history))
             continue;
         for (const auto &[name, key] : SplitByKey(history))
             for (const Operation *get : key.Gets()) {
@@ -395,32 +399,32 @@ bool HasOrderByTable(const History &all)
 {
     std::vector<const Operation *> operations;
     std::set<std::pair<uint32_t, std::string>> reached = {{0, "none"}}, next;
-    uint32_t must = 0;
+    uint32_t required = 0;
 
     for (const Operation &it : all)
         if (it.is_put || Succeeded(it)) {
-            must |= Succeeded(it) ? 1u << operations.size() : 0;
+            required |= Succeeded(it) ? 1u << operations.size() : 0;
             operations.push_back(&it);
         }
-    const auto may_come = [&](uint32_t come, size_t i) {
+    const auto may_be_next = [&](uint32_t done, size_t i) {
         for (size_t other = 0; other < operations.size(); other++)
-            if ((come >> other & 1) == 0 &&
+            if ((done >> other & 1) == 0 &&
                 Precedes(*operations[other], *operations[i]))
                 return false;
-        return (come >> i & 1) == 0;
+        return (done >> i & 1) == 0;
     };
     while (!reached.empty()) {
         next.clear();
-        for (const auto &[come, value] : reached) {
-            if ((come & must) == must)
+        for (const auto &[done, value] : reached) {
+            if ((done & required) == required)
                 return true;
             for (size_t i = 0; i < operations.size(); i++) {
                 const Operation &it = *operations[i];
                 const std::string seen =
                     it.values.empty() ? "none" : it.values.front();
 
-                if (may_come(come, i) && (it.is_put || seen == value))
-                    next.insert({come | 1u << i, it.is_put ? it.value : value});
+                if (may_be_next(done, i) && (it.is_put || seen == value))
+                    next.insert({done | 1u << i, it.is_put ? it.value : value});
             }
         }
         reached.swap(next);
@@ -428,7 +432,7 @@ bool HasOrderByTable(const History &all)
     return false;
 }
 
-TEST(Linearizable, AgreesWithAllThatCanBeReachedWhenMuchOverlaps)
+TEST(Linearizable, AgreesWithBreadthFirstSearchUnderHighConcurrency)
 {
     // Write a few values repeatedly, so that the set of linearized operations
     // does not determine the register's value.
@@ -451,9 +455,9 @@ TEST(Linearizable, AgreesWithAllThatCanBeReachedWhenMuchOverlaps)
             else if (!it.values.empty())
                 it.values[0] = few(it.values[0]);
         for (int wrong = 0; wrong < 2; wrong++) {
-            Operation &one = history[choices.Choose(history.size())];
-            if (!one.is_put)
-                one.values = {
+            Operation &changed = history[choices.Choose(history.size())];
+            if (!changed.is_put)
+                changed.values = {
                     std::string(1, char('a' + choices.Choose(values)))};
         }
         const bool order = HasOrderByTable(history);
@@ -465,7 +469,7 @@ TEST(Linearizable, AgreesWithAllThatCanBeReachedWhenMuchOverlaps)
     EXPECT_GT(broken, rounds / 20);
 }
 
-TEST(Linearizable, RemembersWhichUnansweredPutsHaveCome)
+TEST(Linearizable, CacheKeyIncludesUnacknowledgedPuts)
 {
     // The search reaches the same set of acknowledged puts with and without the
     // unacknowledged put, and must treat the two states as different.
@@ -481,15 +485,15 @@ TEST(Linearizable, RemembersWhichUnansweredPutsHaveCome)
 
 // ---- Histories from a linearizable register ----
 
-TEST(Linearizable, HoldsForWhatARealRegisterDid)
+TEST(Linearizable, HoldsForGeneratedValidHistories)
 {
     Choices choices(4);
 
     for (int round = 0; round < 1000; round++) {
-        const RealRegister what = {60, 1 + int(choices.Choose(10)),
-                                   1 + int(choices.Choose(3)),
-                                   int(choices.Choose(50))};
-        const Finding finding = Linearizable(DrawReal(choices, what));
+        const RealRegister config = {60, 1 + int(choices.Choose(10)),
+                                     1 + int(choices.Choose(3)),
+                                     int(choices.Choose(50))};
+        const Finding finding = Linearizable(DrawReal(choices, config));
 
         ASSERT_EQ(finding.verdict, Verdict::Holds)
             << round << " " << finding.text;
@@ -510,9 +514,9 @@ TEST(Linearizable, IsOftenBrokenByOneWrongAnswer)
         for (size_t i = 0; i < history.size(); i++)
             if (!history[i].is_put)
                 gets.push_back(i);
-        Operation &one = history[gets[choices.Choose(gets.size())]];
+        Operation &changed = history[gets[choices.Choose(gets.size())]];
         const Operation &other = history[gets[choices.Choose(gets.size())]];
-        one.values = other.values;
+        changed.values = other.values;
         const Finding finding = Linearizable(history);
         ASSERT_NE(finding.verdict, Verdict::Undecided);
         if (finding.verdict != Verdict::Broken)

@@ -15,12 +15,12 @@ using Verdict = Finding::Verdict;
 using Ids = std::vector<int>;
 
 // Builds a trace event by event, as the simulated cluster would.
-class Story
+class TraceBuilder
 {
   public:
     Trace trace;
 
-    Story(uint64_t r, uint64_t w)
+    TraceBuilder(uint64_t r, uint64_t w)
     {
         trace.run.r = r;
         trace.run.w = w;
@@ -38,8 +38,8 @@ class Story
     }
 
     // Records a client's invocation and the arrival of its request.
-    void Ask(uint64_t op, uint64_t node, const std::string &action,
-             const std::string &value = "")
+    void Invoke(uint64_t op, uint64_t node, const std::string &action,
+                const std::string &value = "")
     {
         TraceEvent &invoke = Event("invoke", node);
         invoke.op = op;
@@ -94,7 +94,7 @@ class Story
         return *copy.m;
     }
 
-    void Keep(uint64_t node) // writes to the store and syncs
+    void Persist(uint64_t node) // writes to the store and syncs
     {
         Event("put", node).key = "whatever";
         Event("sync", node);
@@ -103,12 +103,12 @@ class Story
     // Records a "store" request to `node` and its "stored" reply. The node
     // actually writes the value only if `persists` is true.
     void Store(uint64_t coordinator, uint64_t node, const std::string &version,
-               const std::string &value, bool keeps = true)
+               const std::string &value, bool persists = true)
     {
         Receive(node, coordinator,
                 Send(coordinator, node, "store", version, value));
-        if (keeps)
-            Keep(node);
+        if (persists)
+            Persist(node);
         Receive(coordinator, node, Send(node, coordinator, "stored", version));
     }
 
@@ -129,7 +129,7 @@ class Story
     uint64_t next_message_ = 0;
 };
 
-void Broken(const Story &run, const std::string &text, int op,
+void Broken(const TraceBuilder &run, const std::string &text, int op,
             const QuorumSetting &setting = {})
 {
     const Finding finding = run.Check(setting);
@@ -140,7 +140,7 @@ void Broken(const Story &run, const std::string &text, int op,
     EXPECT_EQ(finding.at, run.trace.events.back().number);
 }
 
-void Holds(const Story &run, const QuorumSetting &setting = {})
+void Holds(const TraceBuilder &run, const QuorumSetting &setting = {})
 {
     const Finding finding = run.Check(setting);
 
@@ -150,29 +150,29 @@ void Holds(const Story &run, const QuorumSetting &setting = {})
 
 // ---- Puts ----
 
-TEST(QuorumSizes, CountsTheCoordinatorThatTalksToItself)
+TEST(QuorumSizes, CountsACoordinatorThatMessagesItself)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     run.Store(1, 2, "1.1", "a");
     run.Reply(3, 1);
     Holds(run);
 }
 
-TEST(QuorumSizes, CountsTheCoordinatorThatStoresForItself)
+TEST(QuorumSizes, CountsACoordinatorThatWritesLocally)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Event("put", 1).key = "k";
     const uint64_t m = run.Send(1, 2, "store", "1.1", "a");
     // The simulator syncs before a send, but the checker does not require that
     // order.
     run.Event("sync", 1);
     run.Receive(2, 1, m);
-    run.Keep(2);
+    run.Persist(2);
     run.Receive(1, 2, run.Send(2, 1, "stored", "1.1"));
     run.Reply(3, 1);
     Holds(run);
@@ -180,91 +180,91 @@ TEST(QuorumSizes, CountsTheCoordinatorThatStoresForItself)
 
 TEST(QuorumSizes, LetsTheCoordinatorAloneSufficeForAWOfOne)
 {
-    Story run(1, 1);
+    TraceBuilder run(1, 1);
 
-    run.Ask(3, 1, "put", "");
-    run.Keep(1);
+    run.Invoke(3, 1, "put", "");
+    run.Persist(1);
     run.Reply(3, 1);
     Holds(run);
 }
 
-TEST(QuorumSizes, TellsOfAPutThatIsAnsweredTooEarly)
+TEST(QuorumSizes, ReportsAPutThatIsAnsweredTooEarly)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 2, "1.1", "a");
     run.Reply(3, 1);
     Broken(run,
-           "n1 answered op 3 (put x \"a\") with DYN_OK at #8, but W is 2 and "
-           "it could know of only 1 replica (n2) that version 1.1 or a higher "
-           "one was durable there",
+           "n1 replied to op 3 (put x \"a\") with DYN_OK at #8, but W is 2 and "
+           "it had confirmation from only 1 replica (n2) that version 1.1 or "
+           "higher was durable",
            3);
 }
 
 TEST(QuorumSizes, CountsEachNodeOnce)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Receive(2, 1, run.Send(1, 2, "store", "1.1", "a"));
-    run.Keep(2);
+    run.Persist(2);
     const uint64_t m = run.Send(2, 1, "stored", "1.1");
-    const uint64_t twin = run.Copy(m);
+    const uint64_t duplicate = run.Copy(m);
     run.Receive(1, 2, m);
-    run.Receive(1, 2, twin);
+    run.Receive(1, 2, duplicate);
     run.Reply(3, 1);
     EXPECT_EQ(run.Check().verdict, Verdict::Broken);
 }
 
-TEST(QuorumSizes, TakesACopyForItsOriginal)
+TEST(QuorumSizes, TreatsADuplicateLikeItsOriginal)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
-    run.Keep(1);
+    run.Invoke(3, 1, "put", "a");
+    run.Persist(1);
     run.Receive(2, 1, run.Copy(run.Send(1, 2, "store", "1.1", "a")));
-    run.Keep(2);
+    run.Persist(2);
     run.Receive(1, 2, run.Copy(run.Send(2, 1, "stored", "1.1")));
     run.Reply(3, 1);
     Holds(run);
 }
 
-TEST(QuorumSizes, DoesNotCountAnAnswerThatIsStillOnItsWay)
+TEST(QuorumSizes, DoesNotCountRepliesInFlight)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     run.Receive(2, 1, run.Send(1, 2, "store", "1.1", "a"));
-    run.Keep(2);
+    run.Persist(2);
     run.Send(2, 1, "stored", "1.1");
     run.Reply(3, 1);
     EXPECT_EQ(run.Check().verdict, Verdict::Broken);
 }
 
-TEST(QuorumSizes, TellsOfANodeThatSaysStoredAndDidNot)
+TEST(QuorumSizes, ReportsAFalseAcknowledgement)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     run.Store(1, 2, "1.1", "a", false);
     run.Reply(3, 1);
     Broken(run,
-           "n1 answered op 3 (put x \"a\") with DYN_OK at #12, but W is 2 and "
-           "it could know of only 1 replica (n1) that version 1.1 or a higher "
-           "one was durable there; n2 sent \"stored\" at #10 without having "
-           "stored anything since it heard of that version",
+           "n1 replied to op 3 (put x \"a\") with DYN_OK at #12, but W is 2 "
+           "and it had confirmation from only 1 replica (n1) that version 1.1 "
+           "or higher was durable; n2 sent \"stored\" at #10 without having "
+           "stored anything durably since it learned of that version",
            3);
     Holds(run, {0, 0, {}, {2}}); // a Byzantine node may send false replies
 }
 
-TEST(QuorumSizes, DoesNotCountWhatIsNotSynced)
+TEST(QuorumSizes, DoesNotCountUnsyncedWrites)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     const uint64_t m = run.Send(1, 2, "store", "1.1", "a");
     run.Receive(2, 1, m);
@@ -275,12 +275,12 @@ TEST(QuorumSizes, DoesNotCountWhatIsNotSynced)
     EXPECT_EQ(run.Check().verdict, Verdict::Broken);
 }
 
-TEST(QuorumSizes, DoesNotCountWhatACrashUndid)
+TEST(QuorumSizes, DoesNotCountWritesLostInACrash)
 {
     for (const uint64_t lost : {0, 1}) {
-        Story run(2, 2);
+        TraceBuilder run(2, 2);
 
-        run.Ask(3, 1, "put", "a");
+        run.Invoke(3, 1, "put", "a");
         run.Store(1, 1, "1.1", "a");
         const uint64_t m = run.Send(1, 2, "store", "1.1", "a");
         run.Receive(2, 1, m);
@@ -300,14 +300,14 @@ TEST(QuorumSizes, DoesNotCountWhatACrashUndid)
 
 TEST(QuorumSizes, CountsANodeThatHoldsAHigherVersionAlready)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
     // Node 3 writes locally before it replicates the value.
-    run.Ask(2, 3, "put", "b");
+    run.Invoke(2, 3, "put", "b");
     run.Event("put", 3);
     const uint64_t later = run.Send(3, 2, "store", "1.3", "b");
     run.Event("sync", 3);
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     run.Store(1, 3, "1.1", "a", false); // node 3 already holds 1.3
     run.Reply(3, 1);
@@ -315,47 +315,47 @@ TEST(QuorumSizes, CountsANodeThatHoldsAHigherVersionAlready)
     // Node 2 receives version 1.3 in a message, and so does not need to store a
     // lower version.
     run.Receive(2, 3, later);
-    run.Keep(2);
-    run.Ask(4, 1, "put", "c");
+    run.Persist(2);
+    run.Invoke(4, 1, "put", "c");
     run.Store(1, 2, "1.2", "c", false);
     run.Store(1, 3, "1.2", "c", false);
     run.Reply(4, 1);
     Holds(run);
 }
 
-TEST(QuorumSizes, DoesNotCountWhoHoldsALowerVersion)
+TEST(QuorumSizes, DoesNotCountALowerVersion)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "2.1", "a");
     run.Receive(2, 1, run.Send(1, 2, "version?"));
-    run.Keep(2);
+    run.Persist(2);
     run.Receive(1, 2, run.Send(2, 1, "version", "1.3"));
     run.Reply(3, 1);
     EXPECT_EQ(run.Check().verdict, Verdict::Broken);
 }
 
-TEST(QuorumSizes, CountsOnlyWhatTheCoordinatorWasTold)
+TEST(QuorumSizes, CountsOnlyAcknowledgedVersions)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
     // Node 2 holds the version, but has only acknowledged an older one.
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "2.1", "a");
     run.Receive(2, 1, run.Send(1, 2, "store", "2.1", "a"));
-    run.Keep(2);
+    run.Persist(2);
     run.Receive(1, 2, run.Send(2, 1, "stored", "1.3"));
     run.Reply(3, 1);
     EXPECT_EQ(run.Check().verdict, Verdict::Broken);
 }
 
-TEST(QuorumSizes, CountsANodeThatOnlyHeardOfAHigherVersion)
+TEST(QuorumSizes, CountsAReadReplyWithAHigherVersion)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
     run.Store(4, 3, "5.4", "b");
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     run.Read(1, 3, "5.4", "b");
     run.Reply(3, 1);
@@ -364,68 +364,68 @@ TEST(QuorumSizes, CountsANodeThatOnlyHeardOfAHigherVersion)
 
 TEST(QuorumSizes, DoesNotCountAnEarlierPutOfTheSameValue)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     run.Store(1, 2, "1.1", "a");
     run.Reply(3, 1);
     Holds(run);
-    run.Ask(4, 1, "put", "a");
+    run.Invoke(4, 1, "put", "a");
     run.Reply(4, 1);
     EXPECT_EQ(run.Check().verdict, Verdict::Broken);
 }
 
 TEST(QuorumSizes, ComparesVersionsAsNumbers)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "10.1", "a");
     run.Send(1, 2, "store", "10.1", "a");
     run.Receive(2, 1, run.Send(1, 2, "read?"));
-    run.Keep(2);
+    run.Persist(2);
     run.Receive(1, 2, run.Send(2, 1, "value", "9.3", "z"));
     run.Reply(3, 1);
     EXPECT_EQ(run.Check().verdict, Verdict::Broken);
 }
 
-TEST(QuorumSizes, CountsReplicasOnlyWhereTheyAreKnown)
+TEST(QuorumSizes, CountsOnlyListedReplicas)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Store(1, 1, "1.1", "a");
     run.Store(1, 2, "1.1", "a");
     run.Reply(3, 1);
     Holds(run, {0, 0, {{"y", {5}}}, {}});
     Broken(run,
-           "n1 answered op 3 (put x \"a\") with DYN_OK at #14, but W is 2 and "
-           "it could know of only 1 replica (n2) that version 1.1 or a higher "
-           "one was durable there",
+           "n1 replied to op 3 (put x \"a\") with DYN_OK at #14, but W is 2 "
+           "and it had confirmation from only 1 replica (n2) that version 1.1 "
+           "or higher was durable",
            3, {0, 0, {{"x", {2, 3}}}, {}});
 }
 
-TEST(QuorumSizes, TellsOfAPutThatNobodyWasToldOf)
+TEST(QuorumSizes, ReportsAPutThatWasNeverSent)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Reply(3, 1);
-    Broken(
-        run,
-        "n1 answered op 3 (put x \"a\") with DYN_OK at #2, but W is 2 and it "
-        "had sent no \"store\" with that value, nor stored anything itself",
-        3);
+    Broken(run,
+           "n1 replied to op 3 (put x \"a\") with DYN_OK at #2, but W is 2 and "
+           "it had not sent a \"store\" message with that value or written to "
+           "its own store",
+           3);
 }
 
-TEST(QuorumSizes, DemandsNothingOfAnswersThatFail)
+TEST(QuorumSizes, IgnoresFailedOperations)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(3, 1, "put", "a");
+    run.Invoke(3, 1, "put", "a");
     run.Reply(3, 1, DYN_EUNAVAILABLE);
-    run.Ask(4, 1, "get");
+    run.Invoke(4, 1, "get");
     run.Reply(4, 1, DYN_EUNAVAILABLE);
     Holds(run);
 }
@@ -434,57 +434,56 @@ TEST(QuorumSizes, DemandsNothingOfAnswersThatFail)
 
 TEST(QuorumSizes, LetsAGetCountItsCoordinator)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(5, 1, "get");
+    run.Invoke(5, 1, "get");
     run.Read(1, 3, "", "");
     run.Reply(5, 1);
     Holds(run);
 }
 
-TEST(QuorumSizes, TellsOfAGetThatIsAnsweredTooEarly)
+TEST(QuorumSizes, ReportsAGetThatIsAnsweredTooEarly)
 {
-    Story run(3, 2);
+    TraceBuilder run(3, 2);
 
-    run.Ask(5, 1, "get");
+    run.Invoke(5, 1, "get");
     run.Read(1, 3, "1.1", "a");
     run.Reply(5, 1);
     Broken(run,
-           "n1 answered op 5 (get x) with DYN_OK at #6, but R is 3 and, since "
-           "it was asked, it can have learned of only 2 replicas (n1 and n3), "
-           "counting itself, what is held there",
+           "n1 replied to op 5 (get x) with DYN_OK at #6, but R is 3 and, "
+           "since the get arrived, it had read from at most 2 replicas (n1 and "
+           "n3), including itself",
            5);
     Broken(run,
-           "n1 answered op 5 (get x) with DYN_OK at #6, but R is 2 and, since "
-           "it was asked, it can have learned of only 1 replica (n3) what is "
-           "held there",
+           "n1 replied to op 5 (get x) with DYN_OK at #6, but R is 2 and, "
+           "since the get arrived, it had read from at most 1 replica (n3)",
            5, {2, 2, {{"x", {2, 3, 4}}}, {}});
 }
 
 TEST(QuorumSizes, DoesNotCountAnswersFromBeforeTheGet)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
     run.Receive(3, 1, run.Send(1, 3, "read?"));
     const uint64_t old = run.Send(3, 1, "value", "1.1", "a");
-    run.Ask(5, 1, "get");
+    run.Invoke(5, 1, "get");
     run.Receive(1, 3, old);
     run.Receive(1, 3, run.Copy(old));
     run.Reply(5, 1);
     const Finding found = run.Check();
     EXPECT_EQ(found.verdict, Verdict::Broken);
     // The stale reply is mentioned exactly once, even though it was duplicated.
-    const std::string blamed = "the \"value\" of n3 that arrived at #";
+    const std::string blamed = "the \"value\" reply from n3 that arrived at #";
     EXPECT_NE(found.text.find(blamed), std::string::npos) << found.text;
     EXPECT_EQ(found.text.find(blamed), found.text.rfind(blamed)) << found.text;
 }
 
 TEST(QuorumSizes, LetsGetsShareAnswersThatAreNewEnough)
 {
-    Story run(2, 2);
+    TraceBuilder run(2, 2);
 
-    run.Ask(5, 1, "get");
-    run.Ask(6, 1, "get");
+    run.Invoke(5, 1, "get");
+    run.Invoke(6, 1, "get");
     run.Read(1, 3, "1.1", "a");
     run.Reply(5, 1);
     run.Reply(6, 1);
@@ -514,14 +513,14 @@ TEST(QuorumSizes, ReadsATraceAsWritten)
 
 TEST(QuorumSizes, IsUndecidedWithoutSizes)
 {
-    EXPECT_EQ(Story(0, 2).Check().verdict, Verdict::Undecided);
-    EXPECT_EQ(Story(2, 0).Check().verdict, Verdict::Undecided);
-    EXPECT_EQ(Story(2, 0).Check({1, 1, {}, {}}).verdict, Verdict::Holds);
+    EXPECT_EQ(TraceBuilder(0, 2).Check().verdict, Verdict::Undecided);
+    EXPECT_EQ(TraceBuilder(2, 0).Check().verdict, Verdict::Undecided);
+    EXPECT_EQ(TraceBuilder(2, 0).Check({1, 1, {}, {}}).verdict, Verdict::Holds);
 }
 
-TEST(QuorumSizes, BearsATraceThatMakesNoSense)
+TEST(QuorumSizes, ToleratesAnInconsistentTrace)
 {
-    Story run(1, 1);
+    TraceBuilder run(1, 1);
 
     run.Receive(1, 2, 99);
     run.Copy(98);

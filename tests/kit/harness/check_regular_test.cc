@@ -16,7 +16,7 @@ namespace
 using Verdict = Finding::Verdict;
 using Ids = std::vector<int>;
 
-TEST(Regular, HoldsForNewThenOldWhileThePutGoesOn)
+TEST(Regular, AllowsNewThenOldDuringAPut)
 {
     const History history = {Put(1, "a", 1, 2), Put(2, "b", 3, 20),
                              Get(3, "b", 4, 5), Get(4, "a", 6, 7)};
@@ -44,25 +44,26 @@ TEST(Regular, LetsAnUnansweredPutBeSeenOrNotForever)
               Verdict::Holds);
 }
 
-TEST(Regular, TellsOfAReplacedValue)
+TEST(Regular, ReportsAReplacedValue)
 {
     const Finding finding =
         Regular({Put(1, "a", 1, 2), Put(2, "b", 3, 4), Get(3, "a", 5, 6)});
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
-    EXPECT_EQ(finding.rule, "a get returns the value of the last put before "
-                            "it, or of a put that is concurrent with it");
-    EXPECT_EQ(finding.text,
-              "op 2 (put x \"b\") by client 1 at n1 was acknowledged at #4, "
-              "and op 3 (get x) by client 2 at n2, asked later, at #5, did not "
-              "see it. op 3 returned \"a\" at #6, the value of op 1 (put x "
-              "\"a\"), acknowledged at #2, which op 2 had replaced");
+    EXPECT_EQ(finding.rule, "a get returns the value of the most recent "
+                            "completed put, or of a concurrent put");
+    EXPECT_EQ(
+        finding.text,
+        "op 2 (put x \"b\") by client 1 at n1 was acknowledged at #4, and op 3 "
+        "(get x) by client 2 at n2, invoked later at #5, did not see it. op 3 "
+        "returned \"a\" at #6, the value of op 1 (put x \"a\"), which was "
+        "acknowledged at #2 and then overwritten by op 2");
     EXPECT_EQ(finding.operations, (Ids{3, 2, 1}));
     EXPECT_EQ(finding.at, 6u);
     EXPECT_EQ(finding.pattern, "stale read");
 }
 
-TEST(Regular, TellsOfNothingFoundAndOfInventedAndSeveralValues)
+TEST(Regular, ReportsNothingFoundAndOfInventedAndSeveralValues)
 {
     Operation two = Get(2, "a", 3, 4);
 
@@ -76,7 +77,7 @@ TEST(Regular, TellsOfNothingFoundAndOfInventedAndSeveralValues)
               Verdict::Holds);
 }
 
-TEST(Regular, IsWhatEveryOrderOfThePutsAndOneGetSays)
+TEST(Regular, AgreesWithBruteForceOnEachGet)
 {
     Choices choices(8);
     int broken = 0;
@@ -91,7 +92,7 @@ TEST(Regular, IsWhatEveryOrderOfThePutsAndOneGetSays)
             for (size_t i = 0; i < history.size(); i++)
                 if (history[i].is_put || i == get)
                     part.push_back(history[i]);
-            order = order && HasOrderByForce(part);
+            order = order && HasOrderByBruteForce(part);
         }
         ASSERT_EQ(Regular(history).verdict,
                   order ? Verdict::Holds : Verdict::Broken)
@@ -102,7 +103,7 @@ TEST(Regular, IsWhatEveryOrderOfThePutsAndOneGetSays)
     EXPECT_LT(broken, 7500);
 }
 
-TEST(Regular, LiesBetweenItsNeighbours)
+TEST(Regular, IsBetweenLinearizableAndSafe)
 {
     Choices choices(9);
     int only_regular = 0, only_safe = 0, only_not_invented = 0;

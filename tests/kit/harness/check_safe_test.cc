@@ -13,7 +13,7 @@ namespace
 using Verdict = Finding::Verdict;
 using Ids = std::vector<int>;
 
-TEST(Safe, LetsAnOverlappedGetReturnWhatWasEverPutOrFail)
+TEST(Safe, LetsAnOverlappedGetReturnAnyWrittenValueOrFail)
 {
     EXPECT_EQ(Safe({Put(1, "a", 1, 2), Put(2, "b", 3, 4), Put(3, "c", 5, 20),
                     Get(4, "a", 6, 7), Get(5, {}, 8, 9), Get(6, "c", 10, 11),
@@ -23,7 +23,7 @@ TEST(Safe, LetsAnOverlappedGetReturnWhatWasEverPutOrFail)
               Verdict::Holds);
 }
 
-TEST(Safe, TakesAnUnansweredPutToOverlapAllThatFollows)
+TEST(Safe, TreatsAnUnknownOutcomeAsOverlappingForever)
 {
     EXPECT_EQ(
         Safe({Put(1, "a", 1, 2), Put(2, "b", 3, 4), Put(3, "c", 5, kNever),
@@ -49,7 +49,7 @@ TEST(Safe, LetsAnyOfConcurrentPutsBeTheLast)
               Verdict::Holds);
 }
 
-TEST(Safe, KnowsThatALongPutStillOverlaps)
+TEST(Safe, DetectsOverlapWithALongPut)
 {
     // The most recently invoked put has completed, but an earlier put is still
     // in progress.
@@ -58,36 +58,36 @@ TEST(Safe, KnowsThatALongPutStillOverlaps)
         Verdict::Holds);
 }
 
-TEST(Safe, TellsOfAnOldValueThoughNoPutOverlaps)
+TEST(Safe, ReportsAnOldValueThoughNoPutOverlaps)
 {
     const Finding finding = Safe({Put(1, "a", 1, 2), Put(2, "b", 3, 4),
                                   Get(3, "a", 5, 6), Put(4, "c", 7, 8)});
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
-    EXPECT_EQ(
-        finding.text,
-        "op 2 (put x \"b\") by client 1 at n1 was acknowledged at #4, and op 3 "
-        "(get x) by client 2 at n2, asked later, at #5, did not see it. op 3 "
-        "returned \"a\" at #6, the value of op 1 (put x \"a\"), acknowledged "
-        "at #2, which op 2 had replaced. No put was under way meanwhile");
+    EXPECT_EQ(finding.text,
+              "op 2 (put x \"b\") by client 1 at n1 was acknowledged at #4, "
+              "and op 3 (get x) by client 2 at n2, invoked later at #5, did "
+              "not see it. op 3 returned \"a\" at #6, the value of op 1 (put x "
+              "\"a\"), which was acknowledged at #2 and then overwritten by op "
+              "2. No put was in progress during the get");
     EXPECT_EQ(finding.operations, (Ids{3, 2, 1}));
     EXPECT_EQ(finding.at, 6u);
     EXPECT_EQ(finding.rule,
-              "a get that no put overlaps returns the value of the last put "
-              "before it; any other get returns a value that was put");
+              "a get that does not overlap a put returns the latest value; any "
+              "other get returns only values that were written");
 }
 
-TEST(Safe, TellsOfAnInventedValueEvenWhenOverlapped)
+TEST(Safe, ReportsAnInventedValueEvenWhenOverlapped)
 {
     const Finding finding = Safe({Put(1, "a", 1, 20), Get(2, "forged", 2, 3)});
 
     EXPECT_EQ(finding.pattern, "invented value");
     EXPECT_EQ(finding.text,
-              "op 2 (get x) by client 2 at n2 returned \"forged\" at #3, which "
-              "no client ever put under that key");
+              "op 2 (get x) by client 2 at n2 returned \"forged\" at #3, but "
+              "no client ever wrote that value to the key");
 }
 
-TEST(Safe, TellsOfAGetThatFailsForNoReasonIfToldTo)
+TEST(Safe, OptionallyReportsAFailedGet)
 {
     const History history = {Put(1, "a", 1, 2),
                              Get(2, {}, 3, 4, DYN_EUNAVAILABLE)};
@@ -95,11 +95,11 @@ TEST(Safe, TellsOfAGetThatFailsForNoReasonIfToldTo)
     EXPECT_EQ(Safe(history).verdict, Verdict::Holds);
     const Finding finding = Safe(history, Answering::UnlessOverlapped);
     EXPECT_EQ(finding.verdict, Verdict::Broken);
-    EXPECT_EQ(finding.rule, "a get that no put overlaps is answered");
+    EXPECT_EQ(finding.rule, "a get that does not overlap a put succeeds");
     EXPECT_EQ(
         finding.text,
-        "op 2 (get x) by client 2 at n2 was asked for at #3 and answered "
-        "DYN_EUNAVAILABLE at #4, though no put of that key was under way");
+        "op 2 (get x) by client 2 at n2 was invoked at #3 and failed with "
+        "DYN_EUNAVAILABLE at #4, although no put of that key was in progress");
 }
 
 } // namespace

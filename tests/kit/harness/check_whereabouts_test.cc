@@ -12,14 +12,15 @@ namespace judge
 namespace
 {
 
-const char kAsked[] =
+const char kInvocation[] =
     R"("e":"invoke","op":7,"client":0,"n":1,"do":"put","key":"x","value":"a")";
 
 // Builds a trace from `invocation` and `events`, and returns the result of
 // `explain` for a get that returns after the last event.
 std::string
-SaidOf(const std::string &asked, const std::vector<std::string> &events,
-       const std::function<std::string(const Trace &, uint64_t)> &tell)
+ExplainWith(const std::string &invocation,
+            const std::vector<std::string> &events,
+            const std::function<std::string(const Trace &, uint64_t)> &explain)
 {
     std::string trace = "{\"trace\":1,\"nodes\":[1,2,3]}\n";
     uint64_t number = 0;
@@ -28,19 +29,20 @@ SaidOf(const std::string &asked, const std::vector<std::string> &events,
         trace +=
             "{\"i\":" + std::to_string(number++) + ",\"t\":0," + event + "}\n";
     };
-    add(asked);
+    add(invocation);
     for (const std::string &event : events)
         add(event);
-    return tell(ReadTrace(trace), number);
+    return explain(ReadTrace(trace), number);
 }
 
 // Returns the explanation for op 7, which writes "a" to key x.
-std::string Said(const std::vector<std::string> &events,
-                 const std::string &asked = kAsked)
+std::string Explanation(const std::vector<std::string> &events,
+                        const std::string &invocation = kInvocation)
 {
-    return SaidOf(asked, events, [](const Trace &trace, uint64_t until) {
-        return Whereabouts(trace, 7, until);
-    });
+    return ExplainWith(invocation, events,
+                       [](const Trace &trace, uint64_t until) {
+                           return Whereabouts(trace, 7, until);
+                       });
 }
 
 std::string Put(int node, const std::string &holds,
@@ -51,95 +53,102 @@ std::string Put(int node, const std::string &holds,
            (holds.empty() ? "" : R"(,"holds":")" + holds + "\"");
 }
 
-TEST(Whereabouts, NamesWhoReplacedItLast)
+TEST(Whereabouts, NamesTheLastHolder)
 {
-    EXPECT_EQ(Said({Put(1, "<1:1> a"), Put(2, "<3:1> aa | <1:1> a | <2:1> c"),
-                    Put(1, "<1:2> b"), Put(2, "<1:2> b | <2:1> c")}),
-              "n2 was the last to hold \"a\", as <1:1> a, until it stored "
-              "<1:2> b | <2:1> c in its place at #4");
+    EXPECT_EQ(
+        Explanation({Put(1, "<1:1> a"), Put(2, "<3:1> aa | <1:1> a | <2:1> c"),
+                     Put(1, "<1:2> b"), Put(2, "<1:2> b | <2:1> c")}),
+        "n2 was the last node to hold \"a\", as <1:1> a, until it overwrote "
+        "that version with <1:2> b | <2:1> c at #4");
 }
 
-TEST(Whereabouts, KnowsDots)
+TEST(Whereabouts, ParsesDottedVersions)
 {
-    EXPECT_EQ(Said({Put(1, "(1, 1) a of <1:1>"), Put(1, "(1, 2) b of <1:2>")}),
-              "n1 was the last to hold \"a\", as (1, 1) a, until it stored "
-              "(1, 2) b of <1:2> in its place at #2");
+    EXPECT_EQ(
+        Explanation({Put(1, "(1, 1) a of <1:1>"), Put(1, "(1, 2) b of <1:2>")}),
+        "n1 was the last node to hold \"a\", as (1, 1) a, until it overwrote "
+        "that version with (1, 2) b of <1:2> at #2");
 }
 
-TEST(Whereabouts, FollowsDisks)
+TEST(Whereabouts, TracksDeletesCrashesAndWipes)
 {
-    const std::string had =
-        "n1 was the last to hold \"a\", as <1:1> a, until it ";
+    const std::string prefix =
+        "n1 was the last node to hold \"a\", as <1:1> a, until it ";
 
-    EXPECT_EQ(Said({Put(1, "<1:1> a"), R"("e":"delete","n":1,"key":"kx")"}),
-              had + "deleted it at #2");
-    EXPECT_EQ(Said({Put(1, "<1:1> a"), R"("e":"crash","n":1,"lost":1)"}),
-              had + "crashed at #2, before it had synced it");
-    EXPECT_EQ(Said({Put(1, "<1:1> a"), R"("e":"sync","n":1)",
-                    R"("e":"crash","n":1,"lost":0)", R"("e":"wipe","n":1)"}),
-              had + "lost its disk at #4");
+    EXPECT_EQ(
+        Explanation({Put(1, "<1:1> a"), R"("e":"delete","n":1,"key":"kx")"}),
+        prefix + "deleted the entry at #2");
+    EXPECT_EQ(Explanation({Put(1, "<1:1> a"), R"("e":"crash","n":1,"lost":1)"}),
+              prefix + "crashed at #2 without having synced the write");
+    EXPECT_EQ(
+        Explanation({Put(1, "<1:1> a"), R"("e":"sync","n":1)",
+                     R"("e":"crash","n":1,"lost":0)", R"("e":"wipe","n":1)"}),
+        prefix + "lost its disk at #4");
     // A crash rolls back only as many unsynced writes as it reports lost.
-    EXPECT_EQ(Said({Put(1, "<1:1> a"), R"("e":"sync","n":1)", Put(1, "<1:2> b"),
-                    R"("e":"crash","n":1,"lost":1)"}),
+    EXPECT_EQ(Explanation({Put(1, "<1:1> a"), R"("e":"sync","n":1)",
+                           Put(1, "<1:2> b"), R"("e":"crash","n":1,"lost":1)"}),
               "At #5 n1 held \"a\"");
-    EXPECT_EQ(Said({Put(1, "<1:1> a"), Put(1, "", "mine"),
-                    R"("e":"crash","n":1,"lost":1)"}),
+    EXPECT_EQ(Explanation({Put(1, "<1:1> a"), Put(1, "", "mine"),
+                           R"("e":"crash","n":1,"lost":1)"}),
               "At #4 n1 held \"a\"");
 }
 
-TEST(Whereabouts, NamesWhoHoldsItStill)
+TEST(Whereabouts, NamesTheRemainingHolders)
 {
-    EXPECT_EQ(Said({Put(3, "<1:1> a"), Put(2, "<2:1> c | <1:1> a"),
-                    Put(1, "<2:1> aa")}),
+    EXPECT_EQ(Explanation({Put(3, "<1:1> a"), Put(2, "<2:1> c | <1:1> a"),
+                           Put(1, "<2:1> aa")}),
               "At #4 n2 and n3 held \"a\"");
 }
 
-TEST(Whereabouts, SaysThatNobodyEverHadIt)
+TEST(Whereabouts, ReportsAValueThatWasNeverStored)
 {
     const std::string reply =
         R"("e":"reply","n":1,"op":7,"request":1,"code":0,"values":[])";
 
-    EXPECT_EQ(Said({Put(1, "<1:1> b"), reply, Put(1, "<1:2> c")}),
-              "No node ever stored \"a\": when n1 acknowledged it, it held "
-              "<1:1> b");
-    EXPECT_EQ(Said({reply}), "");
+    EXPECT_EQ(Explanation({Put(1, "<1:1> b"), reply, Put(1, "<1:2> c")}),
+              "No node ever stored \"a\": when n1 acknowledged the put, its "
+              "store held <1:1> b");
+    EXPECT_EQ(Explanation({reply}), "");
     // Writes to other keys are ignored.
-    EXPECT_EQ(Said({Put(1, "<1:1> b", "ky"), reply}), "");
+    EXPECT_EQ(Explanation({Put(1, "<1:1> b", "ky"), reply}), "");
 }
 
-TEST(Whereabouts, SaysNothingWhereStoresCannotBeRead)
+TEST(Whereabouts, IsEmptyIfStoresCannotBeDecoded)
 {
-    EXPECT_EQ(Said({Put(1, "<1:1> a"), Put(2, ""), Put(1, "<1:2> b")}), "");
+    EXPECT_EQ(Explanation({Put(1, "<1:1> a"), Put(2, ""), Put(1, "<1:2> b")}),
+              "");
     EXPECT_EQ(Whereabouts(ReadTrace("{\"trace\":1}\n"), 7, 9), "");
     // This value is too long to appear in full in the `holds` field.
     const std::string value(41, 'v');
-    EXPECT_EQ(
-        Said({Put(1, "<1:1> " + value), Put(1, "<1:2> b")},
-             R"("e":"invoke","op":7,"client":0,"n":1,"do":"put","key":"x")"
-             R"(,"value":")" +
-                 value + "\""),
-        "");
+    EXPECT_EQ(Explanation(
+                  {Put(1, "<1:1> " + value), Put(1, "<1:2> b")},
+                  R"("e":"invoke","op":7,"client":0,"n":1,"do":"put","key":"x")"
+                  R"(,"value":")" +
+                      value + "\""),
+              "");
 }
 
-TEST(WhereBothWere, NamesWhoHeldThemFirst)
+TEST(WhereBothWere, NamesTheFirstHolder)
 {
     const std::string other =
         R"("e":"invoke","op":8,"client":0,"n":1,"do":"put","key":"x","value":"b")";
-    const auto said = [&](std::vector<std::string> events) {
+    const auto explanation = [&](std::vector<std::string> events) {
         events.insert(events.begin(), other);
-        return SaidOf(kAsked, events, [](const Trace &trace, uint64_t until) {
-            return WhereBothWere(trace, 7, 8, until);
-        });
+        return ExplainWith(kInvocation, events,
+                           [](const Trace &trace, uint64_t until) {
+                               return WhereBothWere(trace, 7, 8, until);
+                           });
     };
 
-    EXPECT_EQ(said({Put(1, "<1:1> a"), Put(2, "<1:2> b"),
-                    Put(2, "<1:2> b | <1:1> a"), Put(1, "<1:2> b | <1:1> a")}),
-              "n2 was the first to hold both, <1:2> b | <1:1> a, at #4");
-    EXPECT_EQ(said({Put(1, "<1:1> a"), Put(2, "<1:2> b")}),
-              "No node had held both before: they met when the get's "
-              "coordinator merged the replies");
-    EXPECT_EQ(said({}), "");
-    EXPECT_EQ(said({Put(1, ""), Put(2, "<1:2> b | <1:1> a")}), "");
+    EXPECT_EQ(
+        explanation({Put(1, "<1:1> a"), Put(2, "<1:2> b"),
+                     Put(2, "<1:2> b | <1:1> a"), Put(1, "<1:2> b | <1:1> a")}),
+        "n2 was the first node to hold both values, <1:2> b | <1:1> a, at #4");
+    EXPECT_EQ(explanation({Put(1, "<1:1> a"), Put(2, "<1:2> b")}),
+              "No node had stored both values; they were first combined when "
+              "the get's coordinator merged the replies");
+    EXPECT_EQ(explanation({}), "");
+    EXPECT_EQ(explanation({Put(1, ""), Put(2, "<1:2> b | <1:1> a")}), "");
 }
 
 } // namespace

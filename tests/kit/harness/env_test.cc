@@ -115,12 +115,12 @@ class Env : public testing::Test
 
 // ---- Recording ----
 
-TEST_F(Env, EffectsComeInTheOrderOfTheCallsWithAllThatWasPassed)
+TEST_F(Env, RecordsEffectsInOrderWithTheirArguments)
 {
     std::string key = "key", value = "value";
     slice values[] = {Slice(value)};
     message sent = {};
-    const reply answer = {DYN_OK, values, 1, {}};
+    const reply response = {DYN_OK, values, 1, {}};
 
     sent.kind = MESSAGE_STORE;
     sent.operation = 9;
@@ -130,7 +130,7 @@ TEST_F(Env, EffectsComeInTheOrderOfTheCallsWithAllThatWasPassed)
 
     env_send(env_, UINT32_MAX, &sent);
     EXPECT_EQ(env_put(env_, Slice(key), Slice(value)), DYN_OK);
-    env_reply(env_, UINT64_MAX, &answer);
+    env_reply(env_, UINT64_MAX, &response);
     const timer_id timer = env_timer(env_, UINT64_MAX, INT_MIN, 77);
     env_cancel(env_, timer);
     EXPECT_EQ(env_delete(env_, Slice(key)), DYN_OK);
@@ -147,9 +147,9 @@ TEST_F(Env, EffectsComeInTheOrderOfTheCallsWithAllThatWasPassed)
     EXPECT_EQ(message.operation, 9u);
     EXPECT_EQ(Text(message.key) + Text(message.value), "keyvalue");
     EXPECT_EQ(Text(got[1].key) + Text(got[1].bytes), "keyvalue");
-    std::vector<slice> room(REPLY_VALUES_MAX);
+    std::vector<slice> buffer(REPLY_VALUES_MAX);
     reply reply;
-    ASSERT_EQ(reply_decode(&reply, room.data(), got[2].bytes), DYN_OK);
+    ASSERT_EQ(reply_decode(&reply, buffer.data(), got[2].bytes), DYN_OK);
     EXPECT_EQ(got[2].id, UINT64_MAX);
     EXPECT_EQ(Text(reply.values[0]), "value");
     EXPECT_EQ(got[3].id, timer);
@@ -163,7 +163,7 @@ TEST_F(Env, EffectsComeInTheOrderOfTheCallsWithAllThatWasPassed)
 }
 
 // Earlier effects must stay valid as the buffer grows.
-TEST_F(Env, EffectsStayWholeHoweverManyThereAre)
+TEST_F(Env, EffectsSurviveBufferGrowth)
 {
     for (int round = 0; round < 3; round++) {
         env_begin(env_, 0);
@@ -183,7 +183,7 @@ TEST_F(Env, EffectsStayWholeHoweverManyThereAre)
     }
 }
 
-TEST_F(Env, ANewEventForgetsTheLast)
+TEST_F(Env, BeginClearsTheEffects)
 {
     Send("k");
     EXPECT_EQ(env_now_ms(env_), 1000u);
@@ -209,10 +209,10 @@ TEST_F(Env, TimersAreNeverZeroAndNeverUsedTwice)
     }
     env_begin(env_, 0);
     env_cancel(env_, 0);
-    EXPECT_TRUE(Recorded().empty()) << "cancelling timer 0 is nothing";
+    EXPECT_TRUE(Recorded().empty()) << "cancelling timer 0 must be a no-op";
 }
 
-TEST_F(Env, RandomNumbersFollowFromTheSeed)
+TEST_F(Env, RandomNumbersDependOnlyOnTheSeed)
 {
     env *same = env_open(inner_, 7), *other = env_open(inner_, 8);
     std::vector<uint64_t> a, b, c;
@@ -230,7 +230,7 @@ TEST_F(Env, RandomNumbersFollowFromTheSeed)
     env_close(other);
 }
 
-TEST_F(Env, ANoteIsCutAtItsLimit)
+TEST_F(Env, LongNotesAreTruncated)
 {
     const std::string line(2 * NOTE_SIZE_MAX, 'x');
 
@@ -245,7 +245,7 @@ TEST_F(Env, ANoteIsCutAtItsLimit)
 
 // ---- The store ----
 
-TEST_F(Env, WhatIsPutIsSeenAtOnce)
+TEST_F(Env, WritesAreVisibleImmediately)
 {
     EXPECT_EQ(Get("k"), "DYN_ENOENT");
     EXPECT_EQ(Put("k", "1"), DYN_OK);
@@ -261,7 +261,7 @@ TEST_F(Env, WhatIsPutIsSeenAtOnce)
     EXPECT_EQ(store_memory_unsynced(inner_), 3u) << "env synced the store";
 }
 
-TEST_F(Env, SizesOutOfRangeAreRefusedAndChangeNothing)
+TEST_F(Env, InvalidSizesAreRejectedWithoutEffect)
 {
     const std::string longest(STORE_KEY_MAX, 'k'), longer = longest + "k";
     const std::string large(STORE_VALUE_MAX, 'v'), larger = large + "v";
@@ -276,27 +276,29 @@ TEST_F(Env, SizesOutOfRangeAreRefusedAndChangeNothing)
     EXPECT_EQ(env_get(env_, Slice(longer), &value), DYN_ENOENT);
     EXPECT_EQ(Text(value), "untouched");
     EXPECT_TRUE(Recorded().empty());
-    EXPECT_EQ(env_error(env_), DYN_OK) << "a refused call ends no node";
+    EXPECT_EQ(env_error(env_), DYN_OK)
+        << "an invalid argument must not be fatal to the node";
     EXPECT_EQ(Put(longest, large), DYN_OK);
     EXPECT_EQ(Get(longest), large);
 }
 
-TEST_F(Env, NextWalksTheKeysInOrderAPrefixFirst)
+TEST_F(Env, NextVisitsKeysInLexicographicOrder)
 {
     const std::string longest(STORE_KEY_MAX, '\xff');
     const std::vector<std::string> keys = {Raw("\0"), "a", "a" + Raw("\0"), "b",
                                            longest};
-    std::vector<std::string> walked;
+    std::vector<std::string> visited;
     slice key = {}, value;
 
     for (const std::string &put : {keys[3], keys[1], keys[4], keys[0], keys[2]})
         ASSERT_EQ(Put(put, "of " + put), DYN_OK);
     while (env_next(env_, key, &key, &value) == DYN_OK) {
-        walked.push_back(Text(key));
-        EXPECT_EQ(Text(value), "of " + walked.back());
+        visited.push_back(Text(key));
+        EXPECT_EQ(Text(value), "of " + visited.back());
     }
-    EXPECT_EQ(walked, keys);
-    EXPECT_EQ(Text(key), longest) << "at the end nothing is written";
+    EXPECT_EQ(visited, keys);
+    EXPECT_EQ(Text(key), longest)
+        << "a failed env_next must not modify its outputs";
     // Start from keys that are too long to be stored.
     EXPECT_EQ(env_next(env_, Slice(longest + "x"), &key, &value), DYN_ENOENT);
     EXPECT_EQ(env_next(env_, Slice("a" + std::string(600, 'z')), &key, &value),
@@ -307,18 +309,18 @@ TEST_F(Env, NextWalksTheKeysInOrderAPrefixFirst)
 // env.h guarantees that a returned value stays valid until the handler returns
 // or modifies that key, even though the engine may invalidate its own copy on
 // the next write.
-TEST_F(Env, AValueThatWasLentOutlivesChangesOfOtherKeys)
+TEST_F(Env, BorrowedValuesSurviveWritesToOtherKeys)
 {
-    slice lent;
+    slice borrowed;
 
     ASSERT_EQ(Put("a", "first"), DYN_OK);
-    ASSERT_EQ(env_get(env_, Slice("a"), &lent), DYN_OK);
+    ASSERT_EQ(env_get(env_, Slice("a"), &borrowed), DYN_OK);
     ASSERT_EQ(Put("b", std::string(5000, 'b')), DYN_OK);
     ASSERT_EQ(env_delete(env_, Slice("b")), DYN_OK);
     inner_->engine->sync(inner_);
-    EXPECT_EQ(Text(lent), "first");
+    EXPECT_EQ(Text(borrowed), "first");
     // The returned slice can be passed to env_put, even for the same key.
-    ASSERT_EQ(env_put(env_, Slice("a"), lent), DYN_OK);
+    ASSERT_EQ(env_put(env_, Slice("a"), borrowed), DYN_OK);
     EXPECT_EQ(Get("a"), "first");
 }
 
@@ -327,7 +329,7 @@ extern "C" int __asan_address_is_poisoned(const volatile void *);
 
 // The sanitizer must catch reads of an expired slice and reads past its end.
 // With LMDB, such reads would silently return unrelated data.
-TEST_F(Env, AValueThatWasLentEndsWithItsKeyOrItsHandler)
+TEST_F(Env, ExpiredSlicesArePoisoned)
 {
     slice value, key;
 
@@ -354,7 +356,7 @@ TEST_F(Env, AValueThatWasLentEndsWithItsKeyOrItsHandler)
 
 // A store error is treated like a crash. Effects recorded before the error may
 // still be applied, but no later effects are recorded.
-TEST_F(Env, NothingIsRecordedFromAnErrorOn)
+TEST_F(Env, NothingIsRecordedAfterAnError)
 {
     Send("before");
     failing_.calls_left = 0;
@@ -374,7 +376,7 @@ TEST_F(Env, NothingIsRecordedFromAnErrorOn)
     EXPECT_EQ(Put("k", "v"), DYN_OK);
 }
 
-TEST_F(Env, EveryCallOnTheStoreTellsItsError)
+TEST_F(Env, StoreErrorsArePropagated)
 {
     slice key = Slice("untouched"), value = Slice("untouched");
 
@@ -397,7 +399,7 @@ TEST_F(Env, EveryCallOnTheStoreTellsItsError)
 }
 
 // A handler that sends in an endless loop must not exhaust memory.
-TEST_F(Env, WhatAnEventMayRecordIsBounded)
+TEST_F(Env, EffectsPerEventAreBounded)
 {
     for (int i = 0; i < EFFECTS_MAX; i++)
         env_timer(env_, 1, 1, 1);
@@ -407,20 +409,21 @@ TEST_F(Env, WhatAnEventMayRecordIsBounded)
     EXPECT_EQ(Recorded().size(), size_t(EFFECTS_MAX));
 
     const std::string large(VALUE_SIZE_MAX, 'v');
-    message large_one = {};
-    large_one.kind = MESSAGE_VALUE;
-    large_one.operation = 1;
-    large_one.key = Slice("k");
-    large_one.value = Slice(large);
+    message large_message = {};
+    large_message.kind = MESSAGE_VALUE;
+    large_message.operation = 1;
+    large_message.key = Slice("k");
+    large_message.value = Slice(large);
     env_begin(env_, 0);
     for (int i = 0; i < 100; i++)
-        env_send(env_, 1, &large_one);
+        env_send(env_, 1, &large_message);
     EXPECT_EQ(env_error(env_), DYN_ERANGE);
-    EXPECT_EQ(Recorded().size(), 31u) << "32 MB, but for their headers";
+    EXPECT_EQ(Recorded().size(), 31u)
+        << "31 messages of 1 MB and their headers fit in 32 MB";
     const std::vector<slice> values(1000, Slice(large));
-    const reply answer = {DYN_OK, values.data(), values.size(), {}};
+    const reply response = {DYN_OK, values.data(), values.size(), {}};
     env_begin(env_, 0);
-    env_reply(env_, 1, &answer);
+    env_reply(env_, 1, &response);
     EXPECT_EQ(env_error(env_), DYN_ERANGE);
 }
 
@@ -476,9 +479,9 @@ world_actions Actions()
 
 // A node that replied before syncing could lose an acknowledged write in a
 // crash.
-TEST_F(Env, AppliesInOrderAndSyncsBeforeAnythingLeaves)
+TEST_F(Env, AppliesInOrderAndSyncsBeforeSending)
 {
-    const reply answer = {DYN_OK, nullptr, 0, {}};
+    const reply response = {DYN_OK, nullptr, 0, {}};
     const world_actions actions = Actions();
     bool unsynced = false;
     World world;
@@ -489,7 +492,7 @@ TEST_F(Env, AppliesInOrderAndSyncsBeforeAnythingLeaves)
     env_note(env_, "x");
     env_delete(env_, Slice("b"));
     Send("k");
-    env_reply(env_, 8, &answer);
+    env_reply(env_, 8, &response);
     Put("c", "");
     std::vector<effect> got = Recorded();
     EXPECT_EQ(
@@ -503,7 +506,7 @@ TEST_F(Env, AppliesInOrderAndSyncsBeforeAnythingLeaves)
     // The last put is synced just before the next event's reply.
     env_begin(env_, 0);
     env_timer(env_, 1, 1, 1);
-    env_reply(env_, 9, &answer);
+    env_reply(env_, 9, &response);
     got = Recorded();
     world.log.clear();
     EXPECT_EQ(
@@ -513,7 +516,7 @@ TEST_F(Env, AppliesInOrderAndSyncsBeforeAnythingLeaves)
     EXPECT_FALSE(unsynced);
 }
 
-TEST_F(Env, NothingUnsyncedLeavesWhenTheSyncFails)
+TEST_F(Env, AFailedSyncStopsLaterEffects)
 {
     world_actions actions = Actions();
     bool unsynced = false;
@@ -549,13 +552,13 @@ class Codec : public Env
         const size_t size =
             effects_encode(effects.data(), effects.size(), nullptr, 0);
         std::string bytes(size, '\0');
-        auto *room = reinterpret_cast<uint8_t *>(bytes.data());
+        auto *buffer = reinterpret_cast<uint8_t *>(bytes.data());
 
         EXPECT_EQ(
-            effects_encode(effects.data(), effects.size(), room, size - 1),
+            effects_encode(effects.data(), effects.size(), buffer, size - 1),
             size);
         EXPECT_EQ(bytes, std::string(size, '\0'));
-        EXPECT_EQ(effects_encode(effects.data(), effects.size(), room, size),
+        EXPECT_EQ(effects_encode(effects.data(), effects.size(), buffer, size),
                   size);
         return bytes;
     }
@@ -587,16 +590,16 @@ class Codec : public Env
     std::unique_ptr<uint8_t[]> exact_;
 };
 
-TEST_F(Codec, EffectsComeBackAsTheyWere)
+TEST_F(Codec, EffectsRoundTrip)
 {
-    const reply answer = {DYN_EIO, nullptr, 0, {}};
+    const reply response = {DYN_EIO, nullptr, 0, {}};
 
     EXPECT_EQ(Decode(Encode({})), DYN_OK);
     EXPECT_EQ(count_, 0u);
     Send("k");
     Put("key", "value");
     env_delete(env_, Slice("gone"));
-    env_reply(env_, UINT64_MAX, &answer);
+    env_reply(env_, UINT64_MAX, &response);
     env_timer(env_, UINT64_MAX, INT_MIN, 3);
     env_timer(env_, 0, INT_MAX, UINT64_MAX);
     env_cancel(env_, UINT64_MAX);
@@ -620,13 +623,13 @@ TEST_F(Codec, EffectsComeBackAsTheyWere)
 
 // The input is untrusted, because it comes from a process that runs student
 // code.
-TEST_F(Codec, DamagedBytesAreRefusedOrReadButNeverBelieved)
+TEST_F(Codec, CorruptInputIsHandledSafely)
 {
-    const reply answer = {};
+    const reply response = {};
 
     Send("k");
     Put("key", "value");
-    env_reply(env_, 7, &answer);
+    env_reply(env_, 7, &response);
     env_timer(env_, 300, -5, 70000);
     env_cancel(env_, 9);
     env_delete(env_, Slice("gone"));
@@ -652,7 +655,7 @@ TEST_F(Codec, DamagedBytesAreRefusedOrReadButNeverBelieved)
     }
 }
 
-TEST_F(Codec, WhatNoEnvRecordsIsRefused)
+TEST_F(Codec, InvalidEffectsAreRejected)
 {
     const std::string large(EFFECTS_BYTES_MAX + 1, 'x');
     const auto first = [&](size_t size) {
@@ -660,9 +663,10 @@ TEST_F(Codec, WhatNoEnvRecordsIsRefused)
     };
     const auto with = [](effect_kind kind, uint64_t id, slice key,
                          slice bytes) {
-        effect made = {};
-        made.kind = kind, made.id = id, made.key = key, made.bytes = bytes;
-        return made;
+        effect result = {};
+        result.kind = kind, result.id = id, result.key = key,
+        result.bytes = bytes;
+        return result;
     };
 
     EXPECT_EQ(Decode(with(EFFECT_TIMER, 0, {}, {})), DYN_ECORRUPT);
@@ -692,10 +696,10 @@ TEST_F(Codec, WhatNoEnvRecordsIsRefused)
     EXPECT_EQ(Decode(Raw("\x91\x93\x01\xcf\x00\x00\x00\x01\x00\x00\x00"
                          "\x00\xc4\x00")),
               DYN_ECORRUPT)
-        << "a node beyond 32 bits";
+        << "a node ID that does not fit in 32 bits";
     EXPECT_EQ(Decode(Raw("\x91\x95\x03\x01\x01\xce\x80\x00\x00\x00\x01")),
               DYN_ECORRUPT)
-        << "a timer's kind beyond an int";
+        << "a timer kind that does not fit in an int";
     EXPECT_EQ(Decode(Raw("\x91\x91\x08")), DYN_ECORRUPT);
     EXPECT_EQ(Decode(Raw("\x91\x91\x00")), DYN_ECORRUPT);
     EXPECT_EQ(Decode(Raw("\xdd\xff\xff\xff\xff")), DYN_ECORRUPT);

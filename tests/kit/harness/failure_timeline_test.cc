@@ -14,10 +14,10 @@ namespace judge
 namespace
 {
 
-RunStory Told(const std::string &trace, size_t lines_most = 40,
-              size_t columns = 96)
+RunStory BuildTimeline(const std::string &trace, size_t max_lines = 40,
+                       size_t columns = 96)
 {
-    return StoryOfRun(trace, "Register.Sees", lines_most, columns);
+    return StoryOfRun(trace, "Register.Sees", max_lines, columns);
 }
 
 // Builds a trace from `events`, adding a number and a time to each.
@@ -31,45 +31,45 @@ std::string TraceOf(const std::vector<std::string> &events)
     return trace;
 }
 
-TEST(RunStoryTest, TellsOperationsByWhatTheyHadHeard)
+TEST(FailureTimelineTest, ListsOperationsWithTheirReplies)
 {
-    EXPECT_EQ(Told(kStaleGet).operations,
+    EXPECT_EQ(BuildTimeline(kStaleGet).operations,
               R"(op 0   #2 to #15       put x "b" by client 0 at n1: ok
-                       only 1 node had said "stored", W=2: n1 (1.1)
+                       only 1 node had replied "stored" (W=2): n1 (1.1)
 op 1   #17 to #24      get x by client 1 at n2: nothing
-                       1 node had said "value", R=1: n2 (0.0)
+                       1 node had replied "value" (R=1): n2 (0.0)
 )");
 }
 
-TEST(RunStoryTest, TellsTheRunWithoutTimersAndStores)
+TEST(FailureTimelineTest, OmitsTimersAndLocalWrites)
 {
-    EXPECT_EQ(Told(kStaleGet).run,
+    EXPECT_EQ(BuildTimeline(kStaleGet).run,
               R"(register on 2 nodes, N=2, R=1, W=2 (isolated world)
->>     #2       1.0 ms  client 0    put x "b" begins (op 0), asked of n1
+>>     #2       1.0 ms  client 0    put x "b" begins (op 0), sent to n1
 xx     #6       1.0 ms  n1 ->       store x 1.1 "b" (op 0) to n2 [lost: loss], n1
-      #11       1.1 ms  n1 <- n1    store x 1.1 "b" (op 0); answers stored x 1.1
+      #11       1.1 ms  n1 <- n1    store x 1.1 "b" (op 0); reply: stored x 1.1
       #13       1.2 ms  n1 <- n1    stored x 1.1 (op 0)
 <<    #15       1.2 ms  client 0    put x "b" ends (op 0): ok, after 0.2 ms
 !!    #16       1.3 ms  n1          CRASHES
->>    #17       2.0 ms  client 1    get x begins (op 1), asked of n2
+>>    #17       2.0 ms  client 1    get x begins (op 1), sent to n2
       #19       2.0 ms  n2 -> n2    read? x (op 1)
-      #20       2.1 ms  n2 <- n2    read? x (op 1); answers value x 0.0
+      #20       2.1 ms  n2 <- n2    read? x (op 1); reply: value x 0.0
       #22       2.2 ms  n2 <- n2    value x 0.0 (op 1)
 <<    #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 ms
-!!    #25       2.2 ms  n2          here the judge found the failure
+!!    #25       2.2 ms  n2          the judge detected the failure here
 )");
 }
 
-TEST(RunStoryTest, KnowsWhetherTheRuleIsTheBrokenOne)
+TEST(FailureTimelineTest, ComparesTheViolatedRule)
 {
     EXPECT_TRUE(StoryOfRun(kStaleGet, "Register.Sees", 9, 96).broken_rule);
     EXPECT_FALSE(StoryOfRun(kStaleGet, "[1, 2]", 9, 96).broken_rule);
-    EXPECT_THROW(Told("{\"trace\":1}\n{"), std::runtime_error);
+    EXPECT_THROW(BuildTimeline("{\"trace\":1}\n{"), std::runtime_error);
 }
 
-TEST(RunStoryTest, SaysThatNobodyHadStored)
+TEST(FailureTimelineTest, ReportsAPutWithoutWrites)
 {
-    const RunStory story = Told(TraceOf(
+    const RunStory timeline = BuildTimeline(TraceOf(
         {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
          R"("e":"request","n":1,"op":1,"request":1)",
          R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
@@ -80,9 +80,9 @@ TEST(RunStoryTest, SaysThatNobodyHadStored)
          R"("e":"return","op":1,"client":0,"code":0,"values":[])",
          R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
 
-    EXPECT_NE(story.operations.find("no node was asked to store it, W=2\n"),
+    EXPECT_NE(timeline.operations.find("no write request was sent (W=2)\n"),
               std::string::npos)
-        << story.operations;
+        << timeline.operations;
 }
 
 // Returns the summary of a get at n1, to which n2 and n3 reply with the
@@ -131,80 +131,80 @@ std::string GetOf(const std::string &one, const std::string &other,
         events.push_back(rest);
     for (const std::string &rest : events)
         trace += "{\"i\":" + std::to_string(i++) + ",\"t\":0," + rest + "}\n";
-    return Told(trace).operations;
+    return BuildTimeline(trace).operations;
 }
 
-TEST(RunStoryTest, SaysThatAGetHasStoredNothing)
+TEST(FailureTimelineTest, ReportsAMissingWriteBack)
 {
-    const auto says = [](const std::string &text) {
-        return text.find(
-                   "no node was asked to store it, 1 more should have held "
-                   "that version\n") != std::string::npos;
+    const auto reports_missing_write_back = [](const std::string &text) {
+        return text.find("no write request was sent (1 more replica must store "
+                         "the value)\n") != std::string::npos;
     };
 
-    EXPECT_TRUE(says(GetOf("\"1.1\"", "\"1.2\"")))
+    EXPECT_TRUE(reports_missing_write_back(GetOf("\"1.1\"", "\"1.2\"")))
         << GetOf("\"1.1\"", "\"1.2\"");
-    EXPECT_TRUE(says(GetOf("\"10.1\"", "\"9.1\"")));
-    EXPECT_FALSE(says(GetOf("\"1.2\"", "\"1.2\"")));
+    EXPECT_TRUE(reports_missing_write_back(GetOf("\"10.1\"", "\"9.1\"")));
+    EXPECT_FALSE(reports_missing_write_back(GetOf("\"1.2\"", "\"1.2\"")));
 }
 
 // A replica that already had the version counts towards the write-back.
-TEST(RunStoryTest, SaysWhetherAGetHasStoredEnough)
+TEST(FailureTimelineTest, ReportsAnIncompleteWriteBack)
 {
     const std::string enough = GetOf("\"2.1\"", "\"1.1\"", "3"),
                       few = GetOf("\"2.1\"", "\"1.1\"", "2");
 
-    EXPECT_NE(enough.find(" 1 node had said \"stored\": n3 (2.1)\n"),
+    EXPECT_NE(enough.find(" 1 node had replied \"stored\": n3 (2.1)\n"),
               std::string::npos)
         << enough;
-    EXPECT_NE(few.find("only 1 node had said \"stored\", W=2: n2 (2.1)\n"),
+    EXPECT_NE(few.find("only 1 node had replied \"stored\" (W=2): n2 (2.1)\n"),
               std::string::npos)
         << few;
 }
 
 // Replies that arrive after the quorum was reached are marked as late, and are
 // not counted.
-TEST(RunStoryTest, TellsWhichAnswersCameLate)
+TEST(FailureTimelineTest, MarksLateReplies)
 {
-    const std::string question =
+    const std::string request =
         R"(,"kind":"version?","op":1,"operation":1,"key":"x")";
-    const std::string answer =
+    const std::string reply =
         R"(,"kind":"version","op":1,"operation":1,"key":"x","version":"0.0")";
-    const auto ask = [](int n, int to, int m, const std::string &what) {
+    const auto send = [](int n, int to, int m, const std::string &what) {
         return "\"e\":\"send\",\"n\":" + std::to_string(n) +
                ",\"to\":" + std::to_string(to) + ",\"m\":" + std::to_string(m) +
                what;
     };
-    const auto hear = [](int n, int from, int m) {
+    const auto receive = [](int n, int from, int m) {
         return "\"e\":\"recv\",\"n\":" + std::to_string(n) +
                ",\"m\":" + std::to_string(m) +
                ",\"from\":" + std::to_string(from);
     };
 
     const std::string text =
-        Told(
+        BuildTimeline(
             TraceOf(
                 {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
                  R"("e":"request","op":1,"n":1,"request":1)",
-                 ask(1, 1, 1, question), ask(1, 2, 2, question), hear(1, 1, 1),
-                 ask(1, 1, 3, answer), hear(2, 1, 2), ask(2, 1, 4, answer),
-                 hear(1, 1, 3),
-                 ask(1, 2, 5,
+                 send(1, 1, 1, request), send(1, 2, 2, request),
+                 receive(1, 1, 1), send(1, 1, 3, reply), receive(2, 1, 2),
+                 send(2, 1, 4, reply), receive(1, 1, 3),
+                 send(
+                     1, 2, 5,
                      R"(,"kind":"store","op":1,"operation":1,"key":"x","value":"a","version":"1.1")"),
-                 hear(1, 2, 4),
+                 receive(1, 2, 4),
                  R"("e":"reply","n":1,"op":1,"request":1,"code":0,"values":[])",
                  R"("e":"return","op":1,"client":0,"code":0,"values":[])",
                  R"("e":"violation","rule":"R","text":"t","ops":[1])"}))
             .operations;
     EXPECT_NE(
-        text.find("1 node had said \"version\": n1 (0.0), late: n2 (0.0)"),
+        text.find("1 node had replied \"version\": n1 (0.0), late: n2 (0.0)"),
         std::string::npos)
         << text;
 }
 
 // Reusing an operation number can make a node count one put's replies for
 // another put.
-TEST(RunStoryTest, SaysWhichNumberCameAgain)
+TEST(FailureTimelineTest, ReportsAReusedOperationNumber)
 {
     std::string trace =
         R"({"trace":1,"nodes":[1,2],"n":2,"r":1,"w":2,"program":"dvv"})"
@@ -225,18 +225,18 @@ TEST(RunStoryTest, SaysWhichNumberCameAgain)
          R"("e":"return","op":2,"client":0,"code":0,"values":[])",
          R"("e":"violation","rule":"R","text":"t","ops":[1,2])"})
         trace += "{\"i\":" + std::to_string(i++) + ",\"t\":0," + rest + "}\n";
-    EXPECT_EQ(Told(trace).operations,
-              R"(op 1   #0 to no end    put x "a" by client 0 at n1: unknown
+    EXPECT_EQ(BuildTimeline(trace).operations,
+              R"(op 1   #0 onwards      put x "a" by client 0 at n1: unknown
 op 2   #5 to #10       put x "b" by client 0 at n1: ok
-                       only 1 node had said "merged", W=2: n1 (itself)
-                       n1 asks for it under number 7, as for op 1
+                       only 1 node had replied "merged" (W=2): n1 (itself)
+                       n1 reuses operation number 7 from op 1
 )");
 }
 
 // Without these events, the reader could not tell why a node lost its data.
-TEST(RunStoryTest, TellsWhatBefellDisks)
+TEST(FailureTimelineTest, ShowsDiskFaults)
 {
-    const RunStory story = Told(TraceOf(
+    const RunStory timeline = BuildTimeline(TraceOf(
         {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
          R"("e":"full","n":2)", R"("e":"fail","n":2,"what":"full")",
          R"("e":"crash","n":2,"lost":0)", R"("e":"wipe","n":2)",
@@ -244,26 +244,26 @@ TEST(RunStoryTest, TellsWhatBefellDisks)
          R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
 
     for (const char *line :
-         {"n2          its disk is full", "n2          cannot put",
+         {"n2          its disk is full", "n2          cannot write",
           "n2          LOSES ITS DISK"})
-        EXPECT_NE(story.run.find(line), std::string::npos) << story.run;
+        EXPECT_NE(timeline.run.find(line), std::string::npos) << timeline.run;
 }
 
-TEST(RunStoryTest, GoesOnWhereAnAnswerIsMissing)
+TEST(FailureTimelineTest, ShowsAnOperationThatNeverEnds)
 {
-    const RunStory story = Told(TraceOf(
+    const RunStory timeline = BuildTimeline(TraceOf(
         {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
          R"("e":"request","n":1,"op":1,"request":1)",
          R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
          R"("e":"lose","m":1,"n":2,"from":1,"why":"cut")",
          R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
 
-    EXPECT_NE(story.run.find("version? x (op 1) [lost: cut]"),
+    EXPECT_NE(timeline.run.find("version? x (op 1) [lost: cut]"),
               std::string::npos)
-        << story.run;
+        << timeline.run;
 }
 
-TEST(RunStoryTest, TellsOnceWhatSeveralNodesDoAtATime)
+TEST(FailureTimelineTest, MergesIdenticalSimultaneousEvents)
 {
     std::string trace = TraceOf(
         {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
@@ -275,16 +275,16 @@ TEST(RunStoryTest, TellsOnceWhatSeveralNodesDoAtATime)
          R"("e":"return","op":1,"client":0,"code":-1,"values":[])",
          R"("e":"violation","rule":"R","text":"t","ops":[1])"});
 
-    EXPECT_EQ(Told(trace).run.find("the same at"), std::string::npos)
-        << Told(trace).run;
+    EXPECT_EQ(BuildTimeline(trace).run.find("same at"), std::string::npos)
+        << BuildTimeline(trace).run;
     trace.replace(trace.find("\"t\":500"), 7, "\"t\":400");
-    EXPECT_NE(
-        Told(trace).run.find("n2 <- n1    version? x (op 1); the same at n1"),
-        std::string::npos)
-        << Told(trace).run;
+    EXPECT_NE(BuildTimeline(trace).run.find(
+                  "n2 <- n1    version? x (op 1); same at n1"),
+              std::string::npos)
+        << BuildTimeline(trace).run;
 }
 
-TEST(RunStoryTest, CountsWhatHappensAgain)
+TEST(FailureTimelineTest, CollapsesRepeatedEvents)
 {
     std::vector<std::string> events = {
         R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")",
@@ -302,34 +302,34 @@ TEST(RunStoryTest, CountsWhatHappensAgain)
     }
     events.push_back(R"("e":"return","op":1,"client":0,"code":-8,"values":[])");
     events.push_back(R"("e":"violation","rule":"R","text":"t","ops":[1])");
-    const std::string run = Told(TraceOf(events)).run;
+    const std::string run = BuildTimeline(TraceOf(events)).run;
 
-    EXPECT_NE(run.find("-x n2  read? x [lost: cut]  [50 times, the last #199]"),
+    EXPECT_NE(run.find("-x n2  read? x [lost: cut]  [50 times, last at #199]"),
               std::string::npos)
         << run;
     EXPECT_EQ(std::count(run.begin(), run.end(), '\n'), 7) << run;
 }
 
-TEST(RunStoryTest, TellsWhichWritesACrashUndid)
+TEST(FailureTimelineTest, ShowsWritesLostInACrash)
 {
     const std::string run =
-        Told(TraceOf({R"("e":"put","n":1,"key":"kept","value":"a")",
-                      R"("e":"sync","n":1)",
-                      R"("e":"put","n":1,"key":"new","value":"b")",
-                      R"("e":"crash","n":1,"lost":1)",
-                      R"("e":"open","n":1,"code":0)",
-                      R"("e":"violation","rule":"R","text":"t")"}))
+        BuildTimeline(TraceOf({R"("e":"put","n":1,"key":"kept","value":"a")",
+                               R"("e":"sync","n":1)",
+                               R"("e":"put","n":1,"key":"new","value":"b")",
+                               R"("e":"crash","n":1,"lost":1)",
+                               R"("e":"open","n":1,"code":0)",
+                               R"("e":"violation","rule":"R","text":"t")"}))
             .run;
 
     EXPECT_EQ(run.find("kept"), std::string::npos) << run;
-    EXPECT_NE(run.find("own store: new = \"b\"  [undone by the crash, #3]"),
+    EXPECT_NE(run.find("local store: new = \"b\"  [lost in the crash at #3]"),
               std::string::npos)
         << run;
     EXPECT_NE(run.find("1 unsynced write is lost"), std::string::npos) << run;
     EXPECT_NE(run.find("restarts"), std::string::npos) << run;
 }
 
-TEST(RunStoryTest, LeavesOutOtherOperationsAndLongRuns)
+TEST(FailureTimelineTest, OmitsOtherOperationsAndAbridgesLongRuns)
 {
     std::vector<std::string> events;
     const auto operation = [&](int op) {
@@ -348,14 +348,15 @@ TEST(RunStoryTest, LeavesOutOtherOperationsAndLongRuns)
     operation(1);
     operation(2);
     const std::string all =
-        Told(TraceOf(events) +
-             R"({"i":900,"t":900000,"e":"violation","rule":"R","text":"t"})" +
-             "\n")
+        BuildTimeline(
+            TraceOf(events) +
+            R"({"i":900,"t":900000,"e":"violation","rule":"R","text":"t"})" +
+            "\n")
             .run;
     EXPECT_EQ(std::count(all.begin(), all.end(), '\n'), 42) << all;
-    EXPECT_NE(all.find("lines left out"), std::string::npos) << all;
+    EXPECT_NE(all.find("lines omitted"), std::string::npos) << all;
     const std::string one =
-        Told(
+        BuildTimeline(
             TraceOf(events) +
             R"({"i":900,"t":900000,"e":"violation","rule":"R","text":"t","ops":[1]})" +
             "\n")
@@ -368,11 +369,11 @@ TEST(RunStoryTest, LeavesOutOtherOperationsAndLongRuns)
 
 // The violation's text mentions a write and a get that belong to other
 // operations. Both must be shown.
-TEST(RunStoryTest, TellsTheWriteThatIsNamed)
+TEST(FailureTimelineTest, ShowsEventsMentionedInTheViolation)
 {
     const std::string get = R"(,"client":0,"n":1,"do":"get","key":"x")",
                       end = R"(,"client":0,"code":0,"values":[])";
-    const RunStory story = Told(TraceOf(
+    const RunStory timeline = BuildTimeline(TraceOf(
         {R"("e":"invoke","op":3)" + get, R"("e":"return","op":3)" + end,
          R"("e":"invoke","op":1)" + get, R"("e":"return","op":1)" + end,
          R"("e":"invoke","op":2)" + get,
@@ -384,23 +385,23 @@ TEST(RunStoryTest, TellsTheWriteThatIsNamed)
          R"("e":"invoke","op":4)" + get, R"("e":"return","op":4)" + end,
          R"("e":"violation","rule":"R","text":"op 1 has the context of op 3, see #8","ops":[1,4])"}));
 
-    EXPECT_EQ(story.operations,
+    EXPECT_EQ(timeline.operations,
               R"(op 3   #0 to #1        get x by client 0 at n1: nothing
 op 1   #2 to #3        get x by client 0 at n1: nothing
 op 4   #10 to #11      get x by client 0 at n1: nothing
 )");
-    EXPECT_NE(story.run.find(R"(
+    EXPECT_NE(timeline.run.find(R"(
        #7       0.7 ms  n2 <- n1    merge x (op 2)
-       #8       0.8 ms                own store: kx = (1, 1) b of <1:1> (op 2)
+       #8       0.8 ms                local store: kx = (1, 1) b of <1:1> (op 2)
 >>    #10)"),
               std::string::npos)
-        << story.run;
-    EXPECT_EQ(story.run.find("op 3"), std::string::npos) << story.run;
+        << timeline.run;
+    EXPECT_EQ(timeline.run.find("op 3"), std::string::npos) << timeline.run;
 }
 
 // Returns the timeline of two operations that do not fit into `max_lines`
 // lines.
-std::string TwoLongOperations(size_t lines_most, const std::string &violation)
+std::string TwoLongOperations(size_t max_lines, const std::string &violation)
 {
     std::vector<std::string> events;
 
@@ -419,23 +420,24 @@ std::string TwoLongOperations(size_t lines_most, const std::string &violation)
     }
     events.push_back(R"("e":"violation","rule":"R","text":"t","ops":[1,2])" +
                      violation);
-    return Told(TraceOf(events), lines_most).run;
+    return BuildTimeline(TraceOf(events), max_lines).run;
 }
 
 // Both operations must be shown, because the bug may be in the first and only
 // become visible in the second.
-TEST(RunStoryTest, TellsTheLastLinesOfEachOperation)
+TEST(FailureTimelineTest, ShowsTheLastLinesOfEachOperation)
 {
     const std::string run = TwoLongOperations(24, "");
 
-    for (const char *told :
+    for (const char *shown :
          {"note 1.49", "note 2.49", "note 1.46", "note 2.46"})
-        EXPECT_NE(run.find(told), std::string::npos) << told << "\n" << run;
-    for (const char *untold : {"note 1.30", "note 2.30"})
-        EXPECT_EQ(run.find(untold), std::string::npos) << untold << "\n" << run;
+        EXPECT_NE(run.find(shown), std::string::npos) << shown << "\n" << run;
+    for (const char *omitted : {"note 1.30", "note 2.30"})
+        EXPECT_EQ(run.find(omitted), std::string::npos) << omitted << "\n"
+                                                        << run;
 }
 
-TEST(RunStoryTest, TellsMostOfThePutThatIsMissing)
+TEST(FailureTimelineTest, PrefersLinesOfTheMissingPut)
 {
     const std::string run = TwoLongOperations(40, ",\"missing\":1");
     const size_t missing = judge::Times(run, "note 1."),
@@ -445,10 +447,10 @@ TEST(RunStoryTest, TellsMostOfThePutThatIsMissing)
     EXPECT_GT(other, 5u) << run;
 }
 
-TEST(RunStoryTest, MarksThePutThatIsMissing)
+TEST(FailureTimelineTest, MarksThePutThatIsMissing)
 {
-    const std::string told =
-        Told(
+    const std::string summary =
+        BuildTimeline(
             TraceOf(
                 {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
                  R"("e":"return","op":1,"client":0,"code":0,"values":[])",
@@ -457,30 +459,31 @@ TEST(RunStoryTest, MarksThePutThatIsMissing)
                  R"("e":"violation","rule":"r","text":"t","ops":[2,1],"missing":1)"}))
             .operations;
 
-    EXPECT_EQ(told, R"(op 1   #0 to #1        put x "a" by client 0 at n1: ok
-                       This is the put that is missing.
+    EXPECT_EQ(summary, R"(op 1   #0 to #1        put x "a" by client 0 at n1: ok
+                       This is the put whose value is missing.
 op 2   #2 to #3        get x by client 0 at n1: nothing
 )");
 }
 
-TEST(RunStoryTest, SaysHowMuchIsTheTestsOwnReading)
+TEST(FailureTimelineTest, CountsTheEventsOfTheFinalChecks)
 {
-    EXPECT_EQ(Told(kStaleGet).length, "28 events are left.");
+    EXPECT_EQ(BuildTimeline(kStaleGet).length, "The shrunk run has 28 events.");
     EXPECT_EQ(
-        Told(
+        BuildTimeline(
             TraceOf(
                 {R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")",
                  R"("e":"invoke","op":2,"client":-1,"n":1,"do":"get","key":"x")",
                  R"("e":"invoke","op":3,"client":-1,"n":1,"do":"get","key":"x")"}))
             .length,
-        "3 events are left, the last 2 of them, from #1 on, while the test "
-        "itself asks at the end.");
+        "The shrunk run has 3 events, including 2 (#1 onwards) during the "
+        "test's final checks.");
 }
 
-TEST(RunStoryTest, FitsItsColumns)
+TEST(FailureTimelineTest, FitsItsColumns)
 {
     for (const std::string &text :
-         {Told(kStaleGet, 40, 60).run, Told(kStaleGet, 40, 60).operations}) {
+         {BuildTimeline(kStaleGet, 40, 60).run,
+          BuildTimeline(kStaleGet, 40, 60).operations}) {
         std::istringstream lines(text);
         std::string line;
 

@@ -12,7 +12,7 @@ namespace
 
 // If Placement disagreed with the ring, tests would look for keys on the wrong
 // nodes.
-TEST(Placement, IsThatOfTheRing)
+TEST(Placement, MatchesTheRingModel)
 {
     for (const ring_config &config : {Tokens(8), Tokens(1, 7)}) {
         const std::vector<node_id> nodes = {1, 2, 5, 300};

@@ -32,9 +32,9 @@ std::string FromHex(const std::string &hex)
     return bytes;
 }
 
-bool Is(Position seen, uint64_t hi, uint64_t lo)
+bool Is(Position actual, uint64_t hi, uint64_t lo)
 {
-    return seen == Position{hi, lo};
+    return actual == Position{hi, lo};
 }
 
 // ---- Positions (the expected digests come from md5sum) ----
@@ -86,7 +86,8 @@ TEST(ModelJoin, KeepsEveryShareAtOnePartitionOrMore)
     EXPECT_EQ(model.Join(3, RING_WEIGHT_MAX), DYN_ERANGE);
     EXPECT_EQ(model.JoinAt(3, {{1, 1}}), DYN_EINVAL);
     EXPECT_EQ(model.Members(), (Nodes{1, 2}));
-    // Just over the limit: 4 * 342 = 1368 >= 1024 + 342 + 2, but 4 * 2 < 1368.
+    // The total weight would be 1368. Node 2 would keep exactly one partition,
+    // but node 3 would get less than one.
     EXPECT_EQ(model.Join(3, 2), DYN_ERANGE);
 
     RingModel even(Config(RING_PARTITIONS, 0, 3));
@@ -118,7 +119,7 @@ TEST(ModelWalk, OfStrategy1StartsAtTheFirstTokenAtOrAfter)
     EXPECT_EQ(model.Walk({100, 1}, 9), (Nodes{20, 30, 10}));
 }
 
-TEST(ModelWalk, MeetsTheSmallerNodeFirstWhereTokensCollide)
+TEST(ModelWalk, BreaksTokenTiesByNodeId)
 {
     RingModel model(Config(RING_TOKENS, 1, 0));
 
@@ -145,7 +146,7 @@ TEST(ModelWalk, OfStrategy2StartsWhereTheNextPartitionBegins)
     EXPECT_EQ(model.Walk({UINT64_MAX, UINT64_MAX}), (Nodes{3, 1, 2}));
 }
 
-TEST(ModelWalk, OfStrategy2KnowsPartitionsOfUnequalSize)
+TEST(ModelWalk, OfStrategy2HandlesUnequalPartitions)
 {
     // Q = 3: partition 1 begins at ceil(2^32 / 3) = 1431655766.
     RingModel model(Config(RING_TOKENS_PARTITIONS, 1, 3));
@@ -209,18 +210,19 @@ std::map<node_id, double> SharesBySampling(const RingModel &model, size_t n,
 
 void ExpectShares(const RingModel &model, size_t n, const Nodes &owners)
 {
-    const std::vector<double> seen = model.Shares(n, owners);
-    std::map<node_id, double> due = SharesBySampling(model, n, owners);
+    const std::vector<double> actual = model.Shares(n, owners);
+    std::map<node_id, double> expected = SharesBySampling(model, n, owners);
     const Nodes members = model.Members();
 
-    ASSERT_EQ(seen.size(), members.size());
+    ASSERT_EQ(actual.size(), members.size());
     for (size_t i = 0; i < members.size(); i++)
-        EXPECT_NEAR(seen[i], due[members[i]], 1e-12) << "node " << members[i];
-    EXPECT_NEAR(std::accumulate(seen.begin(), seen.end(), 0.0),
+        EXPECT_NEAR(actual[i], expected[members[i]], 1e-12)
+            << "node " << members[i];
+    EXPECT_NEAR(std::accumulate(actual.begin(), actual.end(), 0.0),
                 static_cast<double>(n), 1e-9);
 }
 
-TEST(ModelShares, AreWhatSamplingFinds)
+TEST(ModelShares, MatchSampling)
 {
     Choices choices(5);
 
@@ -261,7 +263,7 @@ TEST(ModelShares, GiveTheWholeCircleToOneToken)
     EXPECT_EQ(model.Shares(2), (std::vector<double>{1, 1}));
 }
 
-TEST(ModelShares, SeeGapsThatCrossZeroAndDifferInTheLowHalf)
+TEST(ModelShares, HandleRangesThatWrapAroundZero)
 {
     RingModel model(Config(RING_TOKENS, 1, 0));
 
@@ -322,7 +324,7 @@ uint64_t FewestMovesByTrying(const RingModel &model, const Nodes &before)
     return fewest;
 }
 
-TEST(ModelFewestMoves, AreThoseOfTheBestOfAllTables)
+TEST(ModelFewestMoves, MatchBruteForce)
 {
     Choices choices(6);
     int compared = 0;
@@ -349,7 +351,7 @@ TEST(ModelFewestMoves, AreThoseOfTheBestOfAllTables)
     EXPECT_GT(compared, 50);
 }
 
-TEST(ModelFewestMoves, AreNoneWhereAllIsWell)
+TEST(ModelFewestMoves, AreZeroForABalancedTable)
 {
     RingModel model(Config(RING_PARTITIONS, 0, 7));
 
@@ -363,7 +365,7 @@ TEST(ModelFewestMoves, AreNoneWhereAllIsWell)
 
 // ---- Encoding and metadata ----
 
-TEST(ModelEncoding, IsTheContractsBytes)
+TEST(ModelEncoding, MatchesTheSpecifiedFormat)
 {
     RingModel model(Config(RING_PARTITIONS, 0, 2, 5));
 

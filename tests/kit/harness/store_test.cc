@@ -182,7 +182,7 @@ TEST_P(BothStores, AgreeWithAMapOverRandomOperations)
     EXPECT_GT(map.size(), 100u);
 }
 
-TEST_P(BothStores, KeysAreOrderedByTheirBytesAPrefixFirst)
+TEST_P(BothStores, KeysAreOrderedLexicographically)
 {
     const std::string longest(STORE_KEY_MAX, '\xff');
     const std::vector<std::string> keys = {std::string("\0", 1),
@@ -222,7 +222,7 @@ TEST_P(BothStores, HoldTheLargestKeyAndValue)
 // ---- The in-memory engine ----
 
 // A crash loses the most recent writes first, and never loses a synced write.
-TEST(StoreInMemory, RollsBackToWhatItHeldThatManyWritesAgo)
+TEST(StoreInMemory, RollsBackUnsyncedWrites)
 {
     prng random = prng_seeded(2);
 
@@ -258,7 +258,7 @@ TEST(StoreInMemory, RollsBackToWhatItHeldThatManyWritesAgo)
 }
 
 // The skip list must not degenerate into a linked list.
-TEST(StoreInMemory, FindsItsWayAmongManyKeys)
+TEST(StoreInMemory, ScalesToManyKeys)
 {
     constexpr int kKeys = 200000;
     store *s = store_memory();
@@ -274,7 +274,7 @@ TEST(StoreInMemory, FindsItsWayAmongManyKeys)
 
 // ---- The LMDB engine ----
 
-TEST(StoreOnDisk, KeepsWhatWasSyncedAndForgetsTheRest)
+TEST(StoreOnDisk, KeepsOnlySyncedWrites)
 {
     const Folder folder;
     store *s = folder.Open();
@@ -306,7 +306,7 @@ int InAnotherProcess(Run run)
     return status;
 }
 
-TEST(StoreOnDisk, OutlivesItsProcessBeingKilled)
+TEST(StoreOnDisk, SurvivesSigkill)
 {
     const Folder folder;
     const int status = InAnotherProcess([&] {
@@ -336,7 +336,7 @@ std::string ReadFile(const std::string &path)
 // have been written, fully or partially. The meta page, which is written last
 // and fits in one sector, has not. The store must then contain exactly the data
 // that was synced earlier, which is also what the simulated crashes guarantee.
-TEST(StoreOnDisk, DropsAWriteThatWasTorn)
+TEST(StoreOnDisk, DiscardsATornWrite)
 {
     constexpr size_t kPage = 4096, kMetaPages = 2;
     const Folder folder;
@@ -399,27 +399,27 @@ TEST(StoreOnDisk, DropsAWriteThatWasTorn)
 
 // Checks that opening the store fails with `code` and a message that contains
 // `fragment`.
-void ExpectRefused(const char *folder, size_t size, int code,
-                   const std::string &words)
+void ExpectOpenFails(const char *folder, size_t size, int code,
+                     const std::string &fragment)
 {
     store *s = reinterpret_cast<store *>(1);
     const char *why = "";
 
     EXPECT_EQ(store_lmdb(&s, folder, size, &why), code) << why;
-    EXPECT_NE(std::string(why).find(words), std::string::npos) << why;
+    EXPECT_NE(std::string(why).find(fragment), std::string::npos) << why;
     EXPECT_EQ(s, reinterpret_cast<store *>(1));
 }
 
 // Two nodes that shared a store would corrupt each other's state.
-TEST(StoreOnDisk, BelongsToOneProcess)
+TEST(StoreOnDisk, CannotBeOpenedTwice)
 {
     const Folder folder;
     store *s = folder.Open();
 
-    ExpectRefused(folder.Path(), kSize, DYN_EEXIST, "another process");
+    ExpectOpenFails(folder.Path(), kSize, DYN_EEXIST, "another process");
     EXPECT_EQ(InAnotherProcess([&] {
-                  ExpectRefused(folder.Path(), kSize, DYN_EEXIST,
-                                "another process");
+                  ExpectOpenFails(folder.Path(), kSize, DYN_EEXIST,
+                                  "another process");
                   if (testing::Test::HasFailure())
                       _exit(1);
               }),
@@ -436,10 +436,10 @@ TEST(StoreOnDisk, SaysWhyAFolderCannotBeUsed)
     const std::string file = std::string(folder.Path()) + "/file";
 
     std::ofstream(file) << "x";
-    ExpectRefused((file + "s").c_str(), kSize, DYN_EINVAL, "does not exist");
-    ExpectRefused(file.c_str(), kSize, DYN_EINVAL, "not a folder");
-    ExpectRefused(folder.Path(), 0, DYN_EINVAL, "size");
-    ExpectRefused(folder.Path(), size_t(1) << 60, DYN_ENOMEM, "no memory");
+    ExpectOpenFails((file + "s").c_str(), kSize, DYN_EINVAL, "does not exist");
+    ExpectOpenFails(file.c_str(), kSize, DYN_EINVAL, "not a folder");
+    ExpectOpenFails(folder.Path(), 0, DYN_EINVAL, "size");
+    ExpectOpenFails(folder.Path(), size_t(1) << 60, DYN_ENOMEM, "no memory");
     // The failed attempts must leave the folder usable.
     store *s = folder.Open();
     s->engine->close(s);
@@ -447,10 +447,10 @@ TEST(StoreOnDisk, SaysWhyAFolderCannotBeUsed)
     const Folder damaged;
     std::ofstream(std::string(damaged.Path()) + "/data.mdb")
         << std::string(100000, 'x');
-    ExpectRefused(damaged.Path(), kSize, DYN_ECORRUPT, "damaged");
+    ExpectOpenFails(damaged.Path(), kSize, DYN_ECORRUPT, "damaged");
 }
 
-TEST(StoreOnDisk, SaysThatAFolderMayNotBeWrittenTo)
+TEST(StoreOnDisk, ReportsAReadOnlyFolder)
 {
     constexpr uid_t kNobody = 65534;
     constexpr int kStillRoot = 77;
@@ -465,18 +465,18 @@ TEST(StoreOnDisk, SaysThatAFolderMayNotBeWrittenTo)
         // Drop privileges, because root ignores file permissions.
         if (geteuid() == 0 && setuid(kNobody) != 0)
             _exit(kStillRoot);
-        ExpectRefused(folder.Path(), kSize, DYN_EIO, "is not writable");
+        ExpectOpenFails(folder.Path(), kSize, DYN_EIO, "is not writable");
         if (testing::Test::HasFailure())
             _exit(1);
     });
     if (WIFEXITED(status) && WEXITSTATUS(status) == kStillRoot)
-        GTEST_SKIP() << "root here cannot become anybody else";
+        GTEST_SKIP() << "running as root, and cannot switch to another user";
     EXPECT_EQ(status, 0);
 }
 
 // A failed write also discards the unsynced writes, so every later call must
 // fail.
-TEST(StoreOnDisk, IsBrokenOnceItIsFull)
+TEST(StoreOnDisk, FailsAllCallsOnceFull)
 {
     const Folder folder;
     store *s = folder.Open(1 << 20);

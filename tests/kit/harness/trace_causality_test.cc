@@ -36,7 +36,7 @@ class TraceLinksTest : public testing::Test
     TraceLinks links_;
 };
 
-TEST_F(TraceLinksTest, TieAHandlerToWhatItDid)
+TEST_F(TraceLinksTest, LinksEffectsToTheirHandler)
 {
     Link(kStaleGet);
     for (const size_t effect : {4, 5, 6, 9, 10})
@@ -48,7 +48,7 @@ TEST_F(TraceLinksTest, TieAHandlerToWhatItDid)
         EXPECT_EQ(links_.events[other].handler, kNoEvent) << other;
 }
 
-TEST_F(TraceLinksTest, FollowAnOperationThroughItsMessages)
+TEST_F(TraceLinksTest, FollowsAnOperationThroughItsMessages)
 {
     Link(kStaleGet);
     for (const size_t index : {2, 3, 4, 6, 7, 8, 9, 11, 12, 13, 14, 15, 26, 27})
@@ -60,7 +60,7 @@ TEST_F(TraceLinksTest, FollowAnOperationThroughItsMessages)
     EXPECT_EQ(links_.events[4].key, "x");
 }
 
-TEST_F(TraceLinksTest, SayWhatHadToHappenBefore)
+TEST_F(TraceLinksTest, ListsDirectCauses)
 {
     Link(kStaleGet);
     EXPECT_EQ(CausesOf(0), Causes{});
@@ -75,7 +75,7 @@ TEST_F(TraceLinksTest, SayWhatHadToHappenBefore)
     EXPECT_EQ(CausesOf(26), (Causes{6, 23}));
 }
 
-TEST_F(TraceLinksTest, TellWhatBecameOfMessages)
+TEST_F(TraceLinksTest, TracksMessageDelivery)
 {
     Link(kStaleGet);
     EXPECT_EQ(links_.messages.at(1).end, 8u);
@@ -84,16 +84,16 @@ TEST_F(TraceLinksTest, TellWhatBecameOfMessages)
     EXPECT_EQ(links_.messages.at(2).end, 26u);
 }
 
-TEST_F(TraceLinksTest, CountTheAnswersThatANodeHad)
+TEST_F(TraceLinksTest, CollectsReplicaReplies)
 {
     Link(kStaleGet);
-    EXPECT_EQ(links_.operations.at(0).answers, (Causes{13}));
-    EXPECT_EQ(links_.operations.at(1).answers, (Causes{22}));
+    EXPECT_EQ(links_.operations.at(0).replies, (Causes{13}));
+    EXPECT_EQ(links_.operations.at(1).replies, (Causes{22}));
 }
 
 // A quorum consists of distinct nodes, so a node that replies twice counts
 // once.
-TEST_F(TraceLinksTest, CountEachNodeOnce)
+TEST_F(TraceLinksTest, CountsEachNodeOnce)
 {
     const std::string again =
         R"({"i":11,"t":1000,"e":"copy","m":9,"of":3}
@@ -107,12 +107,12 @@ TEST_F(TraceLinksTest, CountEachNodeOnce)
     const std::string trace = kStaleGet;
 
     Link(trace.substr(0, trace.find("{\"i\":11,")) + again);
-    EXPECT_EQ(links_.operations.at(0).answers, (Causes{14}));
+    EXPECT_EQ(links_.operations.at(0).replies, (Causes{14}));
 }
 
 // A reply carries the requester's operation number, which the replying node may
 // also be using for an operation of its own.
-TEST_F(TraceLinksTest, TakeAnAnswersNumberForTheAskers)
+TEST_F(TraceLinksTest, LinksAReplyToTheRequestersOperation)
 {
     Link(
         std::string(kStaleGet) +
@@ -124,7 +124,7 @@ TEST_F(TraceLinksTest, TakeAnAnswersNumberForTheAskers)
 
 // The reply is sent from the handler of another operation, for which the
 // replying node uses the same number.
-TEST_F(TraceLinksTest, TakeALateAnswersNumberForTheAskers)
+TEST_F(TraceLinksTest, LinksADelayedReplyToTheRequestersOperation)
 {
     Link(R"({"trace":1,"world":"isolated","nodes":[1,2],"n":2,"r":1,"w":1}
 {"i":0,"t":0,"e":"invoke","op":0,"client":0,"n":2,"do":"put","key":"x","value":"b"}
@@ -141,7 +141,7 @@ TEST_F(TraceLinksTest, TakeALateAnswersNumberForTheAskers)
     EXPECT_EQ(links_.events[7].op, 1u);
 }
 
-TEST_F(TraceLinksTest, FollowATimerToItsOperation)
+TEST_F(TraceLinksTest, LinksATimerToItsOperation)
 {
     Link(
         "{\"trace\":1}\n"
@@ -163,7 +163,7 @@ TEST_F(TraceLinksTest, FollowATimerToItsOperation)
 
 // One handler may serve several operations. Each message's operation number
 // identifies the operation that it belongs to.
-TEST_F(TraceLinksTest, BelieveTheSendersNumbersOfOperations)
+TEST_F(TraceLinksTest, UsesTheSendersOperationNumbers)
 {
     const auto request = [](int i, int op) {
         const std::string n = std::to_string(i), o = std::to_string(op);
@@ -190,7 +190,7 @@ TEST_F(TraceLinksTest, BelieveTheSendersNumbersOfOperations)
     EXPECT_EQ(links_.events[8].op, 1u);
 }
 
-TEST_F(TraceLinksTest, LeaveUnlinkedWhatDoesNotFit)
+TEST_F(TraceLinksTest, LeavesInconsistentEventsUnlinked)
 {
     Link("{\"trace\":1}\n"
          R"({"i":0,"t":0,"e":"recv","n":1,"from":2,"m":99})"

@@ -42,7 +42,7 @@ class TracePageTest : public testing::Test
         testing::TempDir() + "trace-page-" + std::to_string(getpid());
 };
 
-TEST_F(TracePageTest, FillsTheBlanksOnce)
+TEST_F(TracePageTest, ExpandsPlaceholdersOnce)
 {
     const std::string page = TracePage(kStaleGet, folder_, "../");
 
@@ -51,7 +51,7 @@ TEST_F(TracePageTest, FillsTheBlanksOnce)
     EXPECT_NE(page.find("let a = {{title}};"), std::string::npos);
 }
 
-TEST_F(TracePageTest, LetsNoTextEndItsElement)
+TEST_F(TracePageTest, EscapesMarkup)
 {
     const std::string hostile =
         "{\"trace\":1,\"test\":\"</title><script>\"}\n"
@@ -72,7 +72,7 @@ TEST_F(TracePageTest, NamesAFileThatIsMissing)
     unlink((folder_ + "/part.js").c_str());
     try {
         TracePage(kStaleGet, folder_);
-        ADD_FAILURE() << "made without part.js";
+        ADD_FAILURE() << "the page was generated although part.js is missing";
     } catch (const std::runtime_error &error) {
         EXPECT_NE(std::string(error.what()).find(folder_ + "/part.js"),
                   std::string::npos)
@@ -80,12 +80,12 @@ TEST_F(TracePageTest, NamesAFileThatIsMissing)
     }
 }
 
-TEST_F(TracePageTest, RefusesWhatIsNoTrace)
+TEST_F(TracePageTest, RejectsAnInvalidTrace)
 {
     EXPECT_THROW(TracePage("{}", folder_), std::runtime_error);
 }
 
-TEST(JsonForScript, SaysTheSameWithoutWhatActsOnAPage)
+TEST(JsonForScript, EscapesMarkupAndLineSeparators)
 {
     EXPECT_EQ(JsonForScript("[\"</script>\"]"), "[\"\\u003c/script\\u003e\"]");
     EXPECT_EQ(JsonForScript("[\"<!--&\"]"), "[\"\\u003c!--\\u0026\"]");
@@ -94,7 +94,7 @@ TEST(JsonForScript, SaysTheSameWithoutWhatActsOnAPage)
     EXPECT_EQ(JsonForScript("[\"\xe2\x80\"]"), "[\"\xe2\x80\"]");
 }
 
-TEST(TextForHtml, EscapesWhatEndsAnElementOrAnAttribute)
+TEST(TextForHtml, EscapesSpecialCharacters)
 {
     EXPECT_EQ(TextForHtml("<a b=\"c\">'&"),
               "&lt;a b=&quot;c&quot;&gt;&#39;&amp;");

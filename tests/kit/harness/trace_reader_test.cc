@@ -14,24 +14,25 @@ namespace
 const char kFirstLine[] = "{\"trace\":1,\"nodes\":[1,2]}\n";
 const char kOpen[] = "{\"i\":0,\"t\":5,\"e\":\"open\",\"n\":1,\"code\":0}\n";
 
-std::string Refusal(const std::string &jsonl)
+std::string ParseError(const std::string &jsonl)
 {
     try {
         ReadTrace(jsonl);
     } catch (const std::runtime_error &error) {
         return error.what();
     }
-    ADD_FAILURE() << "taken without a word:\n" << jsonl;
+    ADD_FAILURE() << "the invalid trace was accepted:\n" << jsonl;
     return "";
 }
 
-void Refused(const std::string &jsonl, const std::string &line,
-             const std::string &about)
+void ExpectRejected(const std::string &jsonl, const std::string &line,
+                    const std::string &fragment)
 {
-    const std::string refusal = Refusal(jsonl);
+    const std::string error_text = ParseError(jsonl);
 
-    EXPECT_NE(refusal.find("line " + line + " "), std::string::npos) << refusal;
-    EXPECT_NE(refusal.find(about), std::string::npos) << refusal;
+    EXPECT_NE(error_text.find("line " + line + " "), std::string::npos)
+        << error_text;
+    EXPECT_NE(error_text.find(fragment), std::string::npos) << error_text;
 }
 
 std::string Event(const std::string &rest)
@@ -71,7 +72,7 @@ TEST(TraceReader, ReadsRunAndEvents)
     EXPECT_EQ(trace.time_decimals, 3);
 }
 
-TEST(TraceReader, TakesTheTestItselfAsAClient)
+TEST(TraceReader, ParsesTheTestsClientNumber)
 {
     const Trace trace = ReadTrace(
         Event("\"abandon\",\"op\":0,\"client\":18446744073709551615"));
@@ -79,72 +80,85 @@ TEST(TraceReader, TakesTheTestItselfAsAClient)
     EXPECT_EQ(trace.events[1].client, -1);
 }
 
-TEST(TraceReader, NamesTheLineThatIsNoJson)
+TEST(TraceReader, ReportsTheLineOfInvalidJson)
 {
-    Refused(Event("\"note\"") + "{\"i\":2,\"t\":6,\"e\":\"se", "3", "note");
-    Refused(std::string(kFirstLine) + kOpen + "{\"i\":2,\"t\":6,\"e\":\"se",
-            "3", "no JSON");
-    Refused(std::string(kFirstLine) + "\n" + kOpen, "2", "no JSON");
-    Refused(std::string(kFirstLine) + "[1]\n", "2", "no object");
-    Refused(std::string(kFirstLine) + "{\"i\":0,\"t\":0,\"e\":\"note\",\"n\":1,"
-                                      "\"text\":\"\xff\"}\n",
-            "2", "no JSON");
-    Refused(std::string(kFirstLine) + std::string(100000, '['), "2", "no JSON");
+    ExpectRejected(Event("\"note\"") + "{\"i\":2,\"t\":6,\"e\":\"se", "3",
+                   "note");
+    ExpectRejected(std::string(kFirstLine) + kOpen +
+                       "{\"i\":2,\"t\":6,\"e\":\"se",
+                   "3", "not valid JSON");
+    ExpectRejected(std::string(kFirstLine) + "\n" + kOpen, "2",
+                   "not valid JSON");
+    ExpectRejected(std::string(kFirstLine) + "[1]\n", "2", "not a JSON object");
+    ExpectRejected(std::string(kFirstLine) +
+                       "{\"i\":0,\"t\":0,\"e\":\"note\",\"n\":1,"
+                       "\"text\":\"\xff\"}\n",
+                   "2", "not valid JSON");
+    ExpectRejected(std::string(kFirstLine) + std::string(100000, '['), "2",
+                   "not valid JSON");
 }
 
-TEST(TraceReader, RefusesAFileThatIsNoTrace)
+TEST(TraceReader, RejectsAnInvalidFirstLine)
 {
-    Refused("", "1", "empty");
-    Refused("{}\n", "1", "\"trace\":1");
-    Refused("{\"trace\":2}\n", "1", "\"trace\":1");
-    Refused("{\"trace\":1,\"nodes\":3}\n", "1", "nodes");
-    Refused("{\"trace\":1,\"nodes\":[-3]}\n", "1", "nodes");
-    Refused("{\"trace\":1,\"w\":\"two\"}\n", "1", "'w'");
-    Refused("{\"trace\":1,\"test\":[]}\n", "1", "'test'");
+    ExpectRejected("", "1", "empty");
+    ExpectRejected("{}\n", "1", "\"trace\":1");
+    ExpectRejected("{\"trace\":2}\n", "1", "\"trace\":1");
+    ExpectRejected("{\"trace\":1,\"nodes\":3}\n", "1", "nodes");
+    ExpectRejected("{\"trace\":1,\"nodes\":[-3]}\n", "1", "nodes");
+    ExpectRejected("{\"trace\":1,\"w\":\"two\"}\n", "1", "'w'");
+    ExpectRejected("{\"trace\":1,\"test\":[]}\n", "1", "'test'");
 }
 
-TEST(TraceReader, RefusesAnEventThatLacksWhatTheSchemaDemands)
+TEST(TraceReader, RejectsMissingRequiredFields)
 {
-    Refused(std::string(kFirstLine) + "{\"i\":0,\"t\":1}\n", "2", "'e'");
-    Refused(std::string(kFirstLine) + "{\"i\":0,\"e\":\"sync\",\"n\":1}\n", "2",
-            "'t'");
-    Refused(Event("\"send\",\"n\":1,\"m\":4,\"kind\":\"read?\""), "3", "'to'");
-    Refused(Event("\"violation\",\"text\":\"x\""), "3", "'rule'");
-    Refused(Event("\"invoke\",\"op\":1,\"client\":1,\"n\":1,\"do\":\"get\""),
-            "3", "'key'");
+    ExpectRejected(std::string(kFirstLine) + "{\"i\":0,\"t\":1}\n", "2", "'e'");
+    ExpectRejected(std::string(kFirstLine) +
+                       "{\"i\":0,\"e\":\"sync\",\"n\":1}\n",
+                   "2", "'t'");
+    ExpectRejected(Event("\"send\",\"n\":1,\"m\":4,\"kind\":\"read?\""), "3",
+                   "'to'");
+    ExpectRejected(Event("\"violation\",\"text\":\"x\""), "3", "'rule'");
+    ExpectRejected(
+        Event("\"invoke\",\"op\":1,\"client\":1,\"n\":1,\"do\":\"get\""), "3",
+        "'key'");
 }
 
-TEST(TraceReader, RefusesAValueOfAnotherType)
+TEST(TraceReader, RejectsWrongFieldTypes)
 {
-    Refused(Event("\"sync\",\"n\":-1"), "3", "'n'");
-    Refused(Event("\"sync\",\"n\":1.5"), "3", "'n'");
-    Refused(Event("\"sync\",\"n\":9007199254740992"), "3", "'n'");
-    Refused(Event("\"note\",\"n\":1,\"text\":7"), "3", "'text'");
-    Refused(Event("\"return\",\"op\":1,\"client\":1,\"code\":\"ok\""), "3",
-            "'code'");
-    Refused(Event("\"return\",\"op\":1,\"client\":1,\"code\":0,\"values\":[1]"),
-            "3", "'values'");
-    Refused(Event("\"return\",\"op\":1,\"client\":1,\"code\":0,\"values\":"
-                  "{\"a\":\"b\"}"),
-            "3", "no list");
-    Refused(Event("\"violation\",\"rule\":\"r\",\"text\":\"t\",\"ops\":7"), "3",
-            "'ops'");
-    Refused(Event("\"send\",\"n\":1,\"to\":2,\"m\":1,\"kind\":3"), "3",
-            "'kind'");
-    Refused(Event("\"fire\",\"n\":1,\"timer\":1,\"arg\":1,\"kind\":\"k\""), "3",
-            "'kind'");
-    Refused(Event("7"), "3", "'e'");
+    ExpectRejected(Event("\"sync\",\"n\":-1"), "3", "'n'");
+    ExpectRejected(Event("\"sync\",\"n\":1.5"), "3", "'n'");
+    ExpectRejected(Event("\"sync\",\"n\":9007199254740992"), "3", "'n'");
+    ExpectRejected(Event("\"note\",\"n\":1,\"text\":7"), "3", "'text'");
+    ExpectRejected(Event("\"return\",\"op\":1,\"client\":1,\"code\":\"ok\""),
+                   "3", "'code'");
+    ExpectRejected(
+        Event("\"return\",\"op\":1,\"client\":1,\"code\":0,\"values\":[1]"),
+        "3", "'values'");
+    ExpectRejected(
+        Event("\"return\",\"op\":1,\"client\":1,\"code\":0,\"values\":"
+              "{\"a\":\"b\"}"),
+        "3", "not an array");
+    ExpectRejected(
+        Event("\"violation\",\"rule\":\"r\",\"text\":\"t\",\"ops\":7"), "3",
+        "'ops'");
+    ExpectRejected(Event("\"send\",\"n\":1,\"to\":2,\"m\":1,\"kind\":3"), "3",
+                   "'kind'");
+    ExpectRejected(
+        Event("\"fire\",\"n\":1,\"timer\":1,\"arg\":1,\"kind\":\"k\""), "3",
+        "'kind'");
+    ExpectRejected(Event("7"), "3", "'e'");
 }
 
-TEST(TraceReader, RefusesEventsOutOfOrder)
+TEST(TraceReader, RejectsEventsOutOfOrder)
 {
-    Refused(std::string(kFirstLine) + kOpen + kOpen, "3", "must grow");
-    Refused(std::string(kFirstLine) + kOpen +
-                "{\"i\":1,\"t\":4,\"e\":\"sync\",\"n\":1}\n",
-            "3", "back in time, from 5 to 4");
+    ExpectRejected(std::string(kFirstLine) + kOpen + kOpen, "3",
+                   "must increase");
+    ExpectRejected(std::string(kFirstLine) + kOpen +
+                       "{\"i\":1,\"t\":4,\"e\":\"sync\",\"n\":1}\n",
+                   "3", "back in time, from 5 to 4");
 }
 
-TEST(TraceReader, KeepsEventsOfKindsItDoesNotKnow)
+TEST(TraceReader, KeepsEventsOfUnknownKinds)
 {
     const Trace trace = ReadTrace(Event("\"gossip\",\"n\":2,\"round\":4,"
                                         "\"deep\":[[[]]]"));
@@ -154,7 +168,7 @@ TEST(TraceReader, KeepsEventsOfKindsItDoesNotKnow)
     EXPECT_EQ(trace.events[1].others[0].second, "4");
 }
 
-TEST(TraceReader, MakesTextsHarmless)
+TEST(TraceReader, EscapesControlCharacters)
 {
     const Trace trace =
         ReadTrace(Event("\"note\",\"n\":1,\"text\":\"a\\n\\u001b["

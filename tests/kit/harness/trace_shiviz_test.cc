@@ -22,23 +22,23 @@ TEST(ShiVizTest, WritesItsFormat)
         R"((?<host>\S+) (?<clock>\{.*\}) (?<time>[0-9.]+)ms #(?<number>[0-9]+)\n(?<event>.*)
 
 n1 {"n1":1} 0.0ms #0
-n1: begins
+n1: starts
 n2 {"n2":1} 0.0ms #1
-n2: begins
+n2: starts
 client0 {"client0":1} 1.0ms #2
-client 0: put x "b" begins (op 0), asked of n1
+client 0: put x "b" begins (op 0), sent to n1
 n1 {"client0":1,"n1":2} 1.0ms #3
 n1: put x "b" arrives (op 0)
 n1 {"client0":1,"n1":3} 1.0ms #4
-n1: own store: kx = "\x00*3\x01b"
+n1: local store: kx = "\x00*3\x01b"
 n1 {"client0":1,"n1":4} 1.0ms #5
-n1: own store is synced
+n1: local store is synced
 n1 {"client0":1,"n1":5} 1.0ms #6
 n1 -> n2: store x 1.1 "b"  [lost: loss]
 network {"client0":1,"n1":5,"network":1} 1.0ms #7
 n1 => n2: store x 1.1 "b" is duplicated by the network
 network {"client0":1,"n1":5,"network":2} 1.0ms #8
-n1 -x n2: store x 1.1 "b" is lost: the network lost it
+n1 -x n2: store x 1.1 "b" is lost: dropped by the network
 n1 {"client0":1,"n1":6} 1.0ms #9
 )";
 
@@ -49,8 +49,8 @@ n1 {"client0":1,"n1":6} 1.0ms #9
           "\"n2\":7} 2.2ms #25\nn2: BROKEN",
           // A duplicate carries the original's clock, and no node's clock
           // includes the judge.
-          "\nn2 {\"client0\":1,\"client1\":1,\"n1\":5,\"n2\":8} 2.5ms #26\n"
-          "n2 <- n1: store x 1.1 \"b\"  [the copy]\n"})
+          "\nn2 {\"client0\":1,\"client1\":1,\"n1\":5,\"n2\":8} 2.5ms #26\nn2 "
+          "<- n1: store x 1.1 \"b\"  [duplicate]\n"})
         EXPECT_NE(log.find(part), std::string::npos) << part << log;
 }
 
@@ -73,7 +73,8 @@ TEST(ShiVizTest, CountsEachHostsEvents)
         const auto clock = nlohmann::json::parse(part[2]);
 
         EXPECT_EQ(clock.at(part[1]), ++counts[part[1]]) << line;
-        ASSERT_TRUE(std::getline(log, line)) << "no second line";
+        ASSERT_TRUE(std::getline(log, line))
+            << "the event's second line is missing";
         events++;
     }
     EXPECT_EQ(events, 28);

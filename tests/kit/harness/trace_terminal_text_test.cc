@@ -14,47 +14,47 @@ namespace judge
 namespace
 {
 
-const char kStory[] = R"(Register.Sees, seed 0x2a, case 3
+const char kExpectedNarrative[] = R"(Register.Sees, seed 0x2a, case 3
 register on 2 nodes, N=2, R=1, W=2 (isolated world)
 
-       #0       0.0 ms  n1          begins
-       #1       0.0 ms  n2          begins
->>*    #2       1.0 ms  client 0    put x "b" begins (op 0), asked of n1
+       #0       0.0 ms  n1          starts
+       #1       0.0 ms  n2          starts
+>>*    #2       1.0 ms  client 0    put x "b" begins (op 0), sent to n1
   *    #3       1.0 ms  n1          put x "b" arrives (op 0)
-  *    #4                             own store: kx = "\x00*3\x01b"
-  *    #5                             own store is synced
+  *    #4                             local store: kx = "\x00*3\x01b"
+  *    #5                             local store is synced
   *    #6                             -> n2  store x 1.1 "b"  [lost: loss]
 x2*    #7       1.0 ms  n1 => n2    store x 1.1 "b" is duplicated by the network
-xx*    #8       1.0 ms  n1 -x n2    store x 1.1 "b" is lost: the network lost it
-  *    #9                             sets timer 1 for 50 ms from now (kind 1, arg 1)
+xx*    #8       1.0 ms  n1 -x n2    store x 1.1 "b" is lost: dropped by the network
+  *    #9                             sets timer 1 for 50 ms (kind 1, arg 1)
   *   #10                             -> n1  store x 1.1 "b"
   *   #11       1.1 ms  n1 <- n1    store x 1.1 "b"
   *   #12                             -> n1  stored x 1.1
   *   #13       1.2 ms  n1 <- n1    stored x 1.1
-  *   #14                             answers put x "b" (op 0): ok; it had "stored" from 1 node
-                                      (W=2): n1 (1.1)
+  *   #14                             replies to put x "b" (op 0): ok; it had received "stored"
+                                      from 1 node (W=2): n1 (1.1)
 <<*   #15       1.2 ms  client 0    put x "b" ends (op 0): ok, after 0.2 ms
 !!    #16       1.3 ms  n1          CRASHES
->>*   #17       2.0 ms  client 1    get x begins (op 1), asked of n2
+>>*   #17       2.0 ms  client 1    get x begins (op 1), sent to n2
   *   #18       2.0 ms  n2          get x arrives (op 1)
   *   #19                             -> n2  read? x
   *   #20       2.1 ms  n2 <- n2    read? x
   *   #21                             -> n2  value x 0.0
   *   #22       2.2 ms  n2 <- n2    value x 0.0
-  *   #23                             answers get x (op 1): nothing; it had "value" from 1 node
-                                      (R=1): n2 (0.0)
+  *   #23                             replies to get x (op 1): nothing; it had received "value"
+                                      from 1 node (R=1): n2 (0.0)
 <<*   #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 ms
 !!    #25       2.2 ms  Broken rule: Register.Sees
-  *   #26       2.5 ms  n2 <- n1    store x 1.1 "b"  [the copy]
-  *   #27                             notes: too late
+  *   #26       2.5 ms  n2 <- n1    store x 1.1 "b"  [duplicate]
+  *   #27                             note: too late
 
 BROKEN at #25, 2.2 ms, on n2; broken rule: Register.Sees
   get x (op 1) found nothing.
     op 0    #2 to #15       client 0 through n1: put x "b" -> ok
-                            when it answered (#14) it had "stored" from 1 node (W=2): n1 (1.1)
+                            when the coordinator replied (#14), it had received "stored" from 1 node (W=2): n1 (1.1)
     op 1    #17 to #24      client 1 through n2: get x -> nothing
-                            when it answered (#23) it had "value" from 1 node (R=1): n2 (0.0)
-Lines with * belong to these operations.
+                            when the coordinator replied (#23), it had received "value" from 1 node (R=1): n2 (0.0)
+Lines marked * belong to these operations.
 The rule is explained in lab2.html#b
 )";
 
@@ -63,9 +63,9 @@ size_t LinesOf(const std::string &text)
     return static_cast<size_t>(std::count(text.begin(), text.end(), '\n'));
 }
 
-TEST(NarrativeTest, TellsTheWholeStory)
+TEST(NarrativeTest, PrintsAllEvents)
 {
-    EXPECT_EQ(Narrative(kStaleGet), kStory);
+    EXPECT_EQ(Narrative(kStaleGet), kExpectedNarrative);
 }
 
 // Returns a trace with one failing operation in the middle, padded with
@@ -98,58 +98,58 @@ TEST(NarrativeTest, KeepsBeginningEndAndTheViolatedOperations)
 {
     NarrativeOptions options;
 
-    options.events_most = 20;
-    const std::string story = Narrative(LongTrace(1000), options);
+    options.max_events = 20;
+    const std::string text = Narrative(LongTrace(1000), options);
 
-    EXPECT_LT(LinesOf(story), 40u);
+    EXPECT_LT(LinesOf(text), 40u);
     for (const char *part :
          {"#0 ", "#3 ", "get x begins (op 4)", "get x arrives",
-          "fails, DYN_EUNAVAILABLE (too few nodes",
+          "fails with DYN_EUNAVAILABLE (too few nodes",
           "CRASHES, and 2 unsynced writes are lost", "restarts",
-          "events left out (#", "#998 ", "BROKEN at #999"})
-        EXPECT_NE(story.find(part), std::string::npos) << part << "\n" << story;
+          "events omitted (#", "#998 ", "BROKEN at #999"})
+        EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
     // a third of the remaining space
-    EXPECT_EQ(Times(story, "notes: early"), 4u);
-    EXPECT_EQ(Times(story, "notes: late"), 9u);
+    EXPECT_EQ(Times(text, "note: early"), 4u);
+    EXPECT_EQ(Times(text, "note: late"), 9u);
     // The failing operation is shown in full despite the limit.
-    options.events_most = 3;
+    options.max_events = 3;
     EXPECT_NE(Narrative(LongTrace(1000), options).find("get x arrives"),
               std::string::npos);
 }
 
-TEST(NarrativeTest, SaysHowManyEventsItLeavesOut)
+TEST(NarrativeTest, CountsOmittedEvents)
 {
     NarrativeOptions options;
 
-    options.events_most = 20;
-    std::istringstream story(Narrative(LongTrace(1000), options));
+    options.max_events = 20;
+    std::istringstream text(Narrative(LongTrace(1000), options));
     std::string line;
-    int told = 0, left_out = 0;
+    int shown = 0, omitted = 0;
 
-    while (std::getline(story, line) && line.find("BROKEN at") != 0) {
-        const size_t number = line.find(" events left out");
+    while (std::getline(text, line) && line.find("BROKEN at") != 0) {
+        const size_t number = line.find(" events omitted");
 
         if (number != std::string::npos)
-            left_out += std::stoi(line.substr(line.find("...") + 3));
+            omitted += std::stoi(line.substr(line.find("...") + 3));
         else if (line.size() > 9 && line.find('#') < 9)
-            told++;
+            shown++;
     }
-    EXPECT_EQ(told, 20);
-    EXPECT_EQ(told + left_out, 1000);
+    EXPECT_EQ(shown, 20);
+    EXPECT_EQ(shown + omitted, 1000);
 }
 
-TEST(NarrativeTest, TellsOnlyOfOneKey)
+TEST(NarrativeTest, FiltersByKey)
 {
     NarrativeOptions options;
     const std::string other =
         R"({"i":28,"t":2500,"e":"invoke","op":2,"client":0,"n":2,"do":"get","key":"other"})";
 
     options.key = "x";
-    const std::string story = Narrative(kStaleGet + other + "\n", options);
-    EXPECT_EQ(story.find("get other"), std::string::npos) << story;
-    EXPECT_NE(story.find("put x \"b\" begins"), std::string::npos);
-    EXPECT_NE(story.find("store x 1.1"), std::string::npos);
-    EXPECT_NE(story.find("CRASHES"), std::string::npos);
+    const std::string text = Narrative(kStaleGet + other + "\n", options);
+    EXPECT_EQ(text.find("get other"), std::string::npos) << text;
+    EXPECT_NE(text.find("put x \"b\" begins"), std::string::npos);
+    EXPECT_NE(text.find("store x 1.1"), std::string::npos);
+    EXPECT_NE(text.find("CRASHES"), std::string::npos);
     options.key = "other";
     EXPECT_EQ(Narrative(kStaleGet + other + "\n", options).find("store x"),
               std::string::npos);
@@ -166,23 +166,23 @@ TEST(NarrativeTest, Fits100Columns)
         "\"}\n{\"i\":100000,\"t\":123456789000,\"e\":\"violation\","
         "\"rule\":\"" +
         text + "\",\"text\":\"a b " + text + "\"}\n";
-    std::istringstream story(Narrative(trace));
+    std::istringstream lines(Narrative(trace));
     std::string line;
-
-    while (std::getline(story, line))
+    while (std::getline(lines, line))
         EXPECT_LE(line.size() - (line.find("\xc3") != std::string::npos), 100u)
             << line;
 }
 
-TEST(NarrativeTest, SaysThatNothingBroke)
+TEST(NarrativeTest, ReportsThatThereIsNoViolation)
 {
-    EXPECT_NE(Narrative("{\"trace\":1}\n").find("Nothing is marked as broken"),
-              std::string::npos);
+    EXPECT_NE(
+        Narrative("{\"trace\":1}\n").find("The trace contains no violations"),
+        std::string::npos);
     EXPECT_THROW(Narrative("{\"trace\":1}\n{"), std::runtime_error);
 }
 
 // Each kind of event has its own description.
-TEST(NarrativeTest, HasWordsForEveryKind)
+TEST(NarrativeTest, DescribesEveryKindOfEvent)
 {
     std::string trace = "{\"trace\":1,\"nodes\":[1,2]}\n";
     int i = 0;
@@ -220,39 +220,39 @@ TEST(NarrativeTest, HasWordsForEveryKind)
           R"("e":"lose","m":2,"why":"down")",
           R"("e":"gossip","n":2,"round":4)"})
         trace += "{\"i\":" + std::to_string(i++) + ",\"t\":0," + rest + "}\n";
-    const std::string story = Narrative(trace);
-    for (const char *words :
-         {"faults may happen from here on",
-          "fails to open: DYN_EIO (the store could not be read or written)",
-          "own store: \"a b\" is deleted",
+    const std::string text = Narrative(trace);
+    for (const char *expected :
+         {"fault phase: faults may occur from now on",
+          "fails to start: DYN_EIO (the store could not be read or written)",
+          "local store: \"a b\" is deleted",
           "cancels timer 5",
-          "timer 6 rings (kind 2, arg 7)",
-          "timer 7 for 9 ms from now (lab 4: probes, arg 0)",
-          "timer 8 rings (lab 4: hints, arg 0)",
-          "timer 9 rings (lab 4: anti-entropy, arg 0)",
-          "timer 10 rings (lab 4: gossip, arg 0)",
-          "timer 11 rings (lab 4: keys that move, arg 0)",
-          "n1 -| n2    partition: messages are lost",
-          "messages pass again",
-          "is paused: messages wait",
-          "goes on",
+          "timer 6 fires (kind 2, arg 7)",
+          "timer 7 for 9 ms (lab 4: probes, arg 0)",
+          "timer 8 fires (lab 4: hints, arg 0)",
+          "timer 9 fires (lab 4: anti-entropy, arg 0)",
+          "timer 10 fires (lab 4: gossip, arg 0)",
+          "timer 11 fires (lab 4: key transfer, arg 0)",
+          "n1 -| n2    partition: messages are dropped",
+          "messages are delivered again",
+          "is paused: incoming messages are queued",
+          "resumes",
           "its messages take 5 times as long",
-          "is as quick as before",
+          "returns to normal speed",
           "its clock is 20 ms behind",
           "its disk is full",
-          "cannot put: its disk is full, and it ends",
-          "cannot sync: its disk fails, and it ends",
-          "its disk has room again",
+          "cannot write because its disk is full, and exits",
+          "cannot sync because of a disk error, and exits",
+          "its disk has free space again",
           "LOSES ITS DISK",
-          "calm begins: all is healed",
+          "healing phase: faults end",
           "the test    get k begins (op 1)",
-          "whether it happens stays unknown",
-          "\"a\", \"b\", 2 side by side",
+          "its outcome is unknown",
+          "\"a\", \"b\" (2 siblings)",
           "hint hops=3  [never arrives]",
-          "hint is lost: the node is down",
+          "hint is lost: the recipient is down",
           "gossip round=4"})
-        EXPECT_NE(story.find(words), std::string::npos) << words << "\n"
-                                                        << story;
+        EXPECT_NE(text.find(expected), std::string::npos) << expected << "\n"
+                                                          << text;
 }
 
 } // namespace

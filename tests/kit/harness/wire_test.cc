@@ -47,13 +47,14 @@ Bytes Encoded(const T &value, Encode encode)
 {
     const size_t size = encode(&value, nullptr, 0);
     Bytes bytes(size, '\0');
-    auto *room = reinterpret_cast<uint8_t *>(bytes.data());
+    auto *buffer = reinterpret_cast<uint8_t *>(bytes.data());
 
     if (size > 0) {
-        EXPECT_EQ(encode(&value, room, size - 1), size);
-        EXPECT_EQ(bytes, Bytes(size, '\0')) << "too little room, yet written";
+        EXPECT_EQ(encode(&value, buffer, size - 1), size);
+        EXPECT_EQ(bytes, Bytes(size, '\0'))
+            << "the encoder wrote to a buffer that is too small";
     }
-    EXPECT_EQ(encode(&value, room, size), size);
+    EXPECT_EQ(encode(&value, buffer, size), size);
     return bytes;
 }
 
@@ -77,9 +78,9 @@ struct Reply {
     std::vector<slice> values = std::vector<slice>(REPLY_VALUES_MAX);
 };
 
-bool IsUntouched(const void *room, size_t size)
+bool IsUntouched(const void *buffer, size_t size)
 {
-    const auto *byte = static_cast<const uint8_t *>(room);
+    const auto *byte = static_cast<const uint8_t *>(buffer);
 
     for (size_t i = 0; i < size; i++)
         if (byte[i] != 0xee)
@@ -192,38 +193,38 @@ message Example(message_kind kind)
 {
     static const Bytes key = "cart:17", value("\0\xff value", 8);
     const std::set<std::string> has = FieldsOf(kind);
-    message made = {};
+    message result = {};
 
-    made.kind = kind;
+    result.kind = kind;
     if (has.count("operation"))
-        made.operation = 0x123456789a;
+        result.operation = 0x123456789a;
     if (has.count("key"))
-        made.key = Slice(key);
+        result.key = Slice(key);
     if (has.count("version"))
-        made.version = {300, 4000000000};
+        result.version = {300, 4000000000};
     if (has.count("value"))
-        made.value = Slice(value);
+        result.value = Slice(value);
     if (has.count("versions"))
-        made.versions = Slice(value);
+        result.versions = Slice(value);
     if (has.count("context"))
-        made.context = Slice(key);
+        result.context = Slice(key);
     if (has.count("code"))
-        made.code = DYN_EUNAVAILABLE;
+        result.code = DYN_EUNAVAILABLE;
     if (has.count("owner"))
-        made.owner = 4000000000;
+        result.owner = 4000000000;
     if (has.count("range"))
-        made.range = Slice(key);
+        result.range = Slice(key);
     if (has.count("path"))
-        made.path = Slice(value);
+        result.path = Slice(value);
     if (has.count("hash"))
-        made.hash = Slice(key);
+        result.hash = Slice(key);
     if (has.count("tree"))
-        made.tree = Slice(value);
+        result.tree = Slice(value);
     if (has.count("disk"))
-        made.disk = 300;
+        result.disk = 300;
     if (has.count("view"))
-        made.view = Slice(key);
-    return made;
+        result.view = Slice(key);
+    return result;
 }
 
 void ExpectSame(const message &a, const message &b)
@@ -248,7 +249,7 @@ void ExpectSame(const message &a, const message &b)
 
 // ---- Messages ----
 
-TEST(Wire, EveryKindOfMessageComesBackAsItWas)
+TEST(Wire, EveryKindOfMessageRoundTrips)
 {
     for (const message_kind kind : kKinds) {
         const message sent = Example(kind);
@@ -285,7 +286,7 @@ TEST(Wire, AMessageIsAMapOfItsFieldsInAscendingOrder)
 
 // Omitting unset optional fields keeps the format compatible with nodes that
 // were built before those fields existed.
-TEST(Wire, AFieldThatAKindMayHaveIsLeftOutWhereItIsZero)
+TEST(Wire, OptionalFieldsAreOmittedWhenZero)
 {
     static const Bytes key = "k", value = "vw";
     message sent = {}, got;
@@ -307,7 +308,7 @@ TEST(Wire, AFieldThatAKindMayHaveIsLeftOutWhereItIsZero)
               Raw("\x84\x00\x09\x01\x05\x02\xc4\x01k\x05\xc4\x02vw"));
 }
 
-TEST(Wire, DamagedMessagesAreRefusedOrReadButNeverBelieved)
+TEST(Wire, CorruptMessagesAreHandledSafely)
 {
     for (const message_kind kind : kKinds)
         DamageEverywhere<message>(Encoded(Example(kind)));
@@ -315,9 +316,9 @@ TEST(Wire, DamagedMessagesAreRefusedOrReadButNeverBelieved)
 
 // Nodes that run different versions of the protocol must be able to
 // communicate.
-TEST(Wire, FieldsThatAKindHasNotAreSkipped)
+TEST(Wire, UnexpectedFieldsAreSkipped)
 {
-    const Bytes ask("\x83\x00\x01\x01\x05\x02\xc4\x01k", 9);
+    const Bytes version_request("\x83\x00\x01\x01\x05\x02\xc4\x01k", 9);
     const std::vector<Bytes> extra = {
         Raw("\x63\xc0"),                  // 99: nil
         Raw("\x63\x92\x81\x01\x02\xa1x"), // 99: [{1: 2}, "x"]
@@ -331,7 +332,7 @@ TEST(Wire, FieldsThatAKindHasNotAreSkipped)
     };
 
     for (const Bytes &field : extra) {
-        Bytes bytes = ask + field;
+        Bytes bytes = version_request + field;
         message got;
 
         bytes[0] = '\x84';
@@ -349,31 +350,35 @@ TEST(Wire, FieldsThatAKindHasNotAreSkipped)
 
 // The decoder rejects ambiguous encodings, so that two nodes never interpret
 // the same message differently.
-TEST(Wire, WhatNoEncoderWritesIsRefused)
+TEST(Wire, MalformedMessagesAreRejected)
 {
     const std::vector<std::pair<const char *, Bytes>> cases = {
-        {"no bytes", Bytes()},
+        {"empty input", Bytes()},
         {"an empty map", Raw("\x80")},
-        {"no kind", Raw("\x82\x01\x05\x02\xc4\x01k")},
-        {"the kind last", Raw("\x83\x01\x05\x02\xc4\x01k\x00\x01")},
-        {"a field twice", Raw("\x84\x00\x01\x01\x05\x01\x05\x02\xc4\x01k")},
-        {"descending", Raw("\x83\x00\x01\x02\xc4\x01k\x01\x05")},
-        {"an unknown field twice",
+        {"a missing kind", Raw("\x82\x01\x05\x02\xc4\x01k")},
+        {"the kind as the last field",
+         Raw("\x83\x01\x05\x02\xc4\x01k\x00\x01")},
+        {"a duplicate field", Raw("\x84\x00\x01\x01\x05\x01\x05\x02\xc4\x01k")},
+        {"fields in descending order",
+         Raw("\x83\x00\x01\x02\xc4\x01k\x01\x05")},
+        {"a duplicate unknown field",
          Raw("\x85\x00\x01\x01\x05\x02\xc4\x01k\x09\xc0\x09\xc0")},
-        {"no key", Raw("\x82\x00\x01\x01\x05")},
+        {"a missing key", Raw("\x82\x00\x01\x01\x05")},
         {"an empty key", Raw("\x83\x00\x01\x01\x05\x02\xc4\x00")},
-        {"a key that is text", Raw("\x83\x00\x01\x01\x05\x02\xa1k")},
-        {"a negative operation", Raw("\x83\x00\x01\x01\xff\x02\xc4\x01k")},
-        {"a field named by text", Raw("\x83\x00\x01\xa1k\x05\x02\xc4\x01k")},
+        {"a key encoded as a string", Raw("\x83\x00\x01\x01\x05\x02\xa1k")},
+        {"a negative operation number",
+         Raw("\x83\x00\x01\x01\xff\x02\xc4\x01k")},
+        {"a field tag encoded as a string",
+         Raw("\x83\x00\x01\xa1k\x05\x02\xc4\x01k")},
         {"0xc1, which MessagePack never uses",
          Raw("\x84\x00\x01\x01\x05\x02\xc4\x01k\x09\xc1")},
-        {"an array of 2^32 - 1, none of them there",
+        {"a truncated array of 2^32 - 1 elements",
          Raw("\x84\x00\x01\x01\x05\x02\xc4\x01k\x09\xdd\xff\xff\xff\xff")},
-        {"a map of 2^31, none of them there",
+        {"a truncated map of 2^31 entries",
          Raw("\x84\x00\x01\x01\x05\x02\xc4\x01k\x09\xdf\x80\x00\x00\x00")},
-        {"a version of one number",
+        {"a version with only one element",
          Raw("\x84\x00\x02\x01\x05\x02\xc4\x01k\x03\x91\x01")},
-        {"a writer beyond 32 bits",
+        {"a writer ID that does not fit in 32 bits",
          Raw("\x84\x00\x02\x01\x05\x02\xc4\x01k\x03\x92\x01"
              "\xcf\x00\x00\x00\x01\x00\x00\x00\x00")},
     };
@@ -382,7 +387,7 @@ TEST(Wire, WhatNoEncoderWritesIsRefused)
         EXPECT_EQ(DecodeAnything<message>(bytes), DYN_ECORRUPT) << what;
 }
 
-TEST(Wire, AMessageOfAnUnknownKindIsToldFromADamagedOne)
+TEST(Wire, UnknownKindsAreDistinguishedFromCorruption)
 {
     message got;
 
@@ -421,7 +426,7 @@ TEST(Wire, SizesAreBoundedAtTheLimitsOfTheContract)
 
 // ---- Requests ----
 
-TEST(Wire, RequestsComeBackAsTheyWere)
+TEST(Wire, RequestsRoundTrip)
 {
     static const Bytes key = "k", value = "vw", context("\0c", 2);
     const request get = {REQUEST_GET, Slice(key), {}, {}, 0, 0};
@@ -429,10 +434,10 @@ TEST(Wire, RequestsComeBackAsTheyWere)
                          Slice(context), 0,          0};
     request got;
 
-    const Bytes asked = Encoded(put);
-    EXPECT_EQ(asked, Raw("\x84\x00\x02\x01\xc4\x01k\x02\xc4\x02vw"
-                         "\x03\xc4\x02\0c"));
-    ASSERT_EQ(Decode(Slice(asked), &got), DYN_OK);
+    const Bytes put_bytes = Encoded(put);
+    EXPECT_EQ(put_bytes, Raw("\x84\x00\x02\x01\xc4\x01k\x02\xc4\x02vw"
+                             "\x03\xc4\x02\0c"));
+    ASSERT_EQ(Decode(Slice(put_bytes), &got), DYN_OK);
     EXPECT_EQ(got.kind, REQUEST_PUT);
     EXPECT_EQ(Text(got.key) + Text(got.value) + Text(got.context),
               key + value + context);
@@ -448,7 +453,7 @@ TEST(Wire, RequestsComeBackAsTheyWere)
     EXPECT_EQ(got.value.size, 0u);
 }
 
-TEST(Wire, WhatAnAdministratorSaysComesBackAsItWas)
+TEST(Wire, AdminRequestsRoundTrip)
 {
     static const Bytes key = "k";
     request join = {REQUEST_JOIN, Slice(key), {}, {}, 4000000000, 3};
@@ -460,7 +465,7 @@ TEST(Wire, WhatAnAdministratorSaysComesBackAsItWas)
     EXPECT_EQ(got.kind, REQUEST_JOIN);
     EXPECT_EQ(got.node, 4000000000u);
     EXPECT_EQ(got.weight, 3u);
-    EXPECT_EQ(got.key.size, 0u) << "there is none, whatever the struct holds";
+    EXPECT_EQ(got.key.size, 0u) << "a join's key must not be encoded";
 
     join.kind = REQUEST_LEAVE;
     const Bytes leaves = Encoded(join);
@@ -474,30 +479,30 @@ TEST(Wire, WhatAnAdministratorSaysComesBackAsItWas)
     EXPECT_EQ(DecodeAnything<request>(
                   Raw("\x82\x00\x04\x04\xcf\x00\x00\x00\x01\x00\x00\x00\x00")),
               DYN_ECORRUPT)
-        << "a node of more than 32 bits";
+        << "a node ID that does not fit in 32 bits";
 }
 
-TEST(Wire, DamagedRequestsAreRefusedOrReadButNeverBelieved)
+TEST(Wire, CorruptRequestsAreHandledSafely)
 {
     static const Bytes key = "key", value = "value";
-    request asked = {REQUEST_PUT, Slice(key), Slice(value), Slice(key), 0, 0};
+    request sent = {REQUEST_PUT, Slice(key), Slice(value), Slice(key), 0, 0};
 
-    DamageEverywhere<request>(Encoded(asked));
-    asked.kind = REQUEST_GET;
-    DamageEverywhere<request>(Encoded(asked));
-    asked.key.size = 0;
-    EXPECT_EQ(DecodeAnything<request>(Encoded(asked)), DYN_ECORRUPT);
-    asked.kind = static_cast<request_kind>(5);
-    EXPECT_EQ(DecodeAnything<request>(Encoded(asked)), DYN_EUNKNOWN);
+    DamageEverywhere<request>(Encoded(sent));
+    sent.kind = REQUEST_GET;
+    DamageEverywhere<request>(Encoded(sent));
+    sent.key.size = 0;
+    EXPECT_EQ(DecodeAnything<request>(Encoded(sent)), DYN_ECORRUPT);
+    sent.kind = static_cast<request_kind>(5);
+    EXPECT_EQ(DecodeAnything<request>(Encoded(sent)), DYN_EUNKNOWN);
     EXPECT_EQ(
         DecodeAnything<request>(Raw("\x83\x00\x02\x01\xc4\x01k\x02\xc4\x01v")),
         DYN_ECORRUPT)
-        << "a put without its context";
+        << "a put without a context";
 }
 
 // ---- Replies ----
 
-TEST(Wire, RepliesComeBackAsTheyWere)
+TEST(Wire, RepliesRoundTrip)
 {
     static const Bytes one = "1", two, context = "c";
     const slice values[] = {Slice(one), Slice(two)};
@@ -523,7 +528,7 @@ TEST(Wire, RepliesComeBackAsTheyWere)
                   "c"));
 }
 
-TEST(Wire, DamagedRepliesAreRefusedOrReadButNeverBelieved)
+TEST(Wire, CorruptRepliesAreHandledSafely)
 {
     static const Bytes one = "one", two = "two";
     const slice values[] = {Slice(one), Slice(two)};
@@ -536,7 +541,7 @@ TEST(Wire, DamagedRepliesAreRefusedOrReadButNeverBelieved)
         << "a code of 2^31";
 }
 
-TEST(Wire, ARepliesValuesAreCounted)
+TEST(Wire, TheNumberOfValuesInAReplyIsBounded)
 {
     static const Bytes one = "v";
     const std::vector<slice> values(REPLY_VALUES_MAX + 1, Slice(one));
@@ -565,20 +570,20 @@ TEST(Wire, AReplyHasValuesAndAContextThoughBothMayBeEmpty)
 
 // ---- The cursor ----
 
-TEST(Wire, ACursorStaysWhereAValueIsNotWhole)
+TEST(Wire, ACursorDoesNotAdvanceOverATruncatedValue)
 {
-    const std::vector<Bytes> cut = {Raw("\xc4\x05"
-                                        "1234"),
-                                    Raw("\xc5\x00\x01"),
-                                    Raw("\xc6\xff\xff\xff\xff"),
-                                    Raw("\xcd\x01"),
-                                    Raw("\xd1\x01"),
-                                    Raw("\xdc\x00"),
-                                    Raw("\x92\xc0"),
-                                    Raw("\x82\xc0\xc0\xc0"),
-                                    Raw("")};
+    const std::vector<Bytes> truncated = {Raw("\xc4\x05"
+                                              "1234"),
+                                          Raw("\xc5\x00\x01"),
+                                          Raw("\xc6\xff\xff\xff\xff"),
+                                          Raw("\xcd\x01"),
+                                          Raw("\xd1\x01"),
+                                          Raw("\xdc\x00"),
+                                          Raw("\x92\xc0"),
+                                          Raw("\x82\xc0\xc0\xc0"),
+                                          Raw("")};
 
-    for (const Bytes &bytes : cut) {
+    for (const Bytes &bytes : truncated) {
         const Exact exact(bytes);
         cursor in = cursor_begin(exact.Get());
         uint64_t positive;
@@ -605,7 +610,8 @@ TEST(Wire, SkippingIsLinearHoweverDeepTheNesting)
     Bytes deep(depth, '\x91'); // nested one-element arrays
     cursor in = cursor_begin(Slice(deep));
 
-    EXPECT_FALSE(cursor_skip(&in)) << "the innermost is empty-handed";
+    EXPECT_FALSE(cursor_skip(&in))
+        << "the innermost array's element is missing";
     EXPECT_EQ(in.at, deep.data());
     deep += '\xc0';
     in = cursor_begin(Slice(deep));

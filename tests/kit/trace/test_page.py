@@ -198,7 +198,7 @@ def test_a_click_shows_what_led_to_an_event(small: Page) -> None:
     assert 10 < len(past) < len(events) - 10
     assert small.undimmed_rows() == past
     assert small.values("[aria-current]", "data-row") == [str(reply)]
-    assert small.text("#details h2").startswith(f"#{reply} at 12.8 ms, n3: answers")
+    assert small.text("#details h2").startswith(f"#{reply} at 12.8 ms, n3: replies")
     small.press(Keys.ESCAPE)
     assert len(small.undimmed_rows()) == len(events)
 

@@ -34,28 +34,28 @@ def test_names_the_malformed_line(what: str, tmp_path: Path) -> None:
     result = run_tool(what, broken, out)
     assert result.returncode == 1
     assert result.stderr.count("\n") == 1
-    assert f"{broken}: the trace's line 31 is no JSON" in result.stderr
+    assert f"{broken}: trace line 31 is not valid JSON" in result.stderr
     assert not out.exists()
 
 
 def test_names_the_file_that_is_missing(tmp_path: Path) -> None:
     result = run_tool("shiviz", tmp_path / "none.jsonl", "-")
     assert result.returncode == 1
-    assert "none.jsonl cannot be read" in result.stderr
+    assert "none.jsonl is unreadable or empty" in result.stderr
     result = run_tool("shiviz", HERE / "stale-get.jsonl", tmp_path / "no/out")
     assert result.returncode == 1
-    assert "no/out cannot be written: No such file or directory" in result.stderr
+    assert f"cannot write {tmp_path}/no/out: No such file or directory" in result.stderr
     result = run_tool("page", f"--template={tmp_path}", HERE / "stale-get.jsonl", "-")
     assert result.returncode == 1
-    assert "page.html cannot be read" in result.stderr
+    assert f"cannot read the trace viewer's file {tmp_path}/page.html" in result.stderr
 
 
 @pytest.mark.parametrize(
     ("arguments", "complaint"),
     [
-        ([], "three names are needed"),
-        (["picture", "a", "b"], "'picture' cannot be made"),
-        (["page", "--colour=no", "a", "b"], "there is no option --colour=no"),
+        ([], "expected three arguments"),
+        (["picture", "a", "b"], "unknown format 'picture'"),
+        (["page", "--colour=no", "a", "b"], "unknown option --colour=no"),
         (["narrative", "--most=many", "a", "b"], "not 'many'"),
     ],
 )
@@ -69,10 +69,9 @@ def test_explains_a_wrong_command(arguments: list[str], complaint: str) -> None:
 def test_takes_options_of_the_narrative() -> None:
     trace = HERE / "stale-get.jsonl"
     assert (
-        "only the events of key z"
-        in run_tool("narrative", "--key=z", trace, "-").stdout
+        "only events for key z" in run_tool("narrative", "--key=z", trace, "-").stdout
     )
-    assert "left out" in run_tool("narrative", "--most=5", trace, "-").stdout
+    assert "omitted" in run_tool("narrative", "--most=5", trace, "-").stdout
 
 
 def test_survives_corrupted_traces(tmp_path: Path) -> None:
@@ -98,6 +97,6 @@ def test_survives_corrupted_traces(tmp_path: Path) -> None:
         for what in KINDS:
             result = run_tool(what, trace, tmp_path / "out")
             assert result.returncode in (0, 1), (result.returncode, result.stderr)
-            assert (result.returncode == 1) == ("the trace's line" in result.stderr)
+            assert (result.returncode == 1) == ("trace line" in result.stderr)
             verdicts.add(result.returncode)
     assert verdicts == {0, 1}
