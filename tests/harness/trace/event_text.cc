@@ -420,7 +420,7 @@ struct EventFormatter {
 
 std::string DescribeFiring(const TraceEvent &fire)
 {
-    return " fires (" + TimerDetail(fire) + ")";
+    return "fires (" + TimerDetail(fire) + ")";
 }
 
 std::string PlaceWords(const std::string &key)

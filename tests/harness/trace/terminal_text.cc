@@ -261,9 +261,8 @@ class NarrativeWriter
                               DescribeOutcome(trace_, operation));
         if (!replies.empty())
             out_ += Paragraph(std::string(28, ' '),
-                              "when the coordinator replied (" +
-                                  Number(trace_, operation.reply) +
-                                  "), it had received " + replies);
+                              "replied at " + Number(trace_, operation.reply) +
+                                  " after receiving " + replies);
     }
 
     const Trace &trace_;

@@ -51,9 +51,9 @@ xx*    #8       1.0 ms  n1 -x n2    store x 1.1 "b" is lost: dropped by the netw
 BROKEN at #25, 2.2 ms, on n2; broken rule: Register.Sees
   get x (op 1) found nothing.
     op 0    #2 to #15       client 0 through n1: put x "b" -> ok
-                            when the coordinator replied (#14), it had received "stored" from 1 node (W=2): n1 (1.1)
+                            replied at #14 after receiving "stored" from 1 node (W=2): n1 (1.1)
     op 1    #17 to #24      client 1 through n2: get x -> nothing
-                            when the coordinator replied (#23), it had received "value" from 1 node (R=1): n2 (0.0)
+                            replied at #23 after receiving "value" from 1 node (R=1): n2 (0.0)
 Lines marked * belong to these operations.
 The rule is explained in lab2.html#b
 )";
