@@ -16,7 +16,7 @@ from grader.results.result import Measure, Result
 from grader.results.statuses import Status
 from labs.course.lab import ROOT, Lab
 
-# A result, and the student's newer attempt if that attempt has no grade.
+# A student's result, paired with any newer attempt that has no grade.
 Pair = tuple[Result, Optional[Result]]
 
 
@@ -130,8 +130,8 @@ def results_folder(labs: Sequence[Lab], lab: Lab, out_dir: Path) -> Path:
 def graded_labs(
     labs: Sequence[Lab], out_dir: Path, named: bool = True
 ) -> list[tuple[Lab, Path]]:
-    """Returns each lab with its results folder. Unless the user `named` the labs, omits
-    those without results, provided that at least one lab remains."""
+    """Returns each lab with its results folder. If `named` is false (the user did not
+    specify the labs), omits labs without results, unless no lab has any."""
     folders = [(lab, results_folder(labs, lab, out_dir)) for lab in labs]
     existing = [
         (lab, path) for lab, path in folders if named or (path / "results").is_dir()
@@ -164,9 +164,9 @@ def _zero(result: Result) -> Result:
 
 
 def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:
-    """Builds a student's entry for a lab. A student has several results only after
-    submitting through different channels. The best result then counts, so the order of
-    the submissions does not matter."""
+    """Builds a student's entry for a lab. A student has several results only if they
+    submitted through different channels. In that case the best result counts,
+    regardless of the order of the submissions."""
     if not pairs:
         return Entry(lab, None)
     if len(pairs) == 1:

@@ -35,7 +35,7 @@ from labs.course.lab import Lab
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
 TOTAL_COLUMN = "Final Points"
-NAME_WIDTH = 40  # names in warnings are cut to twice this many characters
+NAME_WIDTH = 40  # warnings truncate names to 2 * NAME_WIDTH characters
 MAX_NAMES = 10  # maximum number of names in one warning
 
 
@@ -89,7 +89,8 @@ def rows(books: Sequence[Book]) -> list[list[str]]:
     table = []
     for row in class_results.rows(books):
         student = row.student
-        # A folder name is usually a login, but a name from a Canvas file name is not.
+        # Fall back to the name, because a folder name is usually a login. This does not
+        # apply to names parsed from Canvas file names.
         login = student.login or ("" if student.canvas else student.name)
         known = [student.name, student.canvas, student.id, login, ""]
         table.append(known + scores(row))
@@ -332,7 +333,7 @@ def fill(
 def _possible_match(
     pair: tuple[identity.Group, identity.Group], group: identity.Group
 ) -> str:
-    """Returns the name of the roster student in an uncertain match with `group`, or an
-    empty string."""
+    """Given an uncertain match that involves `group`, returns the other student's name
+    if that student is on the roster, or an empty string otherwise."""
     other = pair[1] if pair[0] == group else pair[0]
     return other[0].student.name if other[0].list_index == 0 else ""

@@ -284,8 +284,8 @@ class _Matcher:
         return tuple(known), tuple(dict.fromkeys(named)) or tuple(known)
 
     def all_tokens(self, step: Step, of: Tokens) -> dict[int, set[str]]:
-        """Returns the values of each group that has any. For names, the roster takes
-        priority over the other lists."""
+        """Returns the values to compare for each group, omitting groups that have none.
+        For names, the roster takes priority over the other lists."""
         placeholders = {value for kind, value in self.placeholders if kind == step.name}
         by_name, found = step.name == "name", {}
         for key in self.groups:
@@ -301,8 +301,9 @@ class _Matcher:
 
     def differ(self, one: Group, other: Group, step: Step) -> bool:
         """Returns whether two groups have conflicting IDs. Two platforms may use
-        different kinds of university ID, so these IDs count only if some of them have
-        already matched, and never override a reliable step."""
+        different kinds of university ID. A mismatch between university IDs therefore
+        counts only if other students have already been matched by university ID, and it
+        never overrides a reliable step."""
         kinds = ["canvas"] if step.name != "canvas" else []
         kinds += ["id"] if not step.reliable and "id" in self.matched_kinds else []
         return any(_differ(_students(one), _students(other), kind) for kind in kinds)

@@ -1,4 +1,4 @@
-"""Stores the track and parts that a class is graded on together with its results.
+"""Stores the track and parts chosen for a class alongside the class's results.
 
 The instructor specifies the track and parts once. They are saved as lab.toml in the
 results folder, and later commands read them from that file.

@@ -152,8 +152,8 @@ def reason(result: Result, lab: Lab) -> str:
 
 
 def _graded_files(files: list[str], lab: Lab) -> list[Notice]:
-    """Lists the graded files if the build used helper files. Helper files that nothing
-    depends on are not built."""
+    """Returns a notice that lists the graded files, if they include helper files. The
+    list is useful because the build skips helper files that nothing depends on."""
     if set(files) <= set(lab.sources):
         return []
     return [Notice(visible(f"Graded: {', '.join(files)}."), "")]

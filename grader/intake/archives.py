@@ -53,8 +53,8 @@ class Packed:
 
 @dataclass(frozen=True)
 class Unpacked:
-    """The files of an archive. `refusal` explains why the archive could not be read,
-    and `inner` why a nested archive could not be read."""
+    """The files unpacked from an archive. If the archive could not be read, `refusal`
+    gives the reason. `inner` does the same for a nested archive."""
 
     loaded_files: list[LoadedFile]
     refusal: Refusal | None = None

@@ -44,7 +44,7 @@ def strip_canvas_suffix(name: str) -> str:
 
 
 def _stem(name: str) -> str | None:
-    """Returns the name without its C extension, or None if it has no such extension."""
+    """Returns the name without its C extension, or None if it is not a C file name."""
     base = _COPY_SUFFIX.sub("", _normalize(name))
     extension = _EXTENSIONS.search(base)
     return base[: extension.start()] if extension else None

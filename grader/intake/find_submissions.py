@@ -162,8 +162,8 @@ def _platform_zip(location: Path) -> FoundSubmissions | None:
 
 
 def _group_items(items: list[Item]) -> FoundSubmissions:
-    """Groups items into submissions using the naming scheme of the majority. The
-    remaining items are assumed to be named after their students."""
+    """Groups items into submissions using the naming scheme that most of them match.
+    The remaining items are assumed to be named after their students."""
     scheme, submissions = _scheme(items), [
         item for item in items if _is_submission(item)
     ]
@@ -181,7 +181,7 @@ def _group_items(items: list[Item]) -> FoundSubmissions:
 
 
 def _make_unique(sources: list[Source]) -> list[Source]:
-    """Returns the sources with duplicate `student.file` names made unique."""
+    """Returns the sources, renamed as needed so that each `student.file` is unique."""
     seen: set[str] = set()
     found = []
     for source in sources:
@@ -194,7 +194,7 @@ def _make_unique(sources: list[Source]) -> list[Source]:
 
 
 def _loose(items: Sequence[Item]) -> list[Source]:
-    """Groups folders, archives and C files by the student they are named after."""
+    """Groups folders, archives and C files by the student name that they contain."""
     by_name: dict[str, list[Item]] = {}
     for item in items:
         by_name.setdefault(_name(item), []).append(item)

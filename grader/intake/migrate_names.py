@@ -30,8 +30,8 @@ def migrate(out: Path, students: Collection[Student]) -> None:
             _UPLOAD_NAME.search(path.name)
             and (stored := results.load(path)) is not None
         ):
-            # Make each name unique, because only the newest of several uploads with the
-            # same name would be kept.
+            # Make each name unique. Otherwise, only the newest of several uploads with
+            # the same name would be kept.
             items.append(Item(f"{stored.student.name} {len(items)}", path, False))
     for scheme in SCHEMES:
         matching = [item for item in items if scheme.matches(item)]

@@ -169,10 +169,10 @@ def _upload_ref(upload: Upload) -> FileRef:
 def _earlier(
     choice: Choice, lab: Lab, reference: Mapping[str, str]
 ) -> tuple[dict[str, bytes], dict[str, str]]:
-    """Returns the student's own files from earlier labs, and the reasons for using the
-    reference version of the others. As with `make test`, the student's files are used
-    if they are in the same folder as this lab's files. A problem with them never causes
-    the submission to be refused."""
+    """Returns the student's own files from earlier labs and, for each remaining file
+    from those labs, the reason for using the reference version. As with `make test`,
+    the student's files are used if they are in the same folder as this lab's files. A
+    problem with an earlier lab's file never causes the submission to be refused."""
     earlier: dict[str, bytes] = {}
     replaced: dict[str, str] = {}
     for name in lab.needs:

@@ -115,8 +115,8 @@ class Choice:
         )
 
     def add(self, older: "Choice") -> None:
-        """Adds files from an older upload where this upload lacks them or has only the
-        starter."""
+        """Fills in files from an older upload if they are missing from this upload or
+        are still the unmodified starter."""
         for own, theirs in ((self.files, older.files), (self.needs, older.needs)):
             for name, candidate in theirs.items():
                 if name not in own or own[name].is_starter > candidate.is_starter:
@@ -197,9 +197,9 @@ def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:
 
 
 def _likely(found: list[Candidate]) -> Iterable[Candidate]:
-    """Drops a renamed file if a correctly named file exists only in other folders. The
-    renamed file is kept if it includes the lab's header and every correctly named file
-    is the unmodified starter."""
+    """Filters out each renamed file whose correctly named counterpart exists only in
+    other folders. As an exception, keeps the renamed file if it includes the lab's
+    header and every correctly named file is the unmodified starter."""
     exact = {c.file for c in found if c.exact}
     modified = {c.file for c in found if c.exact and not c.is_starter}
     adjacent = {(c.file, c.loaded.folder) for c in found if c.exact}
@@ -249,7 +249,8 @@ def _versions(found: list[Candidate]) -> list[Candidate]:
         if not isinstance(c.text, bytes)
         or split_files.is_version(c.text, file, main_texts)
     ]
-    if not main_texts:  # one of the apparent helpers must be the renamed lab file
+    # one of the files that look like helpers must be the renamed lab file
+    if not main_texts:
         versions = [
             c for c in parts if split_files.defines_lab_function(c.text, file)
         ] or parts
@@ -428,8 +429,8 @@ def _conflict(names: Collection[str], paths: Collection[Folder]) -> Refusal:
 
 
 def _match_by_header(choice: Choice, unrecognized: list[LoadedFile], lab: Lab) -> None:
-    """If exactly one lab file is missing, substitutes the only unrecognized file that
-    includes its header."""
+    """If exactly one lab file is missing and exactly one unrecognized file includes its
+    header, uses the unrecognized file in its place."""
     missing = [name for name in lab.files if name not in choice.files]
     if len(missing) != 1:
         return

@@ -40,7 +40,8 @@ _RETURNS = re.compile("\r+\n?")
 
 
 def _line_feeds(match: re.Match[str]) -> str:
-    """Replaces a run of CRs with one LF each, or with a single LF if it ends in LF."""
+    """Converts a run of CRs to the same number of LFs, or to a single LF if the run is
+    followed by an LF."""
     return "\n" if match[0].endswith("\n") else "\n" * len(match[0])
 
 
@@ -107,9 +108,9 @@ def _not_text(name: str, reason: str) -> Refusal:
     )
 
 
-# Comments, and string and character literals, which may contain comment markers. An
-# unterminated comment or literal extends to the end of the file or line, so matching
-# takes linear time.
+# Patterns for comments and for string and character literals. Literals must be matched
+# because they may contain comment markers. An unterminated comment or literal extends
+# to the end of the file or line, so matching takes linear time.
 _COMMENT = rb"//[^\n]*|/\*[^*]*(?:\*(?!/)[^*]*)*(?:\*/|\Z)"
 _QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
 _TOKENS = re.compile(_COMMENT + rb"|\s+|" + _QUOTED, re.DOTALL)

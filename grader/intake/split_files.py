@@ -73,8 +73,8 @@ def defines_lab_function(text: object, file: str) -> bool:
 
 def is_version(text: bytes, file: str, others: Iterable[bytes]) -> bool:
     """Returns whether `text` is another version of the lab's `file` rather than a
-    helper. This is the case if it defines a starter function that one of `others` also
-    defines."""
+    helper. This is the case if `text` and one of `others` define the same starter
+    function."""
     own = functions(text) & starter_functions(file)
     return any(own & functions(other) for other in others)
 
@@ -98,10 +98,10 @@ def missing_header(
 
 
 def reference_helpers(submitted: Mapping[str, bytes]) -> dict[str, bytes]:
-    """Returns the reference solution's missing helper files if every submitted file is
-    a copy of a reference file. Instructors submit such copies to check that grading
-    works. Returns nothing if any file differs, because that file could read the
-    reference code."""
+    """If every submitted file is a copy of a reference file, returns the reference
+    solution's helper files that were not submitted. Instructors submit such copies to
+    check that grading works. Returns nothing if any file differs, because that file
+    could then read the reference code."""
     solution = ROOT / "solution"
     own = {name: solution / name for name in submitted}
     if not all(p.is_file() and p.read_bytes() == submitted[n] for n, p in own.items()):

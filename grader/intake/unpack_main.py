@@ -246,7 +246,8 @@ def unpack(
             if depth + 1 >= DEPTH_MAX:
                 raise Refused(TOO_DEEP)
             unpack(library, found, path, depth + 1, budget, write)
-        # Matters only if the lab's files are not found elsewhere.
+        # Record the refusal and continue. An unreadable nested archive matters only if
+        # the lab's files are not found elsewhere.
         except Refused as refused:
             write(refused.kind, depth + 1, path, refused.name)
 

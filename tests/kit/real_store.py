@@ -1,4 +1,5 @@
-"""Starts a real cluster on free ports for tests and benchmarks, like `make cluster`."""
+"""Starts a real cluster as `make cluster` does, but on free ports. Used by tests and
+benchmarks."""
 
 from __future__ import annotations
 
@@ -38,7 +39,8 @@ def free_ports(count: int) -> int:
 
 
 class Store:
-    """A cluster that restarts nodes when they exit. Data and log are in `folder`."""
+    """A cluster that restarts nodes when they exit. Its data and its log are stored in
+    `folder`."""
 
     def __init__(
         self, folder: Path, *flags: str, nodes: int = 5, wrapper: tuple[str, ...] = ()
@@ -68,8 +70,8 @@ class Store:
             time.sleep(0.02)
 
     def kill(self, node: int) -> None:
-        """Kills a running node. Wait for the log to report its restart before killing
-        the same node again."""
+        """Kills a running node. Before killing the same node again, the caller must
+        wait until the log reports that the node has restarted."""
         found = re.findall(rf"node {node} .*process (\d+)", self.output())
         os.kill(int(found[-1]), signal.SIGKILL)
 

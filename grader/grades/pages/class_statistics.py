@@ -25,7 +25,7 @@ class OutcomeCounts:
     passed: int = 0
     judged: int = 0
     kinds: Counter[Kind] = field(default_factory=Counter)
-    # Run times, excluding build failures and tests that ran out of total time.
+    # Run times, excluding build failures and tests cut off by the total time limit.
     ms: list[int] = field(default_factory=list)
 
     def add(self, test: TestResult) -> None:
@@ -89,8 +89,8 @@ class Logs:
 
 
 def logs_of(lab: Lab, out: Path) -> Logs:
-    """Lists a lab's log files. They are in `out` for a single lab, and in one subfolder
-    per lab otherwise."""
+    """Lists a lab's log files. They are under `out` if it holds a single lab's results,
+    and under the lab's subfolder otherwise."""
     folder = "logs/" if (out / "results").is_dir() else f"{lab.id}/logs/"
     try:
         return Logs(folder, frozenset(os.listdir(out / folder)))

@@ -28,7 +28,8 @@ class Place:
 @dataclass(frozen=True)
 class Board:
     measure: Measure  # any student's measure; provides the name, unit and direction
-    other_inputs: bool  # whether a larger group of students had different random inputs
+    # True if these students had different random inputs from the largest group.
+    other_inputs: bool
     places: list[Place]
 
 

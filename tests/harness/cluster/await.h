@@ -14,8 +14,9 @@ namespace judge
 // The default timeout, which is far longer than even a slow machine needs.
 constexpr std::chrono::seconds kPatience{60};
 
-// Polls until `condition` returns true. After `limit`, throws an InfraError
-// whose message ends with "waiting until" and `what`.
+// Polls until `condition` returns true. Throws an InfraError if that takes
+// longer than `limit`. In the error message, `what` completes the phrase "while
+// waiting until".
 inline void Await(const std::string &what,
                   const std::function<bool()> &condition,
                   std::chrono::milliseconds limit = kPatience)

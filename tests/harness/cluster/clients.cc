@@ -39,7 +39,7 @@ RealClients::Connection RealClients::TakeConnection(node_id node)
     while (auto idle = idle_.extract(node)) {
         Connection &connection = idle.mapped();
 
-        connection.resp->Poll(); // detects a close by the node
+        connection.resp->Poll(); // detects whether the node has disconnected
         if (!connection.resp->Ended())
             return std::move(connection);
     }
@@ -67,8 +67,8 @@ int RealClients::Invoke(Operation operation, const std::string &context)
                          CallName(operation.node, connection.resp->LocalPort(),
                                   ++connection.commands),
                          op);
-    // DYN.GET and DYN.PUT also work with programs that have no contexts. Unlike
-    // SET, each of them maps to a single request.
+    // Use DYN.GET and DYN.PUT because, unlike SET, each maps to a single
+    // request. They also work with programs that have no contexts.
     if (operation.is_put)
         connection.resp->Send({"DYN.PUT", operation.key,
                                operation.context_of

@@ -109,8 +109,8 @@ class HostedProgram
     // Enforces a limit on the total CPU time of the handlers. The host's
     // watchdog only limits individual handlers. A series of slow handlers would
     // keep the node from serving its sockets, and that would be reported as an
-    // infrastructure error. Wall time is used only to decide when to check,
-    // because it is inflated on a busy machine.
+    // infrastructure error. Wall time is inflated on a busy machine, so it is
+    // used only to decide when to check the CPU time.
     void ChargeTime(Clock::duration wall_time)
     {
         unchecked_time_ += wall_time;
@@ -137,7 +137,8 @@ class HostedProgram
                 "setting timers or writing to its store"};
         size_t recorded = effects.count;
         for (const std::string &note : PrintedNotes(host_->TakePrinted())) {
-            // Stay within EFFECTS_MAX, or the runtime would exit.
+            // The runtime exits if a handler produces more than EFFECTS_MAX
+            // effects.
             if (recorded++ < EFFECTS_MAX)
                 env_note(env, "%s", note.c_str());
             if (budget_bytes == 0)

@@ -17,7 +17,7 @@ namespace judge
 // Describes a node failure that the harness did not inject.
 struct NodeFailure {
     Violation violation;
-    // Unless this is Fault::Student, `violation.seen` is the only meaningful
+    // If `fault` is not Fault::Student, `violation.seen` is the only meaningful
     // field of the violation.
     Fault fault = Fault::Student;
 

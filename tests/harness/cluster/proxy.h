@@ -61,8 +61,8 @@ class Proxy
 
     LinkCounts Counts(node_id from, node_id to);
 
-    // Record starts recording events. TakeEvents returns the recorded events
-    // and clears the list.
+    // Record() enables event recording. TakeEvents() returns the recorded
+    // events and clears the list.
     void Record();
     std::vector<ProxyEvent> TakeEvents();
 

@@ -258,7 +258,7 @@ RealCluster::RealCluster(const RealSetup &setup)
     if (!setup.start)
         return;
     // Wait for the first node before starting the others, so that a program
-    // that cannot open fails only once.
+    // that fails to initialize produces only one error.
     for (const node_id node : state.nodes) {
         state.Start(node);
         if (node == 1)
@@ -408,8 +408,8 @@ std::optional<NodeFailure> RealCluster::Reap(node_id node)
     if (failure && failure->fault == Fault::Student)
         failure->violation.seen = "in " + name + ": " + failure->violation.seen;
     if (const auto status = process.Ended(); status && !failure) {
-        // A hosted node reports its program's failures without exiting, so if
-        // it does exit, the student is not at fault.
+        // A hosted node reports its program's failures without exiting, so an
+        // exit is never the student's fault.
         failure = {{ViolationKind::Crash, "",
                     name + " " +
                         (Setup().data.empty()
@@ -518,9 +518,9 @@ void RealCluster::AdvanceClock(uint32_t ms)
     state_->RequireProxy().SetClock(state_->stepped_ms);
 }
 
-// The nodes and the proxy handle all messages that they have received before
-// they report their counters. If a message is in flight, at least one counter
-// therefore changes between two rounds.
+// The nodes and the proxy process all received messages before they report
+// their counters. Therefore, if a message is in flight, at least one counter
+// changes between two rounds.
 bool RealCluster::AwaitIdle(int rounds)
 {
     std::optional<uint64_t> previous;

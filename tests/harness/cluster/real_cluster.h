@@ -135,8 +135,8 @@ class RealCluster
     uint64_t NowUs() const;
     void AdvanceClock(uint32_t ms); // requires a stepped clock
 
-    // Waits for at most `rounds` rounds until no deliverable message is in
-    // flight. In each round, every running node handles its pending events.
+    // Waits until no deliverable message is in flight, for at most `rounds`
+    // rounds. In each round, every running node handles its pending events.
     // Returns whether the cluster became idle. Requires the proxy.
     bool AwaitIdle(int rounds);
 

@@ -79,7 +79,7 @@ std::string RespAnswer::Show() const
 
 RespClient::RespClient(uint16_t port)
 {
-    // hiredis writes without MSG_NOSIGNAL.
+    // Ignore SIGPIPE, because hiredis writes without MSG_NOSIGNAL.
     std::signal(SIGPIPE, SIG_IGN);
     // Connect the socket here, because hiredis would call getaddrinfo, which is
     // not available in a statically linked judge.

@@ -26,8 +26,8 @@ struct TraceParts {
     std::vector<HarnessEvent> harness;
     // Operation IDs by call name (see CallName in real_cluster.h).
     std::map<std::string, int> calls;
-    // For a stepped clock, maps the monotonic time of each step to the total of
-    // all steps so far.
+    // For a stepped clock, maps the monotonic time at which each step occurred
+    // to the cumulative time that the clock had advanced by then.
     std::map<uint64_t, uint64_t> steps_us;
 };
 

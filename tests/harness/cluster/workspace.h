@@ -10,9 +10,8 @@ namespace judge
 
 // The folder is created in the system's temporary folder and removed by the
 // destructor. If the owning process dies first, a small helper process removes
-// the folder. If the helper is killed too, the next Workspace removes the
-// folder, which it recognizes as stale because the owner's lock has been
-// released.
+// the folder. If the helper is killed too, the next Workspace sees that the
+// folder is no longer locked and removes it.
 class Workspace
 {
   public:
@@ -35,7 +34,7 @@ class Workspace
     std::filesystem::path path_;
     int lock_ = -1;
     pid_t cleaner_ = -1;
-    int cleaner_input_ = -1; // the helper runs when this pipe is closed
+    int cleaner_input_ = -1; // closing this pipe triggers the cleanup helper
 };
 
 } // namespace judge

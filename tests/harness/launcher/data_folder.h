@@ -22,8 +22,8 @@ class DataFolder
     // Locks setup.data, and checks that any existing stores were created with
     // compatible settings.
     explicit DataFolder(const RealSetup &setup);
-    // If the cluster never finished starting for the first time, removes the
-    // stores that were created in the attempt.
+    // If a new cluster failed to start, removes the stores that were created in
+    // the attempt.
     ~DataFolder();
     DataFolder(const DataFolder &) = delete;
     DataFolder &operator=(const DataFolder &) = delete;
@@ -45,8 +45,8 @@ class DataFolder
     // and lose acknowledged writes.
     uint32_t PrepareStart(node_id node);
 
-    // Allows the node to start once without its store, whatever its program is.
-    // Used when the user has requested a wipe.
+    // Allows the node to start once without its store, regardless of which
+    // program it runs. Used when the user has requested a wipe.
     void AllowEmptyStart(node_id node);
 
     // Deletes all stores, so that the next cluster starts empty. All nodes must

@@ -22,8 +22,8 @@ constexpr uint32_t kSessionTraceMb = 4;
 
 // Returns the size limit for each node's store. LMDB maps the whole size at
 // once, which normally costs only address space. Large mappings fail under QEMU
-// or `ulimit -v`, so this function probes for a size that works. It maps twice
-// the size, to leave space for the node's other memory.
+// or `ulimit -v`, so this function probes for a size that works. Each probe
+// maps twice the candidate size, to leave space for the node's other memory.
 uint32_t StoreSizeMb()
 {
     FILE *const file = std::tmpfile();

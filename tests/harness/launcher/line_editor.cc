@@ -57,8 +57,8 @@ LineEditor::~LineEditor()
     history_end(history_);
 }
 
-// Replaces libedit's blocking read, so that the cluster keeps being serviced
-// while the user types.
+// Replaces libedit's blocking read, so that the launcher can keep servicing the
+// cluster while the user types.
 int LineEditor::ReadCharacter(EditLine *editor, wchar_t *character)
 {
     LineEditor *self = nullptr;

@@ -16,8 +16,8 @@ namespace judge
 namespace
 {
 
-// A saved scenario has a `wait` wherever the user paused between commands. Each
-// wait is capped at this length.
+// A saved scenario has a `wait` wherever the user paused between commands. This
+// is the maximum duration of such a wait.
 constexpr uint64_t kSavedWaitMaxMs = 3000;
 
 const char kPromptHelp[] = R"(Clients. Any word names a client.
@@ -240,7 +240,7 @@ class Prompt
     std::unique_ptr<PersistentStage> stage_;
     std::unique_ptr<Interpreter> interpreter_;
     std::string saved_;      // the session so far, as a scenario
-    std::string last_saved_; // the file that it was last saved to
+    std::string last_saved_; // the most recently saved scenario file
     uint64_t idle_since_us_ = 0;
     bool has_scheduled_ = false;
 };

@@ -8,8 +8,8 @@ namespace judge
 namespace
 {
 
-// The number of keys is prime, so that the round-robin sends each key through
-// every node.
+// The number of keys is prime, so that round-robin selection sends each key
+// through every node.
 constexpr uint64_t kLoadKeys = 17;
 // Each pending operation uses a connection.
 constexpr size_t kMaxPendingLoad = 200;

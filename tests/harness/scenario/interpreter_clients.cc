@@ -10,7 +10,7 @@ namespace judge
 namespace
 {
 
-// A client waits this much longer for a reply than the node's own timeout.
+// The amount by which a client's timeout exceeds the node's timeout.
 constexpr uint64_t kClientMarginMs = 1000;
 
 std::string DescribeValues(std::vector<std::string> values)

@@ -39,8 +39,8 @@ namespace
 {
 
 // Returns the sibling sets that a node stores as a replica. The store layout is
-// known only for the reference solution, so for a hosted node, each of `keys`
-// is looked up through the student's code.
+// known only for the reference solution. For a hosted node, this function
+// therefore looks up each of `keys` through the student's code.
 Content SetsOf(const RealCluster &cluster, node_id node, const Content &store,
                const std::vector<std::string> &keys)
 {

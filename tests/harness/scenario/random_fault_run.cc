@@ -229,8 +229,8 @@ class Chaos
         result_.changes++;
     }
 
-    // Simulates a power failure, in which only the data on disk survives. The
-    // spared node keeps running.
+    // Simulates a power failure, in which only the data on disk survives.
+    // Crashes every node except `spared_`.
     void CrashAll()
     {
         for (const node_id node : cluster_.Nodes())
@@ -420,8 +420,8 @@ class Chaos
         Agreement agreement;
         long ms = 0;
 
-        // Reading all the stores is not atomic, and a put may arrive in the
-        // middle. Require two successful checks in a row.
+        // The stores are not read atomically, and a put may arrive between two
+        // reads, so require two successful checks in a row.
         for (int reached = 0; reached < 2;) {
             poll(nullptr, 0, 100);
             cluster_.ExpectAlive();

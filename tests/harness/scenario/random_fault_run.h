@@ -28,8 +28,8 @@ struct ChaosSetup {
     std::function<bool()> should_finish;
 };
 
-// Returns `setup` adapted for lab 4: seven nodes with hinted handoff,
-// anti-entropy and gossip, of which five are initial members.
+// Returns `setup` adapted for lab 4. The cluster has seven nodes, five of which
+// are initial members, and uses hinted handoff, anti-entropy and gossip.
 RealSetup OfFailures(RealSetup setup);
 
 struct ChaosResult {

@@ -36,7 +36,7 @@ class RealTest : public RealStage
     ~RealTest() override;
 
     // Returns `stem` followed by a number that depends on the seed, so that a
-    // node cannot guess a value that it has failed to store.
+    // node cannot pass by guessing a value that it did not store.
     std::string RandomValue(const std::string &stem);
 
     // These methods start an operation and return its ID. A put carries the

@@ -44,8 +44,8 @@ std::vector<node_id> StatusList(Stage &stage, node_id node,
 // used.
 std::vector<node_id> OwnersOf(Stage &stage, const std::string &key);
 
-// Describes an undelivered hint, or two owners that disagree on one of the
-// keys. Returns an empty string if there is neither.
+// Describes an undelivered hint, or a key on which two owners disagree. Returns
+// an empty string if there is neither.
 std::string Divergence(Stage &stage, const std::vector<std::string> &keys);
 
 // Throws a Violation if a running lab 4 node uses a coordinator.c that supports

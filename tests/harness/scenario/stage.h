@@ -17,7 +17,7 @@
 namespace judge
 {
 
-// The step by which a stage advances time while it is waiting.
+// The time increment that a stage uses while it is waiting.
 constexpr uint32_t kTickMs = 10;
 
 class Stage
@@ -62,9 +62,9 @@ class Stage
     virtual void Slow(node_id node, uint32_t ms) = 0;
     virtual void Heal() = 0; // clears all faults
 
-    // Some faults, such as clock skew, exist only in the simulator. Follow
-    // schedules such a fault relative to the current time. The line must
-    // outlive the stage.
+    // Some faults, such as clock skew, exist only in the simulator. Follow()
+    // schedules such a fault relative to the current time. `line` must outlive
+    // the stage.
     virtual bool IsSimulated() const = 0;
     virtual void Follow(const NemesisLine &line) = 0;
 

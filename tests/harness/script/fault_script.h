@@ -67,8 +67,8 @@ struct NemesisLine {
     bool scheduled = true; // the line starts with at, every or from
     ScenarioStep step;
     uint64_t at_us = 0;
-    // The number of simulator events at time at_us that run before this line
-    // does.
+    // The number of simulator events with timestamp at_us that must run before
+    // this line.
     uint64_t after_things = 0;
     // every_us is the interval of a repeated action. until_us is the end time
     // of a repeated action or of a period of random faults.

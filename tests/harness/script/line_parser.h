@@ -122,8 +122,8 @@ class LineReader
         return value;
     }
     // Parses a time in milliseconds, and returns it in microseconds. If
-    // `events` is not null, the time may have a suffix such as "+3", whose
-    // number is stored in `*events`.
+    // `events` is not null, the time may have a suffix such as "+3", and the
+    // number in the suffix is stored in `*events`.
     uint64_t Time(const std::string &before, uint64_t *events = nullptr)
     {
         const std::string word = Ended() ? "" : words_[at_];

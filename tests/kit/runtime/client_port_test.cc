@@ -206,8 +206,8 @@ TEST(ClientPort, InfoCounts)
         return cluster.Info(1).at(name);
     };
 
-    // Arrange for only node 2 to store the values. Crashing it discards its
-    // pending retries.
+    // Make sure that only node 2 stores the values. Crashing node 2 afterwards
+    // discards its pending retries.
     for (const node_id other : {1u, 3u})
         cluster.Cut(2, other);
     {
@@ -304,8 +304,8 @@ TEST(ClientPort, ReordersOutOfOrderReplies)
     RespClient client(cluster.ClientPort(1));
     std::string local_key, remote_key;
 
-    // Find one key that node 1 owns, which needs no messages, and one that it
-    // does not own.
+    // Find one key that node 1 owns and can serve without sending messages, and
+    // one key that node 1 does not own.
     for (int i = 0; local_key.empty() || remote_key.empty(); i++) {
         const std::string key = "k" + std::to_string(i);
         const auto sent = InfoNumber(cluster, 1, "messages_sent");

@@ -26,9 +26,9 @@ std::string Ask(const RealCluster &cluster, node_id node,
 uint64_t InfoNumber(RealCluster &cluster, node_id node,
                     const std::string &name);
 
-// ResidentMb returns a process's resident memory in MiB. kResidentMbMax allows
-// for the freed memory that a sanitizer retains, but is less than the tests
-// would accumulate with unbounded buffers.
+// ResidentMb returns a process's resident memory in MiB. kResidentMbMax is high
+// enough to allow for the freed memory that a sanitizer retains, but low enough
+// that unbounded buffering would exceed it.
 uint64_t ResidentMb(pid_t pid);
 constexpr uint64_t kResidentMbMax = 350;
 

@@ -349,8 +349,8 @@ TEST(Cluster, LeavesNothingBehindWhenItsOwnerIsKilled)
 
     kill(owner, SIGKILL);
     waitpid(owner, nullptr, 0);
-    // Creating a workspace removes stale ones, unless another process is
-    // already doing so.
+    // Creating a workspace removes stale workspaces, unless another process is
+    // already removing them.
     const Workspace next;
     Await("the folder " + resources.folder.string() + " has been removed",
           [&] { return !std::filesystem::exists(resources.folder); });

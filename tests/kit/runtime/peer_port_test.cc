@@ -71,7 +71,8 @@ INSTANTIATE_TEST_SUITE_P(
                   GreetingBytes(2) + FrameBytes(1, "\xc6\xff\xff\xff\xff")}),
     [](const auto &info) { return std::string(info.param.name); });
 
-// An unknown kind may come from a newer node, so the connection must stay open.
+// A message of an unknown kind may come from a node that runs a newer version,
+// so the connection must stay open.
 TEST(PeerPort, IgnoresMessagesOfUnknownKind)
 {
     RealCluster cluster(TwoNodes());
@@ -118,7 +119,8 @@ TEST(PeerPort, SurvivesManyIdleConnections)
     for (int i = 0; i < 200; i++)
         idle.emplace_back(cluster.PeerPort(1));
     EXPECT_EQ("OK", Ask(cluster, 1, {"SET", "k", "v"}));
-    EXPECT_EQ("", idle.front().ReceiveAll()); // the oldest was evicted
+    // the oldest connection was evicted
+    EXPECT_EQ("", idle.front().ReceiveAll());
     // Node 2 must still be able to reconnect.
     cluster.Crash(2);
     cluster.Restart(2);

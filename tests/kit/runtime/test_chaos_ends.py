@@ -1,4 +1,5 @@
-"""Tests that break-nodes cleans up its processes, ports and files however it exits."""
+"""Tests that break-nodes cleans up its processes, ports and files on every exit path.
+"""
 
 from __future__ import annotations
 
@@ -25,8 +26,8 @@ def built() -> None:
 
 
 class Run:
-    """A break-nodes run with its own temporary folder, which also identifies its
-    processes."""
+    """A break-nodes run with its own temporary folder. The folder's path is also used
+    to identify the run's processes."""
 
     def __init__(self, folder: Path, *flags: str, node: Path = NODE) -> None:
         self.folder = folder
@@ -79,8 +80,8 @@ def test_a_node_crashes(tmp_path: Path) -> None:
     run = Run(tmp_path, "--cycles=1000000")
     sockets = run.wait_until_running()
 
-    # Retry, because the signal goes unnoticed if the run has just killed that node
-    # itself.
+    # Retry, because the signal goes unnoticed if break-nodes has just killed the same
+    # node.
     def kill_one() -> bool:
         for pid in nodes_with(tmp_path)[:1]:
             try:

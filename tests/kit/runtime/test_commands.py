@@ -1,4 +1,5 @@
-"""Tests that the command parser is independent of chunking and survives bad input."""
+"""Tests that the command parser gives the same results for any input chunk size, and
+survives bad input."""
 
 from __future__ import annotations
 

@@ -25,7 +25,8 @@ ROOT = Path(__file__).resolve().parents[3]
 
 
 def start(folder, lab, *prefix):
-    """Starts the lab's real-cluster tests on the reference, with TMPDIR in `folder`."""
+    """Starts the lab's real-cluster tests on the reference solution, with TMPDIR set to
+    a subfolder of `folder`."""
     (folder / "tmp").mkdir()
     return subprocess.Popen(
         [*prefix, f"build/judge/{lab}-public", f"--lab={lab_of(lab).path}"]
@@ -79,5 +80,5 @@ def test_an_interrupted_judge_leaves_nothing(tmp_path, name):
 
 def test_the_hosts_of_killed_nodes_do_not_pile_up(tmp_path):
     peak = peak_children(start(tmp_path, "lab3"))
-    # These tests start 21 nodes, and each leaves two orphans when it is killed.
+    # These tests start 21 nodes, and each killed node leaves two orphan processes.
     assert 3 <= peak <= 25

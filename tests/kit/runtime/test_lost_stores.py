@@ -136,7 +136,7 @@ def test_a_failed_first_start_does_not_claim_the_folder(tmp_path):
     assert "there is no program 'dinamo'" in launch(tmp_path, "--program=dinamo")
     with socket.create_server(("127.0.0.1", 0)) as taken:
         assert "not available" in launch(tmp_path, f"--port={taken.getsockname()[1]}")
-    # These quorums cannot mask a Byzantine node, so the program refuses to open.
+    # These quorums cannot mask a Byzantine node, so the program refuses to start.
     assert "did not start" in launch(tmp_path, "--program=masking", "--f=1")
     Store(tmp_path, "--program=register", nodes=3).stop()
 

@@ -23,7 +23,7 @@ ROOT = Path(__file__).resolve().parents[3]
 NODES = 5
 README_PORT = 7001  # node 1's port in the README
 KILLS = 8
-ADDS = 25  # minimum per client
+ADDS = 25  # minimum number of cart additions per client
 CLIENTS = 4
 
 
