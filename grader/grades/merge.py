@@ -18,7 +18,8 @@ def _in_order(path: Path) -> list[Result]:
 
 
 def _add(path: Path, theirs: Path) -> bool:
-    """Copies a student's newer results from `theirs`. Returns whether any were copied."""
+    """Copies a student's newer results from `theirs`. Returns whether it
+    copied any."""
     changed = False
     for result in _in_order(theirs):
         ours = _in_order(path)

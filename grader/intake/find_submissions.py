@@ -194,7 +194,7 @@ def _make_unique(sources: list[Source]) -> list[Source]:
 
 
 def _loose(items: Sequence[Item]) -> list[Source]:
-    """Groups folders, archives and C files by the student name that they contain."""
+    """Groups folders, archives and C files by student, based on their file names."""
     by_name: dict[str, list[Item]] = {}
     for item in items:
         by_name.setdefault(_name(item), []).append(item)

@@ -249,7 +249,7 @@ def _versions(found: list[Candidate]) -> list[Candidate]:
         if not isinstance(c.text, bytes)
         or split_files.is_version(c.text, file, main_texts)
     ]
-    # one of the files that look like helpers must be the renamed lab file
+    # One of the files that look like helpers must be the renamed lab file.
     if not main_texts:
         versions = [
             c for c in parts if split_files.defines_lab_function(c.text, file)

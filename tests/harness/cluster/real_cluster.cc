@@ -518,7 +518,7 @@ void RealCluster::AdvanceClock(uint32_t ms)
     state_->RequireProxy().SetClock(state_->stepped_ms);
 }
 
-// The nodes and the proxy process all received messages before they report
+// The nodes and the proxy handle all received messages before they report
 // their counters. Therefore, if a message is in flight, at least one counter
 // changes between two rounds.
 bool RealCluster::AwaitIdle(int rounds)

@@ -53,7 +53,7 @@ struct ChaosResult {
 // faults are healed, every key is read through every node, and the epoch's
 // history is checked. For a register, the history must be linearizable and
 // acknowledged writes must survive. For a store with siblings, no value may be
-// lost, judging by the contexts that the clients had read (check/causal.h).
+// lost. Losses are detected from the clients' read contexts (check/causal.h).
 //
 // The seed determines the faults, but not their timing relative to the nodes,
 // so a run cannot be reproduced exactly. Throws a Violation if a node exits

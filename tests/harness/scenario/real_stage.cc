@@ -10,9 +10,9 @@ namespace judge
 namespace
 {
 
-// Each round of AwaitIdle moves every message either into or out of the proxy,
-// even on a slow machine. This limit therefore matters only for nodes that
-// never stop sending.
+// Each round of AwaitIdle moves every message at least one step (into or out of
+// the proxy), even on a slow machine. This limit therefore matters only for
+// nodes that never stop sending.
 constexpr int kMaxIdleRounds = 50;
 
 } // namespace

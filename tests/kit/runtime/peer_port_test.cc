@@ -119,7 +119,7 @@ TEST(PeerPort, SurvivesManyIdleConnections)
     for (int i = 0; i < 200; i++)
         idle.emplace_back(cluster.PeerPort(1));
     EXPECT_EQ("OK", Ask(cluster, 1, {"SET", "k", "v"}));
-    // the oldest connection was evicted
+    // The oldest idle connection has been evicted.
     EXPECT_EQ("", idle.front().ReceiveAll());
     // Node 2 must still be able to reconnect.
     cluster.Crash(2);

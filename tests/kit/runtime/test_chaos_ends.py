@@ -1,5 +1,4 @@
-"""Tests that break-nodes cleans up its processes, ports and files on every exit path.
-"""
+"""Tests that break-nodes always cleans up its processes, ports and files on exit."""
 
 from __future__ import annotations
 

@@ -1,5 +1,4 @@
-"""Tests a node on an unsuitable file system, and a node that runs out of memory
-briefly.
+"""Tests how a node handles an unsuitable file system or a brief memory shortage.
 
 The failures are injected by tests/kit/runtime/faults.c.
 """
