@@ -13,7 +13,7 @@
 
 /* The header that precedes each block. */
 struct link {
-    struct link *before, *after; /* list of the blocks from malloc */
+    struct link *before, *after; /* list of blocks allocated with malloc */
     struct direct_heap *heap;    /* NULL once the block is freed */
     void *start; /* malloc's result, or NULL for a block in a chunk */
     size_t size;
@@ -24,7 +24,8 @@ enum {
     NEW_BYTE = 0xa5,  /* fill pattern for new memory */
     SMALL = 1024,
     CHUNK_SIZE = 64 * 1024,
-    MAX_CHUNKS = 64 /* per heap; later blocks come from malloc */
+    /* Maximum number of chunks per heap. Further blocks use malloc. */
+    MAX_CHUNKS = 64
 };
 
 struct chunk {
@@ -34,7 +35,7 @@ struct chunk {
 };
 
 struct direct_heap {
-    struct link ring; /* list head of the blocks from malloc */
+    struct link ring; /* head of the list of malloc'd blocks */
     size_t held;
     struct chunk *chunks; /* the current chunk is first */
     size_t chunk_count;

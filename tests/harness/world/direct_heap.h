@@ -1,5 +1,6 @@
-/* direct_heap.h: per-node heaps for student code whose nodes all run in one
- * process. Closing a heap frees all of its blocks at once, as a crash would. */
+/* direct_heap.h: per-node heaps, used when all nodes run student code in a
+ * single process. Closing a heap frees all of its blocks at once, as a crash
+ * would. */
 #ifndef WORLD_DIRECT_HEAP_H
 #define WORLD_DIRECT_HEAP_H
 

@@ -13,8 +13,8 @@ void *__libc_malloc(size_t size);
 void __libc_free(void *address);
 }
 
-// Every form must be replaced, because the sanitizer defines all of them and
-// cannot free memory from another allocator. The aligned forms are the
+// Every overload must be replaced, because the sanitizer defines all of them
+// and cannot free memory from another allocator. The aligned overloads are the
 // exception, since they have their own operator delete.
 void *operator new(size_t size, const std::nothrow_t &) noexcept
 {

@@ -30,8 +30,9 @@ void ClearProgress();
 [[noreturn]] void StopFigures(const std::string &sentence);
 
 // Prints the string that `measure` returns, and returns the program's exit
-// status. If the student's code fails, exits with a message that refers to the
-// code as `code` (such as "the register") and suggests running `command`.
+// status. If the student's code fails, exits with an error message that
+// suggests running `command`. `code` is the name of the student's code in that
+// message, such as "the register".
 int PrintFigures(const std::function<std::string()> &measure,
                  const std::string &code, const std::string &command);
 

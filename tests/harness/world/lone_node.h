@@ -32,8 +32,8 @@ class LoneNode
     // Delivers a message and returns all the messages that the node sends, to
     // any recipient.
     SentMessages Tell(node_id from, const OwnedMessage &message);
-    // These deliver a client's get, or a put without a context, and return all
-    // the messages that the node sends.
+    // Get and Put deliver a client request and return all the messages that the
+    // node sends. The put carries no context.
     SentMessages Get(const std::string &key);
     SentMessages Put(const std::string &key, const std::string &value);
     // Returns the code of the last handler's reply to a client or
@@ -42,13 +42,14 @@ class LoneNode
     {
         return replied_;
     }
-    // Advances time by `ms`, firing the timers that are due in order. Returns
-    // all the messages that the node sends.
+    // Advances time by `ms` and fires the expired timers in order. Returns all
+    // the messages that the node sends.
     SentMessages Wait(uint64_t ms);
     // Crashes the node and restarts it on its existing store.
     void LiveAgain();
-    // Simulates a power failure after the next handler's first `effects`
-    // effects. Call LiveAgain after that handler.
+    // Simulates a power failure in the next handler. `effects` is the number of
+    // effects that are applied before the failure. Call LiveAgain after that
+    // handler.
     void FailAfter(size_t effects)
     {
         effect_limit_ = effects;
@@ -83,7 +84,8 @@ class LoneNode
     Entries stored_;
     uint64_t now_ms_ = kBeginMs, messages_ = 0, events_ = 0, requests_ = 0;
     size_t effect_limit_ = SIZE_MAX;
-    std::deque<std::string> self_messages_; // undelivered messages to itself
+    // the node's undelivered messages to itself
+    std::deque<std::string> self_messages_;
     size_t effect_bytes_ = 0;    // total size of all effects, in bytes
     std::optional<int> replied_; // the last handler's reply code
     std::map<uint64_t, PendingTimer> timers_;
@@ -96,8 +98,8 @@ class LoneNode
     void LogSend(node_id from, node_id to, slice bytes);
     void Open();
     std::optional<int> SendCommand(node_id who, uint32_t weight);
-    // Applies a handler's effects and delivers the node's messages to itself.
-    // Returns all the messages that the node sent.
+    // Applies a handler's effects and delivers any messages that the node sent
+    // to itself. Returns all the messages that the node sent.
     SentMessages ApplyAndDeliver(const Effects &effects);
     SentMessages ApplyEffects(const Effects &effects);
 };
@@ -110,8 +112,8 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
                                         const std::vector<std::string> &keys,
                                         message_kind ask, message_kind reply);
 
-// Opens a temporary node on a copy of `stored`, and returns the encoded set
-// with which it replies to "versions?" for each key.
+// Opens a temporary node on a copy of `stored`, and sends it a "versions?"
+// request for each key. Returns the encoded set from each reply.
 std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
                                 const std::vector<std::string> &keys);
 

@@ -31,11 +31,11 @@ std::string DescribeOpenFailure(const NodeSetup &setup, int code,
     return text;
 }
 
-// Provided C code names the function that returned an error in a note of the
-// form "FUNCTION fails" or "FUNCTION of FILE.c fails". Students already have
-// that code, so the format is part of the released interface. It is written by
-// dynamo/coordinator.h and the provided nodes of labs 1 and 4, and parsed only
-// here.
+// When a function returns an error, the provided C code logs a note of the form
+// "FUNCTION fails" or "FUNCTION of FILE.c fails". Students already have that
+// code, so the format is part of the released interface. The notes are written
+// by dynamo/coordinator.h and the provided nodes of labs 1 and 4, and parsed
+// only here.
 Unimplemented UnimplementedInOpen(const NodeSetup &setup,
                                   const Effects &effects)
 {

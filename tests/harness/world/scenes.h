@@ -52,7 +52,7 @@ void ExpectAnswer(World *world, int op, int code, const std::string &rule,
 void Await(World *world, int op, uint64_t ms);
 // Runs the simulation until `check` reports no violation, and fails the test if
 // that takes longer than `ms`. Since `check` may be slow, it is called only
-// after `pause_ms` without any writes, and at the deadline.
+// when there have been no writes for `pause_ms`, and once at the deadline.
 void ExpectWithin(World *world, uint64_t ms, uint64_t pause_ms,
                   const std::function<Finding()> &check);
 // Checks that a get has returned `value`, or no value if `value` is nullopt.

@@ -98,9 +98,10 @@ int GetValues(World *world, uint32_t node, const std::string &key,
         std::set<int> ops = {op};
 
         ops.insert(because.begin(), because.end());
-        // Report the puts of the missing and surplus values. If a value is
-        // missing, also report the puts of all returned values, since one of
-        // them must have replaced it.
+        // Report the puts that wrote the missing or unexpected values. If a
+        // value is missing, also report the puts that wrote the returned
+        // values, since one of those puts must have overwritten the missing
+        // value.
         const bool misses =
             !std::includes(seen.values.begin(), seen.values.end(),
                            values.begin(), values.end());

@@ -21,9 +21,9 @@ struct Shoppers {
     uint64_t keys = 1;
     // Exclusive upper bound on the delay between a client's operations.
     uint64_t pause_ms = 60;
-    // If true, each client sends its puts of a key to a different replica, as
-    // vclock_program requires, and always reads before it writes. There must be
-    // no more clients than replicas.
+    // If true, each client always reads before it writes, and no two clients
+    // write a key through the same replica, as vclock_program requires. There
+    // must be no more clients than replicas.
     bool apart = false;
 };
 void AddShoppers(Trial &t, World *world, const Setup &setup,

@@ -38,8 +38,9 @@ class StudentProgram
     Served Serve(const std::string &key,
                  const std::optional<std::string> &value);
 
-    // Starts `count` gets of one key, to which no peer replies. Returns the
-    // (recipient, operation number) pairs of the node's requests.
+    // Starts `count` gets for the same key and leaves the node's requests to
+    // its peers unanswered. Returns the (recipient, operation number) pair of
+    // each request.
     using Questions = std::set<std::pair<node_id, uint64_t>>;
     Questions BeginGets(const std::string &key, int count);
     // Delivers a message. Returns the code of the node's reply to a client, if

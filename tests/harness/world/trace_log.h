@@ -59,8 +59,8 @@ class TraceLog
     Line Event(const char *kind, uint64_t time_us);
     Line Event(const char *kind, uint64_t time_us, node_id node);
 
-    // Returns the number of the next event, which does not depend on whether
-    // recording is on.
+    // Returns the number of the next event. Events are numbered the same way
+    // whether or not recording is on.
     uint64_t Next() const
     {
         return next_;

@@ -82,8 +82,8 @@ std::string ChangesText(std::string_view view)
     return std::to_string(count) + (count == 1 ? " change" : " changes");
 }
 
-// Describes a view by its number of changes and its last change, which is the
-// best way to distinguish it from other views.
+// Describes a view by its number of changes and its last change, because these
+// best distinguish one view from another.
 std::string ViewText(std::string_view view)
 {
     if (!IsView(view))

@@ -249,7 +249,7 @@ void World::Expect(const Finding &finding)
         throw std::runtime_error("the checker could not reach a verdict: " +
                                  finding.text);
     // A stub that fails every put never loses a write, so the checkers alone
-    // would let it pass.
+    // would not catch it.
     for (const Operation &op : Operations())
         if (op.code == DYN_ETODO)
             Break("every handler is implemented",
@@ -257,7 +257,7 @@ void World::Expect(const Finding &finding)
     if (finding.verdict == Finding::Verdict::Broken) {
         std::string text = finding.text;
 
-        // Tracing is on only for the runs that are reported.
+        // Tracing is enabled only for runs that appear in a report.
         if (state_->trace.On() && finding.at) {
             const std::string where = WhereItWas(state_->trace.Text(), finding);
 

@@ -42,9 +42,9 @@ struct Faults {
     uint32_t tick_ms = 5, strikes_most = 20;
     bool crashes = false, cuts = false, one_way_cuts = false, pauses = false,
          slow = false, skew = false;
-    // Whether a disk can fill up temporarily, and whether a sync can fail. The
-    // node then crashes at its next write or sync, keeps only its synced data,
-    // and restarts later.
+    // Whether a disk can fill up temporarily, and whether a sync can fail. An
+    // affected node crashes at its next write or sync, keeps only its synced
+    // data, and restarts later.
     bool full_disks = false, write_errors = false;
     // The maximum number of disks that are wiped in a run. See Setup::held.
     uint32_t wipes = 0;
@@ -76,8 +76,8 @@ enum class Order {
 // clients.
 enum class Lie { None, Silent, Forge, Equivocate, Replay };
 
-// The key that is written and read back at the end of a run. This catches a
-// program that avoids losing writes by rejecting all of them.
+// The key that is written and read back at the end of a run, to catch a program
+// that avoids losing writes by rejecting all of them.
 constexpr char kAfterwards[] = "afterwards";
 
 struct Setup : ConfigValues {
@@ -119,10 +119,10 @@ struct Setup : ConfigValues {
     //
     // A disk is wiped only if no put depends on it. A put that has succeeded or
     // is still pending depends on a disk if that disk holds the only durable
-    // copy of the put's value. A later value whose client had read the put's
-    // value also counts as a copy. The wiped node's messages in flight are
-    // dropped too. Otherwise, another node could delete its copy on receiving
-    // an acknowledgement from the wiped node.
+    // copy of the put's value. A later value also counts as a copy if its
+    // writer had read the put's value. Any in-flight messages from the wiped
+    // node are dropped, so that no other node deletes its copy on receiving an
+    // acknowledgement from the wiped node.
     //
     // Every acknowledged value is therefore readable once hinted handoff and
     // either anti-entropy or read repair have finished. Until then, a get may
@@ -132,9 +132,9 @@ struct Setup : ConfigValues {
         const NodeSetup &node, const Entries &disk,
         const std::vector<std::string> &keys)>
         held = {};
-    // A run is assumed to be in an infinite loop if it has more events than
-    // this in total, or more than a twentieth as many at a single instant.
-    // Graded runs have a few thousand events.
+    // A run is assumed to be in an infinite loop if its total number of events
+    // exceeds this limit, or if the number at a single instant exceeds 1/20 of
+    // the limit. Graded runs have a few thousand events.
     uint64_t events_most = 400 * 1000;
     // An optional callback for measurements. It is called for every message
     // that is sent, with the indexes of the sender and the receiver.
@@ -153,8 +153,8 @@ struct ClientOperation {
     bool with_context = false;
     // If `node` is down, wait for it instead of trying another node.
     bool only_there = false;
-    // Skip this operation unless the client has read the key since its last put
-    // of the key.
+    // Skip this operation unless the client has read the key since it last
+    // wrote the key.
     bool only_read = false;
     // If set, this function computes the value to put, overriding `value`. It
     // is called when the put starts, with the values from the client's last
@@ -189,7 +189,7 @@ class World
     // Adds a client that runs these operations sequentially.
     void Client(std::vector<ClientOperation> operations);
     // Schedules join and leave commands. Each command is retried until a node
-    // reports that it has been applied, either now or earlier.
+    // reports that it succeeded or had already been applied.
     void Administrator(std::vector<AdminCommand> commands);
 
     // Runs both phases. Throws a Violation if the code under test breaks one of
@@ -224,16 +224,16 @@ class World
     std::optional<int> SayJoins(uint32_t node, node_id who,
                                 uint32_t weight = 1);
     std::optional<int> SayLeaves(uint32_t node, node_id who);
-    // Returns whether `who` is a member, according to the last command about
-    // it. Returns nullopt if there was no such command or its outcome is
-    // unknown.
+    // Returns whether `who` is a member, according to the last join or leave
+    // command for that node. Returns nullopt if there was no such command or
+    // its outcome is unknown.
     std::optional<bool> Joined(node_id who) const;
     void Cut(uint32_t from, uint32_t to); // in one direction only
     void Join(uint32_t from, uint32_t to);
     void Crash(uint32_t node);
     void Restart(uint32_t node);
-    // Crashes a node, drops the messages that it has in flight, and restarts it
-    // on a new, empty disk.
+    // Crashes a node, drops its in-flight messages, and restarts it on a new,
+    // empty disk.
     void RestartEmpty(uint32_t node);
     void Pause(uint32_t node);
     void Resume(uint32_t node);

@@ -132,7 +132,8 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
     assert(state.requests.count(request) == 0 && request != command);
     state.requests.emplace(request, op);
     if (state.paused) {
-        // Like a message, the request is queued until the node resumes.
+        // The request is queued until the node resumes, just as a message would
+        // be.
         state.parked.push_back(
             {now, sequence++, EventKind::Next, node, request, 0});
         waiting_requests.emplace(request, bytes);

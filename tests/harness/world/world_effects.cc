@@ -11,7 +11,8 @@
 namespace judge
 {
 
-// Adds the output of student code to the trace, at the event that printed it.
+// Adds any output printed by student code to the trace, as part of the current
+// event.
 void World::State::LogPrinted(uint32_t node)
 {
     if (!trace.On())
@@ -142,7 +143,8 @@ void World::State::Put(slice key, const slice *value)
 
 void World::State::Note(slice text)
 {
-    Mix(EFFECT_NOTE); // distinguishes a note from an identical key
+    // keeps a note from hashing like a key with the same text
+    Mix(EFFECT_NOTE);
     Mix(text);
     Log("note", current).Whole("text", TraceBytes(View(text)));
 }

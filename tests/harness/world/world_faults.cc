@@ -12,7 +12,8 @@ Faults DrawFaults(Trial &t, const Faults &limits)
 {
     Faults drawn = limits;
 
-    // Each rate is often 0, so that every combination of faults is exercised.
+    // Set each rate to 0 in a third of the runs, so that every combination of
+    // faults is exercised.
     for (uint32_t *rate : {&drawn.loss, &drawn.copy, &drawn.late,
                            &drawn.jitter_us, &drawn.strike})
         if (*rate > 0 && t.Choose(3) == 0)

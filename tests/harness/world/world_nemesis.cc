@@ -12,11 +12,11 @@ namespace judge
 namespace
 {
 
-// Wipes stop at this disk number, which is below the programs' own limits.
+// A script stops wiping a node once its disk number reaches this value, which
+// is below the limits of the node programs.
 constexpr uint32_t kMaxDisks = 200;
 
-// Returns NULL if a kind of fault is supported, and otherwise its name for use
-// in a message.
+// Returns `name` if the fault is unsupported, or NULL if it is supported.
 const char *NameIfUnsupported(bool supported, const char *name)
 {
     return supported ? nullptr : name;
@@ -246,8 +246,8 @@ void World::State::ScriptLeave(const ScheduledFault &fault)
     ScriptCommand(fault, false);
 }
 
-// Sends each command to the node that is joining or leaving, or to the next
-// node if that node is down.
+// Sends each command to the node that is joining or leaving. If that node is
+// down, the next node receives the command.
 void World::State::ScriptCommand(const ScheduledFault &fault, bool joins)
 {
     joins = joins != fault.ends;

@@ -30,16 +30,16 @@ std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits);
 struct World::State {
     static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
     static constexpr uint64_t kLatencyUs = 1000; // default message latency
-    // The time that operations have to finish in the healing phase.
+    // The time allowed for operations to finish in the healing phase.
     static constexpr uint64_t kHealingMs = 60 * 1000;
     static constexpr size_t kMaxInFlight = 50 * 1000; // messages
     // The delay before a node restarts after a disk error.
     static constexpr uint64_t kDiskRestartMs = 100;
-    // Timers with a longer delay never fire.
+    // Timers with a delay longer than this never fire.
     static constexpr uint64_t kMaxTimerMs = 1000ull * 3600;
-    // The depth that is added to an overtaken event. It exceeds two
-    // request/reply round trips, so a single turn can delay a message past a
-    // whole phase of the protocol.
+    // The amount added to an event's depth when another event overtakes it.
+    // This is more than two request/reply round trips, so a single scheduling
+    // choice can delay a message past a whole phase of the protocol.
     static constexpr uint64_t kLateDepth = 6;
 
     enum class EventKind : uint8_t {
@@ -59,7 +59,8 @@ struct World::State {
         EventKind kind;
         uint32_t node;
         uint64_t id;
-        // The incarnation of the node that a timer or restart applies to.
+        // For timers and restarts, the node incarnation that the event applies
+        // to.
         uint32_t incarnation;
         // Order::Chosen: the length of the causal chain that led to this event.
         uint64_t depth = 0;
@@ -76,7 +77,7 @@ struct World::State {
         uint32_t from = 0, to = 0;
         std::string bytes;
         uint64_t number = 0;      // message number in the trace
-        uint32_t incarnation = 0; // of the sender; set if from == to
+        uint32_t incarnation = 0; // sender's incarnation; set if from == to
         uint64_t stable_id = 0;   // see StableId; for Order::Chosen
     };
 
@@ -118,9 +119,10 @@ struct World::State {
         // applied during step effects_step.
         std::optional<uint64_t> crash_after;
         uint64_t crash_keep = 0, effects_done = 0, effects_step = 0;
-        // Order::Chosen identifies states by these fields. history_hash covers
-        // all events that the node has handled. The counters hold the numbers
-        // of messages sent and requests received, and the last event's depth.
+        // With Order::Chosen, these fields identify the node's state.
+        // history_hash covers all events that the node has handled. The other
+        // fields are the number of messages sent, the number of requests
+        // received, and the depth of the last event.
         uint64_t history_hash = 0, sent = 0, request_count = 0, depth = 0;
     };
 
@@ -143,7 +145,7 @@ struct World::State {
     struct ScheduledFault {
         uint64_t time = 0, after_things = 0;
         const NemesisLine *line = nullptr;
-        uint64_t round = 0; // iteration of an `every` line
+        uint64_t round = 0; // iteration number, for an `every` line
         bool ends = false;
         std::vector<uint32_t> nodes = {};
 
@@ -192,7 +194,8 @@ struct World::State {
     std::vector<ScheduledFault> schedule;
     size_t next_fault = 0;
     // `steps` counts the events taken from the queue, excluding fault ticks.
-    // steps_before is its value before the first event at time steps_at.
+    // steps_before is the value that `steps` had before the first event at time
+    // steps_at.
     uint64_t steps = 0, steps_before = 0, steps_at = 0;
     std::string fault_log; // the injected faults, as a fault script
     uint32_t current = 0;  // the node whose effects are being applied
@@ -300,13 +303,13 @@ struct World::State {
 
     void Die(uint32_t node, size_t unsynced_kept);
 
-    // Crashes a node, losing some suffix of its unsynced writes. Returns the
-    // number of unsynced writes that survive.
+    // Crashes a node, possibly discarding its most recent unsynced writes.
+    // Returns the number of unsynced writes that survive.
     size_t CrashNow(uint32_t node);
 
     // ---- Disks ----
 
-    // Returns the configuration to open a node with.
+    // Returns the configuration for opening a node.
     NodeSetup SetupOf(uint32_t node) const;
 
     // Crashes a node if it is running, and erases its disk.
@@ -498,8 +501,8 @@ struct World::State {
 
     // ---- Fault scripts (harness/script/fault_script.h) ----
 
-    // A script verb, its implementation, and a check of whether a test allows
-    // it.
+    // A script verb, with the functions that execute it and check whether a
+    // test allows it.
     struct FaultVerb;
     static const FaultVerb &VerbOf(const NemesisLine &line);
     void ScriptCrash(const ScheduledFault &fault);
@@ -530,9 +533,9 @@ struct World::State {
     void EndLater(const ScheduledFault &fault);
     std::vector<uint32_t> SelectNodes(const NemesisNodes &selector,
                                       const ScheduledFault &fault);
-    // Returns true if the armed crash occurs in a handler with `effects`
-    // effects. If so, sets *count to the number of effects that are applied
-    // before the crash.
+    // Returns true if the armed crash occurs in the current handler, whose
+    // number of effects is `effects`. If so, sets *count to the number of
+    // effects that are applied before the crash.
     bool CrashArmed(uint32_t node, size_t effects, size_t *count);
     bool ScriptMessage(uint64_t number, MessageFaults *faults);
 
@@ -542,7 +545,8 @@ struct World::State {
         return steps_at == now ? steps - steps_before : 0;
     }
     // Appends a fault to fault_log as a script line, if tracing is on. If
-    // `in_event` is true, the line is timed just before the current event.
+    // `in_event` is true, the line's timestamp is just before the current
+    // event.
     void RecordFault(const std::string &fault,
                      std::optional<uint64_t> until = {}, bool in_event = false);
     void RecordCrash(uint32_t node, size_t kept, uint64_t restart);

@@ -10,12 +10,13 @@
 namespace judge
 {
 
-// The name of each kind of cluster, with the script's transcript on it.
+// Pairs the name of each kind of cluster with the transcript that the script
+// produced on that cluster.
 using Transcripts = std::vector<std::pair<std::string, Transcript>>;
 
 // Returns an empty string if every cluster produced the expected results.
-// Otherwise returns a listing of the script's actions and results, which shows
-// each cluster's result wherever there is a mismatch.
+// Otherwise returns a listing of the script's actions and results. Wherever
+// there is a mismatch, the listing shows each cluster's result.
 std::string Differences(const Script &script, const Transcripts &clusters);
 
 } // namespace judge

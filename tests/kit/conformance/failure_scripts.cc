@@ -70,7 +70,7 @@ std::vector<node_id> AllBut(const Setup &setup, node_id node)
 }
 
 // Two of the three owners are down, and W is 2. Puts and gets succeed only with
-// sloppy quorums, where they use the same fallback nodes.
+// sloppy quorums, which route both to the same fallback nodes.
 Script TwoOwnersDown(const std::string &name, Setup setup)
 {
     const KeyGroup group = KeyGroupOf(setup, 2);
@@ -126,8 +126,7 @@ Script AllOwnersDown()
     return script;
 }
 
-// Checks a node's local data by reading from the node while it is partitioned
-// from all others.
+// Checks a node's local data by isolating the node and then reading from it.
 void ExpectLocalValue(Script *script, node_id node,
                       const std::vector<std::string> &keys,
                       const Result &expected)
@@ -157,8 +156,8 @@ Script OwnerComesBack(const std::string &name, const Setup &setup)
     return script;
 }
 
-// An owner is paused, so a fallback node accepts the put for it. The owner must
-// receive the put after it resumes.
+// An owner is paused, so a fallback node accepts the put on its behalf. After
+// the owner resumes, it must receive the put.
 Script OwnerIsPaused()
 {
     const Setup setup = Store(5, 1, 3);

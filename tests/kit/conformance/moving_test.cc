@@ -19,7 +19,7 @@ constexpr uint64_t kRuns = 3, kKeys = 30, kGets = 400;
 struct Variant {
     const char *name;
     uint32_t sloppy;
-    bool one_is_down; // every key still has R and W live owners
+    bool one_is_down; // every key still has enough live owners for a quorum
 };
 
 // Without this overload, GoogleTest would print the object's raw bytes.

@@ -27,8 +27,8 @@ Transcript RunScript(const Script &script,
                      const std::function<Stage &()> &create,
                      const std::function<void()> &finish);
 
-// Runs the script in the simulator, with isolated or direct nodes depending on
-// which kind is linked in. The seed determines the message latencies.
+// Runs the script in the simulator, using whichever node implementation
+// (isolated or direct) is linked in. The seed determines the message latencies.
 Transcript RunSimulated(const Script &script, uint64_t seed);
 
 // Converts a transcript to and from a single line of JSON. Decode throws an

@@ -29,8 +29,8 @@ Result Rejected();     // the request is invalid and never reached a handler
 Result NoReply();      // the connection was closed without a reply
 
 // Values for give_up_ms, which is wall-clock time on a real cluster. Scripts
-// that expect no timeouts use kNeverMs, so that a slow machine cannot fail
-// them. The other scripts use kSoonMs, since they have to wait for each
+// that expect no timeouts use kNeverMs, so that they do not fail on a slow
+// machine. The other scripts use kSoonMs, since they have to wait for each
 // timeout.
 constexpr uint32_t kNeverMs = 600'000, kSoonMs = 2'000;
 Setup WithShortTimeout(Setup setup);

@@ -161,8 +161,8 @@ Script AllNodesDown(const std::string &name, const Setup &setup)
     return script;
 }
 
-// If a node's numbering of puts started again from 1 after a crash, its new
-// puts would be mistaken for old ones.
+// If a node restarted its put counter at 1 after a crash, its new puts would be
+// mistaken for old ones.
 Script RepeatedRestarts()
 {
     Script script("RepeatedRestarts", Register(3, 3, 2, 2));

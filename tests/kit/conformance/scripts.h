@@ -9,8 +9,8 @@
 namespace judge
 {
 
-// Return the scripts for labs 2, 3 and 4, respectively. Every script has a
-// unique name.
+// These functions return the scripts for labs 2, 3 and 4, respectively. Every
+// script has a unique name.
 std::vector<Script> Scripts();
 std::vector<Script> VersionScripts();
 std::vector<Script> FailureScripts();

@@ -1,5 +1,4 @@
-"""Checks that the reference passes the bundled fault scripts, and does so reproducibly.
-"""
+"""Checks that the reference solution reproducibly passes the bundled fault scripts."""
 
 from __future__ import annotations
 
@@ -22,7 +21,7 @@ TESTS = [
     ("lab4", "Replicas.AgreeInTheEndWhateverFails"),
 ]
 MEMBERSHIP = ("lab4", "Membership.LosesNothingWhateverFails")
-# Only MEMBERSHIP can run this script, because it adds nodes to the cluster.
+# This script adds nodes to the cluster, so only the MEMBERSHIP test can run it.
 JOINS = "grow-and-shrink"
 RUNS = [
     (*test, script)

@@ -27,9 +27,9 @@ def direct_of(lab: str) -> Path:
     return HOSTS / f"{lab}-direct"
 
 
-# Direct nodes support only tests that do nothing but run a simulation (explore.h).
+# Direct nodes can be used only in tests that consist of a simulation (explore.h).
 def cluster_tests(lab: str) -> list[str]:
-    """Returns the lab's public tests that only run a simulated cluster."""
+    """Returns the lab's public tests that consist solely of a cluster simulation."""
     return [
         test
         for test, text in world_tests(lab_of(lab), "public").items()

@@ -80,8 +80,8 @@ TEST(Clients, ReceiveTheNodesReply)
 
 TEST(Clients, ReceiveOnlyTheFirstReply)
 {
-    // Otherwise an operation would complete twice, and its client would have
-    // two operations in flight.
+    // If a second reply were delivered, an operation would complete twice, and
+    // its client would have two operations in flight.
     Trial trial(nullptr, Choices(1));
     World world(trial, ScriptedSetup(2));
 
@@ -112,8 +112,8 @@ TEST(Clients, WaitBetweenOperations)
 
 TEST(Clients, FailOverToTheNextNode)
 {
-    // Otherwise a crash would stall all of the node's clients, and the run
-    // would test less.
+    // Without failover, a crash would stall all of the node's clients and
+    // reduce the run's coverage.
     Trial trial(nullptr, Choices(1));
     World world(trial, ScriptedSetup(3));
 
@@ -165,8 +165,8 @@ const char kSendThreeMessages[] =
 
 TEST(Chosen, ReachesEveryOrderOfDeliveries)
 {
-    // Otherwise a race that needs one particular ordering would never be
-    // exercised.
+    // If a delivery order were unreachable, a race that depends on that order
+    // would never be exercised.
     std::set<std::vector<std::string>> orders;
 
     for (uint64_t seed = 0; seed < 200; seed++)
@@ -182,7 +182,7 @@ TEST(Chosen, ReachesEveryOrderOfDeliveries)
 
 TEST(Chosen, RespectsTheLimitsOnLossesAndCrashes)
 {
-    // Otherwise a test that tolerates only one crash could get two.
+    // A test that tolerates only one crash must never be subjected to two.
     for (uint32_t losses = 0; losses <= 2; losses++)
         for (uint32_t crashes = 0; crashes <= 2; crashes++) {
             size_t lost = 0, crashed = 0; // the maximum over all seeds

@@ -1,5 +1,4 @@
-// crash_test.cc: tests which state a simulated crash destroys and which state
-// survives.
+// crash_test.cc: tests which parts of a node's state survive a simulated crash.
 #include "kit/world/toy_world.h"
 
 #include <gtest/gtest.h>
@@ -33,8 +32,8 @@ bool IsEffect(const TraceEvent &event)
 
 TEST(Crash, CanOccurBetweenAnyTwoEffects)
 {
-    // Otherwise a node that replies before it writes would never crash between
-    // the two steps.
+    // Crashes must be possible between any two effects, to catch a node that
+    // replies before it writes.
     std::map<std::vector<std::string>, int> seen;
     const std::vector<std::string> all = {"note",   "put",    "send", "timer",
                                           "cancel", "delete", "reply"};
@@ -70,7 +69,8 @@ TEST(Crash, CanOccurBetweenAnyTwoEffects)
 
 TEST(Crash, PreservesOnlyTheStore)
 {
-    // Otherwise a node that keeps durable state only in memory would pass.
+    // If memory survived a crash, a node that never persists its state would
+    // pass.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ScriptedSetup(1));
         const std::string script = "count; dump; put boot dump; put a b; reply";
@@ -89,8 +89,8 @@ TEST(Crash, PreservesOnlyTheStore)
 
 TEST(Crash, LosesAnySuffixOfUnsyncedWritesAndNothingElse)
 {
-    // A crash may lose the writes made since the last send or reply, starting
-    // with the most recent. It must not lose any others.
+    // A crash may lose the most recent writes, back to the last send or reply.
+    // It must not lose any earlier writes.
     std::map<std::string, int> held;
 
     for (uint64_t seed = 0; seed < 400; seed++) {
@@ -116,8 +116,8 @@ TEST(Crash, LosesAnySuffixOfUnsyncedWritesAndNothingElse)
 
 TEST(Crash, ExplicitCrashLosesAllUnsyncedWrites)
 {
-    // Tests that crash a node at a specific point rely on this to detect a
-    // missing sync.
+    // Tests that crash a node at a specific point rely on this behaviour to
+    // detect a missing sync.
     Trial trial(nullptr, Choices(1));
     World world(trial, ScriptedSetup(1));
 
@@ -211,8 +211,8 @@ TEST(Crash, RepeatedCrashesPreserveSyncedWrites)
 
 TEST(Crash, AbandonsPendingRequests)
 {
-    // Otherwise a client would wait forever for a reply from a crashed node, or
-    // would treat a put that may have taken effect as failed.
+    // A client must neither wait forever for a crashed node nor treat an
+    // interrupted put as failed, since the put may have taken effect.
     auto setup = OneCrash();
     Trial trial(nullptr, Choices(1));
     World world(trial, setup);
@@ -249,8 +249,9 @@ TEST(Crash, AbandonsRequestsInArrivalOrder)
 
 TEST(Crash, LateCrashIsFollowedByARestart)
 {
-    // An idle node may not run a handler, and so may not crash, until after its
-    // planned restart time. It must still be restarted during the fault phase.
+    // A crash occurs only inside a handler, so an idle node may crash after its
+    // planned restart time has passed. The node must still be restarted during
+    // the fault phase.
     for (uint64_t seed = 0; seed < 50; seed++) {
         const Trace trace = TraceOf(
             Choices(seed), OneClient(OneCrash(), {ScriptOp(0, "timer 500 {}"),

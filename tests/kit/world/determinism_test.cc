@@ -42,7 +42,8 @@ void RunChattyCluster(Trial &t, uint64_t *digest)
 
 TEST(Determinism, SameChoicesGiveTheSameTraceAndDigest)
 {
-    // Reproducing a failure from its seed and shrinking it both depend on this.
+    // Determinism is required both to reproduce a failure from its seed and to
+    // shrink the failing case.
     std::set<std::string> traces;
     std::set<uint64_t> digests;
 
@@ -68,7 +69,8 @@ TEST(Determinism, SameChoicesGiveTheSameTraceAndDigest)
 
 TEST(Determinism, TracingDoesNotChangeTheRun)
 {
-    // Otherwise the trace of a failing case would show a different run.
+    // If tracing changed the run, the trace of a failing case would not show
+    // the run that failed.
     for (uint64_t seed = 1; seed <= 20; seed++) {
         uint64_t traced = 0, untraced = 0;
         Trial trial(nullptr, Choices(seed));
@@ -83,8 +85,8 @@ TEST(Determinism, TracingDoesNotChangeTheRun)
 
 TEST(Determinism, DigestCoversEveryEffect)
 {
-    // Otherwise two runs with different effects could pass the determinism
-    // check.
+    // If the digest ignored an effect, two different runs could pass the
+    // determinism check.
     std::set<uint64_t> digests;
     const std::vector<std::string> scripts = {"reply",
                                               "put a b; reply",
@@ -122,8 +124,8 @@ TEST(Determinism, DigestCoversEveryEffect)
 
 TEST(Determinism, RestartedNodeDrawsNewRandomNumbers)
 {
-    // Otherwise a node that picks random operation numbers would reuse them
-    // after a crash, which would not happen on a real node.
+    // If the random sequence repeated after a restart, a node would reuse its
+    // random operation numbers. This does not happen on a real node.
     const RunResult result =
         RunOf(Choices(std::vector<uint64_t>{}), [](Trial &t) {
             World world(t, ScriptedSetup(2));

@@ -83,8 +83,8 @@ TEST(LostDisk, NeverHoldsTheLastCopyOfAnAcknowledgedPut)
 
 TEST(LostDisk, NeverHoldsTheLastCopyOfAPendingPut)
 {
-    // Otherwise a correct coordinator could acknowledge a put after its only
-    // replica had been wiped.
+    // If the last copy could be wiped, a correct coordinator might acknowledge
+    // a put that no replica holds.
     const std::string script = "send 2 {put mark 1}; timer 300 {reply}";
     uint32_t acknowledged = 0, lost = 0;
 
@@ -109,8 +109,8 @@ TEST(LostDisk, NeverHoldsTheLastCopyOfAPendingPut)
 
 TEST(LostDisk, MayHoldAValueThatWasSupersededElsewhere)
 {
-    // Otherwise hardly any disk could be wiped in a run where clients keep
-    // overwriting values.
+    // If superseded values were protected too, hardly any disk could be wiped
+    // in a run where clients keep overwriting values.
     const std::string a = "times 1 {reply; note a}",
                       b = "times 1 {reply; note b}";
     auto setup = DiskWorld(2, 1);
@@ -142,9 +142,9 @@ TEST(LostDisk, MayHoldAValueThatWasSupersededElsewhere)
 
 TEST(LostDisk, DropsTheNodesMessagesInFlight)
 {
-    // Otherwise another node could delete its copy after a late acknowledgement
-    // from the wiped node. Here one message is in flight, and two are queued at
-    // paused nodes.
+    // A late acknowledgement from the wiped node could cause another node to
+    // delete its copy. In this test, one message is in flight and two are
+    // queued at paused nodes.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ScriptedSetup(4));
 
@@ -191,7 +191,7 @@ TEST(LostDisk, RespectsTheLimitAndRequiresTheHeldCallback)
 
 TEST(LostDisk, DoesNotOccurWhenAllChoicesAreZero)
 {
-    // Otherwise shrinking could not remove irrelevant disk faults.
+    // Shrinking removes irrelevant disk faults by setting their choices to 0.
     auto setup = DiskWorld(2, 100);
     setup.faults.wipes = 2;
     setup.faults.full_disks = setup.faults.write_errors = true;
@@ -210,7 +210,8 @@ TEST(LostDisk, DoesNotOccurWhenAllChoicesAreZero)
 
 TEST(FullDisk, KillsAWriterWithoutApplyingItsEffects)
 {
-    // Otherwise a node would acknowledge a put that it could not store.
+    // If the handler's effects were applied, the node would acknowledge a put
+    // that it could not store.
     auto setup = DiskWorld(2, 100);
     setup.faults.full_disks = true;
     uint64_t ended = 0, served = 0;
@@ -252,7 +253,7 @@ TEST(FullDisk, KillsAWriterWithoutApplyingItsEffects)
 
 TEST(FullDisk, IsClearedInTheHealingPhase)
 {
-    // Otherwise operations could not finish in the healing phase.
+    // If a disk stayed full, operations could not finish in the healing phase.
     for (uint64_t seed = 0; seed < 20; seed++) {
         auto setup = DiskWorld(1, 10000);
         setup.faults.full_disks = true;
@@ -272,7 +273,7 @@ TEST(FullDisk, IsClearedInTheHealingPhase)
 
 TEST(WriteError, KillsTheNodeBeforeADependentSendOrReply)
 {
-    // Otherwise a node would acknowledge a write that is not on its disk.
+    // A node must never acknowledge a write that did not reach its disk.
     auto setup = DiskWorld(2, 100);
     setup.faults.write_errors = true;
     uint64_t failed = 0;
@@ -306,7 +307,8 @@ TEST(WriteError, KillsTheNodeBeforeADependentSendOrReply)
 
 TEST(WriteError, PreservesSyncedWrites)
 {
-    // Otherwise a correct node would appear to lose durable data.
+    // If a write error destroyed synced writes, a correct node would appear to
+    // lose durable data.
     auto setup = DiskWorld(1, 100);
     setup.faults.write_errors = true;
 

@@ -123,7 +123,8 @@ TEST_F(DirectHeap, ReallocPreservesContents)
 
 TEST_F(DirectHeap, FillsNewBlocksWithAFixedPattern)
 {
-    // Otherwise a run that reads uninitialised memory could not be reproduced.
+    // The fixed fill pattern makes a run reproducible even if it reads
+    // uninitialised memory.
     tracking = false;
     for (int run = 0; run < 3; run++) {
         for (size_t size = 1; size < 3000; size += 7) {

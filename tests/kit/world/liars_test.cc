@@ -42,7 +42,7 @@ const char kAskVersion[] = "1 0", kRead[] = "5 0";
 
 TEST(ByzantineNodes, NeverReplyWhenSilent)
 {
-    // Otherwise a silent node could count towards a quorum.
+    // A silent node must never count towards a quorum.
     EXPECT_TRUE(
         ByzantineReplies({Lie::Silent}, {kAskVersion, "3 7 value", kRead})
             .empty());
@@ -101,8 +101,8 @@ TEST(ByzantineNodes, EquivocateBetweenRequesters)
 
 TEST(ByzantineNodes, ReplayTheFirstVersionReceived)
 {
-    // Replaying tests an implementation against replies that are genuine but
-    // stale.
+    // A replaying node exposes an implementation to replies that are genuine
+    // but stale.
     const std::vector<TraceEvent> replies = ByzantineReplies(
         {Lie::Replay}, {kRead, "3 7 first", "3 8 second", kRead, kAskVersion});
 
@@ -115,7 +115,7 @@ TEST(ByzantineNodes, ReplayTheFirstVersionReceived)
     }
     EXPECT_EQ(replies[2].label, "stored");
     EXPECT_EQ(replies[2].version, "7.1");
-    // a lie, as the node keeps only the first version
+    // a false acknowledgement, since the node keeps only the first version
     EXPECT_EQ(replies[4].label, "stored");
     EXPECT_EQ(replies[4].version, "8.1");
     for (size_t i = 6; i < 8; i++) {
@@ -129,8 +129,8 @@ TEST(ByzantineNodes, ReplayTheFirstVersionReceived)
 
 TEST(ByzantineNodes, SendRepliesThatMatchTheRequest)
 {
-    // Otherwise an implementation could detect a lie by its form, which would
-    // not work against a careful attacker.
+    // If forged replies were malformed, an implementation could pass simply by
+    // checking their format, which would not stop a careful attacker.
     for (const Lie lie : {Lie::Forge, Lie::Equivocate, Lie::Replay}) {
         const std::vector<TraceEvent> replies = ByzantineReplies(
             {lie}, {"3 7 v", kAskVersion, kRead, "2 7", "4 7", "6 7 v"});

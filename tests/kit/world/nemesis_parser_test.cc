@@ -98,8 +98,8 @@ TEST(NemesisParser, RoundTripsQuotedWords)
 
 TEST(NemesisParser, ReportsHelpfulErrors)
 {
-    // An error message must be enough to fix the script without reading the
-    // parser's source.
+    // An error message must give the user enough information to fix the script
+    // without reading the parser's source.
     const std::pair<const char *, const char *> wrong[] = {
         {"\n\nkill 3",
          "f.nemesis:3: expected a command, not 'kill'; the commands are put, "

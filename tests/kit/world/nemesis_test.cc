@@ -197,7 +197,7 @@ TEST(Nemesis, InjectsOnlyTheNamedFaultsDuringTheirInterval)
 
 TEST(Nemesis, SameSeedAndScriptGiveTheSameTrace)
 {
-    // Otherwise a failure that was found with a script could not be reproduced.
+    // A failure that was found with a fault script must be reproducible.
     const std::string script = "at 50 crash any for 100\n"
                                "from 0 to 800 lose 50 copy 50 delay 50\n"
                                "from 0 to 800 strike 100 crash cut pause\n";
@@ -238,8 +238,8 @@ TEST(Nemesis, CrashesMidHandlerAndKeepsTheGivenWrites)
 
 TEST(Nemesis, RejectsAnUnknownNode)
 {
-    // Otherwise a script written for five nodes would appear to be harmless on
-    // three.
+    // If unknown nodes were ignored, a script written for five nodes would
+    // appear harmless on a three-node cluster.
     try {
         EventsOfScript("\nat 5 cut 1 from 2 4");
         ADD_FAILURE();

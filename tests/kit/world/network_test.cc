@@ -78,7 +78,8 @@ TEST(Network, LosesCopiesAndDelaysAtTheGivenRates)
 
 TEST(Network, InjectsNoFaultWhoseRateIsZero)
 {
-    // Otherwise a test of one kind of fault could fail because of another.
+    // A test of one kind of fault must not fail because another kind was
+    // injected.
     for (uint32_t kind = 0; kind < 4; kind++) {
         Faults faults;
         faults.loss = kind == 1 ? 500 : 0;
@@ -149,8 +150,9 @@ TEST(Network, NeverLosesMessagesToSelf)
 
 TEST(Network, DropsMessagesToSelfAfterACrash)
 {
-    // Otherwise in-memory state could survive a crash inside a message from the
-    // node to itself. Messages to other nodes are still delivered.
+    // A node's messages to itself are dropped, because they could carry
+    // in-memory state across a crash. Messages to other nodes are still
+    // delivered.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ScriptedSetup(2));
 
@@ -168,7 +170,7 @@ TEST(Network, DropsMessagesToSelfAfterACrash)
 
 TEST(Network, DropsMessagesToANodeThatIsDown)
 {
-    // Otherwise a crashed node would never miss any messages.
+    // A crashed node must miss the messages that arrive while it is down.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ScriptedSetup(2));
 
@@ -289,8 +291,8 @@ TEST(Cuts, RandomCutsDropOnlyMessagesOnCutLinks)
 
 TEST(Latencies, AreDrawnUniformlyForEachMessageKind)
 {
-    // Otherwise the predictions of staleness.c would be compared against the
-    // wrong latency distribution.
+    // The predictions of staleness.c can be compared with the simulation only
+    // if both use the same latency distribution.
     auto setup = ScriptedSetup(2);
     setup.latencies_us[MESSAGE_STORE] = {500, 2000, 7000};
     setup.latencies_us[MESSAGE_READ] = {300};

@@ -25,7 +25,7 @@ Setup WithRandomFault(uint32_t nodes, bool Faults::*kind, uint32_t strikes = 1)
 
 TEST(Pause, QueuesAllEvents)
 {
-    // A paused node must neither lose events nor handle them.
+    // A paused node must queue its events without handling or losing any.
     const Trace trace = TraceOf(Choices(1), [](Trial &t) {
         World world(t, ScriptedSetup(2));
 
@@ -199,7 +199,8 @@ TEST(Skew, ShiftsANodesClockButNeverBackwards)
 
 TEST(Timers, FireInTheOrderOfTheirTimes)
 {
-    // Otherwise a request could time out before its retry timer fires.
+    // If timers fired out of order, a request could time out before its retry
+    // timer fired.
     const Trace trace = TraceOf(
         Choices(1),
         OneClient(
@@ -218,7 +219,8 @@ TEST(Timers, FireInTheOrderOfTheirTimes)
 
 TEST(Timers, NeverFireOnceCancelled)
 {
-    // Otherwise a request could time out after it has completed.
+    // If a cancelled timer fired, a request could time out after it had
+    // completed.
     const Trace trace = TraceOf(
         Choices(1),
         OneClient(

@@ -13,7 +13,8 @@ namespace
 // ---- Healing phase ----
 
 // Runs three nodes that exchange messages under network and node faults. The
-// client's operation comes in the healing phase, which starts after 20 seconds.
+// healing phase starts after 20 seconds, and the client issues its operation
+// during that phase.
 Trace RunIntoHealingPhase(uint64_t seed)
 {
     Setup setup = ScriptedSetup(3);
@@ -43,8 +44,8 @@ Trace RunIntoHealingPhase(uint64_t seed)
 
 TEST(HealingPhase, EndsAllFaults)
 {
-    // Otherwise a correct node could be blamed for an operation that cannot
-    // finish.
+    // If a fault outlasted the fault phase, a correct node could be blamed for
+    // an operation that cannot finish.
     for (uint64_t seed = 0; seed < 6; seed++) {
         const Trace trace = RunIntoHealingPhase(seed);
         std::set<std::pair<uint64_t, uint64_t>> cut;
@@ -136,8 +137,8 @@ Violation Broken(const std::string &script)
 
 TEST(Rules, EveryOperationGetsAReply)
 {
-    // Otherwise a node that hangs would pass, since a missing reply violates no
-    // consistency rule.
+    // Without this rule, a node that hangs would pass, since a missing reply
+    // violates no consistency rule.
     const Violation broken = Broken("note nothing");
 
     EXPECT_EQ(broken.kind, ViolationKind::Expectation);
@@ -153,8 +154,8 @@ TEST(Rules, EveryOperationGetsAReply)
 
 TEST(Rules, NodesDoNotFloodTheNetwork)
 {
-    // Otherwise a node that sends two messages for each one it receives would
-    // exhaust the judge's memory.
+    // Without this limit, a node that sends two messages for each one it
+    // receives would exhaust the judge's memory.
     const Violation broken = Broken("times 60000 {send 2 {}}; reply");
 
     EXPECT_EQ(broken.kind, ViolationKind::Expectation);
@@ -165,8 +166,8 @@ TEST(Rules, NodesDoNotFloodTheNetwork)
 
 TEST(Rules, MessagesGoToMembers)
 {
-    // Otherwise a message with an invalid recipient would look like a lost
-    // message.
+    // Without this rule, a message with an invalid recipient would look like a
+    // lost message.
     for (const char *to : {"0", "3", "4294967295"}) {
         const Violation broken =
             Broken(std::string("send ") + to + " {}; reply");
@@ -180,7 +181,8 @@ TEST(Rules, MessagesGoToMembers)
 
 TEST(Rules, ANodeSetsFewTimers)
 {
-    // Otherwise a node that leaks timers would exhaust the judge's memory.
+    // Without this limit, a node that leaks timers would exhaust the judge's
+    // memory.
     const Violation broken = Broken("times 10001 {timer 5 {}}; reply");
 
     EXPECT_EQ(broken.expected, "a node has at most 10,000 pending timers");
@@ -191,7 +193,8 @@ TEST(Rules, ANodeSetsFewTimers)
 
 TEST(Rules, RunsEnd)
 {
-    // Otherwise a node that never becomes idle would hang the judge.
+    // Without the event limit, a node that never becomes idle would hang the
+    // judge.
     const Violation broken = Broken("times 9 {every 1 {}}");
 
     EXPECT_EQ(broken.expected,
@@ -224,8 +227,8 @@ TEST(Rules, RepliesAreValid)
 
 TEST(Rules, OpenSucceeds)
 {
-    // Otherwise a node that rejects a valid configuration would merely appear
-    // to be down.
+    // Without this rule, a node that rejects a valid configuration would merely
+    // appear to be down.
     auto setup = ScriptedSetup(1);
     setup.f = 1;
 
@@ -238,7 +241,7 @@ TEST(Rules, OpenSucceeds)
 
 TEST(Rules, OperationsSucceedInTheHealingPhase)
 {
-    // Otherwise a store that fails every request would pass.
+    // Without this rule, a store that fails every request would pass.
     auto setup = ScriptedSetup(2);
     setup.program = "refuser";
     setup.read_at_the_end = true;
@@ -259,8 +262,8 @@ TEST(Rules, OperationsSucceedInTheHealingPhase)
 
 TEST(Rules, FinalPutSucceeds)
 {
-    // Otherwise a store that rejects every put would pass, since it never loses
-    // a write.
+    // Without the final put, a store that rejects every put would pass, since
+    // it never loses a write.
     auto setup = ScriptedSetup(1);
     setup.n = 1;
     setup.read_at_the_end = true;
@@ -309,9 +312,9 @@ TEST(Rules, ViolationIsRecordedInTheTrace)
 
 TEST(Rules, TraceComesFromTheLastActiveSimulation)
 {
-    // A test stops in the simulation that violates a rule, so the trace must
-    // come from the simulation that ran last, regardless of the order of
-    // destruction.
+    // If a test has several simulations, it stops in the one that violates a
+    // rule. The trace must therefore come from the last active simulation,
+    // regardless of the order of destruction.
     for (const bool first_acts_last : {false, true}) {
         const Trace trace = TraceOf(Choices(1), [&](Trial &t) {
             World first(t, ScriptedSetup(1)), second(t, ScriptedSetup(2));

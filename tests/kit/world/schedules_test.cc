@@ -86,7 +86,7 @@ Explored ByEnumerator(size_t turns, const Body &body)
     return explored;
 }
 
-// Explores by brute force: runs every list of at most `turns` turns, without
+// Runs every schedule with at most `turns` non-default choices, without
 // pruning.
 Explored ByBruteForce(size_t turns, const Body &body)
 {
@@ -114,8 +114,8 @@ Explored ByBruteForce(size_t turns, const Body &body)
 
 TEST(Schedules, CoverEveryObservableBehaviour)
 {
-    // Otherwise the enumerator could miss a bug within the bound that it claims
-    // to cover.
+    // If the enumerator skipped a behaviour, it could miss a bug within the
+    // bound that it claims to cover.
     for (const size_t turns : {0u, 1u, 2u}) {
         const Explored all = ByBruteForce(turns, Exchange(0, 0)),
                        tried = ByEnumerator(turns, Exchange(0, 0));
@@ -130,8 +130,8 @@ TEST(Schedules, CoverCrashesAndLosses)
     const Explored all = ByBruteForce(1, Exchange(1, 1)),
                    tried = ByEnumerator(1, Exchange(1, 1));
 
-    // A turn can have more than 7 alternatives here, so the brute-force search
-    // finds only a subset.
+    // A scheduling choice can have more than 7 alternatives here, so the
+    // brute-force search finds only a subset of the behaviours.
     for (const std::string &behaviour : all.behaviours)
         EXPECT_EQ(tried.behaviours.count(behaviour), 1u) << behaviour;
     EXPECT_GT(all.behaviours.size(), 10u);
@@ -147,9 +147,9 @@ TEST(Schedules, ArePrunedWhenEquivalent)
 
 TEST(Schedules, WithFewerTurnsComeFirst)
 {
-    // This order makes the first failure a minimal one. It also ensures that a
-    // state is first reached with the largest number of remaining turns, which
-    // pruning relies on.
+    // Running the simplest schedules first ensures that the first failure is
+    // minimal. Pruning also relies on this order, because each state must first
+    // be reached with the largest remaining budget of non-default choices.
     Odometer enumerator(2);
     size_t turns = 0;
 
@@ -167,7 +167,8 @@ TEST(Schedules, WithFewerTurnsComeFirst)
 
 TEST(Schedules, CanBeReplayedByNumber)
 {
-    // Otherwise the command in a failure report would replay a different run.
+    // The command in a failure report identifies a schedule by number, and must
+    // replay the same run.
     Odometer enumerator(1);
 
     while (enumerator.Next())
@@ -204,9 +205,10 @@ TEST(Schedules, HaveUniqueNumbers)
 
 TEST(Overtaken, MessagesAreDelayedByAFewEvents)
 {
-    // A single turn must delay a message long enough to matter, or a small
-    // bound would find no bugs. Node 1 sends to nodes 2 and 3. The second
-    // message, and all the messages that it triggers, overtake the first.
+    // A single non-default choice must delay a message long enough to matter,
+    // or a small bound would find no bugs. Node 1 sends to nodes 2 and 3. The
+    // second message, and all the messages that it triggers, overtake the
+    // first.
     auto setup = ScriptedSetup(3);
 
     setup.order = Order::Chosen;

@@ -1,5 +1,6 @@
-// shrink_test.cc: tests that a bug which needs one fault is found, and that
-// shrinking removes all other faults. The buggy programs are in toy_faulty.h.
+// shrink_test.cc: tests that the search finds a bug that a single fault
+// triggers, and that shrinking removes all other faults. The buggy programs are
+// in toy_faulty.h.
 #include "check/linearizable.h"
 #include "harness/cases/shrink.h"
 #include "kit/world/toy_world.h"

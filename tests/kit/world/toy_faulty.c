@@ -13,8 +13,9 @@ enum { PING_MS = 10, STEP_DOWN_MS = 30, TAKE_OVER_MS = 60, TIMEOUT_MS = 100 };
 struct node {
     node_id self;
     uint64_t
-        last_received_ms; /* pair: time of the last message from the peer */
-    bool timed_out;       /* pair: the peer has timed out */
+        /* For pair_program, the time of the last message from the peer. */
+        last_received_ms;
+    bool timed_out; /* for pair_program: the peer has timed out */
 };
 
 static struct slice text(const char *string)

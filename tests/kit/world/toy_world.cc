@@ -113,7 +113,8 @@ bool IsHandler(const TraceEvent &event)
 std::vector<Sent> Messages(const Trace &trace)
 {
     std::vector<Sent> messages;
-    // Maps the number of each message or duplicate to an index into `messages`.
+    // Maps each message number, including those of duplicates, to an index into
+    // `messages`.
     std::map<uint64_t, size_t> index;
 
     for (const TraceEvent &event : trace.events) {
