@@ -51,8 +51,8 @@ void World::State::Drain(uint64_t ms, const char *rule)
                     " seconds after all faults ended" +
                     (queue.empty() ? ", and no messages or timers remain" : ""),
                 {operation.id});
-    // All client operations have finished, so the unfinished work must be an
-    // administrator's command.
+    // No client operation is pending, so report an unfinished administrator
+    // command instead.
     if (!commands.empty())
         Fail("an administrator's join or leave eventually succeeds, or is "
              "reported as already applied",

@@ -12,10 +12,9 @@ enum { PING_MS = 10, STEP_DOWN_MS = 30, TAKE_OVER_MS = 60, TIMEOUT_MS = 100 };
 
 struct node {
     node_id self;
-    uint64_t
-        /* For pair_program, the time of the last message from the peer. */
-        last_received_ms;
-    bool timed_out; /* for pair_program: the peer has timed out */
+    /* Only pair_program uses the fields below. */
+    uint64_t last_received_ms; /* time of the last message from the peer */
+    bool timed_out;            /* the peer has timed out */
 };
 
 static struct slice text(const char *string)
