@@ -1,4 +1,5 @@
-// details.js: the details panel, which shows the selected event and its node's store at that time.
+// details.js: the details panel, which shows the selected event and the contents of the node's
+// store at the time of the event.
 
 const chosen = { index: none };
 

@@ -26,8 +26,8 @@ function drawCalls(operation, top, bottom) {
   return group;
 }
 
-// The value comes before the key in a bar's title, because the value usually distinguishes
-// operations.
+// A bar's title shows the value before the key, because operations are usually easier to tell apart
+// by their values.
 const onlyOneKey = new Set([...operations.values()].map((operation) => operation.key)).size <= 1;
 
 function barTitle(operation) {
@@ -161,7 +161,7 @@ function drawAxes(top, bottom) {
   }
 }
 
-// Maps the event that triggered each handler to the handler's last effect.
+// Maps the index of each handler's triggering event to the index of its last effect.
 const handlerEnds = new Map();
 for (const event of events) if (event.handler !== none) handlerEnds.set(event.handler, event.index);
 

@@ -65,7 +65,7 @@ function isShown(event) {
   }
   if (groupOf[kind] && !filter.groups.has(groupOf[kind])) return false;
   if (groupOf[kind] === "faults")
-    // Faults ignore the key filter, because they affect every key.
+    // The key filter does not apply to faults, because a fault affects every key.
     return !filter.only || (event.index >= brokenSpan[0] && event.index <= brokenSpan[1]);
   if (filter.key !== null && event.key !== filter.key && fields.key !== filter.key) return false;
   return !filter.only || involved.has(event.op);

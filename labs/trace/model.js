@@ -152,8 +152,8 @@ const hadTooFew = (operation) =>
   (operation.answers ?? "").match(answerCounts)?.some((count) => isTooFew(operation, count)) ??
   false;
 
-// Returns the operation of a violation that the reader should examine first. In order of
-// preference:
+// Returns the operation that the reader should examine first for this violation. In order of
+// preference, this is:
 // - the put that a get missed;
 // - the first operation that succeeded with too few replies;
 // - the get that returned last, since the history was consistent until it returned (gets are
@@ -210,8 +210,8 @@ addIntervals(
   (e) => `${e.fields.factor}× slow`,
 );
 
-// Returns the nodes that `cuts` separates from the largest connected group. If all nodes are still
-// connected, returns the nodes that have a cut outgoing link.
+// Returns the nodes that `cuts` separates from the largest connected group. If the cluster is still
+// connected, returns the nodes with at least one cut outgoing link.
 function cutOff(cuts) {
   const group = new Map(nodes.map((node) => [node, node]));
   for (const a of nodes)

@@ -91,8 +91,8 @@ function chooseOperation(number) {
   describe();
 }
 
-// Jumps to a linked event without dimming the other events. Switches to all events if the target is
-// hidden.
+// Jumps to a linked event without dimming the other events. Switches to the "All events" view if
+// the target is hidden.
 function goTo(index) {
   if (!isVisible(index) && filter.only) showOnly(false);
   choose(index, false);
@@ -279,7 +279,7 @@ const eventLink = (index) => link(`#${events[index].fields.i}`, index);
 // Turns references to operations ("put 1", "op 1") and events ("event 7", "events 7 to 9") in
 // `text` into links.
 function linked(text) {
-  text = text.replaceAll(" -> ", " → "); // unlike "->", this cannot be split across lines
+  text = text.replaceAll(" -> ", " → "); // a line can break inside "->"
   const indexOf = new Map(events.map((event) => [event.fields.i, event.index]));
   const parts = text.split(/("(?:[^"\\]|\\.)*"|\b(?:put|get|op) \d+\b|\bevents? \d+(?: to \d+)?)/);
   return parts.flatMap((part) => {

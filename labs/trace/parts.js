@@ -104,8 +104,8 @@ function drawMessage(message) {
   if ((!seesEnd && message.end !== none) || x2 === undefined) to = [from[0] + side * 34, y1 + 12];
   if (message.end === none) to = [from[0] + side * 0.3 * layout.nodeWidth, y1 + 20];
   if (message.lost !== null && x2 !== undefined) {
-    // End the arrow next to the sender's line, or next to the receiver's if the message got that
-    // far. It must never end on an unrelated node's line.
+    // End a lost message's arrow near the sender's line, or near the receiver's line if the message
+    // got that far. The arrow must never end on an unrelated node's line.
     const far = message.lost === "down" || message.lost === "malformed";
     to = [far ? x2 - side * 0.2 * layout.nodeWidth : x1 + side * 0.3 * layout.nodeWidth, y2];
     if (message.from === message.to) to = [x1 + 24, y2];
@@ -137,8 +137,9 @@ function drawMessage(message) {
   return group;
 }
 
-// Labels a message in the row of its send or receive event, where there is no other text. The label
-// of a loop goes on the left, because the loop itself is on the right.
+// Draws a message's label in the row of its send or receive event, so that it overlaps no other
+// text. A message from a node to itself is labelled on the left, because its loop is drawn on the
+// right.
 function drawLabels(group, event) {
   const message = messageOf(event);
   const x = layout.x.get(event.kind === "recv" ? message.to : message.from);

@@ -1,7 +1,7 @@
 // store.js: reconstructs a node's store at any point in the run, and decodes stored values.
 
 // Returns the store of `node` after event `index`, as a Map from each key to the fields of its put
-// event. A crash rolls back the number of unsynced writes recorded in the trace.
+// event. A crash event specifies how many unsynced writes to roll back.
 function storeAt(node, index) {
   const store = new Map();
   let unsynced = [];

@@ -12,9 +12,10 @@ namespace judge
 // key is invoked or acknowledged after the get is invoked.
 //
 // A successful final read must return the value of a put that has not been
-// overwritten. A put is overwritten if an acknowledged put was invoked after
-// its acknowledgement, so a put with an unknown outcome is never overwritten.
-// If no put was acknowledged, the read may also return no value.
+// overwritten. Put A is overwritten if some put B was invoked after A was
+// acknowledged, and B was also acknowledged. A put with an unknown outcome is
+// therefore never overwritten. If no put was acknowledged, the read may also
+// return no value.
 //
 // The verdict is Undecided if a key has an acknowledged put but no successful
 // final read. Tests should therefore read every key at the end of a run.

@@ -21,8 +21,9 @@ bool OlderThan(const KeyHistory &key, const Operation &get,
         [&](const Operation *source) { return Precedes(*source, put); });
 }
 
-// Reports a stale read by `get`. The finding becomes a lost write if at least
-// two gets follow `newer` and all of them return older values.
+// Reports a stale read by `get`. The anomaly is classified as a lost write
+// instead if at least two successful gets follow `newer` and all of them return
+// older values.
 Finding StaleOrLost(const std::string &rule, const KeyHistory &key,
                     const Operation &get, const Operation &newer)
 {
@@ -45,10 +46,10 @@ Finding StaleOrLost(const std::string &rule, const KeyHistory &key,
     return finding;
 }
 
-// Explains why the result of `get` cannot follow the result of the earlier get
-// `before`. Returns an empty string if no contradiction can be shown. `first`
-// is the earliest get with the same result as `get`. Sets *cites_first if the
-// explanation refers to `first`.
+// Explains why `get` cannot return its result after the earlier get `before`
+// has completed. Returns an empty string if no contradiction can be shown.
+// `first` is the earliest get with the same result as `get`. Sets *cites_first
+// if the explanation refers to `first`.
 std::string WhyOlder(const KeyHistory &key, const Operation &get,
                      const Operation &before, const Operation &first,
                      bool *cites_first)

@@ -30,8 +30,8 @@ class Ancestry
              const std::map<int, const Operation *> &gets)
         : puts_(key.Puts()), read_(puts_.size())
     {
-        // The puts are sorted by invocation, so a put is processed after every
-        // put that it can have read.
+        // The puts are sorted by invocation, so each put is processed after all
+        // of its possible ancestors.
         for (size_t i = 0; i < puts_.size(); i++) {
             if (!by_value_.emplace(puts_[i]->value, i).second)
                 throw InfraError("invalid history: " + Quoted(puts_[i]->value) +
@@ -109,8 +109,8 @@ class Ancestry
     std::map<std::string, size_t> by_value_;
 };
 
-// The maximum number of returned values whose context is described in a
-// lost-write report.
+// A lost-write report describes the contexts of at most this many returned
+// values.
 constexpr size_t kContextsShownMax = 4;
 
 // Describes the context that a put carried, for use in messages.
@@ -363,8 +363,8 @@ std::set<std::string> StandingFor(const History &history, const Operation &put)
     std::set<std::string> values = {put.value};
     std::map<int, const Operation *> gets;
 
-    // The history is sorted by invocation, so a put is processed after every
-    // put that it can have read.
+    // The history is sorted by invocation, so each put is processed after all
+    // of its possible ancestors.
     for (const Operation &operation : history) {
         if (!operation.is_put)
             gets.emplace(operation.id, &operation);

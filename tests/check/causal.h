@@ -1,5 +1,5 @@
-// causal.h: checks a store whose gets return siblings and a context for lost,
-// invented, duplicated and obsolete values. The checker never inspects vector
+// causal.h: detects lost, invented, duplicated and obsolete values in a store
+// whose gets return siblings and a context. The checker never inspects vector
 // clocks. It derives causality from the values that each client had read.
 #pragma once
 
@@ -21,10 +21,10 @@ struct CausalRules {
     uint64_t sees_all_from = 0;
 };
 
-// A put descends from the values returned by the get whose context it carried
-// and, transitively, from their ancestors. It replaces exactly those values,
-// whether or not it was acknowledged. Every successful get must satisfy these
-// rules:
+// A put carries the context of an earlier get. The put descends from the values
+// that this get returned and, transitively, from their ancestors. It replaces
+// exactly those values, whether or not it was acknowledged. Every successful
+// get must satisfy these rules:
 // - Each value was written by a put that was invoked before the get returned.
 // - No value appears twice ("doubled write"), even if its put was
 //   retransmitted.

@@ -50,7 +50,7 @@ FindConflict(const std::vector<RegisterOperation> &operations,
                 tried[kept[i]] = true;
             const OrderSearch search =
                 FindOrder(Relax(operations, tried), max_steps - steps);
-            // Also charge for the cost of copying the operations.
+            // Also count the cost of copying the operations against the limit.
             steps += search.steps + 1 + operations.size() / 16;
             if (search.status == OrderSearch::Status::None) {
                 relaxed = tried;

@@ -7,10 +7,11 @@
 namespace judge
 {
 
-// Given `operations` for which FindOrder finds no valid order, returns the
-// ascending indexes of a small subset that is still not linearizable, even if
-// all other gets are dropped and all other puts have unknown outcomes. Stops
-// shrinking after `max_steps` steps, so the subset may not be minimal.
+// Shrinks `operations`, for which FindOrder must have found no valid order.
+// Returns the indexes, in ascending order, of a small subset that remains
+// non-linearizable even if all other gets are dropped and all other puts have
+// unknown outcomes. Stops after `max_steps` steps, so the subset may not be
+// minimal.
 std::vector<size_t>
 FindConflict(const std::vector<RegisterOperation> &operations,
              uint64_t max_steps);

@@ -31,8 +31,8 @@ struct Operation {
     // never.
     int code = 0;
     uint32_t node = 0; // the coordinator
-    // For a put, the ID of the get whose context it carried. Unset if the put
-    // had no context, as though its client had read nothing.
+    // For a put, the ID of the get that supplied its context. Unset if the put
+    // had no context, which is equivalent to the client having read nothing.
     std::optional<int> context_of;
     // Virtual times in a simulated run. Used for measurements, not by the
     // checkers.
@@ -72,7 +72,7 @@ Finding Broken(const std::string &rule, const std::string &text);
 bool Succeeded(const Operation &operation);
 
 // Returns whether `first` completed successfully before `second` was invoked. A
-// put with an unknown outcome precedes no operation.
+// put with an unknown outcome never precedes another operation.
 bool Precedes(const Operation &first, const Operation &second);
 
 // ---- Formatting helpers for messages ----

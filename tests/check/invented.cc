@@ -10,8 +10,8 @@ namespace
 const char kInvention[] =
     "a get returns only values that were written to that key";
 
-// Returns a clause that names a put of `value` under a different key, if there
-// is one. Such a put often points to the bug.
+// Returns a message fragment that names a put of `value` under a different key,
+// if there is one. Such a put often points to the bug.
 std::string PutUnderOtherKey(const std::map<std::string, KeyHistory> &keys,
                              const std::string &value)
 {

@@ -9,8 +9,8 @@ namespace judge
 namespace
 {
 
-// Returns a clause that explains why the value returned by `get` is older than
-// `newer`.
+// Returns a message fragment that explains why the value returned by `get` is
+// older than `newer`.
 std::string WhyStale(const KeyHistory &key, const Operation &get,
                      const Operation &newer)
 {

@@ -22,8 +22,8 @@ class KeyHistory
     {
         return puts_;
     }
-    // Returns the gets that received a reply, including errors, sorted by
-    // return.
+    // Returns the gets that received a reply (even an error), sorted by return
+    // time.
     const std::vector<const Operation *> &Gets() const
     {
         return gets_;
@@ -46,8 +46,8 @@ class KeyHistory
   private:
     std::vector<const Operation *> puts_, gets_, none_;
     std::map<std::string, std::vector<const Operation *>> by_value_;
-    // returned_ holds the successful puts, sorted by return. latest_[i] is the
-    // most recently invoked put among returned_[0..i].
+    // returned_ holds the successful puts, sorted by return time. latest_[i] is
+    // the most recently invoked put among returned_[0..i].
     std::vector<const Operation *> returned_, latest_;
 };
 
@@ -55,7 +55,8 @@ class KeyHistory
 // if an operation returned before it was invoked.
 std::map<std::string, KeyHistory> SplitByKey(const History &history);
 
-// Reports a get that returned more than one value, which a register never does.
+// Reports a get that returned more than one value, which is impossible for a
+// register.
 std::optional<Finding> SeveralValues(const std::string &rule,
                                      const Operation &get);
 

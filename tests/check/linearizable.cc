@@ -58,7 +58,7 @@ Register ToRegister(const KeyHistory &key)
 }
 
 // Returns the prefix of the history up to position `end`. Gets that return
-// later are dropped, and puts that return later have an unknown outcome.
+// later are dropped, and puts that return later are given an unknown outcome.
 Register Until(const Register &all, uint64_t end)
 {
     Register part;
@@ -119,8 +119,8 @@ std::string Interval(const Operation &operation)
     return " (" + from + " to " + At(operation.returned) + ")";
 }
 
-// Explains a violation that matches no well-known anomaly by listing a small
-// set of conflicting operations.
+// Lists a small set of conflicting operations. Used to explain a violation that
+// matches no well-known anomaly.
 Finding ExplainConflict(const Register &all, const Operation &get,
                         uint64_t max_steps)
 {

@@ -54,8 +54,8 @@ class VersionRecord
     uint64_t Since(const TraceVersion &version) const;
 
   private:
-    // Contains only versions that the node learned before any higher version,
-    // so the times increase with the versions.
+    // A version is recorded only if the node learned of it before any higher
+    // version, so higher versions always have later times.
     std::map<TraceVersion, uint64_t> first_;
 };
 

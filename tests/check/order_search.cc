@@ -166,8 +166,8 @@ class Search
                 if (!operations_[i].is_put && operations_[i].value == value_)
                     Linearize(i);
         } while (levels_.back().done.size() > before);
-        // Dead end: the next put would overwrite a value that some get still
-        // needs and that no remaining put writes.
+        // Dead end: the next put would overwrite a value that a pending get
+        // must return, and no remaining put can restore that value.
         if (readers_[value_] > 0 && sources_[value_] == 0)
             return;
         FindMoves(window, limit);
@@ -227,10 +227,10 @@ class Search
         });
     }
 
-    // Returns the cache key for the current state, which identifies the set of
-    // linearized operations. The register's value is not included, because the
-    // next operation is a put. The scan can stop early: any linearized
-    // operation after first_ was invoked before first_ returned.
+    // Returns the cache key for the current state. The key identifies the set
+    // of linearized operations. It omits the register's value, because the next
+    // operation is always a put. The scan can stop early, because an operation
+    // that was invoked after first_ returned cannot have been linearized yet.
     std::string Configuration()
     {
         std::string key;
@@ -256,12 +256,12 @@ class Search
     uint64_t steps_ = 0;
     size_t first_ = 0; // the first pending operation
     int value_ = 0;    // the value of the last linearized put
-    // Whether each operation has been linearized. Puts with an unknown outcome
-    // are always marked, and are tracked in used_ instead.
+    // Whether each operation has been linearized. The flag is always set for
+    // puts with an unknown outcome, which are tracked in used_ instead.
     std::vector<bool> done_;
-    // Indexed by value: the number of pending gets (readers_) and pending puts
-    // (sources_), the puts with an unknown outcome (unknown_), and how many of
-    // these have been linearized (used_).
+    // These vectors are indexed by value. readers_ and sources_ count the
+    // pending gets and puts, respectively. unknown_ lists the puts with an
+    // unknown outcome, and used_ counts how many of them have been linearized.
     std::vector<size_t> readers_, sources_;
     std::vector<std::vector<size_t>> unknown_;
     std::vector<size_t> used_;

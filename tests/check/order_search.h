@@ -8,8 +8,8 @@
 // - A get that returns the register's current value can be linearized
 //   immediately. The search therefore branches only on puts, and the cache need
 //   not record the register's value.
-// - A put whose value no pending get returns can be placed directly before
-//   another put.
+// - If no pending get returns a put's value, that put can be placed directly
+//   before another put.
 // - A put with an unknown outcome only matters directly before a get that reads
 //   it.
 // - The register's value cannot be overwritten while a pending get returns it

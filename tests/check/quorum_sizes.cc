@@ -163,9 +163,9 @@ class QuorumChecker
                found->second.count(node) > 0;
     }
 
-    // Returns the nodes that the coordinator `self` knows to hold `version` or
-    // a higher one. Replies from nodes that claim such a version without having
-    // stored it are appended to *false_claims.
+    // Returns the nodes that, as far as the coordinator `self` knows, hold
+    // `version` or a higher one. If a node claims such a version without having
+    // stored it, its reply is appended to *false_claims.
     std::set<uint64_t> Holders(uint64_t self, const std::string &key,
                                const TraceVersion &version, uint64_t until,
                                std::vector<const TraceEvent *> *false_claims)

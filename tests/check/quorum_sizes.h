@@ -1,6 +1,6 @@
-// quorum_sizes.h: checks on a trace (labs/trace/schema.md) that a put completes
-// only after W replicas have stored it, and a get only after R replicas have
-// replied.
+// quorum_sizes.h: uses a trace (labs/trace/schema.md) to check that a put
+// completes only after W replicas have stored it, and a get only after R
+// replicas have replied.
 //
 // A register that violates this rule appears to work until a crash or partition
 // occurs at just the wrong moment. This checker detects the bug in any
@@ -40,10 +40,10 @@ struct QuorumSetting {
 //   of the version.
 // If no "store" message was sent, only the coordinator can count.
 //
-// For a get, R nodes must count. A node counts if it sent a "value" or
-// "version" message for the key after the request arrived, and the coordinator
-// has received it. The coordinator also counts, since it may have read its
-// local store.
+// A get requires R nodes. A node counts if it sent a "value" or "version"
+// message for the key after the request arrived, and the coordinator has
+// received that message. The coordinator also counts, since it may have read
+// its local store.
 //
 // The check therefore does not depend on how a program numbers its operations,
 // lays out its store, sends messages to itself, retries, or shares replies
@@ -53,10 +53,10 @@ struct QuorumSetting {
 // - Stored data is opaque to the checker, so any write counts, even a write of
 //   the node's own counter. Tests with crashes reveal whether a "stored" reply
 //   was true.
-// - The value that a get returns, and its write-back, are left to Linearizable.
+// - A get's result and its write-back are checked by Linearizable, not here.
 // - The checker does not verify that a put first read R replicas' versions.
 // - If one node coordinates two concurrent puts of the same key and value,
-//   either put may pass on the strength of the other's version.
+//   replies for one put may be counted towards the other.
 // - Traces truncate values to 60 bytes, so values that differ only after that
 //   are indistinguishable.
 // - The trace must start at the beginning of the run.

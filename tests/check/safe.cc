@@ -40,7 +40,7 @@ class Overlaps
 
   private:
     const std::vector<const Operation *> &puts_;
-    // ends_[i] is the latest end among puts_[0..i]
+    // the latest end position in puts_[0..i]
     std::vector<uint64_t> ends_;
 };
 

@@ -1,5 +1,5 @@
-// safe.h: checks for a safe register that never invents values, which is the
-// guarantee that masking quorums provide (Malkhi and Reiter, 1998; see
+// safe.h: checks that a register is safe and never invents values. Masking
+// quorums provide this guarantee (Malkhi and Reiter, 1998; see
 // dynamo/masking.h).
 #pragma once
 

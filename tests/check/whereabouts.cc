@@ -46,8 +46,8 @@ std::string Short(const std::string &holds)
                                       : holds.substr(0, kMaxLength) + "...";
 }
 
-// Replays the writes to one node's store. Lookups match any store key that
-// contains the client's key, because each program chooses its own layout.
+// Replays the writes to one node's store. Each program chooses its own key
+// layout, so a lookup matches any store key that contains the client's key.
 class Store
 {
   public:

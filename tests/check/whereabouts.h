@@ -17,10 +17,11 @@ namespace judge
 // sets.
 std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until);
 
-// Explains a get that returned, at event `until`, the values of both `op` and
-// `other`, although one put replaces the other. The sentence names the first
-// node that stored both values, or states that no node did. Returns an empty
-// string if the trace does not show the stores as version sets.
+// Explains why a get that returned at event `until` contained the values of
+// both `op` and `other`, although one of these puts replaces the other. The
+// sentence names the first node that stored both values, or states that no node
+// did. Returns an empty string if the trace does not show the stores as version
+// sets.
 std::string WhereBothWere(const Trace &trace, uint64_t op, uint64_t other,
                           uint64_t until);
 

@@ -119,8 +119,9 @@ class TimelineWriter
         return text;
     }
 
-    // Returns a line for each operation number that a node used for `op` after
-    // having used it for a different operation.
+    // Reports reused operation numbers. Returns one line for each number that a
+    // node assigned to `op` and had previously assigned to a different
+    // operation.
     std::vector<std::string> ReusedNumbers(uint64_t op) const
     {
         // Maps (node, operation number) to the first client operation that used
@@ -170,8 +171,9 @@ class TimelineWriter
         return lines;
     }
 
-    // Describes one operation that completed without a quorum. Operations are
-    // tried in the order in which the violation's text mentions them.
+    // Describes the first operation that completed without a quorum. Operations
+    // that the violation's text mentions are examined first, in order of
+    // appearance.
     std::string MissedQuorum() const
     {
         std::vector<uint64_t> ops = mentioned_in_order_;
@@ -219,8 +221,8 @@ class TimelineWriter
         return text;
     }
 
-    // Lists the other nodes that did the same, without duplicates and in order
-    // of first occurrence.
+    // Lists the other nodes that performed the same action, without duplicates
+    // and in order of first occurrence.
     static std::string AlsoText(const TimelineLine &line, uint64_t first)
     {
         std::vector<uint64_t> nodes;
@@ -286,8 +288,9 @@ class TimelineWriter
                Counted(trace_.events.size(), "event") + ".";
     }
 
-    // Returns the first of the operations that the test issues after its
-    // clients have finished, or kNoEvent if there are none.
+    // Returns the index of the event at which the test's final operations
+    // begin, after all clients have finished. Returns kNoEvent if there are no
+    // such operations.
     size_t FinalOperations() const
     {
         size_t begin = kNoEvent;

@@ -85,9 +85,9 @@ class LineBuilder
         return is_reply_.count(send) > 0;
     }
 
-    // Finds the messages that are replies. A reply is the first message that a
-    // handler sends back to the sender of the message being handled, unless the
-    // handled message is itself a reply.
+    // Finds the messages that are replies. When a node handles a request, the
+    // first message that it sends back to the requester counts as the reply. A
+    // message sent in response to a reply does not count.
     void FindReplies()
     {
         for (size_t i = 0; i < trace_.events.size(); i++) {
@@ -103,7 +103,7 @@ class LineBuilder
         }
     }
 
-    // Finds the unsynced writes of each crash that lost data, so that they can
+    // Finds the unsynced writes that were lost in each crash, so that they can
     // be shown.
     void FindLostWrites()
     {
@@ -125,9 +125,9 @@ class LineBuilder
         }
     }
 
-    // Finds the writes that the violation's text mentions, and suspicious
-    // deletions. They are shown together with the message that caused them,
-    // even if they belong to an unrelated operation.
+    // Finds suspicious deletions and the writes that the violation's text
+    // mentions. Each of these events is shown together with the message that
+    // caused it, even if it belongs to an unrelated operation.
     void FindPinnedEvents()
     {
         std::set<uint64_t> numbers;
@@ -536,8 +536,8 @@ void ChooseEnds(size_t count, size_t budget, std::set<size_t> &chosen)
             chosen.insert(i);
 }
 
-// Selects up to `budget` lines, taking them round-robin from the end of each
-// operation. Returns the number of lines selected.
+// Selects up to `budget` lines by visiting the operations round-robin and
+// taking the last remaining line of each. Returns the number of lines selected.
 size_t ChooseLastOfEach(LinesByOperation lines, size_t budget,
                         std::set<size_t> &chosen)
 {
@@ -589,7 +589,7 @@ std::set<size_t> SelectTimelineLines(const std::vector<TimelineLine> &lines,
     for (size_t i = 0; i < lines.size(); i++)
         if ((i == 0 || chosen.count(i - 1) > 0) &&
             (i + 1 == lines.size() || chosen.count(i + 1) > 0))
-            // An omission marker would be no shorter than the line.
+            // Replacing one line with an omission marker saves no space.
             chosen.insert(i);
     return chosen;
 }

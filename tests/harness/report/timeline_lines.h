@@ -23,7 +23,7 @@ struct TimelineLine {
     size_t handler = kNoEvent;  // the handler that produced the event
     std::optional<uint64_t> op; // printed after `what` if it fits
     std::string after;          // printed after `op`
-    std::vector<uint64_t> also; // other nodes that did the same
+    std::vector<uint64_t> also; // other nodes with the same action
     bool important = false;     // shown even if the run is too long
 };
 

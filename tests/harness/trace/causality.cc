@@ -92,9 +92,10 @@ struct Linker {
         link.key = links.events[from].key;
     }
 
-    // Links a send to a client operation. Unless the message is a reply to the
-    // one being handled, its operation number decides, because one handler may
-    // serve several operations.
+    // Links a send to a client operation. One handler may serve several
+    // operations, so the link is based on the message's operation number. The
+    // exception is a direct reply to the message being handled, which keeps the
+    // handler's operation.
     void LinkSend(size_t index, const TraceEvent &event, EventLink &link)
     {
         bool is_response = false;
@@ -219,8 +220,8 @@ struct Linker {
         EventLink &link = links.events[index];
 
         link.host = HostOf(event);
-        // Events on the network and judge pseudo-hosts are not ordered among
-        // themselves, and do not cause later events.
+        // Events on the network and judge pseudo-hosts are not ordered relative
+        // to each other, and do not cause later events.
         if (link.host != "judge" && link.host != "network") {
             const auto last = latest.find(link.host);
 

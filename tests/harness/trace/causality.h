@@ -56,7 +56,7 @@ struct TraceLinks {
 const char *QuorumOf(const std::string &label);
 
 // Returns whether `label` denotes a reply. A reply carries the operation number
-// that its recipient chose for the request.
+// that the requester chose.
 bool IsReplyLabel(const std::string &label);
 
 // Returns the version in a message, such as "3.1", or "" if its kind has no

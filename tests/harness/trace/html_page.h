@@ -7,9 +7,9 @@ namespace judge
 {
 
 // Renders the trace `jsonl` as HTML. `folder` contains page.html and the files
-// that it includes. `to_root` is prepended to the handout link. It is the
-// relative path from the output page to the directory that the trace's `page`
-// field is relative to, and must be empty or end with a slash. Throws
+// that it includes. The handout link is `to_root` followed by the trace's
+// `page` field. `to_root` is therefore the relative path from the output page
+// to that field's base directory, and must be empty or end with a slash. Throws
 // std::runtime_error if the trace is invalid or a template file is missing.
 std::string TracePage(const std::string &jsonl,
                       const std::string &folder = "labs/trace",

@@ -104,8 +104,8 @@ ReplicaReplies Unmerged(const Trace &trace, const TraceLinks &links,
     return replies;
 }
 
-// For a get in lab 2's register that received no "stored" replies, returns the
-// number of replicas that it still had to write back to.
+// Returns the number of replicas that a get still had to write back to. Applies
+// only to lab 2's register, and only if the get received no "stored" replies.
 uint64_t LeftToWriteBack(const Trace &trace, const OperationLink &operation,
                          const std::vector<ReplicaReplies> &all)
 {
@@ -124,9 +124,9 @@ uint64_t LeftToWriteBack(const Trace &trace, const OperationLink &operation,
                      std::min<uint64_t>(required, returned.holders.size());
 }
 
-// Returns the event at which the coordinator began its write phase, or the
-// reply to the client if it never did. Read replies that arrive after this
-// event are late.
+// Returns the event at which the coordinator began its write phase. If there
+// was no write phase, returns the reply to the client. Read replies that arrive
+// after this event count as late.
 size_t WritePhaseStart(const Trace &trace, const TraceLinks &links,
                        const OperationLink &operation)
 {
@@ -144,7 +144,8 @@ size_t WritePhaseStart(const Trace &trace, const TraceLinks &links,
 }
 
 // Adds entries for the kinds of reply that a successful operation required but
-// never received. They go first, because they point to the bug.
+// never received. These entries are listed first, because they point to the
+// bug.
 void AddMissingReplies(const Trace &trace, const TraceLinks &links,
                        const OperationLink &operation,
                        std::vector<ReplicaReplies> *all)
@@ -213,8 +214,8 @@ std::vector<ReplicaReplies> ReplicaRepliesTo(const Trace &trace,
         if (std::sscanf(version.c_str(), "%llu.%llu", &counter, &writer) == 2)
             kind->versions.emplace_back(counter, writer);
     }
-    // A coordinator accesses its local store without sending a message, so add
-    // it to the list.
+    // A coordinator accesses its local store without sending a message, so it
+    // must be added to the list explicitly.
     const std::string self = NodeName(*trace.events[operation.invoke].n);
     for (ReplicaReplies &it : all)
         if (((it.label == "merged" &&

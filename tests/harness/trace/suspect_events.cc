@@ -48,8 +48,8 @@ std::set<size_t> FindDropped(const Trace &trace, const TraceLinks &links,
     return dropped;
 }
 
-// Finds replies to earlier requests that the coordinator of `op` may have
-// mistaken for its own, because it reused an operation number.
+// Finds stale replies that may have been counted towards `op` because its
+// coordinator reused the operation number of an earlier request.
 void FindMistaken(const Trace &trace, const TraceLinks &links, uint64_t op,
                   std::map<size_t, std::string> *mistaken)
 {

@@ -17,9 +17,9 @@ struct SuspectEvents {
     // The last deletion of each store key on each node. Limited to the keys of
     // the operations involved, if there are any.
     std::set<size_t> dropped;
-    // Replies to earlier requests that an operation may have mistaken for its
-    // own, because its coordinator reused an operation number. Maps each recv
-    // event to an explanation.
+    // Stale replies that may have been counted towards an operation because its
+    // coordinator reused the operation number of an earlier request. Maps each
+    // recv event to an explanation.
     std::map<size_t, std::string> mistaken;
 };
 

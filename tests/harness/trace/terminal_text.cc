@@ -137,7 +137,7 @@ class NarrativeWriter
         for (size_t i = 1; i + 1 < candidates.size(); i++)
             if (chosen.count(candidates[i - 1]) > 0 &&
                 chosen.count(candidates[i + 1]) > 0)
-                // An omission marker would be no shorter than the event.
+                // Replacing one event with an omission marker saves no space.
                 chosen.insert(candidates[i]);
         return chosen;
     }

@@ -9,9 +9,9 @@ namespace judge
 {
 
 struct NarrativeOptions {
-    // The maximum number of events to print, or 0 for no limit. The start and
-    // end of the run are preferred. Events of the operations involved in a
-    // violation are always printed, even if they exceed the limit.
+    // The maximum number of events to print, or 0 for no limit. Events near the
+    // start and end of the run take priority. Events of the operations involved
+    // in a violation are always printed, even if they exceed the limit.
     size_t max_events = 0;
     // If set, prints only faults, violations and the events for this key. The
     // key must be escaped as in the trace.

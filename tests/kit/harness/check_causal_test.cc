@@ -341,11 +341,11 @@ TEST(Causal, AgreesWithBruteForce)
 
 // ---- Histories from a model store ----
 
-// A model store with three replicas, R = 2 and W = 2, which interleaves the
-// steps of concurrent operations at random. A put replaces the versions in its
-// context. With `one_entry`, it also replaces earlier puts from the same
-// coordinator that its first replica holds. This mimics a version vector with
-// one entry per coordinator.
+// A model store with three replicas, R = 2 and W = 2. It interleaves the steps
+// of concurrent operations at random. A put replaces the versions in its
+// context. If `one_entry` is set, a put also replaces any version on its first
+// replica that was written through the same coordinator. This mimics a version
+// vector with one entry per coordinator.
 class SiblingStore
 {
   public:

@@ -471,8 +471,9 @@ TEST(Linearizable, AgreesWithBreadthFirstSearchUnderHighConcurrency)
 
 TEST(Linearizable, CacheKeyIncludesUnacknowledgedPuts)
 {
-    // The search reaches the same set of acknowledged puts with and without the
-    // unacknowledged put, and must treat the two states as different.
+    // The search can linearize the same set of acknowledged puts with or
+    // without the unacknowledged put. It must treat these as two different
+    // states.
     const History history = {
         Put(0, "a", 1, kNever), Put(1, "b", 2, 5),    Put(2, "a", 3, 4),
         Get(3, "a", 6, 7),      Put(4, "b", 8, 14),   Get(5, "b", 9, 12),

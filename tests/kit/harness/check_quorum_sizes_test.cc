@@ -1,5 +1,5 @@
 // check_quorum_sizes_test.cc: tests that the checker detects every premature
-// reply, and accepts all valid ways of implementing a register.
+// reply, and accepts all valid register implementations.
 #include "check/quorum_sizes.h"
 
 #include "harness/base/contract.h"

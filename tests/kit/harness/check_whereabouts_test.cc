@@ -84,7 +84,7 @@ TEST(Whereabouts, TracksDeletesCrashesAndWipes)
         Explanation({Put(1, "<1:1> a"), R"("e":"sync","n":1)",
                      R"("e":"crash","n":1,"lost":0)", R"("e":"wipe","n":1)"}),
         prefix + "lost its disk at #4");
-    // A crash rolls back only as many unsynced writes as it reports lost.
+    // A crash rolls back only the number of writes given in its `lost` field.
     EXPECT_EQ(Explanation({Put(1, "<1:1> a"), R"("e":"sync","n":1)",
                            Put(1, "<1:2> b"), R"("e":"crash","n":1,"lost":1)"}),
               "At #5 n1 held \"a\"");

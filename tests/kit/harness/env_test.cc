@@ -299,7 +299,7 @@ TEST_F(Env, NextVisitsKeysInLexicographicOrder)
     EXPECT_EQ(visited, keys);
     EXPECT_EQ(Text(key), longest)
         << "a failed env_next must not modify its outputs";
-    // Start from keys that are too long to be stored.
+    // Iteration can start from a key that is too long to be stored.
     EXPECT_EQ(env_next(env_, Slice(longest + "x"), &key, &value), DYN_ENOENT);
     EXPECT_EQ(env_next(env_, Slice("a" + std::string(600, 'z')), &key, &value),
               DYN_OK);

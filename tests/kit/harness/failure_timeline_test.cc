@@ -202,8 +202,8 @@ TEST(FailureTimelineTest, MarksLateReplies)
         << text;
 }
 
-// Reusing an operation number can make a node count one put's replies for
-// another put.
+// If a node reuses an operation number, it may count the replies for one put
+// towards another put.
 TEST(FailureTimelineTest, ReportsAReusedOperationNumber)
 {
     std::string trace =
@@ -233,7 +233,8 @@ op 2   #5 to #10       put x "b" by client 0 at n1: ok
 )");
 }
 
-// Without these events, the reader could not tell why a node lost its data.
+// Without the disk faults, the timeline would not explain why a node lost its
+// data.
 TEST(FailureTimelineTest, ShowsDiskFaults)
 {
     const RunStory timeline = BuildTimeline(TraceOf(

@@ -1,5 +1,5 @@
-// ring_model_test.cc: tests the model that students' rings are compared with,
-// using hand-computed cases and brute force.
+// ring_model_test.cc: tests the reference model for students' rings against
+// hand-computed cases and brute-force results.
 #include "lab1-ring/ring_model.h"
 
 #include "harness/cases/choices.h"
@@ -336,8 +336,8 @@ TEST(ModelFewestMoves, MatchBruteForce)
 
         for (node_id node = 0; node < 3; node++)
             model.Join(node, static_cast<uint32_t>(1 + choices.Choose(4)));
-        // Node 9 has left the ring. The table is random, so it may be one that
-        // no sequence of joins and leaves could produce.
+        // Node 9 has left the ring. The table is random, so it is not
+        // necessarily reachable through any sequence of joins and leaves.
         for (uint32_t p = 0; p < q; p++) {
             const node_id owner = static_cast<node_id>(choices.Choose(4));
 

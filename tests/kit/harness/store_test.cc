@@ -228,7 +228,7 @@ TEST(StoreInMemory, RollsBackUnsyncedWrites)
 
     for (int round = 0; round < 200; round++) {
         store *s = store_memory();
-        // The contents after each write since the last sync.
+        // A snapshot of the contents after each unsynced write.
         std::vector<Map> after = {{}};
         for (int step = 0; step < 100; step++) {
             Map map = after.back();
@@ -333,9 +333,9 @@ std::string ReadFile(const std::string &path)
 }
 
 // Simulates a power failure during a commit. Any subset of the data pages may
-// have been written, fully or partially. The meta page, which is written last
-// and fits in one sector, has not. The store must then contain exactly the data
-// that was synced earlier, which is also what the simulated crashes guarantee.
+// have been written, fully or partially, but not the meta page, which is
+// written last and fits in one sector. The store must then contain exactly the
+// data that was synced earlier. Simulated crashes provide the same guarantee.
 TEST(StoreOnDisk, DiscardsATornWrite)
 {
     constexpr size_t kPage = 4096, kMetaPages = 2;

@@ -69,7 +69,8 @@ TEST_F(TraceLinksTest, ListsDirectCauses)
     EXPECT_EQ(CausesOf(11), (Causes{10}));    // the previous event is the send
     EXPECT_EQ(CausesOf(15), (Causes{2, 14})); // the invoke and the reply
     EXPECT_EQ(CausesOf(17), Causes{});        // a new client's first event
-    // The ends of both operations, and the last event on the node.
+    // The violation depends on the ends of both operations and on the node's
+    // last event.
     EXPECT_EQ(CausesOf(25), (Causes{15, 23, 24}));
     // A duplicate depends on the send event of the original.
     EXPECT_EQ(CausesOf(26), (Causes{6, 23}));
@@ -110,8 +111,8 @@ TEST_F(TraceLinksTest, CountsEachNodeOnce)
     EXPECT_EQ(links_.operations.at(0).replies, (Causes{14}));
 }
 
-// A reply carries the requester's operation number, which the replying node may
-// also be using for an operation of its own.
+// A reply carries the requester's operation number. The replying node may be
+// using the same number for an operation of its own.
 TEST_F(TraceLinksTest, LinksAReplyToTheRequestersOperation)
 {
     Link(
@@ -122,8 +123,8 @@ TEST_F(TraceLinksTest, LinksAReplyToTheRequestersOperation)
     EXPECT_EQ(links_.events[28].op, 0u); // n1's operation number 1
 }
 
-// The reply is sent from the handler of another operation, for which the
-// replying node uses the same number.
+// The replying node sends the reply while it is handling another operation that
+// has the same number.
 TEST_F(TraceLinksTest, LinksADelayedReplyToTheRequestersOperation)
 {
     Link(R"({"trace":1,"world":"isolated","nodes":[1,2],"n":2,"r":1,"w":1}
