@@ -495,17 +495,31 @@ TEST(QuorumSizes, LetsGetsShareAnswersThatAreNewEnough)
 TEST(QuorumSizes, ReadsATraceAsWritten)
 {
     const Trace trace = ReadTrace(
-        R"({"trace":1,"world":"direct","program":"register","nodes":[1,2,3],"n":3,"r":2,"w":2,"f":0}
-{"e":"invoke","t":0,"i":0,"n":1,"op":0,"client":0,"do":"put","key":"x","value":"a"}
-{"e":"request","t":0,"i":1,"n":1,"op":0,"request":1}
-{"e":"send","t":0,"i":2,"n":1,"to":2,"m":0,"kind":"store","operation":0,"key":"x","version":"1.1","value":"a"}
-{"e":"recv","t":5,"i":3,"n":2,"from":1,"m":0}
-{"e":"put","t":5,"i":4,"n":2,"key":"kx","value":"..."}
-{"e":"sync","t":5,"i":5,"n":2}
-{"e":"send","t":5,"i":6,"n":2,"to":1,"m":1,"kind":"stored","operation":0,"key":"x","version":"1.1"}
-{"e":"recv","t":9,"i":7,"n":1,"from":2,"m":1}
-{"e":"reply","t":9,"i":8,"n":1,"op":0,"request":1,"code":0,"values":[]}
-)");
+        R"({"trace":1,"world":"direct","program":"register","nodes":[1,2,3],)"
+        R"("n":3,"r":2,"w":2,"f":0})"
+        "\n"
+        R"({"e":"invoke","t":0,"i":0,"n":1,"op":0,"client":0,"do":"put",)"
+        R"("key":"x","value":"a"})"
+        "\n"
+        R"({"e":"request","t":0,"i":1,"n":1,"op":0,"request":1})"
+        "\n"
+        R"({"e":"send","t":0,"i":2,"n":1,"to":2,"m":0,"kind":"store",)"
+        R"("operation":0,"key":"x","version":"1.1","value":"a"})"
+        "\n"
+        R"({"e":"recv","t":5,"i":3,"n":2,"from":1,"m":0})"
+        "\n"
+        R"({"e":"put","t":5,"i":4,"n":2,"key":"kx","value":"..."})"
+        "\n"
+        R"({"e":"sync","t":5,"i":5,"n":2})"
+        "\n"
+        R"({"e":"send","t":5,"i":6,"n":2,"to":1,"m":1,"kind":"stored",)"
+        R"("operation":0,"key":"x","version":"1.1"})"
+        "\n"
+        R"({"e":"recv","t":9,"i":7,"n":1,"from":2,"m":1})"
+        "\n"
+        R"({"e":"reply","t":9,"i":8,"n":1,"op":0,"request":1,"code":0,)"
+        R"("values":[]})"
+        "\n");
 
     EXPECT_EQ(QuorumSizes(trace).verdict, Verdict::Broken);
     EXPECT_EQ(QuorumSizes(trace, {2, 1, {}, {}}).verdict, Verdict::Holds);

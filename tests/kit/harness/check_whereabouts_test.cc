@@ -131,7 +131,8 @@ TEST(Whereabouts, IsEmptyIfStoresCannotBeDecoded)
 TEST(WhereBothWere, NamesTheFirstHolder)
 {
     const std::string other =
-        R"("e":"invoke","op":8,"client":0,"n":1,"do":"put","key":"x","value":"b")";
+        R"("e":"invoke","op":8,"client":0,"n":1,"do":"put","key":"x",)"
+        R"("value":"b")";
     const auto explanation = [&](std::vector<std::string> events) {
         events.insert(events.begin(), other);
         return ExplainWith(kInvocation, events,

@@ -43,21 +43,28 @@ op 1   #17 to #24      get x by client 1 at n2: nothing
 
 TEST(FailureTimelineTest, OmitsTimersAndLocalWrites)
 {
-    EXPECT_EQ(BuildTimeline(kStaleGet).run,
-              R"(register on 2 nodes, N=2, R=1, W=2 (isolated world)
->>     #2       1.0 ms  client 0    put x "b" begins (op 0), sent to n1
-xx     #6       1.0 ms  n1 ->       store x 1.1 "b" (op 0) to n2 [lost: loss], n1
-      #11       1.1 ms  n1 <- n1    store x 1.1 "b" (op 0); reply: stored x 1.1
-      #13       1.2 ms  n1 <- n1    stored x 1.1 (op 0)
-<<    #15       1.2 ms  client 0    put x "b" ends (op 0): ok, after 0.2 ms
-!!    #16       1.3 ms  n1          CRASHES
->>    #17       2.0 ms  client 1    get x begins (op 1), sent to n2
-      #19       2.0 ms  n2 -> n2    read? x (op 1)
-      #20       2.1 ms  n2 <- n2    read? x (op 1); reply: value x 0.0
-      #22       2.2 ms  n2 <- n2    value x 0.0 (op 1)
-<<    #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 ms
-!!    #25       2.2 ms  n2          the judge detected the failure here
-)");
+    EXPECT_EQ(
+        BuildTimeline(kStaleGet).run,
+        "register on 2 nodes, N=2, R=1, W=2 (isolated world)\n"
+        ">>     #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent "
+        "to n1\n"
+        "xx     #6       1.0 ms  n1 ->       store x 1.1 \"b\" (op 0) to n2 "
+        "[lost: loss], n1\n"
+        "      #11       1.1 ms  n1 <- n1    store x 1.1 \"b\" (op 0); reply: "
+        "stored x 1.1\n"
+        "      #13       1.2 ms  n1 <- n1    stored x 1.1 (op 0)\n"
+        "<<    #15       1.2 ms  client 0    put x \"b\" ends (op 0): ok, "
+        "after 0.2 ms\n"
+        "!!    #16       1.3 ms  n1          CRASHES\n"
+        ">>    #17       2.0 ms  client 1    get x begins (op 1), sent to n2\n"
+        "      #19       2.0 ms  n2 -> n2    read? x (op 1)\n"
+        "      #20       2.1 ms  n2 <- n2    read? x (op 1); reply: value x "
+        "0.0\n"
+        "      #22       2.2 ms  n2 <- n2    value x 0.0 (op 1)\n"
+        "<<    #24       2.2 ms  client 1    get x ends (op 1): nothing, after "
+        "0.2 ms\n"
+        "!!    #25       2.2 ms  n2          the judge detected the failure "
+        "here\n");
 }
 
 TEST(FailureTimelineTest, ComparesTheViolatedRule)
@@ -70,11 +77,14 @@ TEST(FailureTimelineTest, ComparesTheViolatedRule)
 TEST(FailureTimelineTest, ReportsAPutWithoutWrites)
 {
     const RunStory timeline = BuildTimeline(TraceOf(
-        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
+         R"("value":"a")",
          R"("e":"request","n":1,"op":1,"request":1)",
-         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,)"
+         R"("key":"x")",
          R"("e":"recv","n":2,"from":1,"m":1)",
-         R"("e":"send","n":2,"to":1,"m":2,"kind":"version","operation":1,"key":"x")",
+         R"("e":"send","n":2,"to":1,"m":2,"kind":"version","operation":1,)"
+         R"("key":"x")",
          R"("e":"recv","n":1,"from":2,"m":2)",
          R"("e":"reply","n":1,"op":1,"request":1,"code":0,"values":[])",
          R"("e":"return","op":1,"client":0,"code":0,"values":[])",
@@ -100,26 +110,30 @@ std::string GetOf(const std::string &one, const std::string &other,
             R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")"),
         std::string(R"("e":"request","n":1,"op":1,"request":1)"),
         std::string(
-            R"("e":"send","n":1,"to":2,"m":3,"kind":"read?","operation":1,"key":"x")"),
+            R"("e":"send","n":1,"to":2,"m":3,"kind":"read?","operation":1,)"
+            R"("key":"x")"),
         std::string(
-            R"("e":"send","n":1,"to":3,"m":4,"kind":"read?","operation":1,"key":"x")"),
+            R"("e":"send","n":1,"to":3,"m":4,"kind":"read?","operation":1,)"
+            R"("key":"x")"),
         std::string(R"("e":"recv","n":2,"from":1,"m":3)"),
-        R"("e":"send","n":2,"to":1,"m":1,"kind":"value","operation":1,"version":)" +
+        R"("e":"send","n":2,"to":1,"m":1,"kind":"value","operation":1,)"
+        R"("version":)" +
             one,
-        R"("e":"send","n":3,"to":1,"m":2,"kind":"value","operation":1,"version":)" +
+        R"("e":"send","n":3,"to":1,"m":2,"kind":"value","operation":1,)"
+        R"("version":)" +
             other,
         std::string(R"("e":"recv","n":1,"from":2,"m":1)"),
         std::string(R"("e":"recv","n":1,"from":3,"m":2)")};
 
     if (!stored_at.empty())
-        for (
-            const std::string &rest :
-            {R"("e":"send","n":1,"to":)" + stored_at +
-                 R"(,"m":5,"kind":"store","operation":1,"version":)" + one,
-             R"("e":"recv","from":1,"m":5,"n":)" + stored_at,
-             R"("e":"send","to":1,"m":6,"kind":"stored","operation":1,"version":)" +
-                 one + ",\"n\":" + stored_at,
-             R"("e":"recv","n":1,"m":6,"from":)" + stored_at})
+        for (const std::string &rest :
+             {R"("e":"send","n":1,"to":)" + stored_at +
+                  R"(,"m":5,"kind":"store","operation":1,"version":)" + one,
+              R"("e":"recv","from":1,"m":5,"n":)" + stored_at,
+              R"("e":"send","to":1,"m":6,"kind":"stored","operation":1,)"
+              R"("version":)" +
+                  one + ",\"n\":" + stored_at,
+              R"("e":"recv","n":1,"m":6,"from":)" + stored_at})
             events.push_back(rest);
     for (
         const std::string &rest :
@@ -183,14 +197,15 @@ TEST(FailureTimelineTest, MarksLateReplies)
     const std::string text =
         BuildTimeline(
             TraceOf(
-                {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+                {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
+                 R"("value":"a")",
                  R"("e":"request","op":1,"n":1,"request":1)",
                  send(1, 1, 1, request), send(1, 2, 2, request),
                  receive(1, 1, 1), send(1, 1, 3, reply), receive(2, 1, 2),
                  send(2, 1, 4, reply), receive(1, 1, 3),
-                 send(
-                     1, 2, 5,
-                     R"(,"kind":"store","op":1,"operation":1,"key":"x","value":"a","version":"1.1")"),
+                 send(1, 2, 5,
+                      R"(,"kind":"store","op":1,"operation":1,"key":"x",)"
+                      R"("value":"a","version":"1.1")"),
                  receive(1, 2, 4),
                  R"("e":"reply","n":1,"op":1,"request":1,"code":0,"values":[])",
                  R"("e":"return","op":1,"client":0,"code":0,"values":[])",
@@ -211,19 +226,22 @@ TEST(FailureTimelineTest, ReportsAReusedOperationNumber)
         "\n";
     int i = 0;
 
-    for (
-        const std::string rest :
-        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
-         R"("e":"request","n":1,"op":1,"request":1)",
-         R"("e":"send","n":1,"to":2,"m":1,"kind":"merge","operation":7,"key":"x")",
-         R"("e":"crash","n":1,"lost":0)", R"("e":"open","n":1,"code":0)",
-         R"("e":"invoke","op":2,"client":0,"n":1,"do":"put","key":"x","value":"b")",
-         R"("e":"request","n":1,"op":2,"request":1)",
-         R"("e":"put","n":1,"key":"kx","value":"b")",
-         R"("e":"send","n":1,"to":2,"m":2,"kind":"merge","operation":7,"key":"x")",
-         R"("e":"reply","n":1,"op":2,"request":1,"code":0,"values":[])",
-         R"("e":"return","op":2,"client":0,"code":0,"values":[])",
-         R"("e":"violation","rule":"R","text":"t","ops":[1,2])"})
+    for (const std::string rest :
+         {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
+          R"("value":"a")",
+          R"("e":"request","n":1,"op":1,"request":1)",
+          R"("e":"send","n":1,"to":2,"m":1,"kind":"merge","operation":7,)"
+          R"("key":"x")",
+          R"("e":"crash","n":1,"lost":0)", R"("e":"open","n":1,"code":0)",
+          R"("e":"invoke","op":2,"client":0,"n":1,"do":"put","key":"x",)"
+          R"("value":"b")",
+          R"("e":"request","n":1,"op":2,"request":1)",
+          R"("e":"put","n":1,"key":"kx","value":"b")",
+          R"("e":"send","n":1,"to":2,"m":2,"kind":"merge","operation":7,)"
+          R"("key":"x")",
+          R"("e":"reply","n":1,"op":2,"request":1,"code":0,"values":[])",
+          R"("e":"return","op":2,"client":0,"code":0,"values":[])",
+          R"("e":"violation","rule":"R","text":"t","ops":[1,2])"})
         trace += "{\"i\":" + std::to_string(i++) + ",\"t\":0," + rest + "}\n";
     EXPECT_EQ(BuildTimeline(trace).operations,
               R"(op 1   #0 onwards      put x "a" by client 0 at n1: unknown
@@ -237,12 +255,13 @@ op 2   #5 to #10       put x "b" by client 0 at n1: ok
 // data.
 TEST(FailureTimelineTest, ShowsDiskFaults)
 {
-    const RunStory timeline = BuildTimeline(TraceOf(
-        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
-         R"("e":"full","n":2)", R"("e":"fail","n":2,"what":"full")",
-         R"("e":"crash","n":2,"lost":0)", R"("e":"wipe","n":2)",
-         R"("e":"open","n":2,"code":0)",
-         R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
+    const RunStory timeline = BuildTimeline(
+        TraceOf({R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
+                 R"("value":"a")",
+                 R"("e":"full","n":2)", R"("e":"fail","n":2,"what":"full")",
+                 R"("e":"crash","n":2,"lost":0)", R"("e":"wipe","n":2)",
+                 R"("e":"open","n":2,"code":0)",
+                 R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
 
     for (const char *line :
          {"n2          its disk is full", "n2          cannot write",
@@ -253,9 +272,11 @@ TEST(FailureTimelineTest, ShowsDiskFaults)
 TEST(FailureTimelineTest, ShowsAnOperationThatNeverEnds)
 {
     const RunStory timeline = BuildTimeline(TraceOf(
-        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
+         R"("value":"a")",
          R"("e":"request","n":1,"op":1,"request":1)",
-         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,)"
+         R"("key":"x")",
          R"("e":"lose","m":1,"n":2,"from":1,"why":"cut")",
          R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
 
@@ -267,10 +288,13 @@ TEST(FailureTimelineTest, ShowsAnOperationThatNeverEnds)
 TEST(FailureTimelineTest, MergesIdenticalSimultaneousEvents)
 {
     std::string trace = TraceOf(
-        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+        {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
+         R"("value":"a")",
          R"("e":"request","n":1,"op":1,"request":1)",
-         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,"key":"x")",
-         R"("e":"send","n":1,"to":1,"m":2,"kind":"version?","operation":1,"key":"x")",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"version?","operation":1,)"
+         R"("key":"x")",
+         R"("e":"send","n":1,"to":1,"m":2,"kind":"version?","operation":1,)"
+         R"("key":"x")",
          R"("e":"recv","n":2,"from":1,"m":1)",
          R"("e":"recv","n":1,"from":1,"m":2)",
          R"("e":"return","op":1,"client":0,"code":-1,"values":[])",
@@ -359,7 +383,8 @@ TEST(FailureTimelineTest, OmitsOtherOperationsAndAbridgesLongRuns)
     const std::string one =
         BuildTimeline(
             TraceOf(events) +
-            R"({"i":900,"t":900000,"e":"violation","rule":"R","text":"t","ops":[1]})" +
+            R"({"i":900,"t":900000,"e":"violation","rule":"R","text":"t",)"
+            R"("ops":[1]})" +
             "\n")
             .run;
     EXPECT_NE(one.find("(op 1)"), std::string::npos) << one;
@@ -379,12 +404,14 @@ TEST(FailureTimelineTest, ShowsEventsMentionedInTheViolation)
          R"("e":"invoke","op":1)" + get, R"("e":"return","op":1)" + end,
          R"("e":"invoke","op":2)" + get,
          R"("e":"request","n":1,"op":2,"request":2)",
-         R"("e":"send","n":1,"to":2,"m":1,"kind":"merge","operation":2,"key":"x")",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"merge","operation":2,)"
+         R"("key":"x")",
          R"("e":"recv","n":2,"from":1,"m":1)",
          R"("e":"put","n":2,"key":"kx","value":"","holds":"(1, 1) b of <1:1>")",
          R"("e":"put","n":2,"key":"kx","value":"","holds":"(1, 2) c of <1:2>")",
          R"("e":"invoke","op":4)" + get, R"("e":"return","op":4)" + end,
-         R"("e":"violation","rule":"R","text":"op 1 has the context of op 3, see #8","ops":[1,4])"}));
+         R"("e":"violation","rule":"R",)"
+         R"("text":"op 1 has the context of op 3, see #8","ops":[1,4])"}));
 
     EXPECT_EQ(timeline.operations,
               R"(op 3   #0 to #1        get x by client 0 at n1: nothing
@@ -453,11 +480,13 @@ TEST(FailureTimelineTest, MarksThePutThatIsMissing)
     const std::string summary =
         BuildTimeline(
             TraceOf(
-                {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x","value":"a")",
+                {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
+                 R"("value":"a")",
                  R"("e":"return","op":1,"client":0,"code":0,"values":[])",
                  R"("e":"invoke","op":2,"client":0,"n":1,"do":"get","key":"x")",
                  R"("e":"return","op":2,"client":0,"code":0,"values":[])",
-                 R"("e":"violation","rule":"r","text":"t","ops":[2,1],"missing":1)"}))
+                 R"("e":"violation","rule":"r","text":"t","ops":[2,1],)"
+                 R"("missing":1)"}))
             .operations;
 
     EXPECT_EQ(summary, R"(op 1   #0 to #1        put x "a" by client 0 at n1: ok
@@ -473,8 +502,10 @@ TEST(FailureTimelineTest, CountsTheEventsOfTheFinalChecks)
         BuildTimeline(
             TraceOf(
                 {R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")",
-                 R"("e":"invoke","op":2,"client":-1,"n":1,"do":"get","key":"x")",
-                 R"("e":"invoke","op":3,"client":-1,"n":1,"do":"get","key":"x")"}))
+                 R"("e":"invoke","op":2,"client":-1,"n":1,"do":"get",)"
+                 R"("key":"x")",
+                 R"("e":"invoke","op":3,"client":-1,"n":1,"do":"get",)"
+                 R"("key":"x")"}))
             .length,
         "The shrunk run has 3 events, including 2 (#1 onwards) during the "
         "test's final checks.");

@@ -97,14 +97,22 @@ TEST_F(TraceLinksTest, CollectsReplicaReplies)
 TEST_F(TraceLinksTest, CountsEachNodeOnce)
 {
     const std::string again =
-        R"({"i":11,"t":1000,"e":"copy","m":9,"of":3}
-{"i":12,"t":1100,"e":"recv","n":1,"from":1,"m":9}
-{"i":13,"t":1100,"e":"send","n":1,"to":1,"m":10,"kind":"stored","operation":1,"key":"x","version":"1.1"}
-{"i":14,"t":1100,"e":"recv","n":1,"from":1,"m":10}
-{"i":15,"t":1100,"e":"copy","m":11,"of":10}
-{"i":16,"t":1100,"e":"recv","n":1,"from":1,"m":11}
-{"i":17,"t":1200,"e":"reply","n":1,"op":0,"request":1,"code":0,"values":[]}
-)";
+        R"({"i":11,"t":1000,"e":"copy","m":9,"of":3})"
+        "\n"
+        R"({"i":12,"t":1100,"e":"recv","n":1,"from":1,"m":9})"
+        "\n"
+        R"({"i":13,"t":1100,"e":"send","n":1,"to":1,"m":10,"kind":"stored",)"
+        R"("operation":1,"key":"x","version":"1.1"})"
+        "\n"
+        R"({"i":14,"t":1100,"e":"recv","n":1,"from":1,"m":10})"
+        "\n"
+        R"({"i":15,"t":1100,"e":"copy","m":11,"of":10})"
+        "\n"
+        R"({"i":16,"t":1100,"e":"recv","n":1,"from":1,"m":11})"
+        "\n"
+        R"({"i":17,"t":1200,"e":"reply","n":1,"op":0,"request":1,"code":0,)"
+        R"("values":[]})"
+        "\n";
     const std::string trace = kStaleGet;
 
     Link(trace.substr(0, trace.find("{\"i\":11,")) + again);
@@ -115,10 +123,10 @@ TEST_F(TraceLinksTest, CountsEachNodeOnce)
 // using the same number for an operation of its own.
 TEST_F(TraceLinksTest, LinksAReplyToTheRequestersOperation)
 {
-    Link(
-        std::string(kStaleGet) +
-        R"({"i":28,"t":2500,"e":"send","n":2,"to":1,"m":7,"kind":"stored","operation":1,"key":"x","version":"1.1"})"
-        "\n");
+    Link(std::string(kStaleGet) +
+         R"({"i":28,"t":2500,"e":"send","n":2,"to":1,"m":7,"kind":"stored",)"
+         R"("operation":1,"key":"x","version":"1.1"})"
+         "\n");
     EXPECT_EQ(links_.events[19].op, 1u); // n2's operation number 1
     EXPECT_EQ(links_.events[28].op, 0u); // n1's operation number 1
 }
@@ -127,16 +135,29 @@ TEST_F(TraceLinksTest, LinksAReplyToTheRequestersOperation)
 // has the same number.
 TEST_F(TraceLinksTest, LinksADelayedReplyToTheRequestersOperation)
 {
-    Link(R"({"trace":1,"world":"isolated","nodes":[1,2],"n":2,"r":1,"w":1}
-{"i":0,"t":0,"e":"invoke","op":0,"client":0,"n":2,"do":"put","key":"x","value":"b"}
-{"i":1,"t":0,"e":"request","n":2,"op":0,"request":1}
-{"i":2,"t":0,"e":"send","n":2,"to":1,"m":1,"kind":"forward","operation":7,"key":"x"}
-{"i":3,"t":10,"e":"recv","n":1,"from":2,"m":1}
-{"i":4,"t":20,"e":"invoke","op":1,"client":1,"n":1,"do":"get","key":"x"}
-{"i":5,"t":20,"e":"request","n":1,"op":1,"request":2}
-{"i":6,"t":20,"e":"send","n":1,"to":2,"m":2,"kind":"forwarded","operation":7,"key":"x","code":0}
-{"i":7,"t":20,"e":"send","n":1,"to":2,"m":3,"kind":"versions?","operation":7,"key":"x"}
-)");
+    Link(R"({"trace":1,"world":"isolated","nodes":[1,2],"n":2,"r":1,"w":1})"
+         "\n"
+         R"({"i":0,"t":0,"e":"invoke","op":0,"client":0,"n":2,"do":"put",)"
+         R"("key":"x","value":"b"})"
+         "\n"
+         R"({"i":1,"t":0,"e":"request","n":2,"op":0,"request":1})"
+         "\n"
+         R"({"i":2,"t":0,"e":"send","n":2,"to":1,"m":1,"kind":"forward",)"
+         R"("operation":7,"key":"x"})"
+         "\n"
+         R"({"i":3,"t":10,"e":"recv","n":1,"from":2,"m":1})"
+         "\n"
+         R"({"i":4,"t":20,"e":"invoke","op":1,"client":1,"n":1,"do":"get",)"
+         R"("key":"x"})"
+         "\n"
+         R"({"i":5,"t":20,"e":"request","n":1,"op":1,"request":2})"
+         "\n"
+         R"({"i":6,"t":20,"e":"send","n":1,"to":2,"m":2,"kind":"forwarded",)"
+         R"("operation":7,"key":"x","code":0})"
+         "\n"
+         R"({"i":7,"t":20,"e":"send","n":1,"to":2,"m":3,"kind":"versions?",)"
+         R"("operation":7,"key":"x"})"
+         "\n");
     EXPECT_EQ(links_.events[3].op, 0u);
     EXPECT_EQ(links_.events[6].op, 0u);
     EXPECT_EQ(links_.events[7].op, 1u);
@@ -144,18 +165,19 @@ TEST_F(TraceLinksTest, LinksADelayedReplyToTheRequestersOperation)
 
 TEST_F(TraceLinksTest, LinksATimerToItsOperation)
 {
-    Link(
-        "{\"trace\":1}\n"
-        R"({"i":0,"t":0,"e":"invoke","op":7,"client":0,"n":1,"do":"get","key":"y"})"
-        "\n"
-        R"({"i":1,"t":0,"e":"request","n":1,"op":7,"request":1})"
-        "\n"
-        R"({"i":2,"t":0,"e":"timer","n":1,"timer":3,"after_ms":5,"kind":1,"arg":0})"
-        "\n"
-        R"({"i":3,"t":9,"e":"fire","n":1,"timer":3,"kind":1,"arg":0})"
-        "\n"
-        R"({"i":4,"t":9,"e":"note","n":1,"text":"again"})"
-        "\n");
+    Link("{\"trace\":1}\n"
+         R"({"i":0,"t":0,"e":"invoke","op":7,"client":0,"n":1,"do":"get",)"
+         R"("key":"y"})"
+         "\n"
+         R"({"i":1,"t":0,"e":"request","n":1,"op":7,"request":1})"
+         "\n"
+         R"({"i":2,"t":0,"e":"timer","n":1,"timer":3,"after_ms":5,"kind":1,)"
+         R"("arg":0})"
+         "\n"
+         R"({"i":3,"t":9,"e":"fire","n":1,"timer":3,"kind":1,"arg":0})"
+         "\n"
+         R"({"i":4,"t":9,"e":"note","n":1,"text":"again"})"
+         "\n");
     EXPECT_EQ(links_.events[3].op, 7u);
     EXPECT_EQ(links_.events[4].op, 7u);
     EXPECT_EQ(links_.events[4].key, "y");
@@ -179,14 +201,15 @@ TEST_F(TraceLinksTest, UsesTheSendersOperationNumbers)
                ",\"kind\":\"read?\",\"operation\":" + std::to_string(op + 40) +
                ",\"key\":\"x\"}\n";
     };
-    Link(
-        "{\"trace\":1}\n" + request(0, 1) + request(3, 2) +
-        R"({"i":6,"t":1,"e":"fire","n":1,"timer":9,"kind":1,"arg":0})"
-        "\n"
-        R"({"i":7,"t":1,"e":"send","n":1,"to":2,"m":50,"kind":"read?","operation":42,"key":"x"})"
-        "\n"
-        R"({"i":8,"t":1,"e":"send","n":1,"to":2,"m":51,"kind":"read?","operation":41,"key":"x"})"
-        "\n");
+    Link("{\"trace\":1}\n" + request(0, 1) + request(3, 2) +
+         R"({"i":6,"t":1,"e":"fire","n":1,"timer":9,"kind":1,"arg":0})"
+         "\n"
+         R"({"i":7,"t":1,"e":"send","n":1,"to":2,"m":50,"kind":"read?",)"
+         R"("operation":42,"key":"x"})"
+         "\n"
+         R"({"i":8,"t":1,"e":"send","n":1,"to":2,"m":51,"kind":"read?",)"
+         R"("operation":41,"key":"x"})"
+         "\n");
     EXPECT_EQ(links_.events[7].op, 2u);
     EXPECT_EQ(links_.events[8].op, 1u);
 }

@@ -19,28 +19,30 @@ TEST(ShiVizTest, WritesItsFormat)
 {
     const std::string log = ShiViz(kStaleGet);
     const std::string begin =
-        R"((?<host>\S+) (?<clock>\{.*\}) (?<time>[0-9.]+)ms #(?<number>[0-9]+)\n(?<event>.*)
-
-n1 {"n1":1} 0.0ms #0
-n1: starts
-n2 {"n2":1} 0.0ms #1
-n2: starts
-client0 {"client0":1} 1.0ms #2
-client 0: put x "b" begins (op 0), sent to n1
-n1 {"client0":1,"n1":2} 1.0ms #3
-n1: put x "b" arrives (op 0)
-n1 {"client0":1,"n1":3} 1.0ms #4
-n1: local store: kx = "\x00*3\x01b"
-n1 {"client0":1,"n1":4} 1.0ms #5
-n1: local store is synced
-n1 {"client0":1,"n1":5} 1.0ms #6
-n1 -> n2: store x 1.1 "b"  [lost: loss]
-network {"client0":1,"n1":5,"network":1} 1.0ms #7
-n1 => n2: store x 1.1 "b" is duplicated by the network
-network {"client0":1,"n1":5,"network":2} 1.0ms #8
-n1 -x n2: store x 1.1 "b" is lost: dropped by the network
-n1 {"client0":1,"n1":6} 1.0ms #9
-)";
+        R"((?<host>\S+) (?<clock>\{.*\}) (?<time>[0-9.]+)ms )"
+        R"(#(?<number>[0-9]+)\n(?<event>.*))"
+        "\n"
+        "\n"
+        "n1 {\"n1\":1} 0.0ms #0\n"
+        "n1: starts\n"
+        "n2 {\"n2\":1} 0.0ms #1\n"
+        "n2: starts\n"
+        "client0 {\"client0\":1} 1.0ms #2\n"
+        "client 0: put x \"b\" begins (op 0), sent to n1\n"
+        "n1 {\"client0\":1,\"n1\":2} 1.0ms #3\n"
+        "n1: put x \"b\" arrives (op 0)\n"
+        "n1 {\"client0\":1,\"n1\":3} 1.0ms #4\n"
+        R"(n1: local store: kx = "\x00*3\x01b")"
+        "\n"
+        "n1 {\"client0\":1,\"n1\":4} 1.0ms #5\n"
+        "n1: local store is synced\n"
+        "n1 {\"client0\":1,\"n1\":5} 1.0ms #6\n"
+        "n1 -> n2: store x 1.1 \"b\"  [lost: loss]\n"
+        "network {\"client0\":1,\"n1\":5,\"network\":1} 1.0ms #7\n"
+        "n1 => n2: store x 1.1 \"b\" is duplicated by the network\n"
+        "network {\"client0\":1,\"n1\":5,\"network\":2} 1.0ms #8\n"
+        "n1 -x n2: store x 1.1 \"b\" is lost: dropped by the network\n"
+        "n1 {\"client0\":1,\"n1\":6} 1.0ms #9\n";
 
     EXPECT_EQ(log.substr(0, begin.size()), begin);
     for (const char *part :

@@ -77,7 +77,8 @@ TEST(SuspectEventsTest, ShowsAMisattributedReply)
          R"("e":"request","n":1,"op":3,"request":1)",
          R"("e":"send","n":1,"to":2,"m":1)" + read_request,
          R"("e":"recv","n":2,"from":1,"m":1)",
-         R"("e":"send","n":2,"to":1,"m":2,"kind":"value","operation":0,"key":"x")",
+         R"("e":"send","n":2,"to":1,"m":2,"kind":"value","operation":0,)"
+         R"("key":"x")",
          R"("e":"crash","n":1,"lost":0)", R"("e":"open","n":1,"code":0)",
          R"("e":"invoke","op":4,"client":0,"n":1,"do":"get","key":"x")",
          R"("e":"request","n":1,"op":4,"request":2)",
@@ -97,9 +98,11 @@ TEST(SuspectEventsTest, ShowsAMisattributedReply)
 TEST(SuspectEventsTest, ShowsErrorReplies)
 {
     const std::string timeline = TimelineOf(
-        {R"("e":"send","n":2,"to":1,"m":1,"kind":"forward","operation":7,"key":"x","value":"a")",
+        {R"("e":"send","n":2,"to":1,"m":1,"kind":"forward","operation":7,)"
+         R"("key":"x","value":"a")",
          R"("e":"recv","n":1,"from":2,"m":1)",
-         R"("e":"send","n":1,"to":2,"m":2,"kind":"forwarded","operation":7,"key":"x","code":-8)",
+         R"("e":"send","n":1,"to":2,"m":2,"kind":"forwarded","operation":7,)"
+         R"("key":"x","code":-8)",
          R"("e":"violation","rule":"R","text":"t")"});
 
     EXPECT_NE(timeline.find("DYN_EUNAVAILABLE"), std::string::npos) << timeline;

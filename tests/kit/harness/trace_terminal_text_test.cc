@@ -14,49 +14,61 @@ namespace judge
 namespace
 {
 
-const char kExpectedNarrative[] = R"(Register.Sees, seed 0x2a, case 3
-register on 2 nodes, N=2, R=1, W=2 (isolated world)
-
-       #0       0.0 ms  n1          starts
-       #1       0.0 ms  n2          starts
->>*    #2       1.0 ms  client 0    put x "b" begins (op 0), sent to n1
-  *    #3       1.0 ms  n1          put x "b" arrives (op 0)
-  *    #4                             local store: kx = "\x00*3\x01b"
-  *    #5                             local store is synced
-  *    #6                             -> n2  store x 1.1 "b"  [lost: loss]
-x2*    #7       1.0 ms  n1 => n2    store x 1.1 "b" is duplicated by the network
-xx*    #8       1.0 ms  n1 -x n2    store x 1.1 "b" is lost: dropped by the network
-  *    #9                             sets timer 1 for 50 ms (kind 1, arg 1)
-  *   #10                             -> n1  store x 1.1 "b"
-  *   #11       1.1 ms  n1 <- n1    store x 1.1 "b"
-  *   #12                             -> n1  stored x 1.1
-  *   #13       1.2 ms  n1 <- n1    stored x 1.1
-  *   #14                             replies to put x "b" (op 0): ok; it had received "stored"
-                                      from 1 node (W=2): n1 (1.1)
-<<*   #15       1.2 ms  client 0    put x "b" ends (op 0): ok, after 0.2 ms
-!!    #16       1.3 ms  n1          CRASHES
->>*   #17       2.0 ms  client 1    get x begins (op 1), sent to n2
-  *   #18       2.0 ms  n2          get x arrives (op 1)
-  *   #19                             -> n2  read? x
-  *   #20       2.1 ms  n2 <- n2    read? x
-  *   #21                             -> n2  value x 0.0
-  *   #22       2.2 ms  n2 <- n2    value x 0.0
-  *   #23                             replies to get x (op 1): nothing; it had received "value"
-                                      from 1 node (R=1): n2 (0.0)
-<<*   #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 ms
-!!    #25       2.2 ms  Broken rule: Register.Sees
-  *   #26       2.5 ms  n2 <- n1    store x 1.1 "b"  [duplicate]
-  *   #27                             note: too late
-
-BROKEN at #25, 2.2 ms, on n2; broken rule: Register.Sees
-  get x (op 1) found nothing.
-    op 0    #2 to #15       client 0 through n1: put x "b" -> ok
-                            replied at #14 after receiving "stored" from 1 node (W=2): n1 (1.1)
-    op 1    #17 to #24      client 1 through n2: get x -> nothing
-                            replied at #23 after receiving "value" from 1 node (R=1): n2 (0.0)
-Lines marked * belong to these operations.
-The rule is explained in lab2.html#b
-)";
+const char kExpectedNarrative[] =
+    "Register.Sees, seed 0x2a, case 3\n"
+    "register on 2 nodes, N=2, R=1, W=2 (isolated world)\n"
+    "\n"
+    "       #0       0.0 ms  n1          starts\n"
+    "       #1       0.0 ms  n2          starts\n"
+    ">>*    #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent to "
+    "n1\n"
+    "  *    #3       1.0 ms  n1          put x \"b\" arrives (op 0)\n"
+    R"(  *    #4                             local store: kx = "\x00*3\x01b")"
+    "\n"
+    "  *    #5                             local store is synced\n"
+    "  *    #6                             -> n2  store x 1.1 \"b\"  [lost: "
+    "loss]\n"
+    "x2*    #7       1.0 ms  n1 => n2    store x 1.1 \"b\" is duplicated by "
+    "the network\n"
+    "xx*    #8       1.0 ms  n1 -x n2    store x 1.1 \"b\" is lost: dropped by "
+    "the network\n"
+    "  *    #9                             sets timer 1 for 50 ms (kind 1, arg "
+    "1)\n"
+    "  *   #10                             -> n1  store x 1.1 \"b\"\n"
+    "  *   #11       1.1 ms  n1 <- n1    store x 1.1 \"b\"\n"
+    "  *   #12                             -> n1  stored x 1.1\n"
+    "  *   #13       1.2 ms  n1 <- n1    stored x 1.1\n"
+    "  *   #14                             replies to put x \"b\" (op 0): ok; "
+    "it had received \"stored\"\n"
+    "                                      from 1 node (W=2): n1 (1.1)\n"
+    "<<*   #15       1.2 ms  client 0    put x \"b\" ends (op 0): ok, after "
+    "0.2 ms\n"
+    "!!    #16       1.3 ms  n1          CRASHES\n"
+    ">>*   #17       2.0 ms  client 1    get x begins (op 1), sent to n2\n"
+    "  *   #18       2.0 ms  n2          get x arrives (op 1)\n"
+    "  *   #19                             -> n2  read? x\n"
+    "  *   #20       2.1 ms  n2 <- n2    read? x\n"
+    "  *   #21                             -> n2  value x 0.0\n"
+    "  *   #22       2.2 ms  n2 <- n2    value x 0.0\n"
+    "  *   #23                             replies to get x (op 1): nothing; "
+    "it had received \"value\"\n"
+    "                                      from 1 node (R=1): n2 (0.0)\n"
+    "<<*   #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 "
+    "ms\n"
+    "!!    #25       2.2 ms  Broken rule: Register.Sees\n"
+    "  *   #26       2.5 ms  n2 <- n1    store x 1.1 \"b\"  [duplicate]\n"
+    "  *   #27                             note: too late\n"
+    "\n"
+    "BROKEN at #25, 2.2 ms, on n2; broken rule: Register.Sees\n"
+    "  get x (op 1) found nothing.\n"
+    "    op 0    #2 to #15       client 0 through n1: put x \"b\" -> ok\n"
+    "                            replied at #14 after receiving \"stored\" "
+    "from 1 node (W=2): n1 (1.1)\n"
+    "    op 1    #17 to #24      client 1 through n2: get x -> nothing\n"
+    "                            replied at #23 after receiving \"value\" from "
+    "1 node (R=1): n2 (0.0)\n"
+    "Lines marked * belong to these operations.\n"
+    "The rule is explained in lab2.html#b\n";
 
 size_t LinesOf(const std::string &text)
 {
@@ -142,7 +154,8 @@ TEST(NarrativeTest, FiltersByKey)
 {
     NarrativeOptions options;
     const std::string other =
-        R"({"i":28,"t":2500,"e":"invoke","op":2,"client":0,"n":2,"do":"get","key":"other"})";
+        R"({"i":28,"t":2500,"e":"invoke","op":2,"client":0,"n":2,"do":"get",)"
+        R"("key":"other"})";
 
     options.key = "x";
     const std::string text = Narrative(kStaleGet + other + "\n", options);
