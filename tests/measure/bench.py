@@ -21,6 +21,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from labs.course.lab import all_labs, lab_of
@@ -31,7 +32,7 @@ ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/bench"
 
 
-def summarize(times: list[float]) -> str:
+def summarize(times: Sequence[float]) -> str:
     return (
         f"median {statistics.median(times):.2f} s over {len(times)} runs, range "
         f"{min(times):.2f} to {max(times):.2f} s"

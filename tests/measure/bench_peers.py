@@ -282,12 +282,13 @@ def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) 
     print("The nodes allocate with jemalloc, as redis-server does.")
     print(
         f"{'':18}{'connections':>12}{'ops/s':>10}{'vs redis':>10}{'mean us':>10}"
-        f"{'p99.9 us':>11}{'vs redis':>10}{'errors':>8}"
+        f"{'p99.9 us':>11}{'vs redis':>10}{'errors':>8}  ops/s range"
     )
     for connections, (min_speed, max_tail) in GOALS.items():
         baseline = found[REDIS, connections]
         for name in (REDIS, MEMORY, LMDB):
             measures = found[name, connections]
+            rates = [measure.ops_s for measure in measures]
             speed = median(measures, "ops_s") / median(baseline, "ops_s")
             tail = median(measures, "p999_us") / median(baseline, "p999_us")
             print(
@@ -295,6 +296,7 @@ def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) 
                 f"{speed:10.3f}{median(measures, 'mean_us'):10.0f}"
                 f"{median(measures, 'p999_us'):11.0f}{tail:10.2f}"
                 f"{sum(measure.errors for measure in measures):8}"
+                f"  {min(rates):.0f} to {max(rates):.0f}"
             )
             if name == MEMORY:
                 reached &= speed >= min_speed and tail <= max_tail

@@ -22,6 +22,7 @@ import tempfile
 import zipfile
 from functools import cache
 from pathlib import Path
+from statistics import median
 
 from grader.common.options import Options
 from grader.common.students import Student, safe_name
@@ -37,8 +38,10 @@ from grader.results.version import (
 )
 from labs.course.lab import Lab, all_labs
 from labs.course.merged_source import whole
+from tests.measure.bench import summarize
 
 ROOT = Path(__file__).resolve().parents[2]
+RUNS = 3
 MESSAGE = (
     "After a put with W=2, a get returned\n    (nothing)\ninstead of\n    'v1'\n" * 4
 )
@@ -183,8 +186,8 @@ def export(out: Path, number: int, lab: Lab) -> Path:
     return path
 
 
-def timed(out: Path, *args: str) -> str:
-    """Runs a grader command and returns its wall time and CPU time as text."""
+def timed(out: Path, *args: str) -> tuple[float, float]:
+    """Runs a grader command and returns its wall time and CPU time in seconds."""
     command = [sys.executable, "-m", "grader", *args, "--out", str(out)]
     os.sync()  # otherwise the command would wait for earlier writes to reach the disk
     start = os.times()
@@ -192,7 +195,12 @@ def timed(out: Path, *args: str) -> str:
     end = os.times()
     cpu_s = end.children_user - start.children_user
     cpu_s += end.children_system - start.children_system
-    return f"{end.elapsed - start.elapsed:.1f} s ({cpu_s:.1f} s of CPU time)"
+    return end.elapsed - start.elapsed, cpu_s
+
+
+def print_times(what: str, out: Path, *args: str) -> None:
+    wall, cpu = zip(*(timed(out, *args) for _ in range(RUNS)))
+    print(f"  {what}: {summarize(wall)}; {median(cpu):.1f} s of CPU time", flush=True)
 
 
 def main() -> None:
@@ -214,11 +222,6 @@ def main() -> None:
             export(export_dir, submitters, labs[0])
         grade = ["grade", str(zipped), "--lab", labs[0].id, "--no-report"]
         print_times(f"grade, {submitters} unchanged submissions", export_dir, *grade)
-
-
-def print_times(what: str, out: Path, *args: str) -> None:
-    times = [timed(out, *args) for _ in range(2)]
-    print(f"  {what}: {times[0]}, then {times[1]}", flush=True)
 
 
 if __name__ == "__main__":
