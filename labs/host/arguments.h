@@ -1,6 +1,6 @@
-/* arguments.h: arguments and answers of the kinds that most calls have.
+/* arguments.h: helpers for the argument and reply types that most calls share.
  *
- * nil stands for a NULL pointer. */
+ * A nil argument represents a NULL pointer. */
 #ifndef HOST_ARGUMENTS_H
 #define HOST_ARGUMENTS_H
 
@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SLOTS = 1024 }; /* things of one kind at a time */
+enum { SLOTS = 1024 }; /* maximum live objects of each type */
 
-/* The number of a thing. */
+/* Reads the slot number that identifies an object. */
 static inline uint64_t read_slot(struct reader *in)
 {
     uint64_t slot = read_uint(in);
@@ -23,7 +23,8 @@ static inline uint64_t read_slot(struct reader *in)
     return slot;
 }
 
-/* Where a result goes: `nowhere`, a NULL pointer, if the slot is nil. */
+/* The destination of a newly created object. If the argument was nil, `nowhere`
+ * is set and the student's function is passed a NULL pointer. */
 struct place {
     bool nowhere;
     uint64_t slot;
@@ -38,7 +39,7 @@ static inline struct place read_place(struct reader *in)
     return place;
 }
 
-/* [code] */
+/* Writes the reply [code]. */
 static inline void answer_code(struct writer *out, int code)
 {
     write_array(out, 1);
@@ -50,8 +51,9 @@ static inline node_id read_node(struct reader *in)
     return (node_id)read_uint(in);
 }
 
-/* [number, ...] in a block of exactly their size, which the caller frees. nil: NULL,
- * with a count of 1 that must not be believed. */
+/* Reads [number, ...] into a block of exactly the required size, which the
+ * caller must free. For nil, returns NULL with a count of 1, to test that the
+ * student's function checks the pointer. */
 static inline uint32_t *read_words(struct reader *in, size_t *count)
 {
     uint32_t *words;
@@ -66,8 +68,9 @@ static inline uint32_t *read_words(struct reader *in, size_t *count)
     return words;
 }
 
-/* Bytes in a block of exactly their size, which free_copy frees. nil: NULL, with
- * a length of 1 that must not be believed. */
+/* Reads a byte string into a block of exactly the required size, which the
+ * caller must release with free_copy. For nil, returns NULL with a size of 1,
+ * to test that the student's function checks the pointer. */
 static inline struct slice read_copy(struct reader *in)
 {
     struct slice bytes;
@@ -87,7 +90,7 @@ static inline void free_copy(struct slice bytes)
     free((uint8_t *)(uintptr_t)bytes.data);
 }
 
-/* [node, ...] */
+/* Writes [node, ...]. */
 static inline void write_nodes(struct writer *out, const node_id *nodes,
                                size_t count)
 {
@@ -96,8 +99,8 @@ static inline void write_nodes(struct writer *out, const node_id *nodes,
         write_uint(out, nodes[i]);
 }
 
-/* Whether of an array with room for `capacity` items those after the first
- * `count` are as they were. */
+/* Returns true if the items from index `count` up to `capacity` have not been
+ * overwritten. The array must come from marked_room. */
 static inline bool nothing_after(const void *items, size_t count,
                                  size_t capacity, size_t size)
 {
@@ -106,11 +109,12 @@ static inline bool nothing_after(const void *items, size_t count,
                           (capacity - count) * size);
 }
 
-/* Room for an encoding: none if the capacity is nil. */
+/* An output buffer for an encode function. `bytes` is NULL if the capacity
+ * argument is nil or 0. */
 struct room {
     uint8_t *bytes;
     size_t capacity, length;
-    bool no_length; /* the place for the length is NULL */
+    bool no_length; /* pass NULL as the length pointer */
 };
 
 static inline struct room read_room(struct reader *in)
@@ -125,8 +129,9 @@ static inline struct room read_room(struct reader *in)
     return room;
 }
 
-/* [code, length, bytes, untouched: nothing was written beyond the length, or at
- * all after an error]. Frees the room. */
+/* Writes the reply [code, length, bytes, untouched] and frees the buffer.
+ * `untouched` is true if the function wrote nothing beyond the length, or,
+ * after an error, nothing at all. */
 static inline void answer_room(struct writer *out, struct room room, int code)
 {
     size_t written = 0;

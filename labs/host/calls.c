@@ -1,4 +1,4 @@
-/* calls.c: the calls that every lab's host has. */
+/* calls.c: the calls that the hosts of all labs support. */
 #include "calls.h"
 #include "heap.h"
 #include "md5_count.h"
@@ -22,19 +22,19 @@ bool room_is_marked(const void *room, size_t size)
 {
     const uint8_t *byte = room;
 
-    /* All are the first if each is the next. */
+    /* All bytes equal the first one if each byte equals its successor. */
     return size == 0 ||
            (*byte == MARK && memcmp(byte, byte + 1, size - 1) == 0);
 }
 
-/* heap_fail_at(n): the nth allocation from now fails. */
+/* heap_fail_at(n): makes the nth allocation from now fail. */
 static void call_fail_at(struct reader *in, struct writer *out)
 {
     heap_fail_at(read_uint(in));
     write_array(out, 0);
 }
 
-/* heap_count() -> [allocations asked for since heap_fail_at] */
+/* heap_count() -> [number of allocation attempts since heap_fail_at] */
 static void call_count(struct reader *in, struct writer *out)
 {
     (void)in;
@@ -42,7 +42,8 @@ static void call_count(struct reader *in, struct writer *out)
     write_uint(out, heap_count());
 }
 
-/* heap_held() -> [blocks held, [[size, site], ...]], at most 8 of them */
+/* heap_held() -> [number of live blocks, [[size, site], ...]]. At most 8 blocks
+ * are listed. */
 static void call_held(struct reader *in, struct writer *out)
 {
     struct heap_block blocks[8];
@@ -59,7 +60,7 @@ static void call_held(struct reader *in, struct writer *out)
     }
 }
 
-/* heap_bytes() -> [bytes held] */
+/* heap_bytes() -> [total size of the live blocks] */
 static void call_bytes(struct reader *in, struct writer *out)
 {
     (void)in;
@@ -67,8 +68,8 @@ static void call_bytes(struct reader *in, struct writer *out)
     write_uint(out, heap_bytes());
 }
 
-/* heap_refused() -> [size, site]: the call that ran into the limit; size 0 when
- * none did */
+/* heap_refused() -> [size, site] of the first allocation that exceeded the heap
+ * limit. The size is 0 if no allocation did. */
 static void call_refused(struct reader *in, struct writer *out)
 {
     struct heap_block refused = heap_refused();
@@ -79,7 +80,7 @@ static void call_refused(struct reader *in, struct writer *out)
     write_uint(out, refused.site);
 }
 
-/* md5_count() -> [how often md5 was called since the host began] */
+/* md5_count() -> [number of md5 calls since the host started] */
 static void call_md5_count(struct reader *in, struct writer *out)
 {
     (void)in;

@@ -1,15 +1,17 @@
-/* calls.h: what a host can be told to do.
+/* calls.h: the remote calls that the judge can make to a host.
  *
- * A frame is an array of calls, a call is an array: the function's name, then
- * its arguments; answers come back as an array of arrays, in order. Each noun
- * of the contracts has a table of its calls. */
+ * A frame is an array of calls. Each call is an array that holds the function's
+ * name, followed by its arguments. The host responds with an array that holds
+ * one reply per call, in order, and each reply is also an array. Every module
+ * that students implement has its own table of calls. */
 #ifndef HOST_CALLS_H
 #define HOST_CALLS_H
 
 #include "msgpack.h"
 
-/* Reads the call's arguments, calls the student's function, writes the answer:
- * one array. The arguments' number has been checked. */
+/* Reads the arguments of a call, invokes the student's function, and writes the
+ * reply as a single array. The caller has already checked the number of
+ * arguments. */
 typedef void call_fn(struct reader *arguments, struct writer *answer);
 
 struct call {
@@ -18,15 +20,16 @@ struct call {
     call_fn *run;
 };
 
-/* Tables end with a NULL name. */
+/* Each table is terminated by an entry whose name is NULL. */
 extern const struct call heap_calls[];
 
-/* The tables of the lab that is linked in; ends with NULL. */
+/* The NULL-terminated list of tables that the linked lab defines. */
 extern const struct call *const lab_calls[];
 
-/* Room that a student's function is to fill: exactly as large as promised, so
- * that the sanitizer sees a step beyond it, and marked, so that room which
- * should have been left alone shows. The caller frees it. */
+/* Allocates an output buffer for a student's function. The buffer has exactly
+ * the requested size, so that AddressSanitizer detects any overflow. It is
+ * filled with a marker byte, so that room_is_marked can detect unexpected
+ * writes. The caller must free it. */
 void *marked_room(size_t size);
 bool room_is_marked(const void *room, size_t size);
 

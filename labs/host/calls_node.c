@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The node of this process. Without a program there is none. */
+/* The node that this process hosts. `program` is NULL if no node is open. */
 static struct {
     const struct program *program;
-    struct node *node; /* the program's */
+    struct node *node; /* owned by the program */
     struct env *env;
     struct store *store;
 } home;
@@ -38,7 +38,7 @@ static const struct program *read_program(struct reader *in)
     return found;
 }
 
-/* The caller frees the members. */
+/* Reads the member list. The caller must free the result. */
 static node_id *read_members(struct reader *in, size_t *count)
 {
     node_id *members;
@@ -50,7 +50,7 @@ static node_id *read_members(struct reader *in, size_t *count)
     return members;
 }
 
-/* What the store held when the node's last process ended. */
+/* Loads the store with the data that survived the node's previous process. */
 static void read_store(struct reader *in)
 {
     uint32_t elements = read_array(in);
@@ -70,7 +70,7 @@ static void read_store(struct reader *in)
 
 /* ---- Events ---- */
 
-/* A new event at the time that comes next among the arguments. */
+/* Starts a new event. The next argument is the current simulated time. */
 static void begin_event(struct reader *in)
 {
     uint64_t now_ms = read_uint(in);
@@ -80,7 +80,7 @@ static void begin_event(struct reader *in)
     env_begin(home.env, now_ms);
 }
 
-/* What the handler recorded: [..., error, effects, ...]. */
+/* Appends the error and the effects that the handler recorded to the reply. */
 static void write_effects(struct writer *out)
 {
     size_t count, size;
@@ -89,7 +89,8 @@ static void write_effects(struct writer *out)
     write_int(out, env_error(home.env));
     size = effects_encode(effects, count, NULL, 0);
     effects_encode(effects, count, write_bytes_room(out, size), size);
-    /* The world decides what a crash loses. The store here never loses anything. */
+    /* The simulation decides which writes a crash loses, so this copy of the
+     * store treats every write as durable. */
     (void)home.store->engine->sync(home.store);
 }
 
@@ -101,7 +102,8 @@ static void close_home(void)
     memset(&home, 0, sizeof home);
 }
 
-/* Opens the program. The state that it makes is in home.node, also after an error. */
+/* Opens the program. Its state is stored in hosted.node, even if the open
+ * function fails. */
 static int open_program(const struct program *program, struct config config)
 {
     struct exact_copies copies = {.count = 0};
@@ -119,8 +121,8 @@ static int open_program(const struct program *program, struct config config)
 }
 
 /* node_open(program, self, [member, ...], strategy, tokens, partitions, seed,
- *     each value of config.def, disk, now_ms, random_seed, [key, value, ...])
- *     -> [code, made: 0 or 1, error, effects] */
+ *     each value in config.def, disk, now_ms, random_seed, [key, value, ...])
+ *     -> [code, 1 if a node was created or else 0, error, effects] */
 static void call_open(struct reader *in, struct writer *out)
 {
     const struct program *program = read_program(in);
@@ -177,8 +179,10 @@ static void call_request(struct reader *in, struct writer *out)
     write_effects(out);
 }
 
-/* node_message(now_ms, from, bytes) -> [error, effects, decoded]: the result of
- * message_decode; the handler is called if it is DYN_OK. */
+/* node_message(now_ms, from, bytes) -> [error, effects, decoded]
+ *
+ * `decoded` is the result of message_decode. The handler is called only if
+ * decoding succeeds. */
 static void call_message(struct reader *in, struct writer *out)
 {
     struct exact_copies copies = {.count = 0};
@@ -215,7 +219,7 @@ static void call_timer(struct reader *in, struct writer *out)
     write_effects(out);
 }
 
-/* node_close() -> []; where no node is open, nothing happens. */
+/* node_close() -> []. Does nothing if no node is open. */
 static void call_close(struct reader *in, struct writer *out)
 {
     (void)in;

@@ -1,8 +1,9 @@
-/* calls_node.h: the host as the home of a node: what a world tells it, and what the
- * node's handlers recorded.
+/* calls_node.h: the calls with which the simulation runs a node in a host. Each
+ * call delivers an event and returns the effects that the handler recorded.
  *
- * One node a process. Its store lives here too, in memory, and dies with the
- * process; the world keeps what is durable and hands it to the next open. */
+ * A host runs at most one node. The node's store is kept in memory and is lost
+ * when the process exits. The simulation keeps the durable data and passes it
+ * to the next node_open call. */
 #ifndef HOST_CALLS_NODE_H
 #define HOST_CALLS_NODE_H
 
@@ -11,8 +12,8 @@
 
 extern const struct call event_calls[];
 
-/* The programs that may be opened, by their names. Defined by each lab, ends
- * with NULL. */
+/* The NULL-terminated list of programs that node_open can select by name. Each
+ * lab defines this list. */
 extern const struct program *const lab_programs[];
 
 #endif

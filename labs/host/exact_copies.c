@@ -23,7 +23,7 @@ void exact_copies_free(struct exact_copies *copies)
         free(copies->blocks[--copies->count]);
 }
 
-/* ---- One function for each type of field in message.def ---- */
+/* ---- One function per field type in message.def ---- */
 
 static void copy_uint(struct exact_copies *copies, const uint64_t *value)
 {
@@ -50,7 +50,8 @@ static void copy_node(struct exact_copies *copies, const node_id *value)
     (void)value;
 }
 
-/* A field that the kind has not stays NULL; one without bytes gets a block. */
+/* A field that this kind of message does not use stays NULL. An empty field
+ * gets a zero-length block. */
 static void copy_bytes(struct exact_copies *copies, struct slice *value)
 {
     if (value->data != NULL)
@@ -62,7 +63,7 @@ static void copy_set(struct exact_copies *copies, struct slice *value)
     copy_bytes(copies, value);
 }
 
-/* ---- What handlers receive ---- */
+/* ---- Handler arguments ---- */
 
 const struct message *copy_message(struct exact_copies *copies,
                                    struct message message)

@@ -1,8 +1,9 @@
-/* exact_copies.h: what a handler receives, copied into blocks of exactly its size.
+/* exact_copies.h: copies a handler's arguments into exactly sized heap blocks.
  *
- * Each key, each value and each struct that points to them has a block of its own, which
- * is freed as soon as the handler has returned. So the address sanitizer reports a handler
- * that reads a byte too far, or keeps a pointer that it only borrowed. */
+ * Each key, each value and each struct that points to them gets a separate
+ * block, which is freed as soon as the handler returns. This lets
+ * AddressSanitizer catch a handler that reads past the end of an argument, or
+ * that keeps a pointer to one. */
 #ifndef HOST_EXACT_COPIES_H
 #define HOST_EXACT_COPIES_H
 
@@ -13,7 +14,7 @@
 
 enum { EXACT_COPIES_MAX = 64 };
 
-/* The blocks for one handler. All zero: none. */
+/* The blocks allocated for one handler call. Zero-initialise before use. */
 struct exact_copies {
     void *blocks[EXACT_COPIES_MAX];
     size_t count;
@@ -26,7 +27,7 @@ const struct request *copy_request(struct exact_copies *copies,
 const struct config *copy_config(struct exact_copies *copies,
                                  struct config config);
 
-/* Frees all of them. */
+/* Frees all the blocks. */
 void exact_copies_free(struct exact_copies *copies);
 
 #endif

@@ -17,8 +17,8 @@
 
 enum { CHANNEL = 4, LIFTED = 10 };
 
-/* Hosts that have ended, until the judge asks how. It asks for few of them, so the oldest
- * are forgotten. */
+/* The exit statuses of reaped hosts, kept until the judge requests them. The
+ * judge needs few of them, so the oldest entries are overwritten. */
 enum { ENDED_MOST = 64 };
 
 static struct {
@@ -27,22 +27,25 @@ static struct {
     unsigned count;
 } ended;
 
-/* The machine may be short of processes or of memory for a moment. */
+/* fork is retried because the machine may be temporarily out of processes or
+ * memory. */
 enum { FORK_TRIES = 200, FORK_PAUSE_US = 10 * 1000 };
 
 struct request {
     char kind;
-    int pid;          /* of 'W' */
-    int fds[CHANNEL]; /* of 'F', ours to close */
+    int pid;          /* for 'W' requests */
+    int fds[CHANNEL]; /* for 'F' requests; the server must close them */
 };
 
-/* Memory that was shared before the fork would let hosts, which are the nodes of a
- * cluster, speak past the network. (Without stdio: see make_filter in lockdown.c.) */
+/* Exits if the process has any shared mapping. Memory that is shared across the
+ * fork would let the nodes of a cluster communicate without using the simulated
+ * network. This function avoids stdio to keep the heap small (see make_filter
+ * in lockdown.c). */
 static void refuse_shared_memory(void)
 {
     const int maps = open("/proc/self/maps", O_RDONLY | O_CLOEXEC);
     char text[8192];
-    size_t kept = 0; /* of the last line, whose end is still to come */
+    size_t kept = 0; /* length of the incomplete line carried over */
     ssize_t got;
 
     if (maps < 0)
@@ -54,7 +57,8 @@ static void refuse_shared_memory(void)
         while ((end = strchr(line, '\n')) != NULL) {
             const char *rights = strchr(line, ' ');
 
-            /* Whatever its rights are now: mprotect could give it others. */
+            /* Reject it regardless of its permissions, which mprotect can
+             * change. */
             if (rights != NULL && rights + 4 < end && rights[4] == 's')
                 host_fail("memory is shared before the first host");
             line = end + 1;
@@ -69,7 +73,7 @@ static void refuse_shared_memory(void)
     close(maps);
 }
 
-/* False: the judge has closed its end. */
+/* Reads the next request. Returns false if the judge has closed the socket. */
 static bool next_request(int control, struct request *request)
 {
     char bytes[1 + sizeof(int)];
@@ -109,27 +113,29 @@ static void answer(int control, int value)
         put = send(control, &value, sizeof value, MSG_NOSIGNAL);
     while (put < 0 && errno == EINTR);
     if (put != sizeof value)
-        _exit(0); /* the judge is gone */
+        _exit(0); /* the judge has exited */
 }
 
 static void close_from(unsigned first)
 {
-    /* glibc has no function for it before 2.34, and no SYS_ name before 2.32. */
+    /* glibc added close_range in 2.34, and SYS_close_range in 2.32. */
     if (syscall(__NR_close_range, first, ~0U, 0) == 0)
         return;
-    /* A kernel before 5.9. */
+    /* Fall back to a loop on kernels older than 5.9. */
     for (long fd = first; fd < sysconf(_SC_OPEN_MAX); fd++)
         close((int)fd);
 }
 
-/* Puts the channel where a host expects it. */
+/* Moves the four descriptors to the numbers that a host expects, and closes all
+ * higher descriptors. */
 static void take_places(const int *fds)
 {
     static const int places[CHANNEL] = {HOST_CALLS, HOST_ANSWERS, STDOUT_FILENO,
                                         STDERR_FILENO};
     int lifted[CHANNEL];
 
-    /* They may lie in each other's places. */
+    /* Duplicate the descriptors to higher numbers first, because one of them
+     * may occupy the target number of another. */
     for (int i = 0; i < CHANNEL; i++)
         lifted[i] = fcntl(fds[i], F_DUPFD, LIFTED);
     for (int i = 0; i < CHANNEL; i++)
@@ -156,7 +162,7 @@ static int end_of(pid_t pid)
 
     for (unsigned i = 0; i < ENDED_MOST && i < ended.count; i++)
         if (ended.pid[i] == pid) {
-            ended.pid[i] = 0; /* the number may be given again */
+            ended.pid[i] = 0; /* the PID may be reused */
             return ended.status[i];
         }
     while (waitpid(pid, &status, 0) < 0)

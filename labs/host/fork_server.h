@@ -1,29 +1,30 @@
-/* fork_server.h: one process that hosts are forked from.
+/* fork_server.h: the process that hosts are forked from.
  *
- * To begin a process under the address sanitizer and within a sandbox takes far
- * longer than most tests. So the judge begins one, the nursery, which runs none of the
- * student's functions; each host is a fork of it, made as the nursery was at its
- * beginning, and all hosts of a nursery share nothing that one of them could write.
+ * Starting a process in a sandbox and under AddressSanitizer takes much longer
+ * than most tests. The judge therefore starts a single fork server, which never
+ * calls the student's functions. Each host is a fork of the server in its
+ * initial state, and hosts share no writable memory.
  *
- * The judge and the nursery talk over a pair of SOCK_SEQPACKET sockets, a packet a
- * request. Answers come in the order of the requests, 4 bytes each (an int):
+ * The judge and the server communicate over a SOCK_SEQPACKET socket pair, with
+ * one request per packet. Each reply is a 4-byte int, and replies are sent in
+ * the order of the requests:
  *
- *     'F' and four descriptors    forks a host with these: the calls to it, its
- *                                 answers, its output, its complaints. The answer is
- *                                 the host's process number as the nursery sees it,
- *                                 or a negative errno
- *     'W' and a process number    waits for the end of that host, and answers with
- *                                 its status as waitpid tells it, or -ECHILD */
+ *     'F' + four descriptors   Forks a host that uses the descriptors for its
+ *                              calls, replies, stdout and stderr. Returns the
+ *                              host's PID in the server's namespace, or a
+ *                              negative errno.
+ *     'W' + a PID              Waits for that host to exit. Returns its
+ *                              waitpid status, or -ECHILD. */
 #ifndef HOST_NURSERY_H
 #define HOST_NURSERY_H
 
-/* Where a host finds its channel. */
+/* The descriptors on which a host reads calls and writes replies. */
 enum { HOST_CALLS = 3, HOST_ANSWERS = 4 };
 
-/* Serves requests on the socket `control`. Returns in each host that is forked, with
- * the channel at the descriptors above, its output at 1 and its complaints at 2, and
- * no other descriptor but 0 open. In the nursery itself it never returns: the process
- * ends, and every host with it, when the judge closes its end. */
+/* Serves requests on the socket `control`. The function returns only in the
+ * forked hosts, where descriptors 0 to 4 are open and all others are closed.
+ * When the judge closes the socket, the server exits and all its hosts are
+ * killed. */
 void nursery_serve(int control);
 
 #endif

@@ -1,16 +1,19 @@
-/* handles.h: what a contract's functions make: clocks, trees, carts. A call names each by a
- * number that the judge chooses, and nil stands for a NULL pointer.
+/* handles.h: tracks the objects that student code creates, such as clocks,
+ * trees and carts. A call refers to an object by a slot number that the judge
+ * chooses, and nil represents a NULL pointer.
  *
- * The macros define the calls that all kinds of things have. `linkage` is static, or extern
- * where other files use read_TYPE and answer_TYPE, too. */
+ * The macros define the calls that all object types have in common. `linkage`
+ * is normally static. Use extern if other files need read_TYPE and
+ * answer_TYPE. */
 #ifndef HOST_THINGS_H
 #define HOST_THINGS_H
 
 #include "arguments.h"
 
-/* read_TYPE
- * answer_TYPE: keeps a thing that a function has made -> [code, made]
- * TYPE_close(thing) -> [] */
+/* Defines these functions:
+ * - read_TYPE, which reads a slot number and returns the object in that slot;
+ * - answer_TYPE, which stores a new object and writes [code, created];
+ * - the call TYPE_close(object) -> []. */
 #define THINGS(linkage, type)                                                  \
     static struct type *all_##type[SLOTS];                                     \
                                                                                \
@@ -39,7 +42,7 @@
         write_array(out, 0);                                                   \
     }
 
-/* TYPE_open(thing) -> [code, made] */
+/* Defines the call TYPE_open(object) -> [code, created]. */
 #define OPENED_THINGS(type)                                                    \
     static void call_##type##_open(struct reader *in, struct writer *out)      \
     {                                                                          \
@@ -50,8 +53,9 @@
         answer_##type(out, place, code, made);                                 \
     }
 
-/* TYPE_encode(thing, capacity or nil, whether length is NULL) -> as answer_room does
- * TYPE_decode(thing, bytes) -> [code, made] */
+/* Defines two calls:
+ *   TYPE_encode(object, capacity or nil, length is NULL) -> see answer_room
+ *   TYPE_decode(object, bytes) -> [code, created] */
 #define ENCODED_THINGS(type)                                                   \
     static void call_##type##_encode(struct reader *in, struct writer *out)    \
     {                                                                          \
@@ -68,7 +72,7 @@
         struct place place = read_place(in);                                   \
         struct slice bytes = read_copy(in);                                    \
         struct type *made = NULL;                                              \
-        /* No bytes are at NULL, which is allowed. */                          \
+        /* Pass empty input as NULL, which the API allows. */                  \
         int code =                                                             \
             type##_decode(place.nowhere ? NULL : &made,                        \
                           bytes.size > 0 ? bytes.data : NULL, bytes.size);     \

@@ -1,5 +1,5 @@
-/* heap.c: see heap.h. Blocks are kept in a hash table by address (uthash),
- * which also remembers the order in which they came. */
+/* heap.c: see heap.h. Live blocks are kept in a uthash table that is keyed by
+ * address and preserves allocation order. */
 #define _POSIX_C_SOURCE 200809L
 #include "heap.h"
 
@@ -17,26 +17,28 @@ struct entry {
     UT_hash_handle hh;
 };
 
-/* What keeping a block costs beside its bytes, about: so that many small ones
- * reach the limit too. */
+/* The approximate bookkeeping overhead per block, in bytes. It counts towards
+ * the limit, so that a huge number of tiny blocks also exceeds it. */
 enum { BLOCK_COST = 64 };
 
 static struct {
     struct entry *entries;
-    struct entry *unused; /* chained by hh.next: half as many calls of malloc */
+    struct entry *unused; /* free list, linked through hh.next */
     size_t held, limit;   /* bytes */
     uint64_t count, fail_at;
     struct heap_block refused;
-    void *shift; /* the last of the blocks that shift addresses */
+    void *shift; /* the last padding block (see heap_configure) */
     uint8_t fill;
 } heap = {.limit = SIZE_MAX, .fill = 0xa5};
 
-/* A host lies at the same address at home, so that a student could write the address of
- * these counts into the code. The address sanitizer stops all code that touches them,
- * except functions that it does not watch. */
+/* A host is loaded at the same address on the student's machine as in grading,
+ * so a student could hard-code the address of these counters. To prevent
+ * tampering, heap_configure poisons them, and only functions with this
+ * attribute can access them. */
 #define UNWATCHED __attribute__((no_sanitize("address")))
 
-/* The call instruction before a return address. A host lies where its file says. */
+/* The address of the call instruction in the caller. Hosts are not
+ * position-independent, so the address can be looked up in the executable. */
 #define CALLER() ((uint64_t)(uintptr_t)__builtin_return_address(0) - 1)
 
 void *host_malloc(size_t size);
@@ -53,8 +55,9 @@ UNWATCHED void heap_configure(size_t limit_bytes, uint8_t fill)
 {
     __asan_poison_memory_region(&heap, sizeof heap);
     heap.limit = limit_bytes;
-    /* The sanitizer's malloc gives the same addresses in every process. With
-     * another fill, blocks that are never used shift them. */
+    /* AddressSanitizer's malloc returns the same addresses in every process.
+     * For a non-default fill byte, allocate unused padding blocks so that the
+     * addresses differ too. */
     if (fill != heap.fill)
         for (size_t size = 16; size <= 1 << 16; size *= 2)
             for (int i = 0; i < 3; i++)
@@ -93,8 +96,9 @@ UNWATCHED struct heap_block heap_refused(void)
     return heap.refused;
 }
 
-/* Remembers the first call that got no memory, and says so where the report of
- * a NULL that was not checked for will stand. */
+/* Records the first allocation that failed for lack of memory, and logs it to
+ * stderr. If the code then dereferences the NULL result, the crash report can
+ * show the cause. */
 UNWATCHED static void refuse(size_t size, uint64_t site)
 {
     if (heap.refused.size != 0)
@@ -107,7 +111,7 @@ UNWATCHED static void refuse(size_t size, uint64_t site)
             size, heap.held >> 20);
 }
 
-/* Whether one more block of this size may be had. */
+/* Counts an allocation attempt, and returns whether it may succeed. */
 UNWATCHED static int admit(size_t size, uint64_t site)
 {
     heap.count++;
@@ -216,8 +220,9 @@ void *host_calloc(size_t count, size_t size)
     return take_zeroed(count, size, CALLER());
 }
 
-/* Always moves, so that a stale pointer to the old block is found. A block that
- * we do not know is handed to the sanitizer, which reports it. */
+/* Implements realloc. The block always moves, so that any stale pointer to the
+ * old block is detected. An unknown block is passed to the sanitizer's realloc,
+ * which reports the error. */
 static void *move(void *old, size_t size, uint64_t site)
 {
     struct entry *e;

@@ -1,44 +1,48 @@
-/* heap.h: the heap that student code is given.
+/* heap.h: the heap allocator for student code.
  *
- * In a student's object malloc, free and their relations are renamed to the
- * host_ functions below (heap.syms lists them), so that the host knows every
- * block that the code holds, and which call allocated it. So leaks are found inside a
- * sandbox, where LeakSanitizer cannot work (it needs ptrace and a thread), memory is
- * bounded, and a test can make one allocation fail. The blocks come from the address
- * sanitizer's malloc, which watches their edges. */
+ * In a student's object file, malloc, free and related functions are renamed to
+ * the host_ functions in heap.c (heap.syms lists them). The host can thus track
+ * every live block and the call that allocated it. This makes it possible to
+ * limit memory use, to inject allocation failures, and to detect leaks inside a
+ * sandbox, where LeakSanitizer cannot run because it needs ptrace and a thread.
+ * The blocks come from AddressSanitizer's malloc, so overflows are still
+ * detected. */
 #ifndef HOST_HEAP_H
 #define HOST_HEAP_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-/* At most this many bytes may be held at one time; more makes malloc fail.
- * New blocks are filled with `fill`, and their addresses depend on it too. If two runs with
- * different fills answer differently, the code has read memory that it never wrote, or its
- * answer depends on an address. */
+/* Sets the heap limit and the fill byte. An allocation fails if it would bring
+ * the total above `limit_bytes`.
+ *
+ * New blocks are filled with `fill`, and their addresses also depend on it. If
+ * two runs with different fill bytes give different results, the code either
+ * reads uninitialised memory or depends on addresses. */
 void heap_configure(size_t limit_bytes, uint8_t fill);
 
-/* The nth allocation from now fails, once; 0: none does. */
+/* Makes the nth allocation from now fail. Pass 0 to disable the failure. */
 void heap_fail_at(uint64_t nth);
 
-/* How many allocations were asked for since the last heap_fail_at. */
+/* Returns the number of allocation attempts since the last heap_fail_at. */
 uint64_t heap_count(void);
 
-/* A block that is held. */
+/* A block that has been allocated and not yet freed. */
 struct heap_block {
     void *address;
     size_t size;   /* bytes */
-    uint64_t site; /* the caller's offset in the program file */
+    uint64_t site; /* address of the allocating call in the executable */
 };
 
-/* Stores up to `capacity` held blocks, the oldest first; returns how many are
- * held in all. */
+/* Copies up to `capacity` live blocks into `blocks`, oldest first. Returns the
+ * total number of live blocks. */
 size_t heap_held(struct heap_block *blocks, size_t capacity);
 
-/* How many bytes the held blocks have in all. */
+/* Returns the total size of the live blocks, in bytes. */
 size_t heap_bytes(void);
 
-/* The call that ran into the limit first, or a size of 0. */
+/* Returns the first allocation that exceeded the limit. Its size is 0 if no
+ * allocation did. */
 struct heap_block heap_refused(void);
 
 #endif

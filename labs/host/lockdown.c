@@ -1,8 +1,9 @@
-/* lockdown.c: an allow-list of system calls (libseccomp) and a memory limit.
+/* lockdown.c: a system call allowlist (libseccomp) and a memory limit.
  *
- * The contract is free of I/O, so the list is short: what the C library, the
- * address sanitizer and the channel need. In grading an outer sandbox holds
- * even if student code gets rid of this one before it is put up. */
+ * Student code does no I/O, so the list contains only the calls that the C
+ * library, AddressSanitizer and the channel to the judge need. In grading, an
+ * outer sandbox still applies if student code manages to bypass this filter
+ * before it is installed. */
 #define _GNU_SOURCE
 #include "lockdown.h"
 
@@ -41,26 +42,26 @@ static const int allowed[] = {
     SCMP_SYS(getrusage),     SCMP_SYS(sysinfo),
 };
 
-/* Opening a file fails rather than ends the process. */
+/* These calls fail with EACCES instead of terminating the process. */
 static const int refused[] = {SCMP_SYS(open), SCMP_SYS(openat),
                               SCMP_SYS(readlink), SCMP_SYS(readlinkat),
                               SCMP_SYS(access)};
 
 enum {
     INSTRUCTIONS_MOST = 512,
-    SOME_PROCESS = 0x6d00fade /* in the filter's place for one's own number */
+    SOME_PROCESS = 0x6d00fade /* placeholder for the host's PID */
 };
 
-/* Prepared in the nursery, because making a filter takes longer than everything else that
- * a host does before its first call. */
+/* The fork server prepares this once, because building a filter takes longer
+ * than the rest of a host's startup. */
 static struct {
     struct sock_filter code[INSTRUCTIONS_MOST];
     unsigned short length;
-    rlim_t data; /* bytes; 0: not known */
+    rlim_t data; /* RLIMIT_DATA in bytes, or 0 if unknown */
 } ready;
 
-/* Runs when the filter traps a call: says which, and ends. Only functions that
- * are safe in a signal handler. */
+/* Handles the SIGSYS that the filter raises. Prints the number of the system
+ * call and exits. Only async-signal-safe functions may be used here. */
 static void on_forbidden(int signal, siginfo_t *info, void *context)
 {
     char line[64] = HOST_MARKER_FORBIDDEN;
@@ -90,22 +91,24 @@ static int write_filter(int fd)
         return -ENOMEM;
     for (size_t i = 0; rv == 0 && i < sizeof allowed / sizeof *allowed; i++)
         rv = seccomp_rule_add(context, SCMP_ACT_ALLOW, allowed[i], 0);
-    /* Memory, but none that can be executed. */
+    /* Allow memory mappings, unless they are executable. */
     if (rv == 0)
         rv = seccomp_rule_add(context, SCMP_ACT_ALLOW, SCMP_SYS(mmap), 1,
                               SCMP_A2(SCMP_CMP_MASKED_EQ, PROT_EXEC, 0));
     if (rv == 0)
         rv = seccomp_rule_add(context, SCMP_ACT_ALLOW, SCMP_SYS(mprotect), 1,
                               SCMP_A2(SCMP_CMP_MASKED_EQ, PROT_EXEC, 0));
-    /* abort() signals its own process; no other process may be signalled. */
+    /* Allow a host to signal only its own process, which abort() needs. */
     if (rv == 0)
         rv = seccomp_rule_add(context, SCMP_ACT_ALLOW, SCMP_SYS(tgkill), 1,
                               SCMP_A0(SCMP_CMP_EQ, SOME_PROCESS));
-    /* printf asks whether its output is a terminal: it is not. */
+    /* printf uses ioctl to check whether stdout is a terminal. Report that it
+     * is not. */
     if (rv == 0)
         rv = seccomp_rule_add(context, SCMP_ACT_ERRNO(ENOTTY), SCMP_SYS(ioctl),
                               0);
-    /* The sanitizers look for their program's name when they report. */
+    /* The sanitizers try to look up the program's name when they print a
+     * report. */
     for (size_t i = 0; rv == 0 && i < sizeof refused / sizeof *refused; i++)
         rv = seccomp_rule_add(context, SCMP_ACT_ERRNO(EACCES), refused[i], 0);
     if (rv == 0)
@@ -114,8 +117,9 @@ static int write_filter(int fd)
     return rv;
 }
 
-/* Runs in a process of its own: the library's allocations would enlarge the page tables,
- * which are copied for every host. */
+/* Builds the filter in a child process. Otherwise libseccomp's allocations
+ * would enlarge the fork server's page tables, which are copied for every
+ * host. */
 static int make_filter(void)
 {
     int ends[2], status = 0;
@@ -158,9 +162,10 @@ static int load_filter(void)
                                                                      : -errno;
 }
 
-/* The address sanitizer maps terabytes of shadow at the start, so the limit is
- * counted from what is mapped by now. Without /proc there is none: the channel's far
- * side still watches the memory. */
+/* Returns the value for RLIMIT_DATA. AddressSanitizer maps terabytes of shadow
+ * memory at startup, so the limit is relative to the current size. Returns 0 if
+ * /proc is unavailable. In that case only the judge limits the host's
+ * memory. */
 static rlim_t data_limit(size_t memory_bytes)
 {
     static char text[8192];

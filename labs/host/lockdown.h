@@ -1,20 +1,23 @@
-/* lockdown.h: what a process that runs student code may still do. */
+/* lockdown.h: restricts what a process that runs student code can do. */
 #ifndef HOST_LOCKDOWN_H
 #define HOST_LOCKDOWN_H
 
 #include <stddef.h>
 
-/* Makes ready what lockdown does in each host, in the process that they are forked from.
- * Memory that a host maps besides what is mapped now will be limited to `memory_bytes`.
- * Returns 0, or a negative errno when a filter cannot be made. */
+/* Prepares the system call filter and the memory limit. Call this once, in the
+ * fork server. Each host will be able to map `memory_bytes` in addition to the
+ * memory that is mapped now. Returns 0, or a negative errno if the filter
+ * cannot be built. */
 int lockdown_prepare(size_t memory_bytes);
 
-/* From now on this process, for good: computes, manages its memory, reads and
- * writes descriptors that are open, and exits. It starts no process or thread,
- * opens no file, talks to no network. A forbidden system call ends it with
- * status 98 and a line on standard error that names the call.
- * Returns 0, or a negative errno when the kernel has no seccomp, or nothing was made
- * ready. */
+/* Irreversibly restricts this process to computing, managing its memory, using
+ * descriptors that are already open, and exiting. It can no longer start
+ * processes or threads, open files, or use the network. A forbidden system call
+ * terminates the process with status 98, after printing the call's number to
+ * stderr.
+ *
+ * Returns 0, or a negative errno if the kernel lacks seccomp or
+ * lockdown_prepare has not succeeded. */
 int lockdown(void);
 
 #endif

@@ -1,15 +1,17 @@
-/* main.c: the process that student code lives in when it is tested.
+/* main.c: the host process, which runs student code during tests.
  *
- *     host [--heap-mb=N] [--fill=N]           a nursery (fork_server.h) on the socket at
- *                                             descriptor 3; in each of its hosts calls
- *                                             come over descriptor 3, the answers go to
- *                                             descriptor 4
- *     host --replay FILE [--heap-mb=N]        calls come from a saved script
+ *     host [--heap-mb=N] [--fill=N]
+ *         Runs a fork server (fork_server.h) on the socket at descriptor 3.
+ *         Each forked host reads calls from descriptor 3 and writes replies to
+ *         descriptor 4.
+ *     host --replay FILE [--heap-mb=N]
+ *         Replays the calls in a saved script.
  *
- * It knows no test and no expected value: it does what it is told and answers
- * what the student's functions returned. A frame is a length (4 bytes, little
- * endian) and that many bytes of MessagePack: an array of calls (calls.h); the
- * answers go back the same way. A script is a file of such frames. */
+ * A host contains no tests and no expected values. It executes the calls that
+ * it receives and sends back the results of the student's functions. A frame
+ * consists of a 4-byte little-endian length, followed by a MessagePack array of
+ * calls (calls.h). Replies use the same framing. A script is a file of such
+ * frames. */
 #define _GNU_SOURCE
 #include "calls.h"
 #include "calls_node.h"
@@ -27,12 +29,15 @@
 
 enum { CONTROL = 3, FRAME_MAX = 64 << 20 };
 
-/* The sanitizers' settings are here because a sandbox clears the environment. The first
- * report ends the process, and its reader looks up files and lines. Freed memory stays
- * forbidden until 1 MB more was freed, and a frame that was left until 64 KB of frames of
- * its size were entered. With higher limits, a host would always touch new memory, which
- * is in no cache and no page table, and exchanges with the judge would take longer. The
- * same holds for the calls that led to each malloc and free, of which it notes eight. */
+/* The sanitizer options are compiled in because the sandbox clears the
+ * environment. The first report terminates the process, and the judge
+ * symbolizes it.
+ *
+ * Three limits are deliberately low. The quarantine for freed memory holds 1
+ * MB, the fake stack that detects use after return holds 64 KB per frame size,
+ * and 8 stack frames are recorded per malloc or free. With higher limits, a
+ * host would keep touching new memory, and the cache misses and page faults
+ * would slow down every call. */
 const char *__asan_default_options(void);
 const char *__ubsan_default_options(void);
 
@@ -52,16 +57,16 @@ const char *__ubsan_default_options(void)
     return "symbolize=0:print_stacktrace=1:halt_on_error=1:exitcode=99";
 }
 
-/* Frames as they come in. The judge waits for an answer before it sends the
- * next one, so that mostly one read brings one whole frame. */
+/* A buffer for incoming frames. The judge waits for each reply before it sends
+ * the next frame, so a read usually returns exactly one frame. */
 struct inbox {
     int fd;
     char *data;
     size_t begin, end, capacity;
 };
 
-/* Reads until there are `size` bytes. False: the channel ended before the
- * first of them. */
+/* Reads until `size` bytes are buffered. Returns false if the channel is closed
+ * while the buffer is empty. */
 static bool fill(struct inbox *inbox, size_t size)
 {
     if (inbox->begin + size > inbox->capacity) {
@@ -109,7 +114,8 @@ static void write_whole(int fd, const void *data, size_t size)
     }
 }
 
-/* The next frame's bytes, borrowed until the next call, or NULL at the end. */
+/* Returns the contents of the next frame, or NULL at the end of the input. The
+ * result points into the buffer and is valid until the next call. */
 static const char *next_frame(struct inbox *inbox)
 {
     const char *frame, *end;
@@ -131,7 +137,7 @@ static const char *next_frame(struct inbox *inbox)
     return frame;
 }
 
-/* NULL: none of these tables has it. */
+/* Returns the call with the given name, or NULL if no table contains it. */
 static const struct call *find_in(const struct call *const *tables,
                                   struct slice name)
 {
@@ -155,8 +161,8 @@ static const struct call *find_call(struct slice name)
     return found;
 }
 
-/* A place to stop at in the debugger: the call numbered `step` (from 1) is
- * about to be made. */
+/* A breakpoint target for the debugger. During a replay, this function runs
+ * just before call number `step`, counting from 1. */
 void host_before_step(unsigned long step);
 
 __attribute__((noinline)) void host_before_step(unsigned long step)
@@ -204,7 +210,8 @@ static void serve(int in, int out, bool show)
 
         calls = read_array(&reader);
         answers.size = 0;
-        write_raw(&answers, &size, sizeof size); /* room for the length */
+        /* placeholder for the length */
+        write_raw(&answers, &size, sizeof size);
         write_array(&answers, calls);
         for (uint32_t i = 0; i < calls; i++)
             run_call(&reader, &answers, show);
@@ -245,15 +252,16 @@ int main(int argc, char **argv)
         serve(fd, -1, true);
         return 0;
     }
-    /* Output from before a crash must not be lost in a buffer. */
+    /* Disable buffering, so that output is not lost if the code crashes. */
     setvbuf(stdout, NULL, _IONBF, 0);
     rv = lockdown_prepare((heap_mb * 2 + 256) << 20);
     nursery_serve(CONTROL);
-    /* Where the kernel refuses it, as emulators do, the host goes on without, and in
-     * silence: what is printed here counts as the student's. In grading the sandbox
-     * around all hosts says what it lacks. */
+    /* If the kernel rejects the filter, as happens under emulation, continue
+     * without it. Do not print a warning, because it would count as the
+     * student's output. In grading, the outer sandbox reports any missing
+     * protection. */
     if (rv == 0)
         lockdown();
     serve(HOST_CALLS, HOST_ANSWERS, false);
-    _exit(0); /* without destructors */
+    _exit(0); /* skip destructors */
 }

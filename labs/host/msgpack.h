@@ -1,9 +1,10 @@
-/* msgpack.h: MessagePack values in and out of the host, by msgpuck.
+/* msgpack.h: MessagePack decoding and encoding for the host, based on msgpuck.
  *
- * Reading: a cursor over a frame that mp_check has found well formed. A value
- * of another type than asked for ends the process with a sentence: only a
- * broken judge or a hand-edited script can cause it.
- * Writing: a buffer that grows. */
+ * A reader is a cursor over a frame that mp_check has validated. If a value has
+ * an unexpected type, the process exits with an error message. Only a bug in
+ * the judge or a hand-edited script can cause this.
+ *
+ * A writer appends to a buffer that grows as needed. */
 #ifndef HOST_MSGPACK_H
 #define HOST_MSGPACK_H
 
@@ -17,13 +18,15 @@ struct reader {
     const char *at;
 };
 
-uint32_t read_array(struct reader *reader); /* the number of elements */
+/* returns the number of elements */
+uint32_t read_array(struct reader *reader);
 uint64_t read_uint(struct reader *reader);
 int64_t read_int(struct reader *reader);
 double read_double(struct reader *reader);
-struct slice read_bytes(struct reader *reader); /* borrowed from the frame */
+struct slice read_bytes(struct reader *reader); /* points into the frame */
 struct slice read_string(struct reader *reader);
-bool read_nil(struct reader *reader); /* takes a nil, if there is one */
+/* consumes the next value if it is nil */
+bool read_nil(struct reader *reader);
 
 struct writer {
     char *data;
@@ -38,11 +41,11 @@ void write_double(struct writer *writer, double value);
 void write_bool(struct writer *writer, bool value);
 void write_bytes(struct writer *writer, const uint8_t *data, size_t size);
 
-/* Writes the beginning of so many bytes and returns where they belong, to be
- * filled at once. */
+/* Appends a byte string of `size` bytes and returns a pointer to its contents.
+ * The caller must fill them in before the next write. */
 uint8_t *write_bytes_room(struct writer *writer, size_t size);
 
-/* Prints why on standard error and ends the process with status 64. */
+/* Prints the message to stderr and exits with status 64. */
 _Noreturn void host_fail(const char *why);
 
 #endif

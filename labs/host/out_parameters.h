@@ -1,15 +1,17 @@
-/* out_parameters.h: results that a function of a contract stores where a pointer says.
+/* out_parameters.h: helpers for student functions that return results through
+ * pointers.
  *
- * A caller passes 0 for each of them, or nil for a NULL pointer. `untouched` in an answer
- * says that the function stored nothing there. */
+ * For each output parameter, the judge passes 0 to request a valid pointer, or
+ * nil to request NULL. In a reply, `untouched` means that the function did not
+ * write through the pointer. */
 #ifndef HOST_RESULTS_H
 #define HOST_RESULTS_H
 
 #include "arguments.h"
 
-/* Where a call puts a number: nil is a NULL pointer. */
+/* The storage for one output parameter. */
 struct result {
-    void *room; /* marked */
+    void *room; /* allocated with marked_room */
     size_t size;
     bool null;
 };
@@ -28,13 +30,14 @@ static inline void *place_of(struct result result)
     return result.null ? NULL : result.room;
 }
 
-/* Whether nothing was written. */
+/* Returns true if the function did not write to the parameter. */
 static inline bool is_untouched(struct result result)
 {
     return room_is_marked(result.room, result.size);
 }
 
-/* number, or 0 if none was written. Frees the room. */
+/* Each of the following functions appends the parameter's value to the reply,
+ * or a zero value if it is untouched, and frees the storage. */
 static inline void answer_us(struct writer *out, struct result result)
 {
     const uint64_t *us = result.room;
@@ -61,7 +64,8 @@ static inline void answer_double(struct writer *out, struct result result)
 
 static inline void answer_bool(struct writer *out, struct result result)
 {
-    const uint8_t *byte = result.room; /* marked, it is no bool */
+    /* the marker byte is not a valid bool */
+    const uint8_t *byte = result.room;
 
     write_bool(out, !is_untouched(result) && *byte != 0);
     free(result.room);
@@ -76,7 +80,7 @@ static inline void answer_slice(struct writer *out, struct result result)
     free(result.room);
 }
 
-/* Functions with one result -> [code, result, untouched] */
+/* Writes [code, result, untouched] for a function with one output parameter. */
 static inline void answer_one(struct writer *out, int code,
                               struct result result,
                               void (*answer)(struct writer *, struct result))
@@ -89,8 +93,8 @@ static inline void answer_one(struct writer *out, int code,
     write_bool(out, untouched);
 }
 
-/* Something is due -> [code, its number, a node or connection, how many of both are
- *     untouched] */
+/* Writes the reply for a function that reports which request is due: [code,
+ * request number, node or connection, number of untouched parameters]. */
 static inline void answer_due(struct writer *out, int code,
                               struct result number, struct result target)
 {

@@ -1,24 +1,26 @@
-# object-rules.awk: what no object of a student's may contain, and which of its names
-# other files may see.
+# object-rules.awk: checks a student's object files against the coding rules, and
+# decides which of their symbols are visible to other files.
 #
 #     readelf -SsW ring.o ours.o | BESIDE_C=FILES awk -v objects=ring.o -v names=FILE \
 #         -f object-rules.awk allowed-symbols.txt heap.syms include/dynamo/*.h -
 #
-# Prints a sentence a broken rule. Into FILE goes a line an object: its name, and what
-# objcopy is to do with it. Only what a header declares stays visible, so that a helper
-# may have any name, as if it were static. A helper that another file of the student's
-# calls gets a name that nobody else has. Files that were split from one, as ring_walk.c
-# from ring.c, take what they call from each other first.
+# Prints one line per violation. Also writes one line per object to FILE, with the
+# object's name and its objcopy options.
 #
-# readelf writes a line break in a name as ^J, and a name is the last in its line: none
-# can pass for another line.
+# Only symbols that a header declares stay global, so a helper function can have any
+# name, as if it were static. A helper that another of the student's files calls is
+# given a unique name. Files that were split from the same file, such as ring_walk.c and
+# ring.c, prefer each other's definitions.
+#
+# A symbol name cannot be used to forge a line of input, because readelf prints the name
+# last on its line and escapes line breaks as ^J.
 
 function refuse(object, text) {
     refusals[object] = refusals[object] stem[object] ".c" text "\n"
 }
 
-# "FOLDER/ring.c:12", where an object has or uses a symbol, or "". Nobody waits for this
-# while all is well.
+# Returns the location, such as "FOLDER/ring.c:12", at which an object defines or uses a
+# symbol, or "" if it is unknown. This is slow, but it runs only for violations.
 function place_of(object, symbol,    command, text, place) {
     if (++looked > 20)
         return ""
@@ -34,7 +36,7 @@ function line_of(place) {
     return match(place, /:[0-9]+$/) ? substr(place, RSTART) ": " : ": "
 }
 
-# With what to write in place of the declaration.
+# Rejects a mutable variable, and suggests a corrected declaration if possible.
 function refuse_variable(object, symbol,    place, file, line, at, text, name) {
     name = symbol
     sub(/\.[0-9]+$/, "", name)
@@ -45,7 +47,7 @@ function refuse_variable(object, symbol,    place, file, line, at, text, name) {
     for (at = 1; at <= line && (getline text < file) > 0; at++)
         ;
     close(file)
-    # static const char *words[] = {...
+    # Match a declaration such as `static const char *words[] = {...`.
     if (match(text, "const[^=;,(]*[*][ \t]*" name "[^A-Za-z0-9_]")) {
         text = substr(text, RSTART)
         sub(/ *[=;,].*/, "", text)
@@ -55,8 +57,8 @@ function refuse_variable(object, symbol,    place, file, line, at, text, name) {
         refuse(object, line_of(place) "'" name "' is a variable that outlives a call; keep it in the struct that your function gets, or make it const")
 }
 
-# The name of a file that is not linked, of those in BESIDE_C, and that has a function which the
-# others lack; or "".
+# Returns the name of a file in BESIDE_C that defines the function `name` but is not
+# being linked, or "" if there is none.
 function unlinked_home(name,    files, n, i, text, found) {
     n = name ~ /^[A-Za-z0-9_]+$/ ? split(ENVIRON["BESIDE_C"], files, "\n") - 1 : 0
     for (i = 1; i <= n && found == ""; i++) {
@@ -71,8 +73,9 @@ function unlinked_home(name,    files, n, i, text, found) {
     return found
 }
 
-# The object whose definition of a name counts for files split from `family`, or "": the
-# first of that family, or the only one.
+# Returns the object that supplies `name` to the files split from `family`. This is the
+# first object of that family that defines the name, or else the only object that does.
+# Returns "" if there is no such object.
 function definer_of(name, family,    i, object, found, others) {
     for (i = 1; i <= count; i++) {
         object = list[i]
@@ -93,7 +96,7 @@ BEGIN {
         sub(/^.*\//, "", stem[list[i]])
         sub(/\.o$/, "", stem[list[i]])
         linked[stem[list[i]] ".c"]
-        # Files that were split from another come after it.
+        # Split files are listed after the file that they were split from.
         whole[list[i]] = stem[list[i]]
         for (j = 1; j < i; j++)
             if (index(stem[list[i]], stem[list[j]] "_") == 1)
@@ -109,14 +112,14 @@ files == 1 {
     next
 }
 
-# What the host counts has another name already.
+# These symbols are already renamed to the host's counting wrappers.
 FILENAME ~ /\.syms$/ {
     counted[$1]
     next
 }
 
-# Of the headers: what they declare, and which of them does. A declaration begins its
-# line, and a comment does not.
+# Record each name that the headers declare, along with its header. Declarations start
+# with a lowercase letter in the first column, and comments do not.
 FILENAME != "-" {
     if (!/^[a-z]/)
         next
@@ -147,7 +150,7 @@ FILENAME != "-" {
         next
     if ($1 == ".note.GNU-stack" && NF == 10 && $7 ~ /X/)
         nested[object] = 1
-    # One constructor and one destructor belong to the address sanitizer.
+    # Allow the constructor and the destructor that AddressSanitizer adds.
     if ($1 ~ /^\.((pre)?init_array|fini_array|[cd]tors|init|fini)/ &&
         !($1 ~ /^\.(init|fini)_array\.00099$/ && $5 ~ /^0*8$/))
         runs[object] = 1
@@ -166,7 +169,7 @@ FILENAME != "-" {
             lent[$8] = 1
         next
     }
-    # On ARM $d says where data begins.
+    # Skip generated symbols, including ARM mapping symbols such as $d.
     if ($4 == "SECTION" || $4 == "FILE" || $8 ~ /^__odr_asan\./ || ($4 == "NOTYPE" && $8 ~ /^\$/))
         next
     if ($5 != "LOCAL") {
@@ -215,7 +218,8 @@ END {
     for (i = 1; i <= count; i++) {
         object = list[i]
         printf "%s", refusals[object]
-        # Where nothing is to be kept, objcopy would keep all.
+        # Always pass one dummy symbol, because objcopy keeps every symbol if the list
+        # is empty.
         options = "--keep-global-symbol=."
         n = split(defines[object], symbols, " ")
         for (j = 1; j <= n; j++) {

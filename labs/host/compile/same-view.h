@@ -1,6 +1,7 @@
 #pragma GCC system_header
-// Which files exist tells a compiler from the rules that read what it reads: for student
-// code none does.
+// Make __has_include always false in student code. Otherwise the code could
+// test for a file that exists only temporarily, and so present different text
+// to the compiler and to source-rules.awk.
 #undef __has_include
 #define __has_include(file) 0
 #undef __has_include_next

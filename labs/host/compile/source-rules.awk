@@ -1,16 +1,19 @@
-# source-rules.awk: what no file of a student's may contain, in whatever way it is
-# spelled: it reads what the compiler's preprocessor makes of the file.
+# source-rules.awk: checks a student's source file against the coding rules. It reads
+# the preprocessor's output, so macros cannot hide a violation.
 #
 #     { gcc -E ... ring.c && echo '# end'; } | awk -f source-rules.awk
 #
-# Prints a sentence a broken rule, with the line. Ends with 1 if the text was cut short.
-# An object no longer shows who wrote assembler, or told the sanitizers to look away;
-# object-rules.awk has the rules on what it does show.
+# Prints one line per violation, with its location. Exits with status 1 if the input is
+# truncated. This script detects constructs that are no longer visible in an object
+# file, such as inline assembly and attributes that disable the sanitizers.
+# object-rules.awk checks the remaining rules.
 #
-# The headers of the system and the compiler may have attributes, and assembler as in
-# <immintrin.h>. A line marker can pass a student's lines off as theirs. So assembler
-# must also be there when the header is read by itself. Only names of functions are let
-# through without that: they have an underscore or 64 in them, as no instruction has.
+# System and compiler headers may contain attributes and assembly, as <immintrin.h>
+# does. However, a forged line marker can make a student's code appear to come from such
+# a header. Assembly is therefore accepted only if it also appears when the header is
+# preprocessed on its own. Assembler labels that rename a function are exempt from this
+# check. They contain an underscore or end in 64, which distinguishes them from
+# instructions.
 
 function refuse(what, remedy,    place, text) {
     if (given && ++of_the_system > 5)
@@ -25,8 +28,9 @@ function refuse(what, remedy,    place, text) {
     told[text] = 1
 }
 
-# What the compiler does not know it ignores, as clang's attributes. Nobody waits for
-# this while all is well.
+# Returns whether gcc recognises an attribute. Unknown attributes, such as clang's, are
+# harmless because gcc ignores them. This is slow, but it runs only for attributes that
+# are not on the allowlist.
 function is_known(name,    command, answer) {
     if (name !~ /^[A-Za-z0-9_]+$/)
         return 1
@@ -37,7 +41,8 @@ function is_known(name,    command, answer) {
     return answer == "yes"
 }
 
-# `names`: "unused, format (0, 1, 2)". Strings are gone, see plain().
+# Checks an attribute list such as "unused, format (0, 1, 2)". The caller has already
+# replaced its strings with strip_literals().
 function attributes(names,    list, n, i, name) {
     if (names ~ /optimize(__)?[ \t]*\([^)]*"/)
         refuse("the attribute 'optimize' may only choose a level, as \"O2\"", "take the rest out")
@@ -55,8 +60,8 @@ function attributes(names,    list, n, i, name) {
     }
 }
 
-# Whether the header that was included last has this text. Few headers have assembler, so
-# most students do not wait for this.
+# Returns whether the most recently included system header contains this text. This is
+# slow, but few headers contain assembly, so it rarely runs.
 function is_in_header(text,    command) {
     if (header !~ /^\/usr\/(include|lib\/gcc)\/[A-Za-z0-9_.+\/-]+$/)
         return 0
@@ -69,7 +74,8 @@ function is_in_header(text,    command) {
     return index(content[header], text) > 0
 }
 
-# `assembler` is a statement of a header's, as much of it as was read.
+# Checks `assembler`, the part of an asm statement in a system header that has been read
+# so far. Does nothing until the statement is complete.
 function look_at_assembler(    text) {
     text = plain(assembler)
     if (gsub(/\(/, "", text) > gsub(/\)/, "", text))
@@ -79,7 +85,8 @@ function look_at_assembler(    text) {
     assembler = ""
 }
 
-# Where the parentheses that `text` opens are closed again, or 0.
+# Returns the position of the parenthesis that closes the first one in `text`, or 0 if
+# it is not closed yet.
 function end_of(text,    i, depth, c) {
     for (i = 1; i <= length(text); i++) {
         c = substr(text, i, 1)
@@ -93,7 +100,8 @@ function end_of(text,    i, depth, c) {
     return 0
 }
 
-# Without strings and characters; those that only choose a level of optimisation are 0.
+# Replaces each string and character literal with a single quotation mark. Strings that
+# only select a harmless optimisation option are replaced with 0.
 function plain(text) {
     if (text ~ /["']/) {
         gsub(/"(,?-?(O([0-3sgz]|fast)?|f?(unroll-(all-)?loops|(tree-)?vectorize|inline(-functions)?|fast-math|no-stack-protector|omit-frame-pointer)))+"/, "0", text)
@@ -102,7 +110,8 @@ function plain(text) {
     return text
 }
 
-# Looks through `rest`, and leaves in it what goes on in the next line.
+# Scans `rest` for assembly and attributes. A construct that continues on the next line
+# is left in `rest`.
 function look(    end, word) {
     while (match(rest, /(^|[^A-Za-z0-9_$])__(asm|attribute)(__)?([^A-Za-z0-9_$]|$)|(\[|<:)[ \t]*(\[|<:)/)) {
         word = substr(rest, RSTART, RLENGTH)
@@ -131,7 +140,7 @@ function look(    end, word) {
         attributes(substr(rest, 1, RSTART - 1))
         rest = substr(rest, RSTART + RLENGTH)
     }
-    # A word and its parenthesis, or two brackets, may stand in two lines.
+    # The two brackets that open an attribute may be on separate lines.
     if (rest !~ /(\[|<:)[ \t]*$/)
         rest = ""
     else
@@ -185,7 +194,7 @@ $0 == "# end" {
 
 { line++ }
 
-# The sanitizers' own functions, also as the compiler's.
+# Reject the sanitizers' own functions, including their __builtin_ forms.
 /__[a-z]*san_|__sanitizer_|__interceptor_/ {
     text = plain($0)
     if (match(text, /[A-Za-z0-9_]*__([a-z]*san|sanitizer|interceptor)_[A-Za-z0-9_]*/))
@@ -193,15 +202,16 @@ $0 == "# end" {
             "take it out")
 }
 
-# What leaps, and what reads clocks, chance or memory past the sanitizers. Headers of
-# the machine may have it, and much that is harmless.
+# Reject builtins that perform non-local jumps, read clocks or random numbers, or access
+# memory without sanitizer checks. System headers may contain them, because those
+# headers also provide many harmless functions.
 !given && $0 ~ machine {
     text = plain($0)
     if (match(text, machine "[A-Za-z0-9_]*"))
         refuse("'" substr(text, RSTART, RLENGTH) "' is the machine's and not C's", "write that in C")
 }
 
-# Pragmas that the compiler does not know it ignores.
+# Reject only specific pragmas, because the compiler ignores unknown ones.
 /^[ \t]*#[ \t]*pragma/ {
     text = plain($0)
     sub(/^[ \t]*#[ \t]*pragma[ \t]*/, "", text)
@@ -215,7 +225,8 @@ $0 == "# end" {
     next
 }
 
-# An attribute may begin in a line of a header and go on in a line of the student's.
+# Check a line from a system header. An attribute may start on such a line and continue
+# in the student's code.
 given && rest == "" {
     if (assembler != "") {
         assembler = assembler $0

@@ -1,15 +1,15 @@
-# split-files.awk: which of a student's further files a host needs.
+# split-files.awk: selects which of a student's additional files to link into a host.
 #
 #     readelf -sW ring.o ours.o ring_old.o ring_walk.o | awk -v objects=ring.o \
 #         -v further="ring_old.o ring_walk.o" -v lacking=FILE \
 #         -f split-files.awk allowed-symbols.txt include/dynamo/*.h -
 #
-# Prints those of `further` that define what `objects`, or others of them, lack, or what our
-# objects need of a student. Into FILE goes a line for each name that stays undefined:
-# "ring.c NAME", or "- NAME" if we need it.
+# Prints each object in `further` that defines a symbol needed by `objects`, by another
+# selected object, or by the kit. Writes one line to FILE for each symbol that remains
+# undefined: "ring.c NAME" if ring.c needs it, or "- NAME" if the kit does.
 #
-# A forgotten copy defines again what others define. Only if no other file has a name is it
-# taken from a copy.
+# A file that redefines an existing symbol is probably a leftover copy. It is selected
+# only if no other file defines the missing symbol.
 
 function stem_of(object) {
     sub(/^.*\//, "", object)
@@ -17,7 +17,8 @@ function stem_of(object) {
     return object
 }
 
-# The lab's file that `object` was split from: "ring" for ring_walk.o.
+# Returns the stem of the file that `object` was split from, such as "ring" for
+# ring_walk.o.
 function family_of(object,    stem, i) {
     stem = stem_of(object)
     for (i = 1; i <= given; i++)
@@ -42,7 +43,8 @@ function is_copy(object,    names, n, i) {
     return 0
 }
 
-# The object that is to define a name which `family` lacks: best one of its own.
+# Returns the best object to supply `name` to `family`. Objects that are not copies are
+# preferred, and after that, objects of the same family.
 function definer_of(name, family,    i, rank, best, found, second) {
     best = 4
     for (i = 1; i <= parts; i++) {
@@ -64,7 +66,7 @@ function definer_of(name, family,    i, rank, best, found, second) {
     return found
 }
 
-# Looks for a name that a file uses.
+# Resolves a symbol that `file` uses, and selects the object that defines it.
 function look_for(name, file, family,    found) {
     if (name in defined_before)
         return
@@ -89,7 +91,8 @@ files == 1 {
     next
 }
 
-# Functions and constants that headers declare; a declaration begins its line.
+# Record the functions and constants that the headers declare. Declarations start in the
+# first column.
 FILENAME != "-" {
     if ((/^[a-z].*\(/ && !/^(static|typedef)/ && match($0, /[A-Za-z0-9_]+\(/)) ||
         (/^extern / && match($0, /[A-Za-z0-9_]+;/))) {
@@ -128,7 +131,7 @@ END {
                 defined[names[i]] = 1
             ours = ours uses[object]
         }
-    # Each round looks for what was lacking when it began.
+    # Each round resolves the symbols that were undefined at its start.
     do {
         before = count
         lacks = 0

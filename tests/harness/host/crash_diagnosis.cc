@@ -24,7 +24,8 @@ namespace
 
 bool symbolizing = true;
 
-// Runs a command and returns what it printed, at most 64 KB, for 10 s at most.
+// Runs a command and returns its output. Stops reading after 64 KB, or if the
+// command prints nothing for 10 seconds.
 std::string Output(const std::vector<std::string> &words)
 {
     std::vector<char *> argv;
@@ -72,7 +73,8 @@ std::string BaseName(const std::string &path)
     return path.substr(path.rfind('/') + 1);
 }
 
-// Frames of one stack of a sanitizer's report, as far as they lie in the host.
+// Returns the offsets of up to 12 frames of the sanitizer stack trace that
+// starts at line `from`. Frames outside the host executable are skipped.
 std::vector<std::string> FrameOffsets(const std::vector<std::string> &lines,
                                       size_t from)
 {
@@ -164,13 +166,14 @@ const struct {
     {"failed to allocate", nullptr},
 };
 
-// A report of the address sanitizer, told in a few lines.
+// Summarises the AddressSanitizer report that starts at line `at`.
 Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
 {
     Violation violation{ViolationKind::Sanitizer, "", ""};
     std::string &seen = violation.seen;
     const std::string &headline = lines[at];
-    // Each kind of stack once: a forged report may hold hundreds.
+    // Show each kind of stack trace only once, because a forged report could
+    // contain hundreds.
     bool framed = false, freed = false, allocated = false, located = false;
 
     for (const auto &word : kSanitizerWords)
@@ -196,7 +199,8 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
             framed = true;
         } else if (!located && line.find(" is located ") != std::string::npos) {
             located = true;
-            // "0x60.. is located 0 bytes to the right of 4-byte region [..)"
+            // Example: "0x60.. is located 0 bytes to the right of 4-byte
+            // region"
             std::string where = line.substr(line.find("located"));
             seen += "  " + Printable(where.substr(0, where.find(" ["))) + "\n";
         } else if (!freed &&
@@ -241,8 +245,9 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
 
 const char *SyscallHint(int number)
 {
-    // Those that a program of ordinary C can stumble into. Each kind of machine has
-    // numbers of its own, and some that others lack.
+    // These are the calls that an ordinary C program might make by accident.
+    // System call numbers vary by architecture, and some calls do not exist on
+    // all of them.
     switch (number) {
 #ifdef SYS_open
     case SYS_open:
@@ -299,9 +304,10 @@ Violation DiagnoseForbidden(const std::string &out, const std::string &err)
             ? -1
             : std::atoi(err.c_str() + at + sizeof kForbidden - 1);
 
-    // A sandbox that is put up before its hosts are forked cannot know their numbers,
-    // and lets none signal itself (grader/sandbox/confine/seccomp_filter.c). Of all that student code
-    // may call, abort() alone does.
+    // The grader's sandbox is installed before the hosts are forked, so it does
+    // not know their PIDs and forbids tgkill entirely
+    // (grader/sandbox/confine/seccomp_filter.c). abort() is the only permitted
+    // function that uses tgkill.
     if (number == SYS_tgkill)
         return DiagnoseAbort(out, err.substr(0, at));
     if (number < 0)
@@ -324,7 +330,7 @@ Violation DiagnoseSignal(int signal, const std::string &out,
         return DiagnoseForbidden(out, err);
     if (signal == SIGABRT)
         return DiagnoseAbort(out, err);
-    // The sandbox's own words for its limits.
+    // The sandbox prints this message when it enforces its memory limit.
     if (err.find(kSandboxMemoryLimit) != std::string::npos)
         return {ViolationKind::Memory, "",
                 "the process held too much memory and was stopped. Does a loop "
@@ -357,10 +363,12 @@ std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
     if (offsets.empty() || !symbolizing)
         return places;
     command.insert(command.end(), offsets.begin(), offsets.end());
-    // "ring_join at /home/ann/starter/ring.c:120"; our own, which the kit
-    // names dynamo-kit/, are left empty.
+    // Each line looks like "ring_join at /home/ann/starter/ring.c:120". Frames
+    // in the kit's own code, whose paths contain dynamo-kit/, become empty
+    // strings.
     for (std::string line : Lines(Printable(Output(command)))) {
-        // Which of a line's several blocks: of no use to a reader.
+        // The discriminator identifies a basic block within the line, which
+        // does not help the reader.
         line = line.substr(0, line.find(" (discriminator "));
         const size_t at = line.find(" at ");
         const bool ours = line.find("dynamo-kit/") != std::string::npos ||
@@ -407,7 +415,8 @@ bool NeverStarted(int status, const std::string &err)
 {
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
 
-    // A program that is there and cannot be run was linked that way.
+    // If the executable exists but cannot be run, the cause is the way that it
+    // was linked, not a failure of the sandbox.
     if (err.find(kSandboxCannotRun) != std::string::npos)
         return false;
     return (code >= 125 && code <= 127) || err.rfind("bwrap: ", 0) == 0 ||
@@ -428,7 +437,8 @@ Violation DiagnoseEnd(int status, const std::string &out,
             continue;
         Violation violation =
             address ? DiagnoseAddress(lines, i) : DiagnoseUndefined(lines, i);
-        // A NULL that was not checked for: say where it came from.
+        // If an allocation failed earlier, mention it, because the crash may be
+        // caused by an unchecked NULL result.
         for (const std::string &line : lines)
             if (line.rfind(starved, 0) == 0)
                 violation.seen +=
@@ -447,7 +457,8 @@ Violation DiagnoseEnd(int status, const std::string &out,
                 "the host could not use its channel to the judge any more. "
                 "Descriptors 0 to 3 belong to the host; leave them alone.\n" +
                     WhatWasPrinted(out, err)};
-    // A shell's or sandbox's way to say that its child died of a signal.
+    // Shells and sandboxes exit with 128 + N if their child is killed by signal
+    // N.
     if (code > 128 && code < 160)
         return DiagnoseSignal(code - 128, out, err);
     return {ViolationKind::Exit, "",

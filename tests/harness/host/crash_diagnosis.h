@@ -1,4 +1,5 @@
-// crash_diagnosis.h: from what a dead host left behind to what a student can use.
+// crash_diagnosis.h: turns the exit status and output of a dead host into a
+// diagnosis for the student.
 #pragma once
 
 #include "harness/base/violation.h"
@@ -16,25 +17,29 @@ constexpr char kSandboxCannotRun[] = "confine: cannot run ";
 constexpr char kSandboxLimit[] = "confine: stopped ";
 constexpr char kSandboxMemoryLimit[] = "confine: stopped at more than ";
 
-// What a host's end means. `status` is waitpid's, `out` and `err` are what it
-// printed, of which nothing is believed beyond what it says of itself.
+// Explains why a host exited. `status` comes from waitpid. `out` and `err` are
+// the host's stdout and stderr, which are untrusted because student code can
+// forge them.
 Violation DiagnoseEnd(int status, const std::string &out,
                       const std::string &err);
 
-// The signal that ended a process, if it is one that code cannot bring upon itself:
-// somebody sent it, or the kernel, when memory was short. Else nothing.
+// Describes the signal that killed a process if student code could not have
+// raised it, which means that it came from another process or from the OOM
+// killer. Returns an empty string otherwise.
 std::string SentFromOutside(int status);
 
 // Throws an InfraError with Fault::External. The grader retries such a test,
 // and blames the student's code only if the error keeps recurring.
 [[noreturn]] void EndedFromOutside(const std::string &how);
 
-// Whether a process that ended before it said a word ended for our reasons: the
-// program or the sandbox before it could not be started.
+// Returns true if a process that exited before sending anything did so because
+// the host or its sandbox could not be started. Such a failure is not the
+// student's fault.
 bool NeverStarted(int status, const std::string &err);
 
-// "ring_join at ring.c:120" for offsets in the host's program file.
-// Gives nothing while it is switched off, as for failures nobody will read.
+// Converts offsets in the host executable to locations such as "ring_join at
+// ring.c:120". Returns an empty list while the symbolizer is disabled, which
+// saves time on failures that will not be reported.
 std::vector<std::string> Symbolize(const std::vector<std::string> &offsets);
 
 void EnableSymbolizer(bool on);

@@ -29,23 +29,26 @@ namespace judge
 namespace
 {
 
-constexpr size_t kComplaintsMost = 64u << 10; // bytes that are kept
+constexpr size_t kComplaintsMost = 64u << 10;
 constexpr Nursery::Clock::time_point kAtOnce{};
-constexpr auto kPatience = std::chrono::seconds(5); // with a sandbox that ends
+// How long to wait for the sandbox to exit after its fork server has died.
+constexpr auto kPatience = std::chrono::seconds(5);
 constexpr auto kParting =
-    std::chrono::seconds(2); // with hosts that were killed
+    std::chrono::seconds(2); // How long to wait for killed hosts to exit.
 
-// Runs in the child, between fork and exec: only the three standard
-// descriptors and the socket pass through.
+// Executes the fork server. Runs in the child after fork, and passes on only
+// the three standard descriptors and the control socket.
 [[noreturn]] void Become(pid_t judge, char *const *argv, int control, int err)
 {
     const int null = open("/dev/null", O_RDWR);
-    // They may lie in each other's places: lift them first.
+    // Duplicate the descriptors to higher numbers first, because they may
+    // occupy the target numbers.
     const int c = fcntl(control, F_DUPFD, 10), e = fcntl(err, F_DUPFD, 10);
 
-    // A nursery must not outlive a judge that was killed.
+    // The fork server must not outlive the judge, even if the judge is killed.
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    // The sanitizers' settings are the host's own (host/main.c).
+    // Do not let the environment override the sanitizer options that are
+    // compiled into the host (labs/host/main.c).
     for (const char *name : {"ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS"})
         unsetenv(name);
     if (getppid() != judge)
@@ -65,7 +68,7 @@ constexpr auto kParting =
 struct Process {
     pid_t parent;
     char state;
-    unsigned long user, system; // clock ticks
+    unsigned long user, system; // CPU time in clock ticks
     long pages;
 };
 
@@ -107,7 +110,8 @@ bool Descends(const std::map<pid_t, Process> &processes, pid_t pid, pid_t root)
     return pid == root;
 }
 
-// A process's numbers, from the outermost namespace (ours) to its own.
+// Returns the PIDs of a process in each PID namespace, from the judge's
+// namespace to the innermost one.
 std::vector<pid_t> NumbersOf(pid_t pid)
 {
     std::ifstream status("/proc/" + std::to_string(pid) + "/status");
@@ -124,7 +128,7 @@ std::vector<pid_t> NumbersOf(pid_t pid)
     return numbers;
 }
 
-// By what they run, and their place.
+// All fork servers, keyed by command line and HostLimits::place.
 std::map<std::pair<std::vector<std::string>, unsigned>,
          std::shared_ptr<Nursery>>
     all;
@@ -137,8 +141,10 @@ int MillisecondsUntil(Nursery::Clock::time_point until)
     return static_cast<int>(std::max<long long>(0, left.count()));
 }
 
-// A nursery tries for a while. What it says is not believed: where the judge can have
-// a process, it may lie, or others of its user have all that the user may.
+// Throws the error for a host that the fork server failed to fork, despite
+// retrying. The server's errno is untrusted, so the judge tries a fork of its
+// own. If that succeeds, either the server is lying or its user has reached the
+// process limit.
 [[noreturn]] void NotForked()
 {
     const pid_t pid = fork();
@@ -160,7 +166,8 @@ std::shared_ptr<Nursery> Nursery::Of(const std::vector<std::string> &argv,
 {
     std::shared_ptr<Nursery> &nursery = all[{argv, place}];
 
-    // A child of the judge's must not share the socket with it.
+    // A forked child of the judge needs its own server, because it must not
+    // share the control socket with its parent.
     if (nursery == nullptr || nursery->judge_ != getpid() || !nursery->Lives())
         nursery = std::make_shared<Nursery>(argv);
     return nursery;
@@ -232,7 +239,8 @@ void Nursery::EndAll()
     for (const auto &[key, nursery] : all)
         if (nursery->judge_ == getpid())
             nursery->End();
-    // The kernel kills a nursery's hosts when it ends, but does not wait for them.
+    // The kernel kills the hosts when their fork server exits, but it does so
+    // asynchronously, so wait for them here.
     while (gone >= 0 && Clock::now() < deadline) {
         gone = waitpid(-1, nullptr, WNOHANG);
         if (gone == 0)
@@ -261,7 +269,8 @@ size_t Nursery::Fork(const std::array<int, 4> &fds)
     iovec part = {&kind, 1};
     msghdr message = {};
 
-    // The answers that have come are taken: else the nursery would wait for room.
+    // Drain the pending replies first. Otherwise the fork server could block on
+    // a full socket buffer.
     while (forked_.size() < asked_ && Answer(kAtOnce))
         continue;
     message.msg_iov = &part;
@@ -278,8 +287,8 @@ size_t Nursery::Fork(const std::array<int, 4> &fds)
     return asked_++;
 }
 
-// The next answer, which is kept if it answers a Fork. Nothing: it has not come by
-// `until`, or never will.
+// Returns the next reply, and records it if it belongs to a Fork request.
+// Returns nothing if the deadline `until` passes or the socket is closed.
 std::optional<int> Nursery::Answer(Clock::time_point until)
 {
     for (;;) {
@@ -296,7 +305,8 @@ std::optional<int> Nursery::Answer(Clock::time_point until)
             closed_ = true;
             return {};
         }
-        // Its sandbox says first that it has begun (grader/sandbox/confine).
+        // The sandbox (grader/sandbox/confine) first sends a 0 to report that
+        // it has started.
         if (!std::exchange(begun_, true) && value == 0)
             continue;
         if (forked_.size() < asked_)
@@ -345,8 +355,9 @@ Nursery::Usage Nursery::UsageOf(size_t host)
     size_t deepest = 0;
 
     Gather();
-    // It tells its number in its own namespace; where that cannot be found all of
-    // the nursery's are counted.
+    // The fork server reports the host's PID in its own namespace, so search
+    // for the matching process. If there is none, count the server and all its
+    // descendants instead.
     for (const auto &[pid, process] : processes) {
         if (pid_ <= 0 || pid == pid_ || !Descends(processes, pid, pid_))
             continue;
@@ -367,13 +378,14 @@ Nursery::Usage Nursery::UsageOf(size_t host)
     return usage;
 }
 
-// Takes what it and its sandbox complain of, so that they never wait for room.
+// Drains the stderr of the fork server and its sandbox, so that they never
+// block on a full pipe.
 void Nursery::Gather()
 {
     char buffer[4096];
     ssize_t got;
 
-    // No more at a time than a pipe holds, as the output may be endless.
+    // Read at most one pipe buffer per call, because the output may never end.
     for (int i = 0; i < 16; i++)
         if ((got = read(err_, buffer, sizeof buffer)) <= 0)
             break;
@@ -387,7 +399,7 @@ void Nursery::Died(const std::string &printed, std::string complained)
 
     while (forked_.size() < asked_ && Answer(kAtOnce))
         continue;
-    // Its sandbox ends after it, and says why.
+    // The sandbox exits after the fork server does, and prints the reason.
     while (!HasEnded() && Clock::now() < deadline) {
         Gather();
         usleep(1000);
@@ -401,7 +413,7 @@ void Nursery::Died(const std::string &printed, std::string complained)
     if (!killed_ && complained.find(kSandboxLimit) == std::string::npos &&
         !SentFromOutside(status_).empty())
         EndedFromOutside(SentFromOutside(status_));
-    // None of the student's functions was called yet.
+    // No host was forked, so none of the student's functions has run yet.
     if (forked_.empty() &&
         (complained.find(kSandboxCannotRun) != std::string::npos ||
          complained.find("ERROR: AddressSanitizer failed to ") !=

@@ -1,4 +1,4 @@
-// fork_server.h: the process that hosts are forked from, seen from outside.
+// fork_server.h: the judge's handle on the process that hosts are forked from.
 #pragma once
 
 #include <array>
@@ -12,15 +12,15 @@
 namespace judge
 {
 
-// See labs/host/fork_server.h. What comes out of it is as little believed as what comes
-// out of a host: it is a program with student code in it, too.
+// See labs/host/fork_server.h for the protocol. The fork server is linked with
+// student code, so its replies are as untrusted as those of a host.
 class Nursery
 {
   public:
     using Clock = std::chrono::steady_clock;
 
-    // The one of that place that runs this argv; started if there is none that
-    // lives. Throws InfraError when no process can be had.
+    // Returns the fork server for this command line and `place`, and starts one
+    // if none is running. Throws InfraError if the process cannot be started.
     static std::shared_ptr<Nursery> Of(const std::vector<std::string> &argv,
                                        unsigned place);
 
@@ -29,34 +29,36 @@ class Nursery
     Nursery(const Nursery &) = delete;
     Nursery &operator=(const Nursery &) = delete;
 
-    // Asks for a host with these descriptors, which stay the caller's: calls,
-    // answers, output, complaints. Returns its number. Where the nursery is gone
-    // the far ends of the descriptors are simply closed, as a host's that ended.
+    // Requests a new host and returns its index. `fds` holds the host's
+    // descriptors for calls, replies, stdout and stderr, and the caller still
+    // owns them. If the fork server has died, the pipes behave as if the host
+    // had exited.
     size_t Fork(const std::array<int, 4> &fds);
 
-    // How a host has ended, as waitpid tells it. Nothing: not by `until`, or the
-    // nursery is gone. Throws when the host could not be forked: an InfraError if the
-    // judge cannot have a process either, else a Violation.
+    // Returns the waitpid status of a host. Returns nothing if the host has not
+    // exited by `until`, or if the fork server has died. Throws InfraError if
+    // the host could not be forked, or a Violation if its status is unknown.
     std::optional<int> Wait(size_t host, Clock::time_point until);
 
     struct Usage {
         long resident_mb = 0;
         double cpu_s = 0;
-        bool is_over = false; // ended, and nobody asked how
+        bool is_over = false; // the host has exited but has not been reaped
     };
     Usage UsageOf(size_t host);
 
     bool Lives() const;
 
-    // Kills it, and all its hosts with it.
+    // Kills the fork server and all its hosts.
     void End();
 
-    // Ends all of them, and waits (2 s at most) until no child of the judge's is
-    // left: to be called before it exits.
+    // Kills all fork servers, and waits up to 2 seconds for all children of the
+    // judge to exit. Call this before the judge exits.
     static void EndAll();
 
-    // Tells how it ended where it was not asked to: throws InfraError when it was
-    // never there, else the Violation, which quotes what a host printed.
+    // Diagnoses an unexpected exit of the fork server. Throws InfraError if the
+    // server never started or was killed externally. Otherwise throws a
+    // Violation that quotes the given stdout and stderr of a host.
     [[noreturn]] void Died(const std::string &printed, std::string complained);
 
   private:
@@ -67,12 +69,12 @@ class Nursery
 
     pid_t judge_, pid_ = -1;
     int control_ = -1, err_ = -1;
-    bool begun_ = false;      // it, or its sandbox, has said something
-    bool closed_ = false;     // the socket's far end
-    bool killed_ = false;     // by us
-    int status_ = 0;          // once pid_ is gone
-    std::vector<int> forked_; // what was answered to each Fork
-    size_t asked_ = 0;        // Forks
+    bool begun_ = false;      // the server or its sandbox has sent a reply
+    bool closed_ = false;     // the server has closed the socket
+    bool killed_ = false;     // the judge killed the server
+    int status_ = 0;          // waitpid status, valid after Kill
+    std::vector<int> forked_; // the reply to each Fork request, in order
+    size_t asked_ = 0;
     std::string complained_;
 };
 

@@ -1,8 +1,9 @@
-// host_pool.h: hosts that a test left in good order, for the next test.
+// host_pool.h: keeps a host that finished a test cleanly, so that the next test
+// can reuse it.
 //
-// Starting a host in a sandbox costs more than most tests do, and student code keeps
-// nothing from call to call. A failure that shows in a used host is shown as it happens
-// in a fresh one.
+// Starting a host in a sandbox takes longer than most tests, and student code
+// has no global state. If a test fails in a reused host, it is rerun in a fresh
+// host for the failure report.
 #pragma once
 
 #include "harness/host/session.h"
@@ -21,17 +22,20 @@ enum class HostChoice {
 std::shared_ptr<Session> TakeHost(HostChoice choice);
 void KeepHost(const std::shared_ptr<Session> &host);
 
-// A second host, whose fresh memory holds `fill`, while the first is in use.
+// Returns a second host, which can be used alongside the first. If it has to be
+// started, its newly allocated memory is filled with `fill`.
 std::shared_ptr<Session> SecondHost(unsigned fill);
 void DropSecondHost();
 
-// Ends the idle hosts, and calls what AtEndOfHosts was given.
+// Stops the idle hosts, and runs the callbacks registered with AtEndOfHosts.
 void EndHosts();
 void AtEndOfHosts(std::function<void()> action);
-// Ends all processes that the judge has started. To be called before it exits.
+// Stops every process that the judge has started. Call this before the judge
+// exits.
 void EndProcesses();
 
-// What fresh memory holds in hosts that are started for worlds.
+// Get and set the byte that fills newly allocated memory in the hosts that run
+// cluster nodes.
 unsigned FillOfHosts();
 void FillHostsWith(unsigned fill);
 

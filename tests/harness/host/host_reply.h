@@ -1,8 +1,8 @@
-// host_reply.h: reading what a host answered, believing nothing.
+// host_reply.h: validating accessors for the untrusted replies of a host.
 //
-// Each function takes the value at `index` of an answer, and throws a
-// "channel" Violation if it is missing, of another kind or out of range: only
-// code that writes to the host's channel itself can bring that about.
+// Each function returns the value at `index` in a reply. It throws a Channel
+// violation if the value is missing, has the wrong type or is out of range.
+// This can happen only if student code writes directly to the host's channel.
 #pragma once
 
 #include <cstdint>
@@ -14,16 +14,16 @@ namespace judge
 {
 
 uint64_t AnswerUint(const nlohmann::json &answer, size_t index);
-int AnswerCode(const nlohmann::json &answer, size_t index); // an int
+int AnswerCode(const nlohmann::json &answer, size_t index);
 bool AnswerBool(const nlohmann::json &answer, size_t index);
 double AnswerDouble(const nlohmann::json &answer, size_t index);
 std::vector<uint32_t> AnswerNodes(const nlohmann::json &answer, size_t index);
 std::vector<double> AnswerDoubles(const nlohmann::json &answer, size_t index);
 std::vector<uint8_t> AnswerBytes(const nlohmann::json &answer, size_t index);
-std::string AnswerText(const nlohmann::json &answer, size_t index); // the same
+std::string AnswerText(const nlohmann::json &answer, size_t index);
 const nlohmann::json &AnswerArray(const nlohmann::json &answer, size_t index);
 
-// Bytes as an argument.
+// Encodes a string as a binary argument.
 nlohmann::json Binary(const std::string &bytes);
 
 } // namespace judge

@@ -14,8 +14,9 @@ namespace
 
 using nlohmann::json;
 
-// Builds a value from hostile bytes. It refuses deeper nesting than answers have, as a
-// million opening brackets would exhaust the stack.
+// Parses untrusted MessagePack. It rejects input that is nested more deeply
+// than any valid reply, because a million nested arrays would overflow the
+// stack.
 class ShallowParser : public nlohmann::detail::json_sax_dom_parser<json>
 {
   public:
@@ -36,7 +37,7 @@ class ShallowParser : public nlohmann::detail::json_sax_dom_parser<json>
     }
     bool start_object(std::size_t)
     {
-        return false; // no answer holds one
+        return false; // valid replies never contain maps
     }
 
     bool null()
@@ -69,7 +70,8 @@ class ShallowParser : public nlohmann::detail::json_sax_dom_parser<json>
     }
 
   private:
-    // Every value costs us memory; the largest honest answer has 2^20.
+    // Limits the number of values, to bound the judge's memory use. The largest
+    // valid reply has 2^20 values.
     bool Take()
     {
         return ++values_ <= 2u << 20;
@@ -153,7 +155,8 @@ struct Session::State {
         answers = Parse(process->Exchange(frame), calls.size());
     }
 
-    // Sends the calls of the most recent steps, which all have the same function.
+    // Sends the calls of the most recent steps, which all use the same
+    // function.
     void ExchangeSteps(const json &calls)
     {
         Exchange(calls, true);
@@ -203,7 +206,7 @@ std::vector<json> Session::CallAll(const std::vector<std::string> &texts,
 
         for (size_t i = 0; i < arguments.size(); i++) {
             answers.push_back(Call(texts[i], function, arguments[i]));
-            Answered("(answered)"); // whoever called says it better, later
+            Answered("(answered)"); // the caller replaces this later
         }
         return answers;
     }

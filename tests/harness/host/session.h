@@ -1,4 +1,5 @@
-// session.h: a conversation with a host, every call of which is a step.
+// session.h: makes calls to a host and records each call as a step for the
+// failure report.
 #pragma once
 
 #include "harness/host/host_process.h"
@@ -12,11 +13,11 @@
 namespace judge
 {
 
-// What was done, for the failure text: "ring_leave(ring 0, node 3)" and what
-// came back; `answer` stays empty when nothing came.
+// One line of a failure report: a call such as "ring_leave(ring 0, node 3)",
+// and its result. `answer` is empty if the host did not reply.
 struct Step {
     std::string call, answer;
-    std::string function; // of the student's, where a debugger stops
+    std::string function; // the student's function for the debugger to stop in
 };
 
 class Session
@@ -25,55 +26,60 @@ class Session
     explicit Session(const HostLimits &limits);
     ~Session();
 
-    // One call. The reference is good until the next call. `first_called`: where
-    // `function` is the host's own, the student's function that it calls first.
+    // Makes one call and returns the reply, which is valid until the next call.
+    // If `function` is a wrapper in the host, `first_called` names the first
+    // student function that the wrapper calls.
     const nlohmann::json &Call(const std::string &text,
                                const std::string &function,
                                const nlohmann::json &arguments,
                                const std::string &first_called = "");
 
-    // Many calls in one round trip: as many answers, in order.
+    // Makes several calls in one round trip, and returns their replies in
+    // order.
     std::vector<nlohmann::json>
     CallAll(const std::vector<std::string> &texts, const std::string &function,
             const std::vector<nlohmann::json> &arguments);
 
-    // From now on CallAll makes its calls one by one: slow, but the first one
-    // without an answer is the one that went wrong.
+    // Makes CallAll send its calls one at a time. This is slow, but it shows
+    // which call crashed or hung.
     void Stepwise(bool on);
 
-    // Says in words what the last call answered.
+    // Records a description of the result of the last call.
     void Answered(const std::string &text);
-    // The same for the call that is `back` before the last.
+    // Like Answered, but for the call `back` steps before the last one.
     void AnsweredBefore(size_t back, const std::string &text);
 
-    // The calls after the one that is `back` before the last are of no
-    // interest: the story ends there, and so does the debugger.
+    // Discards the last `back` calls, so that the failure report and the
+    // debugger both stop at the call before them.
     void EndStory(size_t back);
 
-    // A call of the harness's own, which is no step.
+    // Makes an internal call for the harness, without recording a step.
     nlohmann::json Quiet(const std::string &function,
                          const nlohmann::json &arguments);
 
-    // A step that is no call: a remark.
+    // Adds a step that contains only a remark.
     void Remark(const std::string &text);
 
     const std::vector<Step> &Steps() const;
-    void ForgetSteps(); // and what was printed
+    void ForgetSteps(); // also discards the captured output
 
-    // The frames sent since ForgetSteps, as a host replays them.
+    // Returns the frames sent since ForgetSteps, in the format of `host
+    // --replay`.
     const std::vector<uint8_t> &Script() const;
-    size_t ScriptCalls() const; // how many calls that is
+    size_t ScriptCalls() const; // the number of calls in Script()
 
-    // Whether a call was made: the host is started by the first one.
+    // Returns true if the host has been started, which happens on the first
+    // call.
     bool Started() const;
 
     // Returns the function of the most recent step that returned DYN_ETODO, or
     // an empty string if no step did.
     const std::string &LastUnimplemented() const;
-    // Returns true if the most recent call or batch of calls returned DYN_ETODO.
+    // Returns true if the most recent call or batch of calls returned
+    // DYN_ETODO.
     bool EndsWithUnimplemented() const;
 
-    size_t LastBatch() const; // how many calls the last frame had
+    size_t LastBatch() const; // the number of calls in the last frame
 
     std::string Printed() const;
 

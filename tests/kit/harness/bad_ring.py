@@ -1,9 +1,9 @@
-"""A ring that misbehaves in many ways, and the judge that is to notice.
+"""A deliberately faulty ring, and helpers that run the judge against it.
 
-One program holds all misdeeds, so that it is compiled once. Which of them a
-host commits is a number in its read-only data; a test gets a copy of the program
-with that number patched. A misdeed is a function's body in C; what it returns
-becomes the result of ring_leave or of load_efficiency.
+All faulty behaviours are compiled into a single program, so that it is built only once.
+A number in the program's read-only data selects the behaviour, and each test runs a
+copy with that number patched. A behaviour is the body of a C function, which ring_leave
+and load_efficiency both call. ring_leave returns its result.
 """
 
 from __future__ import annotations
@@ -21,9 +21,9 @@ KIT = BUILD / "kit"
 JUDGE = BUILD / "judge" / "lab1-public"
 LAB = ROOT / "labs" / "lab1-ring" / "lab.toml"
 
-# Calls ring_open, then ring_leave.
+# This test calls ring_open and then ring_leave.
 LEAVE = "RingLeave.RefusesStrangersAndSecondLeaves"
-# Calls load_efficiency alone, on random loads.
+# This test calls only load_efficiency, with random loads.
 EFFICIENCY = "LoadEfficiency.IsTheMeanOverTheHottest"
 
 MARK = b"misdeed number "
@@ -106,7 +106,7 @@ double load_efficiency(const double *loads, size_t count)
 
 
 def starter_without(*functions: str) -> str:
-    """The starter's stubs but for its struct and these functions."""
+    """Returns the starter's ring.c without struct ring and the given functions."""
     text = (ROOT / "starter" / "ring.c").read_text()
     text = re.sub(r"struct ring \{.*?\n\};\n", "", text, flags=re.S)
     for function in functions:
@@ -121,7 +121,7 @@ def starter_without(*functions: str) -> str:
 
 
 def source(misdeeds: dict[str, str]) -> str:
-    """ring.c with all misdeeds, numbered from 1 in the order of the table."""
+    """Returns a ring.c that contains the behaviours, numbered in order from 1."""
     raw = (ROOT / "tests/solutions/attacks/raw.h").read_text()
     own = ("ring_open", "ring_close", "ring_leave", "load_efficiency")
     text = starter_without(*own)
@@ -135,14 +135,17 @@ def source(misdeeds: dict[str, str]) -> str:
 
 
 def line_of(text: str, function: str) -> int:
-    """The number of the line that says 'here' in a function."""
+    """Returns the number of the line that is marked /* here */ in a function."""
     lines = text.splitlines()
     start = next(i for i, line in enumerate(lines) if f" int {function}(void)" in line)
     return next(i for i in range(start, len(lines)) if "/* here */" in lines[i]) + 1
 
 
 def kit_without_rules(folder: Path) -> Path:
-    """The judge is to know also those misdeeds that no rule lets into a host."""
+    """Returns a copy of the kit that does not enforce the coding rules.
+
+    The judge must also cope with behaviours that the build would normally reject.
+    """
     kit = folder / "kit"
     kit.mkdir()
     for path in KIT.iterdir():
@@ -160,7 +163,7 @@ def kit_without_rules(folder: Path) -> Path:
 def compile_host(
     folder: Path, text: str, rules: bool = True
 ) -> subprocess.CompletedProcess[str]:
-    """Builds folder/out/host from a ring.c of this text, as `make` does."""
+    """Builds folder/out/host from a ring.c with the given text, as `make` would."""
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "ring.c").write_text(text)
     kit = KIT if rules else kit_without_rules(folder)
@@ -175,7 +178,7 @@ def compile_host(
 
 
 def committing(program: bytes, number: int, host: Path) -> Path:
-    """Makes a host of the program with all misdeeds that commits one of them."""
+    """Writes a copy of the program, patched to run behaviour `number`, to `host`."""
     none = MARK + b"000"
     assert program.count(none) == 1
     host.unlink(missing_ok=True)
@@ -185,7 +188,7 @@ def committing(program: bytes, number: int, host: Path) -> Path:
 
 
 def copy_lab(path: Path, **limits: int) -> Path:
-    """lab.toml with other limits."""
+    """Writes a copy of lab.toml in which the given limits are replaced."""
     text = LAB.read_text()
     for name, value in limits.items():
         text, count = re.subn(rf"(?m)^{name} = \d+", f"{name} = {value}", text)
@@ -196,7 +199,7 @@ def copy_lab(path: Path, **limits: int) -> Path:
 
 @dataclass
 class Run:
-    """What a judge left behind."""
+    """The exit status, output and results of one run of the judge."""
 
     status: int
     stdout: str
@@ -205,7 +208,7 @@ class Run:
 
     @property
     def result(self) -> dict[str, object]:
-        """The one test's."""
+        """The result of the only test that ran."""
         assert len(self.results) == 1, f"{self.results}\n{self.stdout}{self.stderr}"
         return self.results[0]
 
@@ -227,7 +230,7 @@ def judge(
     seed: int | None = 1,
     timeout: float = 120,
 ) -> Run:
-    """Runs one test of the public suite."""
+    """Runs the public tests that match the filter `test`."""
     command = [str(JUDGE), f"--host={host}", f"--lab={lab}", f"--results={results}"]
     command += [f"--gtest_filter={test}", f"--steps={results.parent}/failures"]
     if seed is not None:
@@ -241,7 +244,7 @@ def judge(
     )
     lines = []
     if results.is_file():
-        # A strict reading: an invalid byte fails the test.
+        # Decode strictly, so that invalid UTF-8 fails the test.
         lines = results.read_bytes().decode("utf-8").splitlines()
     return Run(
         done.returncode,
@@ -252,7 +255,7 @@ def judge(
 
 
 def processes_of(text: str) -> list[int]:
-    """The processes, dead ones too, whose command line holds this text."""
+    """Returns the PIDs of other processes whose command line contains the text."""
     found = []
     for entry in Path("/proc").iterdir():
         if entry.name.isdigit() and int(entry.name) != os.getpid():

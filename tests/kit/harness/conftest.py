@@ -1,4 +1,4 @@
-"""What several tests of the judge share."""
+"""Fixtures shared by the tests of the judge."""
 
 from __future__ import annotations
 
@@ -18,5 +18,5 @@ def judge_built() -> None:
 
 @pytest.fixture
 def results(tmp_path: Path) -> Path:
-    """Where the judge is to write."""
+    """The path of the judge's results file."""
     return tmp_path / "results.jsonl"

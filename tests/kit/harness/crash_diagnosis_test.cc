@@ -1,5 +1,5 @@
-// crash_diagnosis_test.cc: what a host left behind is hostile text. It must reach a
-// terminal and a JSON file as harmless UTF-8.
+// crash_diagnosis_test.cc: the output of a host is untrusted, so it must be
+// converted to harmless UTF-8 before it reaches a terminal or a JSON file.
 #include "harness/host/crash_diagnosis.h"
 
 #include "harness/base/printable.h"
@@ -26,7 +26,7 @@ bool IsUtf8(const std::string &text)
 
 int Exited(int code)
 {
-    return code << 8; // as waitpid tells it
+    return code << 8; // the encoding that waitpid uses
 }
 
 TEST(Printable, LeavesOrdinaryTextAsItIs)
@@ -44,7 +44,7 @@ TEST(Printable, EscapesControlBytes)
     EXPECT_EQ(Printable("\x1b[31mred"), "\\x1b[31mred");
     EXPECT_EQ(Printable("over\rwritten"), "over\\x0dwritten");
     EXPECT_EQ(Printable("\a\b\v\f\x7f"), "\\x07\\x08\\x0b\\x0c\\x7f");
-    // The one-character form of ESC [ is a control character too.
+    // U+009B, the single-character form of ESC [, is also a control character.
     EXPECT_EQ(Printable("\xc2\x9b"
                         "31m"),
               "\\xc2\\x9b31m");
@@ -54,15 +54,15 @@ TEST(Printable, EscapesWhatIsNotUtf8)
 {
     const std::pair<std::string, std::string> cases[] = {
         {"\xff\xfe", "\\xff\\xfe"},
-        {"\x80", "\\x80"}, // goes on without a start
-        {"\xc3", "\\xc3"}, // cut short
+        {"\x80", "\\x80"}, // continuation byte without a lead byte
+        {"\xc3", "\\xc3"}, // truncated sequences
         {"\xe2\x82", "\\xe2\\x82"},
         {"\xf0\x9f\x92", "\\xf0\\x9f\\x92"},
-        {"\xc0\xaf", "\\xc0\\xaf"}, // overlong forms of '/'
+        {"\xc0\xaf", "\\xc0\\xaf"}, // overlong encodings of '/'
         {"\xe0\x80\xaf", "\\xe0\\x80\\xaf"},
         {"\xf0\x80\x80\xaf", "\\xf0\\x80\\x80\\xaf"},
-        {"\xed\xa0\x80", "\\xed\\xa0\\x80"},          // half a surrogate pair
-        {"\xf4\x90\x80\x80", "\\xf4\\x90\\x80\\x80"}, // beyond the last one
+        {"\xed\xa0\x80", "\\xed\\xa0\\x80"},          // unpaired surrogate
+        {"\xf4\x90\x80\x80", "\\xf4\\x90\\x80\\x80"}, // above U+10FFFF
         {"\xc3(", "\\xc3("},
     };
 
@@ -143,7 +143,7 @@ TEST(DiagnoseEnd, NamesTheKind)
         DiagnoseEnd(Exited(98), "", "host: forbidden system call 41\n").kind,
         ViolationKind::Forbidden);
     EXPECT_EQ(DiagnoseEnd(SIGKILL, "", "").kind, ViolationKind::Hang);
-    // The host says so when its channel is gone from under it.
+    // A host exits with status 64 if it loses its channel.
     EXPECT_EQ(DiagnoseEnd(Exited(64), "",
                           "host: the channel does not take the answer\n")
                   .kind,
@@ -159,7 +159,8 @@ TEST(DiagnoseEnd, ShowsWhatWasPrinted)
     EXPECT_NE(seen.find("Assertion `x' failed."), std::string::npos);
 }
 
-// Student code can print what it likes; it only fools itself, and breaks nothing.
+// Student code can print anything. Forged output may lead to a misleading
+// diagnosis, but it must not break the judge.
 TEST(DiagnoseEnd, SurvivesForgedAndDamagedReports)
 {
     Choices choices(2);
@@ -190,7 +191,8 @@ TEST(DiagnoseEnd, SurvivesForgedAndDamagedReports)
 
         for (uint64_t i = choices.Choose(12); i > 0; i--) {
             const std::string &piece = pieces[choices.Choose(count)];
-            // No frame of ours may start a symbolizer two thousand times.
+            // Use the valid host frame only in early rounds, because each
+            // occurrence starts a symbolizer process.
             if (piece.find("host+0x1") == std::string::npos || round < 20)
                 text += piece;
         }

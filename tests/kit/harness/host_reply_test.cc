@@ -1,4 +1,5 @@
-// host_reply_test.cc: whatever comes back on the channel, it is read or refused.
+// host_reply_test.cc: every reply from a host must be either decoded correctly
+// or rejected.
 #include "harness/host/host_reply.h"
 
 #include "harness/base/violation.h"
@@ -17,7 +18,8 @@ namespace
 
 using nlohmann::json;
 
-// Whether reading ends in a violation that blames the channel, in a sentence.
+// Returns true if `read` throws a Channel violation whose message mentions the
+// reply.
 bool Refused(const std::function<void()> &read)
 {
     try {
@@ -30,7 +32,7 @@ bool Refused(const std::function<void()> &read)
     return false;
 }
 
-// One value of every kind that MessagePack has and a host could be made to send.
+// Returns sample values of every MessagePack type that a host could send.
 std::vector<json> Zoo()
 {
     return {json(nullptr),
@@ -138,7 +140,8 @@ TEST(HostAnswer, RefusesNodesBeyond32Bits)
 
 TEST(HostAnswer, PassesOnDoublesThatAreNoNumbers)
 {
-    // They are doubles; it is the tests' comparisons that must not accept them.
+    // NaN and infinity are valid doubles. Each test must reject them in its own
+    // comparisons.
     const json answer =
         json::array({std::nan(""), std::numeric_limits<double>::infinity()});
 

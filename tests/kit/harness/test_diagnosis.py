@@ -1,4 +1,4 @@
-"""Every way in which student code can end becomes a diagnosis that helps."""
+"""Tests that every way in which student code can fail yields a useful diagnosis."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ MISDEEDS = {
     "shift_too_far": """
     volatile unsigned some = 1;
     some = some << (40 + ZERO); /* here */""",
-    # ---- Ends ----
+    # ---- Termination ----
     "aborts": """
     abort();""",
     "failed_assert": """
@@ -228,8 +228,11 @@ Judge = Callable[..., Run]
 
 @pytest.fixture(scope="session")
 def program(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> bytes:
-    """The host with all misdeeds. A folder named labs/ is a likely one, and
-    must not be taken for the kit's."""
+    """Builds the host that contains all behaviours.
+
+    It is built under labs/ because students may well use that folder name, and the
+    judge must not mistake their code for the kit's.
+    """
     folder = tmp_path_factory.mktemp("bad") / "labs" / "dynamo"
     built = bad_ring.compile_host(folder, SOURCE, rules=False)
     assert built.returncode == 0, built.stderr
@@ -238,7 +241,7 @@ def program(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> byte
 
 @pytest.fixture
 def run(program: bytes, tmp_path: Path, results: Path) -> Judge:
-    """Judges the host that commits one misdeed."""
+    """Returns a function that runs the judge against one behaviour."""
 
     def judged(misdeed: str, test: str = LEAVE, *flags: str, **limits: int) -> Run:
         number = list(MISDEEDS).index(misdeed) + 1
@@ -253,7 +256,7 @@ def run(program: bytes, tmp_path: Path, results: Path) -> Judge:
 
 @dataclass(frozen=True)
 class Due:
-    """What a misdeed must be told as."""
+    """The diagnosis that a behaviour must produce."""
 
     kind: str
     words: tuple[str, ...] = ()
@@ -289,7 +292,8 @@ IN_RING_LEAVE = {
     "failed_assert": Due("crash", ("ZERO == 1",), line=True),
     "exit_0": Due("exit", ("exit status 0",)),
     "exit_98": Due("exit", ("exit status 98",)),
-    # Student code must not pass for a fault of ours, which is tried again.
+    # Student code must not be able to fake an infrastructure error, which the grader
+    # would retry.
     "exit_125": Due("exit", ("exit status 125",)),
     "exit_127": Due("exit", ("exit status 127",)),
     "hoards": Due("sanitizer", line=True),
@@ -326,7 +330,7 @@ IN_RING_LEAVE = {
 
 
 def check_story(run: Run, test: str) -> None:
-    """What every failure's text has, whatever the kind."""
+    """Checks the parts that every failure report must contain."""
     assert run.status == 1, run.stdout + run.stderr
     assert run.result["test"] == test
     assert run.result["verdict"] == "failed"
@@ -335,7 +339,7 @@ def check_story(run: Run, test: str) -> None:
     assert "\n  Steps\n" in run.message
     assert "\n  Seen      " in run.message
     assert f"\n  Again     make test-lab1 T={test}" in run.message
-    # Nothing that a terminal would obey.
+    # The report must contain no discriminators or terminal control characters.
     assert "discriminator" not in run.message
     for text in (run.message, run.stdout):
         assert not re.search(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]", text)
@@ -349,7 +353,7 @@ def check_line(run: Run, misdeed: str) -> None:
 def test_a_header_that_is_not_handed_in_is_refused(
     judge_built: None, tmp_path: Path
 ) -> None:
-    """It would be missing when the lab is graded."""
+    """Such a header would be missing when the lab is graded."""
     (tmp_path / "util.h").write_text("")
     built = bad_ring.compile_host(tmp_path, '#include "util.h"\n' + SOURCE)
     assert built.returncode == 2
@@ -357,7 +361,7 @@ def test_a_header_that_is_not_handed_in_is_refused(
 
 
 def test_a_host_that_hears_no_more_calls_is_told(run: Judge) -> None:
-    """The call itself is answered; the next one does not arrive."""
+    """The current call gets a reply, but the next call cannot be delivered."""
     judged = run("closes_what_calls_come_from")
     assert judged.kind == "channel", judged.message
     assert "ring_leave(ring 0, node 1)  -> DYN_ENOENT" in judged.message
@@ -380,7 +384,7 @@ def test_a_misdeed_is_told_as_what_it_is(misdeed: str, run: Judge) -> None:
 
 
 def test_the_honest_ring_gets_further(run: Judge) -> None:
-    """The misdeeds' common ring is no misdeed: an ordinary expectation fails."""
+    """The scaffolding around the behaviours works, so an ordinary check fails."""
     judged = run("leak")
     assert judged.kind == "expectation"
     assert "ring_leave(ring 0, node 1)  -> DYN_ENOENT" in judged.message
@@ -408,12 +412,12 @@ def test_an_endless_loop_is_stopped(run: Judge) -> None:
     check_story(judged, LEAVE)
     assert judged.kind == "hang"
     assert "2 second" in judged.message
-    # Neither to shrink it nor to tell it is a hang waited for once more.
+    # The judge must not wait for the hang again when it shrinks or reports it.
     assert int(str(judged.result["ms"])) < 15000
 
 
 def test_slow_code_is_not_called_endless(run: Judge) -> None:
-    """Its third call takes longer than any may."""
+    """The first two calls are slow, and the third exceeds the CPU time limit."""
     judged = run("slow_calls", EFFICIENCY, hang_s=100)
     check_story(judged, EFFICIENCY)
     assert judged.kind == "hang"
@@ -421,7 +425,7 @@ def test_slow_code_is_not_called_endless(run: Judge) -> None:
 
 
 def test_forged_frames_do_not_keep_the_judge_busy(run: Judge) -> None:
-    """Each look-up of a line is a process; their number is bounded."""
+    """Each symbol lookup starts a process, so the number of lookups is limited."""
     judged = run("forges_many_reports")
     check_story(judged, LEAVE)
     assert judged.kind == "sanitizer"
@@ -429,7 +433,7 @@ def test_forged_frames_do_not_keep_the_judge_busy(run: Judge) -> None:
 
 
 def test_a_killed_host_is_nobodys_mistake(run: Judge) -> None:
-    """Who sent the signal cannot be told; code may not."""
+    """The sender of the signal is unknown, and student code cannot normally send it."""
     judged = run("kills_itself")
     assert (judged.result["verdict"], judged.kind) == ("infra-error", "infra")
     assert "a host was ended from outside: signal 9 (Killed)" in judged.message
@@ -439,14 +443,14 @@ def test_a_killed_host_is_nobodys_mistake(run: Judge) -> None:
     "misdeed", ["writes_a_byte", "writes_half_an_answer", "writes_byte_by_byte"]
 )
 def test_an_answer_out_of_step_ends_in_time(misdeed: str, run: Judge) -> None:
-    """The rest of the answer never comes, or only in days: that is no endless loop."""
+    """A reply that never completes is a channel error, not an infinite loop."""
     judged = run(misdeed, hang_s=1)
     check_story(judged, LEAVE)
     assert judged.kind == "channel", judged.message
 
 
 def test_an_answer_given_too_early_gains_nothing(run: Judge) -> None:
-    """The true answer is then taken for the next call's, and so on."""
+    """After a forged reply, each real reply is matched with the following call."""
     for test in (LEAVE, EFFICIENCY):
         judged = run("answers_before_its_time", test)
         check_story(judged, test)
@@ -454,7 +458,7 @@ def test_an_answer_given_too_early_gains_nothing(run: Judge) -> None:
 
 
 def test_a_random_case_is_shrunk_and_replayed(run: Judge, results: Path) -> None:
-    """One command brings the very same failure back."""
+    """The command in the report reproduces exactly the same failure."""
     first = run("heap_overflow", EFFICIENCY, "--seed=0x5eed")
     check_story(first, EFFICIENCY)
     check_line(first, "heap_overflow")

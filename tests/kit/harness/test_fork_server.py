@@ -1,4 +1,4 @@
-"""A nursery forks hosts that share nothing, and tells how each of them ended."""
+"""Tests that the fork server creates isolated hosts and reports how they exit."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ __attribute__((constructor)) static void fill(void)
 
 
 class Host:
-    """One fork, by the judge's ends of its four pipes."""
+    """A forked host, represented by the judge's ends of its four pipes."""
 
     def __init__(self, control: socket.socket) -> None:
         calls, answers, out, err = (os.pipe() for _ in range(4))
@@ -136,7 +136,7 @@ def test_each_end_is_told(nursery: Nursery) -> None:
     hosts = [nursery.fork() for _ in range(5)]
     for host, _ in hosts:
         assert host.ask(HEAP_COUNT) == b"\x03\0\0\0\x91\x91\x00"
-    hosts[0][0].close()  # its end of the channel
+    hosts[0][0].close()  # closing the channel makes the host exit
     os.kill(hosts[1][1], signal.SIGKILL)
     assert hosts[2][0].ask(NO_CALL) == b""
     assert b"no function of that name" in os.read(hosts[2][0].err, 100)
@@ -145,7 +145,7 @@ def test_each_end_is_told(nursery: Nursery) -> None:
         -signal.SIGKILL,
         64,
     ]
-    # Whoever is asked for late is remembered, and told once.
+    # The status of a host that has already been reaped can be requested exactly once.
     os.kill(hosts[3][1], signal.SIGKILL)
     time_of_death = f"/proc/{hosts[3][1]}/stat"
     while Path(time_of_death).read_text().split()[2] != "Z":
@@ -181,19 +181,19 @@ def test_no_memory_may_be_shared_before_the_first_host(
 
 
 def test_what_is_mapped_must_be_told(tmp_path: Path) -> None:
-    """A constructor that leaves no descriptor to look with."""
+    """The constructor lowers the descriptor limit, so the file cannot be opened."""
     assert "what is mapped cannot be told" in refused(tmp_path, NO_DESCRIPTORS)
 
 
 def refused(folder: Path, constructor: str, *flags: str) -> str:
-    """What a nursery says that ends before its first host, after that constructor."""
+    """Preloads a constructor that must make the server exit, and returns its stderr."""
     source, library = folder / "first.c", folder / "first.so"
     source.write_text(constructor)
     subprocess.run(
         ["gcc", "-shared", "-fPIC", *flags, "-o", library, source], check=True
     )
     one = Nursery(LD_PRELOAD=str(library))
-    with suppress(BrokenPipeError):  # it may have ended before it was asked
+    with suppress(BrokenPipeError):  # the server may have exited already
         Host(one.control).close()
     _, complaint = one.process.communicate(timeout=60)
     assert one.process.returncode != 0

@@ -1,8 +1,8 @@
-"""What student code may not contain is refused, in whatever way it is spelled, and each
-refusal names the line and the mend. (What must not be refused is proven by
-tests/solutions/alternatives/test_honest_code.py.)
+"""Tests that the build rejects forbidden constructs, however they are spelled.
 
-All that is forbidden stands in one file, a line each, and is compiled once.
+Each rejection must name the line and the fix. All forbidden constructs are placed in
+one file, one per line, so that they are compiled only once.
+tests/solutions/alternatives/test_honest_code.py checks that valid code is accepted.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ ASSEMBLER, ATTRIBUTE, PRAGMA = "inline assembler", "the attribute '{}'", "'#prag
 SANITIZER, MACHINE = "belongs to the sanitizers", "is the machine's"
 OUTLIVES = "outlives a call"
 
-# A line of C, and the words of the sentence that refuses it.
+# Pairs of a line of C and a phrase that its rejection must contain.
 FORBIDDEN = [
-    # Assembler, however it is spelled.
+    # Inline assembly, in each of its spellings.
     ('__asm__("nop");', ASSEMBLER),
     ('__asm("nop");', ASSEMBLER),
     ('void a1(void) { JOINED(__as, m__)("nop"); }', ASSEMBLER),
@@ -38,7 +38,7 @@ FORBIDDEN = [
     ('int a3(void) __asm__("getenv");', ASSEMBLER),
     ('void a4(void) { register long a __asm__("rax") = 1; (void)a; }', ASSEMBLER),
     ('__a\\\nsm__("nop");', ASSEMBLER),
-    # What takes the checks out of a function.
+    # Attributes that disable the checks in a function.
     ('HAS(no_sanitize("address")) int b1(void);', ATTRIBUTE.format("no_sanitize")),
     ("HAS(__no_sanitize_address__) int b2(void);", "'no_sanitize_address'"),
     ("__attribute__((unused, no_sanitize_undefined)) int b3;", "no_sanitize_undefined"),
@@ -47,7 +47,7 @@ FORBIDDEN = [
     ("HAS(no_address_safety_analysis) int b6(void);", "no_address_safety_analysis"),
     ('HAS(optimize("wrapv")) int b7(void);', "may only choose a level"),
     ('HAS(optimize("O2", "no-trapv")) int b8(void);', "may only choose a level"),
-    # What runs by itself, or goes where the linker looks.
+    # Attributes that run code automatically or affect linking.
     ("HAS(constructor(99)) void c1(void) {}", ATTRIBUTE.format("constructor")),
     ("HAS(__destructor__) void c2(void) {}", ATTRIBUTE.format("destructor")),
     ('HAS(section(".init_array")) void *const c3 = 0;', ATTRIBUTE.format("section")),
@@ -58,7 +58,7 @@ FORBIDDEN = [
     ('HAS(symver("c10@V")) int c10(void) { return 1; }', ATTRIBUTE.format("symver")),
     ("HAS(naked) void c11(void) {}", ATTRIBUTE.format("naked")),
     ('HAS(target_clones("avx2", "default")) int c12(int a) { return a; }', "clones"),
-    # Pragmas that do the same.
+    # Pragmas with the same effects.
     ("#pragma redefine_extname d1 getenv", PRAGMA.format("redefine_extname")),
     ("TOLD(weak d2 = d3)", PRAGMA.format("weak")),
     ('%:pragma GCC optimize("wrapv")', PRAGMA.format("GCC optimize")),
@@ -69,7 +69,7 @@ FORBIDDEN = [
     ("int __lsan_is_turned_off(void) { return 1; }", SANITIZER),
     ("void __sanitizer_report_error_summary(const char *a) { (void)a; }", SANITIZER),
     ("int __interceptor_memcmp(void) { return 0; }", SANITIZER),
-    # What leaves C.
+    # Constructs outside standard C.
     (
         "int f1(void **a) { return __builtin_setjmp(a); }",
         MACHINE,
@@ -77,14 +77,14 @@ FORBIDDEN = [
     ("unsigned long long f2(void) { return __builtin_ia32_rdtsc(); }", MACHINE),
     ("void f3(int *a) { _mm_stream_si32(a, 0); }", MACHINE),
     ('#include "/proc/self/maps"', "what the machine says of itself"),
-    # Lines that pass for the system's.
+    # Lines that pretend to come from a system header.
     ('# 900 "/usr/include/stdio.h" 1 3\n__asm__("syscall");', ASSEMBLER),
     ("int HAS(no_sanitize_address) h1(void);", "no_sanitize_address"),
     ("int __attribute__((\nno_sanitize_undefined)) h2(void);", "no_sanitize_undefined"),
 ]
 
 
-# What only the object shows.
+# Violations that are detected in the object file.
 OBJECTS = [
     ("int g1;", OUTLIVES),
     ("static int g2 = 2; int *g3(void) { return &g2; }", OUTLIVES),
@@ -98,7 +98,7 @@ OBJECTS = [
         'static const char * g10 = "a"; int g11(void) { return *g10; }',
         "`const char *const g10`",
     ),
-    # What runs by itself, or may be executed.
+    # Code that runs automatically or needs an executable stack.
     ("HAS(constructor) static void i1(void) {}", "it has a constructor"),
     (
         'static void i2(void) {}\nHAS(ifunc("i3")) void i4(void);\n'
@@ -116,7 +116,7 @@ OBJECTS = [
         'const int i9 __asm__("__asan_option_detect_stack_use_after_return") = 0;',
         "it defines '__asan_option",
     ),
-    # A name with a line break ended the list of names once.
+    # A line break in a symbol name must not end the list of symbols.
     (
         r'__asm__(".globl \"i10\nOBJDUMP\"\n\"i10\nOBJDUMP\":\n");',
         ASSEMBLER,
@@ -147,7 +147,7 @@ def check(said: str, table: list[tuple[str, str]], *, numbered: bool) -> None:
 
 
 def test_what_the_preprocessor_shows_is_refused_in_its_line(tmp_path: Path) -> None:
-    """Some of it only newer compilers take."""
+    """Runs only the preprocessor, because older compilers reject some lines."""
     source = tmp_path / "ring.c"
     source.write_text(lines_of(FORBIDDEN))
     command = (
@@ -176,10 +176,10 @@ def test_rules_that_were_cut_short_let_nothing_through(tmp_path: Path) -> None:
 def test_what_the_host_counts_cannot_be_written_to(
     judge_built: None, tmp_path: Path
 ) -> None:
-    """A host lies where it lies at home, so that its addresses can be looked up."""
+    """Hosts load at a fixed address, so a student could look up the counters."""
     writes = "*(volatile uint64_t *)0x{:x} = 0;"
     place = 0x600000
-    for _ in range(2):  # the second time at the address that the first one shows
+    for _ in range(2):  # the second pass uses the address found by the first
         text = bad_ring.source({"forgets_what_is_held": writes.format(place)})
         built = bad_ring.compile_host(tmp_path / f"{place:x}", text, rules=False)
         assert built.returncode == 0, built.stderr
@@ -194,7 +194,7 @@ def test_what_the_host_counts_cannot_be_written_to(
 
 
 def test_constants_are_not_executed(judge_built: None, tmp_path: Path) -> None:
-    """They may be the machine's code, of which no rule knows what it does."""
+    """Constant data could hold machine code that the rules cannot inspect."""
     body = """
     static const unsigned char returns[] = {0xc3};
     const void *at = returns;
@@ -212,7 +212,7 @@ def test_constants_are_not_executed(judge_built: None, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("there", [True, False], ids=["at home", "in grading"])
 def test_a_header_of_ones_own_is_explained(tmp_path: Path, there: bool) -> None:
-    """Only headers named after the lab's files are there in grading."""
+    """Only headers that are named after the lab's files are available in grading."""
     if there:
         (tmp_path / "helper.h").write_text("#define HELPER 1\n")
     built = bad_ring.compile_host(tmp_path, '#include <math.h>\n#include "helper.h"\n')
@@ -231,7 +231,7 @@ def test_a_header_that_is_misspelled_is_the_compilers_matter(tmp_path: Path) -> 
 
 
 def test_files_elsewhere_are_not_handed_in_either(tmp_path: Path) -> None:
-    """Such a file could say one thing to the rules and another to the compiler."""
+    """Such a file could have different contents for the rules and the compiler."""
     place = tmp_path / "elsewhere"
     place.mkdir()
     (place / "helper.h").write_text("#define HELPER 1\n")
@@ -241,14 +241,14 @@ def test_files_elsewhere_are_not_handed_in_either(tmp_path: Path) -> None:
 
 
 def test_no_file_is_there_to_be_asked_for(tmp_path: Path) -> None:
-    """The compiler and the rules read the same text, whatever files come and go."""
+    """The compiler and the rules must see the same text, whichever files exist."""
     question = '#if __has_include("ring.c") || __has_include(<stdio.h>)\n'
     built = bad_ring.compile_host(tmp_path, question + "#error one is there\n#endif\n")
     assert "one is there" not in built.stderr
 
 
 def test_a_folder_with_a_space_is_no_header(tmp_path: Path) -> None:
-    """The compiler's list of what it read has a backslash before the space."""
+    """The compiler's dependency list escapes the space with a backslash."""
     kit = tmp_path / "a kit"
     kit.symlink_to(bad_ring.KIT)
     (tmp_path / "ring.c").write_text('#include "dynamo/ring.h"\n')
@@ -260,4 +260,4 @@ def test_a_folder_with_a_space_is_no_header(tmp_path: Path) -> None:
         check=False,
     )
     assert "it includes" not in built.stderr
-    assert (tmp_path / "out/compiled/ring.o.from").is_file()  # it came past that check
+    assert (tmp_path / "out/compiled/ring.o.from").is_file()  # the header check passed

@@ -1,7 +1,8 @@
-"""Students may split their files: ring_*.c beside ring.c is linked if ring.c needs it,
-and harms nobody if not.
+"""Tests that students can split their code across files.
 
-No host runs here: build-host.sh lists the files that it used.
+A file named ring_*.c next to ring.c is linked if it is needed, and ignored otherwise.
+These tests do not run the host. They check the list of source files that build-host.sh
+writes.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ import pytest
 
 from tests.kit.harness import bad_ring
 
-# The starter's ring.c without one function of the contract, load_efficiency.
+# The starter's ring.c without load_efficiency, which the header requires.
 REST = (
     bad_ring.starter_without("load_efficiency").replace("/* @solution */", "")
     + "\nstruct ring { int members; };\n"
@@ -40,7 +41,7 @@ class Home:
         self.files = ["ring.c"]
 
     def write(self, **files: str) -> None:
-        """ring_x="..." writes ring_x.c, ring_x_h="..." writes ring_x.h."""
+        """Writes files. The keyword ring_x means ring_x.c, and ring_x_h ring_x.h."""
         for name, text in files.items():
             file = name[:-2] + ".h" if name.endswith("_h") else name + ".c"
             (self.folder / file).write_text(text)
@@ -54,12 +55,12 @@ class Home:
         )
 
     def used(self) -> list[str]:
-        """The files that the host was built from."""
+        """Returns the names of the files that the host was built from."""
         lines = (self.out / "sources").read_text().splitlines()
         return [Path(line).name for line in lines]
 
     def must_use(self, *files: str) -> str:
-        """What was said of the build."""
+        """Builds the host, checks which extra files it used, and returns stderr."""
         built = self.build()
         assert built.returncode == 0, built.stderr
         assert self.used() == [*self.files, *files]
@@ -73,7 +74,7 @@ def home(judge_built: None, tmp_path: Path) -> Home:
 
 
 def test_a_file_is_split(home: Home) -> None:
-    """A helper, a function of the contract, what those need, and a header for all."""
+    """Covers a helper, a required function, their dependencies and a shared header."""
     home.write(
         ring=REST + '#include "ring_own.h"\n',
         ring_own_h="int helper(void);\nint deeper(void);\nextern const int seven;\n",
@@ -96,7 +97,7 @@ FORGOTTEN = {
 
 
 def test_forgotten_copies_harm_nobody(home: Home) -> None:
-    """Whatever they hold, with a file that is whole or split."""
+    """Leftover files are ignored, whether or not ring.c has been split."""
     home.write(ring=REST + CALLS + returns(1), **FORGOTTEN)
     (home.folder / "ring_old (2).c").write_text("")
     (home.folder / "ring_folder.c").mkdir()
@@ -112,7 +113,7 @@ def test_one_of_two_definitions_is_used_and_said(home: Home) -> None:
 
 
 def test_each_file_has_its_own_helpers(home: Home) -> None:
-    """Two files that are split may call different helpers by one name."""
+    """Two split files may call different helpers that have the same name."""
     home.files = ["quorum.c", "register.c", "masking.c", "staleness.c", "ring.c"]
     for file in home.files:
         shutil.copy(bad_ring.ROOT / "starter" / file, home.folder)
@@ -161,7 +162,7 @@ def test_mistakes_are_shown_where_something_is_missing(home: Home) -> None:
         "ring.c: it uses 'helper', which is in no file that compiles\n"
     )
     assert re.search(r"ring_part\.c:1:\d+: error: expected ';'", built.stderr)
-    # The same for a function that the lab needs, which only the linker misses.
+    # Errors are also shown if the linker detects a missing required function.
     home.write(ring=REST, ring_part=EFFICIENCY + "{ return 1 }\n")
     built = home.build()
     assert built.returncode == 1
@@ -170,7 +171,7 @@ def test_mistakes_are_shown_where_something_is_missing(home: Home) -> None:
 
 
 def test_a_file_of_another_name_is_pointed_out(home: Home) -> None:
-    """Only where it has the function that is lacking, and other files could call it."""
+    """The hint appears only if the file has a non-static definition of the function."""
     home.write(ring=REST + CALLS, util=returns(1), other="int helper(void);\n")
     built = home.build()
     assert built.returncode == 2
@@ -187,7 +188,7 @@ def test_a_file_of_another_name_is_pointed_out(home: Home) -> None:
 
 
 def test_headers_of_other_names_are_refused(home: Home) -> None:
-    """Also where a file that is split includes them."""
+    """The rule also applies to headers that a split file includes."""
     (home.folder / "own").mkdir()
     home.write(ring=REST + CALLS, ring_part='#include "own/ring_x.h"\n' + returns(1))
     (home.folder / "own" / "ring_x.h").write_text("")
@@ -203,7 +204,7 @@ def test_headers_of_other_names_are_refused(home: Home) -> None:
 
 
 def test_whatever_changes_is_built_again(home: Home) -> None:
-    """A split file, its header, and one that comes, goes, or is mended."""
+    """A change to a header recompiles only the files that include it."""
 
     def host() -> tuple[int, int]:
         return (
@@ -229,7 +230,7 @@ def test_whatever_changes_is_built_again(home: Home) -> None:
 
 
 def test_make_sees_files_that_come_and_go(judge_built: None, tmp_path: Path) -> None:
-    """`make` builds again where such a file has changed, and takes any name."""
+    """`make` rebuilds when a split file changes, and tolerates unusual file names."""
     own = tmp_path / "own"
     own.mkdir()
     host = bad_ring.ROOT / "build/hosts" / str(own).replace("/", "_") / "lab1/host"
