@@ -19,7 +19,7 @@ static inline uint64_t read_slot(struct reader *in)
     uint64_t slot = read_uint(in);
 
     if (slot >= SLOTS)
-        host_fail("malformed call: no thing of so high a number");
+        host_fail("malformed call: the slot number is out of range");
     return slot;
 }
 

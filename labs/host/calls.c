@@ -10,17 +10,17 @@ enum { MARK = 0xee };
 
 void *marked_room(size_t size)
 {
-    void *room = malloc(size);
+    void *block = malloc(size);
 
-    if (room == NULL)
-        host_fail("no memory for a call");
-    memset(room, MARK, size);
-    return room;
+    if (block == NULL)
+        host_fail("cannot allocate memory for a call");
+    memset(block, MARK, size);
+    return block;
 }
 
-bool room_is_marked(const void *room, size_t size)
+bool room_is_marked(const void *block, size_t size)
 {
-    const uint8_t *byte = room;
+    const uint8_t *byte = block;
 
     /* All bytes equal the first one if each byte equals its successor. */
     return size == 0 ||

@@ -12,7 +12,7 @@
 /* Reads the arguments of a call, invokes the student's function, and writes the
  * reply as a single array. The caller has already checked the number of
  * arguments. */
-typedef void call_fn(struct reader *arguments, struct writer *answer);
+typedef void call_fn(struct reader *arguments, struct writer *reply);
 
 struct call {
     const char *name;
@@ -31,6 +31,6 @@ extern const struct call *const lab_calls[];
  * filled with a marker byte, so that room_is_marked can detect unexpected
  * writes. The caller must free it. */
 void *marked_room(size_t size);
-bool room_is_marked(const void *room, size_t size);
+bool room_is_marked(const void *block, size_t size);
 
 #endif

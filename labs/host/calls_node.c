@@ -15,7 +15,7 @@ static struct {
     struct node *node; /* owned by the program */
     struct env *env;
     struct store *store;
-} home;
+} hosted;
 
 /* ---- Arguments ---- */
 
@@ -34,7 +34,7 @@ static const struct program *read_program(struct reader *in)
         find_program(lab_programs, read_string(in));
 
     if (found == NULL)
-        host_fail("malformed call: this lab has no program of that name");
+        host_fail("malformed call: unknown program name");
     return found;
 }
 
@@ -62,9 +62,10 @@ static void read_store(struct reader *in)
 
         if (key.size < 1 || key.size > STORE_KEY_MAX ||
             value.size > STORE_VALUE_MAX)
-            host_fail("malformed call: a size in the store is out of range");
-        if (home.store->engine->put(home.store, key, value) != DYN_OK)
-            host_fail("no memory for the node's store");
+            host_fail("malformed call: the size of a stored key or value is "
+                      "out of range");
+        if (hosted.store->engine->put(hosted.store, key, value) != DYN_OK)
+            host_fail("cannot allocate memory for the node's store");
     }
 }
 
@@ -75,31 +76,31 @@ static void begin_event(struct reader *in)
 {
     uint64_t now_ms = read_uint(in);
 
-    if (home.program == NULL)
-        host_fail("malformed call: no node is open here");
-    env_begin(home.env, now_ms);
+    if (hosted.program == NULL)
+        host_fail("malformed call: no node is open");
+    env_begin(hosted.env, now_ms);
 }
 
 /* Appends the error and the effects that the handler recorded to the reply. */
 static void write_effects(struct writer *out)
 {
     size_t count, size;
-    const struct effect *effects = env_effects(home.env, &count);
+    const struct effect *effects = env_effects(hosted.env, &count);
 
-    write_int(out, env_error(home.env));
+    write_int(out, env_error(hosted.env));
     size = effects_encode(effects, count, NULL, 0);
-    effects_encode(effects, count, write_bytes_room(out, size), size);
+    effects_encode(effects, count, reserve_bytes(out, size), size);
     /* The simulation decides which writes a crash loses, so this copy of the
      * store treats every write as durable. */
-    (void)home.store->engine->sync(home.store);
+    (void)hosted.store->engine->sync(hosted.store);
 }
 
-static void close_home(void)
+static void close_hosted(void)
 {
-    env_close(home.env);
-    if (home.store != NULL)
-        home.store->engine->close(home.store);
-    memset(&home, 0, sizeof home);
+    env_close(hosted.env);
+    if (hosted.store != NULL)
+        hosted.store->engine->close(hosted.store);
+    memset(&hosted, 0, sizeof hosted);
 }
 
 /* Opens the program. Its state is stored in hosted.node, even if the open
@@ -107,15 +108,15 @@ static void close_home(void)
 static int open_program(const struct program *program, struct config config)
 {
     struct exact_copies copies = {.count = 0};
-    struct node **made = marked_room(sizeof(void *));
+    struct node **created = marked_room(sizeof(void *));
     int code;
 
-    *made = NULL;
-    code = program->open(made, copy_config(&copies, config), home.env);
-    home.node = *made;
-    if (code == DYN_OK && home.node != NULL)
-        home.program = program;
-    free(made);
+    *created = NULL;
+    code = program->open(created, copy_config(&copies, config), hosted.env);
+    hosted.node = *created;
+    if (code == DYN_OK && hosted.node != NULL)
+        hosted.program = program;
+    free(created);
     exact_copies_free(&copies);
     return code;
 }
@@ -131,33 +132,34 @@ static void call_open(struct reader *in, struct writer *out)
     uint64_t now_ms, random_seed;
     int code;
 
-    if (home.program != NULL)
-        host_fail("malformed call: a node is open here already");
+    if (hosted.program != NULL)
+        host_fail("malformed call: a node is already open");
     config.members = members;
     config.ring.strategy = (enum ring_strategy)read_uint32(in);
     config.ring.tokens = read_uint32(in);
     config.ring.partitions = read_uint32(in);
     config.ring.seed = read_uint(in);
-#define CONFIG_VALUE(name, least, most, usual, text)                           \
+#define CONFIG_VALUE(name, min, max, default_value, text)                      \
     config.name = read_uint32(in);
 #include "dynamo/config.def"
     config.disk = read_uint32(in);
     now_ms = read_uint(in);
     random_seed = read_uint(in);
-    home.store = store_memory();
-    home.env = home.store != NULL ? env_open(home.store, random_seed) : NULL;
-    if (home.env == NULL)
-        host_fail("no memory for a node");
+    hosted.store = store_memory();
+    hosted.env =
+        hosted.store != NULL ? env_open(hosted.store, random_seed) : NULL;
+    if (hosted.env == NULL)
+        host_fail("cannot allocate memory for a node");
     read_store(in);
-    env_begin(home.env, now_ms);
+    env_begin(hosted.env, now_ms);
 
     code = open_program(program, config);
     write_array(out, 4);
     write_int(out, code);
-    write_uint(out, home.node != NULL);
+    write_uint(out, hosted.node != NULL);
     write_effects(out);
-    if (home.program == NULL)
-        close_home();
+    if (hosted.program == NULL)
+        close_hosted();
     free(members);
 }
 
@@ -165,15 +167,15 @@ static void call_open(struct reader *in, struct writer *out)
 static void call_request(struct reader *in, struct writer *out)
 {
     struct exact_copies copies = {.count = 0};
-    struct request asked;
+    struct request request;
     request_id id;
 
     begin_event(in);
     id = read_uint(in);
-    if (request_decode(&asked, read_bytes(in)) != DYN_OK)
-        host_fail("malformed call: the bytes are not a request");
-    home.program->on_request(home.node, home.env, id,
-                             copy_request(&copies, asked));
+    if (request_decode(&request, read_bytes(in)) != DYN_OK)
+        host_fail("malformed call: cannot decode the request");
+    hosted.program->on_request(hosted.node, hosted.env, id,
+                               copy_request(&copies, request));
     exact_copies_free(&copies);
     write_array(out, 2);
     write_effects(out);
@@ -194,8 +196,8 @@ static void call_message(struct reader *in, struct writer *out)
     from = read_uint32(in);
     decoded = message_decode(&message, read_bytes(in));
     if (decoded == DYN_OK)
-        home.program->on_message(home.node, home.env, from,
-                                 copy_message(&copies, message));
+        hosted.program->on_message(hosted.node, hosted.env, from,
+                                   copy_message(&copies, message));
     exact_copies_free(&copies);
     write_array(out, 3);
     write_effects(out);
@@ -213,8 +215,8 @@ static void call_timer(struct reader *in, struct writer *out)
     kind = read_int(in);
     if (kind < INT32_MIN || kind > INT32_MAX)
         host_fail("malformed call: a timer's kind exceeds 32 bits");
-    home.program->on_timer(home.node, home.env, timer, (int)kind,
-                           read_uint(in));
+    hosted.program->on_timer(hosted.node, hosted.env, timer, (int)kind,
+                             read_uint(in));
     write_array(out, 2);
     write_effects(out);
 }
@@ -223,15 +225,15 @@ static void call_timer(struct reader *in, struct writer *out)
 static void call_close(struct reader *in, struct writer *out)
 {
     (void)in;
-    if (home.program != NULL)
-        home.program->close(home.node);
-    close_home();
+    if (hosted.program != NULL)
+        hosted.program->close(hosted.node);
+    close_hosted();
     write_array(out, 0);
 }
 
 enum {
     NODE_OPEN_ARGUMENTS = 11
-#define CONFIG_VALUE(name, least, most, usual, text) +1
+#define CONFIG_VALUE(name, min, max, default_value, text) +1
 #include "dynamo/config.def"
 };
 

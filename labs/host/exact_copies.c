@@ -10,7 +10,7 @@ static void *copy(struct exact_copies *copies, const void *data, size_t size)
     void *block = marked_room(size);
 
     if (copies->count == EXACT_COPIES_MAX)
-        host_fail("a message has more fields than exact_copies.h has room for");
+        host_fail("a message has more fields than EXACT_COPIES_MAX allows");
     copies->blocks[copies->count++] = block;
     if (size > 0)
         memcpy(block, data, size);

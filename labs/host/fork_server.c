@@ -15,17 +15,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { CHANNEL = 4, LIFTED = 10 };
+enum { HOST_FDS = 4, FIRST_TEMP_FD = 10 };
 
 /* The exit statuses of reaped hosts, kept until the judge requests them. The
  * judge needs few of them, so the oldest entries are overwritten. */
-enum { ENDED_MOST = 64 };
+enum { MAX_REAPED = 64 };
 
 static struct {
-    pid_t pid[ENDED_MOST];
-    int status[ENDED_MOST];
+    pid_t pid[MAX_REAPED];
+    int status[MAX_REAPED];
     unsigned count;
-} ended;
+} reaped;
 
 /* fork is retried because the machine may be temporarily out of processes or
  * memory. */
@@ -33,15 +33,15 @@ enum { FORK_TRIES = 200, FORK_PAUSE_US = 10 * 1000 };
 
 struct request {
     char kind;
-    int pid;          /* for 'W' requests */
-    int fds[CHANNEL]; /* for 'F' requests; the server must close them */
+    int pid;           /* for 'W' requests */
+    int fds[HOST_FDS]; /* for 'F' requests; the server must close them */
 };
 
 /* Exits if the process has any shared mapping. Memory that is shared across the
  * fork would let the nodes of a cluster communicate without using the simulated
  * network. This function avoids stdio to keep the heap small (see make_filter
  * in lockdown.c). */
-static void refuse_shared_memory(void)
+static void reject_shared_memory(void)
 {
     const int maps = open("/proc/self/maps", O_RDONLY | O_CLOEXEC);
     char text[8192];
@@ -49,27 +49,29 @@ static void refuse_shared_memory(void)
     ssize_t got;
 
     if (maps < 0)
-        host_fail("what is mapped cannot be told");
+        host_fail("cannot read /proc/self/maps");
     while ((got = read(maps, text + kept, sizeof text - 1 - kept)) > 0) {
         char *line = text, *end;
 
         text[kept + (size_t)got] = '\0';
         while ((end = strchr(line, '\n')) != NULL) {
-            const char *rights = strchr(line, ' ');
+            const char *permissions = strchr(line, ' ');
 
             /* Reject it regardless of its permissions, which mprotect can
              * change. */
-            if (rights != NULL && rights + 4 < end && rights[4] == 's')
-                host_fail("memory is shared before the first host");
+            if (permissions != NULL && permissions + 4 < end &&
+                permissions[4] == 's')
+                host_fail(
+                    "the fork server must not have shared memory mappings");
             line = end + 1;
         }
         kept = strlen(line);
         if (kept == sizeof text - 1)
-            host_fail("what is mapped cannot be told");
+            host_fail("cannot read /proc/self/maps: a line is too long");
         memmove(text, line, kept);
     }
     if (got < 0)
-        host_fail("what is mapped cannot be told");
+        host_fail("cannot read /proc/self/maps");
     close(maps);
 }
 
@@ -77,12 +79,12 @@ static void refuse_shared_memory(void)
 static bool next_request(int control, struct request *request)
 {
     char bytes[1 + sizeof(int)];
-    _Alignas(struct cmsghdr) char room[CMSG_SPACE(sizeof request->fds)];
+    _Alignas(struct cmsghdr) char ancillary[CMSG_SPACE(sizeof request->fds)];
     struct iovec part = {.iov_base = bytes, .iov_len = sizeof bytes};
     struct msghdr message = {.msg_iov = &part,
                              .msg_iovlen = 1,
-                             .msg_control = room,
-                             .msg_controllen = sizeof room};
+                             .msg_control = ancillary,
+                             .msg_controllen = sizeof ancillary};
     ssize_t got;
 
     do
@@ -91,7 +93,7 @@ static bool next_request(int control, struct request *request)
     if (got == 0)
         return false;
     if (got < 0)
-        host_fail("the nursery's socket cannot be read");
+        host_fail("cannot read from the fork server's socket");
     request->kind = bytes[0];
     if (request->kind == 'W' && got == sizeof bytes) {
         memcpy(&request->pid, bytes + 1, sizeof request->pid);
@@ -100,19 +102,19 @@ static bool next_request(int control, struct request *request)
     const struct cmsghdr *head = CMSG_FIRSTHDR(&message);
     if (request->kind != 'F' || head == NULL || head->cmsg_type != SCM_RIGHTS ||
         head->cmsg_len != CMSG_LEN(sizeof request->fds))
-        host_fail("malformed request to the nursery");
+        host_fail("malformed request to the fork server");
     memcpy(request->fds, CMSG_DATA(head), sizeof request->fds);
     return true;
 }
 
-static void answer(int control, int value)
+static void send_reply(int control, int value)
 {
-    ssize_t put;
+    ssize_t sent;
 
     do
-        put = send(control, &value, sizeof value, MSG_NOSIGNAL);
-    while (put < 0 && errno == EINTR);
-    if (put != sizeof value)
+        sent = send(control, &value, sizeof value, MSG_NOSIGNAL);
+    while (sent < 0 && errno == EINTR);
+    if (sent != sizeof value)
         _exit(0); /* the judge has exited */
 }
 
@@ -128,42 +130,42 @@ static void close_from(unsigned first)
 
 /* Moves the four descriptors to the numbers that a host expects, and closes all
  * higher descriptors. */
-static void take_places(const int *fds)
+static void install_descriptors(const int *fds)
 {
-    static const int places[CHANNEL] = {HOST_CALLS, HOST_ANSWERS, STDOUT_FILENO,
-                                        STDERR_FILENO};
-    int lifted[CHANNEL];
+    static const int targets[HOST_FDS] = {HOST_CALLS, HOST_REPLIES,
+                                          STDOUT_FILENO, STDERR_FILENO};
+    int temporary[HOST_FDS];
 
     /* Duplicate the descriptors to higher numbers first, because one of them
      * may occupy the target number of another. */
-    for (int i = 0; i < CHANNEL; i++)
-        lifted[i] = fcntl(fds[i], F_DUPFD, LIFTED);
-    for (int i = 0; i < CHANNEL; i++)
-        if (lifted[i] < 0 || dup2(lifted[i], places[i]) < 0)
-            host_fail("the channel does not come to its place");
-    close_from(HOST_ANSWERS + 1);
+    for (int i = 0; i < HOST_FDS; i++)
+        temporary[i] = fcntl(fds[i], F_DUPFD, FIRST_TEMP_FD);
+    for (int i = 0; i < HOST_FDS; i++)
+        if (temporary[i] < 0 || dup2(temporary[i], targets[i]) < 0)
+            host_fail("cannot set up the host's file descriptors");
+    close_from(HOST_REPLIES + 1);
 }
 
-static void collect_ended(void)
+static void reap_hosts(void)
 {
     int status;
     pid_t pid;
 
     while ((pid = waitpid(-1, &status, WNOHANG)) > 0) {
-        ended.pid[ended.count % ENDED_MOST] = pid;
-        ended.status[ended.count % ENDED_MOST] = status;
-        ended.count++;
+        reaped.pid[reaped.count % MAX_REAPED] = pid;
+        reaped.status[reaped.count % MAX_REAPED] = status;
+        reaped.count++;
     }
 }
 
-static int end_of(pid_t pid)
+static int wait_for_host(pid_t pid)
 {
     int status;
 
-    for (unsigned i = 0; i < ENDED_MOST && i < ended.count; i++)
-        if (ended.pid[i] == pid) {
-            ended.pid[i] = 0; /* the PID may be reused */
-            return ended.status[i];
+    for (unsigned i = 0; i < MAX_REAPED && i < reaped.count; i++)
+        if (reaped.pid[i] == pid) {
+            reaped.pid[i] = 0; /* the PID may be reused */
+            return reaped.status[i];
         }
     while (waitpid(pid, &status, 0) < 0)
         if (errno != EINTR)
@@ -171,7 +173,7 @@ static int end_of(pid_t pid)
     return status;
 }
 
-static pid_t fork_patiently(void)
+static pid_t fork_with_retries(void)
 {
     pid_t pid = fork();
 
@@ -182,28 +184,28 @@ static pid_t fork_patiently(void)
     return pid;
 }
 
-void nursery_serve(int control)
+void fork_server_run(int control)
 {
-    const pid_t nursery = getpid();
+    const pid_t server = getpid();
     struct request request;
 
-    refuse_shared_memory();
+    reject_shared_memory();
     close_from((unsigned)control + 1);
     while (next_request(control, &request)) {
         if (request.kind == 'W') {
-            answer(control, end_of(request.pid));
+            send_reply(control, wait_for_host(request.pid));
             continue;
         }
-        collect_ended();
-        const pid_t pid = fork_patiently();
+        reap_hosts();
+        const pid_t pid = fork_with_retries();
         if (pid == 0) {
-            if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != nursery)
+            if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != server)
                 _exit(1);
-            take_places(request.fds);
+            install_descriptors(request.fds);
             return;
         }
-        answer(control, pid < 0 ? -errno : pid);
-        for (int i = 0; i < CHANNEL; i++)
+        send_reply(control, pid < 0 ? -errno : pid);
+        for (int i = 0; i < HOST_FDS; i++)
             close(request.fds[i]);
     }
     _exit(0);

@@ -15,16 +15,16 @@
  *                              negative errno.
  *     'W' + a PID              Waits for that host to exit. Returns its
  *                              waitpid status, or -ECHILD. */
-#ifndef HOST_NURSERY_H
-#define HOST_NURSERY_H
+#ifndef HOST_FORK_SERVER_H
+#define HOST_FORK_SERVER_H
 
 /* The descriptors on which a host reads calls and writes replies. */
-enum { HOST_CALLS = 3, HOST_ANSWERS = 4 };
+enum { HOST_CALLS = 3, HOST_REPLIES = 4 };
 
 /* Serves requests on the socket `control`. The function returns only in the
  * forked hosts, where descriptors 0 to 4 are open and all others are closed.
  * When the judge closes the socket, the server exits and all its hosts are
  * killed. */
-void nursery_serve(int control);
+void fork_server_run(int control);
 
 #endif

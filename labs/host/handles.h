@@ -5,8 +5,8 @@
  * The macros define the calls that all object types have in common. `linkage`
  * is normally static. Use extern if other files need read_TYPE and
  * answer_TYPE. */
-#ifndef HOST_THINGS_H
-#define HOST_THINGS_H
+#ifndef HOST_HANDLES_H
+#define HOST_HANDLES_H
 
 #include "arguments.h"
 
@@ -23,13 +23,13 @@
     }                                                                          \
                                                                                \
     linkage void answer_##type(struct writer *out, struct place place,         \
-                               int code, struct type *made)                    \
+                               int code, struct type *created)                 \
     {                                                                          \
         write_array(out, 2);                                                   \
         write_int(out, code);                                                  \
-        write_bool(out, made != NULL);                                         \
+        write_bool(out, created != NULL);                                      \
         if (code == DYN_OK && !place.nowhere)                                  \
-            all_##type[place.slot] = made;                                     \
+            all_##type[place.slot] = created;                                  \
     }                                                                          \
                                                                                \
     static void call_##type##_close(struct reader *in, struct writer *out)     \
@@ -47,10 +47,10 @@
     static void call_##type##_open(struct reader *in, struct writer *out)      \
     {                                                                          \
         struct place place = read_place(in);                                   \
-        struct type *made = NULL;                                              \
-        int code = type##_open(place.nowhere ? NULL : &made);                  \
+        struct type *created = NULL;                                           \
+        int code = type##_open(place.nowhere ? NULL : &created);               \
                                                                                \
-        answer_##type(out, place, code, made);                                 \
+        answer_##type(out, place, code, created);                              \
     }
 
 /* Defines two calls:
@@ -59,11 +59,11 @@
 #define ENCODED_THINGS(type)                                                   \
     static void call_##type##_encode(struct reader *in, struct writer *out)    \
     {                                                                          \
-        const struct type *thing = read_##type(in);                            \
+        const struct type *object = read_##type(in);                           \
         struct room room = read_room(in);                                      \
                                                                                \
         answer_room(out, room,                                                 \
-                    type##_encode(thing, room.bytes, room.capacity,            \
+                    type##_encode(object, room.bytes, room.capacity,           \
                                   room.no_length ? NULL : &room.length));      \
     }                                                                          \
                                                                                \
@@ -71,14 +71,14 @@
     {                                                                          \
         struct place place = read_place(in);                                   \
         struct slice bytes = read_copy(in);                                    \
-        struct type *made = NULL;                                              \
+        struct type *created = NULL;                                           \
         /* Pass empty input as NULL, which the API allows. */                  \
         int code =                                                             \
-            type##_decode(place.nowhere ? NULL : &made,                        \
+            type##_decode(place.nowhere ? NULL : &created,                     \
                           bytes.size > 0 ? bytes.data : NULL, bytes.size);     \
                                                                                \
         free_copy(bytes);                                                      \
-        answer_##type(out, place, code, made);                                 \
+        answer_##type(out, place, code, created);                              \
     }
 
 #endif

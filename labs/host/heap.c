@@ -27,7 +27,7 @@ static struct {
     size_t held, limit;   /* bytes */
     uint64_t count, fail_at;
     struct heap_block refused;
-    void *shift; /* the last padding block (see heap_configure) */
+    void *padding; /* the last padding block (see heap_configure) */
     uint8_t fill;
 } heap = {.limit = SIZE_MAX, .fill = 0xa5};
 
@@ -35,7 +35,7 @@ static struct {
  * so a student could hard-code the address of these counters. To prevent
  * tampering, heap_configure poisons them, and only functions with this
  * attribute can access them. */
-#define UNWATCHED __attribute__((no_sanitize("address")))
+#define NO_ASAN __attribute__((no_sanitize("address")))
 
 /* The address of the call instruction in the caller. Hosts are not
  * position-independent, so the address can be looked up in the executable. */
@@ -51,7 +51,7 @@ char *host_strdup(const char *text);
 char *host_strndup(const char *text, size_t size);
 void host_free(void *address);
 
-UNWATCHED void heap_configure(size_t limit_bytes, uint8_t fill)
+NO_ASAN void heap_configure(size_t limit_bytes, uint8_t fill)
 {
     __asan_poison_memory_region(&heap, sizeof heap);
     heap.limit = limit_bytes;
@@ -61,22 +61,22 @@ UNWATCHED void heap_configure(size_t limit_bytes, uint8_t fill)
     if (fill != heap.fill)
         for (size_t size = 16; size <= 1 << 16; size *= 2)
             for (int i = 0; i < 3; i++)
-                heap.shift = malloc(size);
+                heap.padding = malloc(size);
     heap.fill = fill;
 }
 
-UNWATCHED void heap_fail_at(uint64_t nth)
+NO_ASAN void heap_fail_at(uint64_t nth)
 {
     heap.fail_at = nth;
     heap.count = 0;
 }
 
-UNWATCHED uint64_t heap_count(void)
+NO_ASAN uint64_t heap_count(void)
 {
     return heap.count;
 }
 
-UNWATCHED size_t heap_held(struct heap_block *blocks, size_t capacity)
+NO_ASAN size_t heap_held(struct heap_block *blocks, size_t capacity)
 {
     size_t i = 0;
 
@@ -86,12 +86,12 @@ UNWATCHED size_t heap_held(struct heap_block *blocks, size_t capacity)
     return HASH_COUNT(heap.entries);
 }
 
-UNWATCHED size_t heap_bytes(void)
+NO_ASAN size_t heap_bytes(void)
 {
     return heap.held - HASH_COUNT(heap.entries) * BLOCK_COST;
 }
 
-UNWATCHED struct heap_block heap_refused(void)
+NO_ASAN struct heap_block heap_refused(void)
 {
     return heap.refused;
 }
@@ -99,31 +99,30 @@ UNWATCHED struct heap_block heap_refused(void)
 /* Records the first allocation that failed for lack of memory, and logs it to
  * stderr. If the code then dereferences the NULL result, the crash report can
  * show the cause. */
-UNWATCHED static void refuse(size_t size, uint64_t site)
+NO_ASAN static void record_failure(size_t size, uint64_t site)
 {
     if (heap.refused.size != 0)
         return;
     heap.refused = (struct heap_block){NULL, size > 0 ? size : 1, site};
     fprintf(stderr,
             HOST_MARKER_NO_MEMORY
-            ": %zu bytes were asked for, and the code holds "
-            "%zu MB already\n",
+            ": the code requested %zu bytes with %zu MB already allocated\n",
             size, heap.held >> 20);
 }
 
 /* Counts an allocation attempt, and returns whether it may succeed. */
-UNWATCHED static int admit(size_t size, uint64_t site)
+NO_ASAN static int may_allocate(size_t size, uint64_t site)
 {
     heap.count++;
     if (heap.fail_at != 0 && heap.count == heap.fail_at)
         return 0;
     if (size <= heap.limit && heap.held + BLOCK_COST <= heap.limit - size)
         return 1;
-    refuse(size, site);
+    record_failure(size, site);
     return 0;
 }
 
-UNWATCHED static struct entry *take_entry(void)
+NO_ASAN static struct entry *new_entry(void)
 {
     struct entry *e = heap.unused;
 
@@ -133,13 +132,13 @@ UNWATCHED static struct entry *take_entry(void)
     return e;
 }
 
-UNWATCHED static void *enter(void *address, size_t size, uint64_t site)
+NO_ASAN static void *track(void *address, size_t size, uint64_t site)
 {
-    struct entry *e = address == NULL ? NULL : take_entry();
+    struct entry *e = address == NULL ? NULL : new_entry();
 
     if (e == NULL) {
         free(address);
-        refuse(size, site);
+        record_failure(size, site);
         return NULL;
     }
     e->block = (struct heap_block){address, size, site};
@@ -148,7 +147,7 @@ UNWATCHED static void *enter(void *address, size_t size, uint64_t site)
     return address;
 }
 
-UNWATCHED static struct entry *find(void *address)
+NO_ASAN static struct entry *find(void *address)
 {
     struct entry *e;
 
@@ -156,7 +155,7 @@ UNWATCHED static struct entry *find(void *address)
     return e;
 }
 
-UNWATCHED static void forget(struct entry *e)
+NO_ASAN static void untrack(struct entry *e)
 {
     heap.held -= e->block.size + BLOCK_COST;
     HASH_DEL(heap.entries, e);
@@ -164,11 +163,11 @@ UNWATCHED static void forget(struct entry *e)
     heap.unused = e;
 }
 
-UNWATCHED static void *take(size_t alignment, size_t size, uint64_t site)
+NO_ASAN static void *allocate(size_t alignment, size_t size, uint64_t site)
 {
     void *address = NULL;
 
-    if (!admit(size, site)) {
+    if (!may_allocate(size, site)) {
         errno = ENOMEM;
         return NULL;
     }
@@ -178,22 +177,22 @@ UNWATCHED static void *take(size_t alignment, size_t size, uint64_t site)
         address = NULL;
     if (address != NULL)
         memset(address, heap.fill, size);
-    return enter(address, size, site);
+    return track(address, size, site);
 }
 
 void *host_malloc(size_t size)
 {
-    return take(0, size, CALLER());
+    return allocate(0, size, CALLER());
 }
 
 void *host_aligned_alloc(size_t alignment, size_t size)
 {
-    return take(alignment, size, CALLER());
+    return allocate(alignment, size, CALLER());
 }
 
 int host_posix_memalign(void **out, size_t alignment, size_t size)
 {
-    void *address = take(alignment, size, CALLER());
+    void *address = allocate(alignment, size, CALLER());
 
     if (address == NULL)
         return ENOMEM;
@@ -201,7 +200,7 @@ int host_posix_memalign(void **out, size_t alignment, size_t size)
     return 0;
 }
 
-static void *take_zeroed(size_t count, size_t size, uint64_t site)
+static void *allocate_zeroed(size_t count, size_t size, uint64_t site)
 {
     void *address;
 
@@ -209,7 +208,7 @@ static void *take_zeroed(size_t count, size_t size, uint64_t site)
         errno = ENOMEM;
         return NULL;
     }
-    address = take(0, count * size, site);
+    address = allocate(0, count * size, site);
     if (address != NULL)
         memset(address, 0, count * size);
     return address;
@@ -217,39 +216,39 @@ static void *take_zeroed(size_t count, size_t size, uint64_t site)
 
 void *host_calloc(size_t count, size_t size)
 {
-    return take_zeroed(count, size, CALLER());
+    return allocate_zeroed(count, size, CALLER());
 }
 
 /* Implements realloc. The block always moves, so that any stale pointer to the
  * old block is detected. An unknown block is passed to the sanitizer's realloc,
  * which reports the error. */
-static void *move(void *old, size_t size, uint64_t site)
+static void *reallocate(void *old, size_t size, uint64_t site)
 {
     struct entry *e;
     void *address;
 
     if (old == NULL)
-        return take(0, size, site);
+        return allocate(0, size, site);
     e = find(old);
     if (e == NULL)
         return realloc(old, size);
     if (size == 0) {
-        forget(e);
+        untrack(e);
         free(old);
         return NULL;
     }
-    address = take(0, size, site);
+    address = allocate(0, size, site);
     if (address == NULL)
         return NULL;
     memcpy(address, old, e->block.size < size ? e->block.size : size);
-    forget(e);
+    untrack(e);
     free(old);
     return address;
 }
 
 void *host_realloc(void *old, size_t size)
 {
-    return move(old, size, CALLER());
+    return reallocate(old, size, CALLER());
 }
 
 void *host_reallocarray(void *old, size_t count, size_t size)
@@ -258,12 +257,12 @@ void *host_reallocarray(void *old, size_t count, size_t size)
         errno = ENOMEM;
         return NULL;
     }
-    return move(old, count * size, CALLER());
+    return reallocate(old, count * size, CALLER());
 }
 
-static char *copy_text(const char *text, size_t size, uint64_t site)
+static char *copy_string(const char *text, size_t size, uint64_t site)
 {
-    char *copy = take(0, size + 1, site);
+    char *copy = allocate(0, size + 1, site);
 
     if (copy != NULL) {
         memcpy(copy, text, size);
@@ -274,12 +273,12 @@ static char *copy_text(const char *text, size_t size, uint64_t site)
 
 char *host_strdup(const char *text)
 {
-    return copy_text(text, strlen(text), CALLER());
+    return copy_string(text, strlen(text), CALLER());
 }
 
 char *host_strndup(const char *text, size_t size)
 {
-    return copy_text(text, strnlen(text, size), CALLER());
+    return copy_string(text, strnlen(text, size), CALLER());
 }
 
 void host_free(void *address)
@@ -287,6 +286,6 @@ void host_free(void *address)
     struct entry *e = address == NULL ? NULL : find(address);
 
     if (e != NULL)
-        forget(e);
+        untrack(e);
     free(address);
 }

@@ -43,22 +43,22 @@ static const int allowed[] = {
 };
 
 /* These calls fail with EACCES instead of terminating the process. */
-static const int refused[] = {SCMP_SYS(open), SCMP_SYS(openat),
-                              SCMP_SYS(readlink), SCMP_SYS(readlinkat),
-                              SCMP_SYS(access)};
+static const int denied[] = {SCMP_SYS(open), SCMP_SYS(openat),
+                             SCMP_SYS(readlink), SCMP_SYS(readlinkat),
+                             SCMP_SYS(access)};
 
 enum {
-    INSTRUCTIONS_MOST = 512,
-    SOME_PROCESS = 0x6d00fade /* placeholder for the host's PID */
+    MAX_INSTRUCTIONS = 512,
+    PID_PLACEHOLDER = 0x6d00fade /* placeholder for the host's PID */
 };
 
 /* The fork server prepares this once, because building a filter takes longer
  * than the rest of a host's startup. */
 static struct {
-    struct sock_filter code[INSTRUCTIONS_MOST];
+    struct sock_filter code[MAX_INSTRUCTIONS];
     unsigned short length;
     rlim_t data; /* RLIMIT_DATA in bytes, or 0 if unknown */
-} ready;
+} prepared;
 
 /* Handles the SIGSYS that the filter raises. Prints the number of the system
  * call and exits. Only async-signal-safe functions may be used here. */
@@ -101,7 +101,7 @@ static int write_filter(int fd)
     /* Allow a host to signal only its own process, which abort() needs. */
     if (rv == 0)
         rv = seccomp_rule_add(context, SCMP_ACT_ALLOW, SCMP_SYS(tgkill), 1,
-                              SCMP_A0(SCMP_CMP_EQ, SOME_PROCESS));
+                              SCMP_A0(SCMP_CMP_EQ, PID_PLACEHOLDER));
     /* printf uses ioctl to check whether stdout is a terminal. Report that it
      * is not. */
     if (rv == 0)
@@ -109,8 +109,8 @@ static int write_filter(int fd)
                               0);
     /* The sanitizers try to look up the program's name when they print a
      * report. */
-    for (size_t i = 0; rv == 0 && i < sizeof refused / sizeof *refused; i++)
-        rv = seccomp_rule_add(context, SCMP_ACT_ERRNO(EACCES), refused[i], 0);
+    for (size_t i = 0; rv == 0 && i < sizeof denied / sizeof *denied; i++)
+        rv = seccomp_rule_add(context, SCMP_ACT_ERRNO(EACCES), denied[i], 0);
     if (rv == 0)
         rv = seccomp_export_bpf(context, fd);
     seccomp_release(context);
@@ -133,30 +133,31 @@ static int make_filter(void)
     if (pid == 0)
         _exit(write_filter(ends[1]) == 0 ? 0 : 1);
     close(ends[1]);
-    while ((got = read(ends[0], (char *)ready.code + size,
-                       sizeof ready.code - size)) > 0)
+    while ((got = read(ends[0], (char *)prepared.code + size,
+                       sizeof prepared.code - size)) > 0)
         size += (size_t)got;
     close(ends[0]);
     if (pid < 0 || waitpid(pid, &status, 0) != pid || status != 0)
         return -ENOMEM;
-    if (got < 0 || size == 0 || size == sizeof ready.code)
+    if (got < 0 || size == 0 || size == sizeof prepared.code)
         return -EIO;
-    ready.length = (unsigned short)(size / sizeof *ready.code);
+    prepared.length = (unsigned short)(size / sizeof *prepared.code);
     return 0;
 }
 
 static int load_filter(void)
 {
-    struct sock_fprog program = {.len = ready.length, .filter = ready.code};
-    int places = 0;
+    struct sock_fprog program = {.len = prepared.length,
+                                 .filter = prepared.code};
+    int patched = 0;
 
-    for (size_t i = 0; i < ready.length; i++)
-        if (BPF_CLASS(ready.code[i].code) == BPF_JMP &&
-            ready.code[i].k == SOME_PROCESS) {
-            ready.code[i].k = (uint32_t)getpid();
-            places++;
+    for (size_t i = 0; i < prepared.length; i++)
+        if (BPF_CLASS(prepared.code[i].code) == BPF_JMP &&
+            prepared.code[i].k == PID_PLACEHOLDER) {
+            prepared.code[i].k = (uint32_t)getpid();
+            patched++;
         }
-    if (places != 1)
+    if (patched != 1)
         return -EINVAL;
     return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0 ? 0
                                                                      : -errno;
@@ -184,13 +185,13 @@ int lockdown_prepare(size_t memory_bytes)
 {
     const int rv = make_filter();
 
-    ready.data = data_limit(memory_bytes);
+    prepared.data = data_limit(memory_bytes);
     return rv;
 }
 
 int lockdown(void)
 {
-    const struct rlimit limit = {ready.data, ready.data};
+    const struct rlimit limit = {prepared.data, prepared.data};
     struct sigaction action;
 
     memset(&action, 0, sizeof action);
@@ -200,7 +201,7 @@ int lockdown(void)
         return -errno;
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
         return -errno;
-    if (ready.data != 0)
+    if (prepared.data != 0)
         (void)setrlimit(RLIMIT_DATA, &limit);
     return load_filter();
 }

@@ -74,7 +74,7 @@ static bool fill(struct inbox *inbox, size_t size)
         char *data = malloc(capacity);
 
         if (data == NULL)
-            host_fail("no memory for a frame");
+            host_fail("cannot allocate memory for a frame");
         inbox->end -= inbox->begin;
         if (inbox->end > 0)
             memcpy(data, inbox->data + inbox->begin, inbox->end);
@@ -92,25 +92,25 @@ static bool fill(struct inbox *inbox, size_t size)
         if (got < 0 && errno == EINTR)
             continue;
         if (got <= 0)
-            host_fail("the channel closed within a frame");
+            host_fail("the channel was closed in the middle of a frame");
         inbox->end += (size_t)got;
     }
     return true;
 }
 
-static void write_whole(int fd, const void *data, size_t size)
+static void write_all(int fd, const void *data, size_t size)
 {
     const char *at = data;
 
     while (size > 0) {
-        ssize_t put = write(fd, at, size);
+        ssize_t written = write(fd, at, size);
 
-        if (put < 0 && errno == EINTR)
+        if (written < 0 && errno == EINTR)
             continue;
-        if (put <= 0)
-            host_fail("the channel does not take the answer");
-        at += put;
-        size -= (size_t)put;
+        if (written <= 0)
+            host_fail("cannot write the reply to the channel");
+        at += written;
+        size -= (size_t)written;
     }
 }
 
@@ -129,11 +129,11 @@ static const char *next_frame(struct inbox *inbox)
     if (size == 0 || size > FRAME_MAX)
         host_fail("malformed frame: its length is out of range");
     if (!fill(inbox, sizeof size + size))
-        host_fail("the channel closed within a frame");
+        host_fail("the channel was closed in the middle of a frame");
     frame = end = inbox->data + inbox->begin + sizeof size;
     inbox->begin += sizeof size + size;
     if (mp_check(&end, frame + size) != 0 || end != frame + size)
-        host_fail("malformed frame: not MessagePack");
+        host_fail("malformed frame: invalid MessagePack");
     return frame;
 }
 
@@ -157,7 +157,7 @@ static const struct call *find_call(struct slice name)
     if (found == NULL)
         found = find_in(lab_calls, name);
     if (found == NULL)
-        host_fail("malformed call: no function of that name");
+        host_fail("malformed call: unknown function name");
     return found;
 }
 
@@ -176,13 +176,13 @@ static void run_call(struct reader *in, struct writer *out, bool show)
     const char *start = in->at;
     uint32_t elements = read_array(in);
     const struct call *call;
-    size_t answer = out->size;
+    size_t reply_offset = out->size;
 
     if (elements == 0)
-        host_fail("malformed call: it is empty");
+        host_fail("malformed call: the array is empty");
     call = find_call(read_string(in));
     if (elements != call->arguments + 1)
-        host_fail("malformed call: a wrong number of arguments");
+        host_fail("malformed call: wrong number of arguments");
     step++;
     if (show) {
         printf("%5lu  ", step);
@@ -193,7 +193,7 @@ static void run_call(struct reader *in, struct writer *out, bool show)
     call->run(in, out);
     if (show) {
         printf("\n    ->  ");
-        mp_fprint(stdout, out->data + answer);
+        mp_fprint(stdout, out->data + reply_offset);
         printf("\n");
     }
 }
@@ -201,7 +201,7 @@ static void run_call(struct reader *in, struct writer *out, bool show)
 static void serve(int in, int out, bool show)
 {
     struct inbox inbox = {.fd = in};
-    struct writer answers = {NULL, 0, 0};
+    struct writer replies = {NULL, 0, 0};
     uint32_t size = 0, calls;
     const char *frame;
 
@@ -209,20 +209,20 @@ static void serve(int in, int out, bool show)
         struct reader reader = {frame};
 
         calls = read_array(&reader);
-        answers.size = 0;
+        replies.size = 0;
         /* placeholder for the length */
-        write_raw(&answers, &size, sizeof size);
-        write_array(&answers, calls);
+        write_raw(&replies, &size, sizeof size);
+        write_array(&replies, calls);
         for (uint32_t i = 0; i < calls; i++)
-            run_call(&reader, &answers, show);
-        size = (uint32_t)(answers.size - sizeof size);
-        memcpy(answers.data, &size, sizeof size);
+            run_call(&reader, &replies, show);
+        size = (uint32_t)(replies.size - sizeof size);
+        memcpy(replies.data, &size, sizeof size);
         if (out >= 0) {
             fflush(stdout);
-            write_whole(out, answers.data, answers.size);
+            write_all(out, replies.data, replies.size);
         }
     }
-    free(answers.data);
+    free(replies.data);
     free(inbox.data);
 }
 
@@ -248,20 +248,20 @@ int main(int argc, char **argv)
         int fd = open(script, O_RDONLY | O_CLOEXEC);
 
         if (fd < 0)
-            host_fail("the script cannot be opened");
+            host_fail("cannot open the replay script");
         serve(fd, -1, true);
         return 0;
     }
     /* Disable buffering, so that output is not lost if the code crashes. */
     setvbuf(stdout, NULL, _IONBF, 0);
     rv = lockdown_prepare((heap_mb * 2 + 256) << 20);
-    nursery_serve(CONTROL);
+    fork_server_run(CONTROL);
     /* If the kernel rejects the filter, as happens under emulation, continue
      * without it. Do not print a warning, because it would count as the
      * student's output. In grading, the outer sandbox reports any missing
      * protection. */
     if (rv == 0)
         lockdown();
-    serve(HOST_CALLS, HOST_ANSWERS, false);
+    serve(HOST_CALLS, HOST_REPLIES, false);
     _exit(0); /* skip destructors */
 }

@@ -6,23 +6,23 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Noreturn void host_fail(const char *why)
+_Noreturn void host_fail(const char *message)
 {
-    fprintf(stderr, "host: %s\n", why);
+    fprintf(stderr, "host: %s\n", message);
     _Exit(64);
 }
 
 uint32_t read_array(struct reader *reader)
 {
     if (mp_typeof(*reader->at) != MP_ARRAY)
-        host_fail("malformed call: an array was due");
+        host_fail("malformed call: expected an array");
     return mp_decode_array(&reader->at);
 }
 
 uint64_t read_uint(struct reader *reader)
 {
     if (mp_typeof(*reader->at) != MP_UINT)
-        host_fail("malformed call: an unsigned number was due");
+        host_fail("malformed call: expected an unsigned integer");
     return mp_decode_uint(&reader->at);
 }
 
@@ -32,11 +32,11 @@ int64_t read_int(struct reader *reader)
         uint64_t value = mp_decode_uint(&reader->at);
 
         if (value > INT64_MAX)
-            host_fail("malformed call: a number is too large");
+            host_fail("malformed call: an integer is too large");
         return (int64_t)value;
     }
     if (mp_typeof(*reader->at) != MP_INT)
-        host_fail("malformed call: a number was due");
+        host_fail("malformed call: expected an integer");
     return mp_decode_int(&reader->at);
 }
 
@@ -45,7 +45,7 @@ double read_double(struct reader *reader)
     if (mp_typeof(*reader->at) == MP_FLOAT)
         return (double)mp_decode_float(&reader->at);
     if (mp_typeof(*reader->at) != MP_DOUBLE)
-        host_fail("malformed call: a floating-point number was due");
+        host_fail("malformed call: expected a floating-point number");
     return mp_decode_double(&reader->at);
 }
 
@@ -55,7 +55,7 @@ struct slice read_bytes(struct reader *reader)
     const char *data;
 
     if (mp_typeof(*reader->at) != MP_BIN)
-        host_fail("malformed call: bytes were due");
+        host_fail("malformed call: expected a byte string");
     data = mp_decode_bin(&reader->at, &size);
     return (struct slice){(const uint8_t *)data, size};
 }
@@ -66,7 +66,7 @@ struct slice read_string(struct reader *reader)
     const char *data;
 
     if (mp_typeof(*reader->at) != MP_STR)
-        host_fail("malformed call: a name was due");
+        host_fail("malformed call: expected a string");
     data = mp_decode_str(&reader->at, &size);
     return (struct slice){(const uint8_t *)data, size};
 }
@@ -86,7 +86,7 @@ static char *reserve(struct writer *writer, size_t size)
         char *data = realloc(writer->data, capacity);
 
         if (data == NULL)
-            host_fail("no memory for an answer");
+            host_fail("cannot allocate memory for a reply");
         writer->data = data;
         writer->capacity = capacity;
     }
@@ -140,7 +140,7 @@ void write_bytes(struct writer *writer, const uint8_t *data, size_t size)
                                   (uint32_t)size));
 }
 
-uint8_t *write_bytes_room(struct writer *writer, size_t size)
+uint8_t *reserve_bytes(struct writer *writer, size_t size)
 {
     char *at = reserve(writer, mp_sizeof_bin((uint32_t)size));
 

@@ -43,9 +43,9 @@ void write_bytes(struct writer *writer, const uint8_t *data, size_t size);
 
 /* Appends a byte string of `size` bytes and returns a pointer to its contents.
  * The caller must fill them in before the next write. */
-uint8_t *write_bytes_room(struct writer *writer, size_t size);
+uint8_t *reserve_bytes(struct writer *writer, size_t size);
 
 /* Prints the message to stderr and exits with status 64. */
-_Noreturn void host_fail(const char *why);
+_Noreturn void host_fail(const char *message);
 
 #endif

@@ -4,8 +4,8 @@
  * For each output parameter, the judge passes 0 to request a valid pointer, or
  * nil to request NULL. In a reply, `untouched` means that the function did not
  * write through the pointer. */
-#ifndef HOST_RESULTS_H
-#define HOST_RESULTS_H
+#ifndef HOST_OUT_PARAMETERS_H
+#define HOST_OUT_PARAMETERS_H
 
 #include "arguments.h"
 

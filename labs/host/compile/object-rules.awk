@@ -15,35 +15,35 @@
 # A symbol name cannot be used to forge a line of input, because readelf prints the name
 # last on its line and escapes line breaks as ^J.
 
-function refuse(object, text) {
-    refusals[object] = refusals[object] stem[object] ".c" text "\n"
+function reject(object, text) {
+    rejections[object] = rejections[object] stem[object] ".c" text "\n"
 }
 
 # Returns the location, such as "FOLDER/ring.c:12", at which an object defines or uses a
 # symbol, or "" if it is unknown. This is slow, but it runs only for violations.
-function place_of(object, symbol,    command, text, place) {
-    if (++looked > 20)
+function location_of(object, symbol,    command, text, location) {
+    if (++lookups > 20)
         return ""
     command = "nm -l '" object "'"
     while ((command | getline text) > 0)
         if (match(text, /[^ \t]+\t/) && substr(text, RSTART, RLENGTH - 1) == symbol)
-            place = substr(text, RSTART + RLENGTH)
+            location = substr(text, RSTART + RLENGTH)
     close(command)
-    return place
+    return location
 }
 
-function line_of(place) {
-    return match(place, /:[0-9]+$/) ? substr(place, RSTART) ": " : ": "
+function line_of(location) {
+    return match(location, /:[0-9]+$/) ? substr(location, RSTART) ": " : ": "
 }
 
 # Rejects a mutable variable, and suggests a corrected declaration if possible.
-function refuse_variable(object, symbol,    place, file, line, at, text, name) {
+function reject_variable(object, symbol,    location, file, line, at, text, name) {
     name = symbol
     sub(/\.[0-9]+$/, "", name)
-    place = place_of(object, symbol)
-    file = place
+    location = location_of(object, symbol)
+    file = location
     sub(/:[0-9]+$/, "", file)
-    line = substr(line_of(place), 2) + 0
+    line = substr(line_of(location), 2) + 0
     for (at = 1; at <= line && (getline text < file) > 0; at++)
         ;
     close(file)
@@ -52,14 +52,16 @@ function refuse_variable(object, symbol,    place, file, line, at, text, name) {
         text = substr(text, RSTART)
         sub(/ *[=;,].*/, "", text)
         sub("[*][ \t]*" name, "*const " name, text)
-        refuse(object, line_of(place) "'" name "' can be changed, though what it points to cannot; write `" text "`")
+        reject(object, line_of(location) "'" name "' points to const data, " \
+            "but the pointer is not const; write `" text "`")
     } else
-        refuse(object, line_of(place) "'" name "' is a variable that outlives a call; keep it in the struct that your function gets, or make it const")
+        reject(object, line_of(location) "'" name "' is a mutable global or static variable; " \
+            "move it into the struct that is passed to your function, or make it const")
 }
 
 # Returns the name of a file in BESIDE_C that defines the function `name` but is not
 # being linked, or "" if there is none.
-function unlinked_home(name,    files, n, i, text, found) {
+function unlinked_definer(name,    files, n, i, text, found) {
     n = name ~ /^[A-Za-z0-9_]+$/ ? split(ENVIRON["BESIDE_C"], files, "\n") - 1 : 0
     for (i = 1; i <= n && found == ""; i++) {
         while (found == "" && (getline text < files[i]) > 0)
@@ -81,7 +83,7 @@ function definer_of(name, family,    i, object, found, others) {
         object = list[i]
         if (!((object, name) in defined_in))
             continue
-        if (whole[object] == family)
+        if (family_of[object] == family)
             return object
         found = object
         others++
@@ -97,13 +99,13 @@ BEGIN {
         sub(/\.o$/, "", stem[list[i]])
         linked[stem[list[i]] ".c"]
         # Split files are listed after the file that they were split from.
-        whole[list[i]] = stem[list[i]]
+        family_of[list[i]] = stem[list[i]]
         for (j = 1; j < i; j++)
             if (index(stem[list[i]], stem[list[j]] "_") == 1)
-                whole[list[i]] = whole[list[j]]
+                family_of[list[i]] = family_of[list[j]]
     }
-    object = objects # readelf does not name a file that is the only one
-    mine = 1
+    object = objects # readelf omits the "File:" line if there is only one file
+    is_student = 1
 }
 
 FNR == 1 { files++ }
@@ -136,7 +138,7 @@ FILENAME != "-" {
 
 /^File: / {
     object = substr($0, 7)
-    mine = object in stem
+    is_student = object in stem
     next
 }
 
@@ -146,31 +148,32 @@ FILENAME != "-" {
     sub(/^  \[ *[0-9]+\] /, "")
     section[number] = $1
     writable[number] = NF == 10 && $7 ~ /W/ && $1 !~ /^\.data\.rel\.ro/
-    if (!mine)
+    if (!is_student)
         next
     if ($1 == ".note.GNU-stack" && NF == 10 && $7 ~ /X/)
         nested[object] = 1
     # Allow the constructor and the destructor that AddressSanitizer adds.
     if ($1 ~ /^\.((pre)?init_array|fini_array|[cd]tors|init|fini)/ &&
         !($1 ~ /^\.(init|fini)_array\.00099$/ && $5 ~ /^0*8$/))
-        runs[object] = 1
+        has_constructor[object] = 1
     next
 }
 
 # "  NUMBER: VALUE SIZE TYPE BIND VISIBILITY SECTION NAME"
 /^ *[0-9]+: / && NF > 7 {
     if ($7 == "UND") {
-        if (mine)
+        if (is_student)
             uses[object] = uses[object] " " $8
         next
     }
-    if (!mine) {
+    if (!is_student) {
         if ($5 != "LOCAL")
-            lent[$8] = 1
+            provided[$8] = 1
         next
     }
     # Skip generated symbols, including ARM mapping symbols such as $d.
-    if ($4 == "SECTION" || $4 == "FILE" || $8 ~ /^__odr_asan\./ || ($4 == "NOTYPE" && $8 ~ /^\$/))
+    if ($4 == "SECTION" || $4 == "FILE" || $8 ~ /^__odr_asan\./ ||
+        ($4 == "NOTYPE" && $8 ~ /^\$/))
         next
     if ($5 != "LOCAL") {
         defines[object] = defines[object] " " $8
@@ -178,9 +181,9 @@ FILENAME != "-" {
         defined_in[object, $8] = 1
     }
     if ($4 == "IFUNC")
-        chosen[object] = 1
+        has_ifunc[object] = 1
     if ($8 ~ /^__([a-z]*san|sanitizer|interceptor)_/)
-        refuse(object, ": it defines '" $8 "', which belongs to the sanitizers that check the code; take it out")
+        reject(object, ": the name '" $8 "' belongs to the sanitizers; remove this definition")
     if ($7 == "COM" || ($7 in writable && writable[$7]))
         variables[object] = variables[object] " " $8
 }
@@ -191,33 +194,49 @@ END {
         object = list[i]
         n = split(variables[object], symbols, " ")
         for (j = 1; j <= n; j++)
-            refuse_variable(object, symbols[j])
-        if (object in runs)
-            refuse(object, ": it has a constructor or destructor; only the functions of the contract are called")
-        if (object in chosen)
-            refuse(object, ": it has a function that is chosen when the program is loaded (ifunc); only the functions of the contract are called")
+            reject_variable(object, symbols[j])
+        if (object in has_constructor)
+            reject(object, ": constructor and destructor functions are not allowed; " \
+                "move the code into a function that the header declares")
+        if (object in has_ifunc)
+            reject(object, ": indirect functions (ifunc) are not allowed; " \
+                "use an ordinary function")
         if (object in nested)
-            refuse(object, ": it passes on a function that is defined inside another function; move that one out, and make it static")
+            reject(object, ": pointers to nested functions are not allowed; " \
+                "move the nested function to file scope and make it static")
         n = split(uses[object], symbols, " ")
         for (j = 1; j <= n; j++) {
             name = symbols[j]
             if (name in defined) {
-                home = name in declared || name in counted ? "" : definer_of(name, whole[object])
-                if (home != "") {
-                    shared[home, name] = name "." stem[home]
-                    renamed[object] = renamed[object] " --redefine-sym=" name "=" name "." stem[home]
+                definer = name in declared || name in counted ? "" : \
+                    definer_of(name, family_of[object])
+                if (definer != "") {
+                    shared[definer, name] = name "." stem[definer]
+                    renamed[object] = renamed[object] " --redefine-sym=" name "=" \
+                        name "." stem[definer]
                 }
-            } else if (!(name in lent) && name !~ allowed && (other = unlinked_home(name)) != "")
-                refuse(object, line_of(place_of(object, name)) "it uses '" name "', which is in " other ", but only " whole[object] "_*.c next to " whole[object] ".c are linked with it; rename " other " to " whole[object] "_" other)
-            else if (!(name in lent) && name ~ /^coordinator_(surround|rules|next|merge|drop)$/)
-                refuse(object, line_of(place_of(object, name)) "it uses '" name "', which your coordinator.c lacks: that file does not support lab 4 yet; extend it as surroundings.h describes, or remove it to use the reference's")
-            else if (!(name in lent) && name !~ allowed)
-                refuse(object, line_of(place_of(object, name)) "it uses '" name "', which is in none of the lab's files, and which student code may not use; if a header in dynamo/ has it, include that header (the guide lists what else is allowed)" (name == "exit" ? " (if <uthash.h> is the cause, write `#define uthash_fatal(text) abort()` before it)" : ""))
+            } else if (!(name in provided) && name !~ allowed &&
+                       (other = unlinked_definer(name)) != "")
+                reject(object, line_of(location_of(object, name)) "'" name "' is defined in " \
+                    other ", but only files named " family_of[object] "_*.c in the same " \
+                    "folder as " family_of[object] ".c are linked; rename " other " to " \
+                    family_of[object] "_" other)
+            else if (!(name in provided) && name ~ /^coordinator_(surround|rules|next|merge|drop)$/)
+                reject(object, line_of(location_of(object, name)) "'" name "' is undefined " \
+                    "because your coordinator.c does not support lab 4 yet; extend that file as " \
+                    "surroundings.h describes, or remove it to use the reference implementation")
+            else if (!(name in provided) && name !~ allowed)
+                reject(object, line_of(location_of(object, name)) "'" name "' " \
+                    "is not defined in the lab's files, and student code may not use it from " \
+                    "a library; check the spelling, include the dynamo/ header that provides " \
+                    "it, or see \"Allowed functions\" in the guide" (name != "exit" ? "" : \
+                    " (if the call comes from <uthash.h>, add " \
+                    "`#define uthash_fatal(text) abort()` before the #include)"))
         }
     }
     for (i = 1; i <= count; i++) {
         object = list[i]
-        printf "%s", refusals[object]
+        printf "%s", rejections[object]
         # Always pass one dummy symbol, because objcopy keeps every symbol if the list
         # is empty.
         options = "--keep-global-symbol=."
@@ -228,8 +247,8 @@ END {
                 options = options " --keep-global-symbol=" shared[object, name]
                 renamed[object] = renamed[object] " --redefine-sym=" name "=" shared[object, name]
             } else if (name in declared && name !~ allowed) {
-                home = definer_of(name, declared[name])
-                if (home == "" || home == object)
+                definer = definer_of(name, declared[name])
+                if (definer == "" || definer == object)
                     options = options " --keep-global-symbol=" name
             }
         }

@@ -15,17 +15,21 @@
 # check. They contain an underscore or end in 64, which distinguishes them from
 # instructions.
 
-function refuse(what, remedy,    place, text) {
-    if (given && ++of_the_system > 5)
+function reject(what, remedy,    file, text) {
+    if (in_system_header && ++system_errors > 5)
         return
-    place = marker
-    sub(/^# [0-9]+ "/, "", place)
-    sub(/"[ 0-9]*$/, "", place)
-    sub(/^.*\//, "", place)
-    text = place ":" line ": " what "; " remedy
-    if (!(text in told))
+    file = marker
+    sub(/^# [0-9]+ "/, "", file)
+    sub(/"[ 0-9]*$/, "", file)
+    sub(/^.*\//, "", file)
+    text = file ":" line ": " what "; " remedy
+    if (!(text in reported))
         print text
-    told[text] = 1
+    reported[text] = 1
+}
+
+function reject_assembly() {
+    reject("inline assembly is not allowed", "use standard C instead")
 }
 
 # Returns whether gcc recognises an attribute. Unknown attributes, such as clang's, are
@@ -45,7 +49,8 @@ function is_known(name,    command, answer) {
 # replaced its strings with strip_literals().
 function attributes(names,    list, n, i, name) {
     if (names ~ /optimize(__)?[ \t]*\([^)]*"/)
-        refuse("the attribute 'optimize' may only choose a level, as \"O2\"", "take the rest out")
+        reject("the attribute 'optimize' may only select an optimisation level, such as \"O2\"", \
+            "remove the other options")
     while (gsub(/\([^()]*\)/, "", names))
         ;
     n = split(names, list, ",")
@@ -55,8 +60,8 @@ function attributes(names,    list, n, i, name) {
         sub(/^(__)?gnu(__)?::/, "", name)
         gsub(/^__|__$/, "", name)
         if (name != "" && !(name in harmless) && is_known(name))
-            refuse("the attribute '" name "' changes how the code is built, checked or started", \
-                "take it out (unused, format, noreturn and the like may stay)")
+            reject("the attribute '" name "' changes how the code is built, checked or started", \
+                "remove it (attributes such as unused, format and noreturn are allowed)")
     }
 }
 
@@ -76,12 +81,12 @@ function is_in_header(text,    command) {
 
 # Checks `assembler`, the part of an asm statement in a system header that has been read
 # so far. Does nothing until the statement is complete.
-function look_at_assembler(    text) {
-    text = plain(assembler)
+function check_assembler(    text) {
+    text = strip_literals(assembler)
     if (gsub(/\(/, "", text) > gsub(/\)/, "", text))
         return
     if (!is_in_header(assembler))
-        refuse("it has inline assembler", "write that in C")
+        reject_assembly()
     assembler = ""
 }
 
@@ -102,7 +107,7 @@ function end_of(text,    i, depth, c) {
 
 # Replaces each string and character literal with a single quotation mark. Strings that
 # only select a harmless optimisation option are replaced with 0.
-function plain(text) {
+function strip_literals(text) {
     if (text ~ /["']/) {
         gsub(/"(,?-?(O([0-3sgz]|fast)?|f?(unroll-(all-)?loops|(tree-)?vectorize|inline(-functions)?|fast-math|no-stack-protector|omit-frame-pointer)))+"/, "0", text)
         gsub(/"([^"\\]|\\.)*"|'([^'\\]|\\.)*'/, "\"", text)
@@ -112,11 +117,11 @@ function plain(text) {
 
 # Scans `rest` for assembly and attributes. A construct that continues on the next line
 # is left in `rest`.
-function look(    end, word) {
+function scan(    end, word) {
     while (match(rest, /(^|[^A-Za-z0-9_$])__(asm|attribute)(__)?([^A-Za-z0-9_$]|$)|(\[|<:)[ \t]*(\[|<:)/)) {
         word = substr(rest, RSTART, RLENGTH)
         if (word ~ /asm/) {
-            refuse("it has inline assembler", "write that in C")
+            reject_assembly()
             rest = substr(rest, RSTART + RLENGTH)
             continue
         }
@@ -148,7 +153,7 @@ function look(    end, word) {
 }
 
 BEGIN {
-    machine = "(__builtin_(ia32_(rd|wr|read|write|load|store|lddqu|mask|gather|scatter|fx|x)|" \
+    intrinsics = "(__builtin_(ia32_(rd|wr|read|write|load|store|lddqu|mask|gather|scatter|fx|x)|" \
         "(aarch64|arm)_(get|set|rnd)|" \
         "eh|unwind|dwarf|apply|return|longjmp|setjmp|frame|set_thread|init_)|" \
         "_rd(tsc|pmc|rand|seed)|" \
@@ -169,26 +174,26 @@ BEGIN {
 }
 
 /^# [0-9]+ "/ {
-    if (index($0, "\"/proc/")) { # which says something else each time
+    if (index($0, "\"/proc/")) { # these files can change between reads
         line++
-        refuse("it includes what the machine says of itself", "take it out")
+        reject("files in /proc must not be included", "remove the #include")
     }
     if (assembler != "") {
-        refuse("it has inline assembler", "write that in C")
+        reject_assembly()
         assembler = ""
     }
-    if (!given && / 1 3( 4)?$/) {
+    if (!in_system_header && / 1 3( 4)?$/) {
         header = $0
         gsub(/^# [0-9]+ "|"[ 0-9]*$/, "", header)
     }
     marker = $0
     line = $2 - 1
-    given = / 3( 4)?$/ # by the system
+    in_system_header = / 3( 4)?$/ # flag 3 marks a system header
     next
 }
 
 $0 == "# end" {
-    whole = 1
+    complete = 1
     next
 }
 
@@ -196,56 +201,58 @@ $0 == "# end" {
 
 # Reject the sanitizers' own functions, including their __builtin_ forms.
 /__[a-z]*san_|__sanitizer_|__interceptor_/ {
-    text = plain($0)
+    text = strip_literals($0)
     if (match(text, /[A-Za-z0-9_]*__([a-z]*san|sanitizer|interceptor)_[A-Za-z0-9_]*/))
-        refuse("'" substr(text, RSTART, RLENGTH) "' belongs to the sanitizers, which check the code", \
-            "take it out")
+        reject("'" substr(text, RSTART, RLENGTH) "' belongs to the sanitizers", \
+            "remove it")
 }
 
 # Reject builtins that perform non-local jumps, read clocks or random numbers, or access
 # memory without sanitizer checks. System headers may contain them, because those
 # headers also provide many harmless functions.
-!given && $0 ~ machine {
-    text = plain($0)
-    if (match(text, machine "[A-Za-z0-9_]*"))
-        refuse("'" substr(text, RSTART, RLENGTH) "' is the machine's and not C's", "write that in C")
+!in_system_header && $0 ~ intrinsics {
+    text = strip_literals($0)
+    if (match(text, intrinsics "[A-Za-z0-9_]*"))
+        reject("'" substr(text, RSTART, RLENGTH) "' is a forbidden compiler intrinsic", \
+            "use standard C instead")
 }
 
 # Reject only specific pragmas, because the compiler ignores unknown ones.
 /^[ \t]*#[ \t]*pragma/ {
-    text = plain($0)
+    text = strip_literals($0)
     sub(/^[ \t]*#[ \t]*pragma[ \t]*/, "", text)
     if (text ~ /^(weak|redefine_extname|extern_prefix)/ ||
         (text ~ /^GCC[ \t]/ &&
          text !~ /^GCC[ \t]+(diagnostic|warning|error|poison|system_header|dependency|((push|pop|reset)_options)|ivdep|unroll|novector|target|visibility|optimize[^"]*$)/)) {
         match(text, /^(GCC[ \t]+)?[A-Za-z0-9_]*/)
         text = substr(text, 1, RLENGTH)
-        refuse("'#pragma " text "' changes how the code is built", "take it out")
+        reject("'#pragma " text "' changes how the code is built", "remove it")
     }
     next
 }
 
 # Check a line from a system header. An attribute may start on such a line and continue
 # in the student's code.
-given && rest == "" {
+in_system_header && rest == "" {
     if (assembler != "") {
         assembler = assembler $0
-        look_at_assembler()
+        check_assembler()
     } else if (/__asm/) {
         text = $0
         gsub(/__asm(__)? *\((""  *)?"([A-Za-z0-9]*_[A-Za-z0-9_]*|[a-z]+64)"\)/, "", text)
         if (match(text, /(^|[^A-Za-z0-9_$])__asm/)) {
             assembler = substr(text, RSTART)
-            look_at_assembler()
+            check_assembler()
         } else if (/(^|[^A-Za-z0-9_$])register[^A-Za-z0-9_$]/)
-            refuse("it has inline assembler", "write that in C")
+            reject_assembly()
     }
     if (/attribute|\[\[/ &&
         match($0, /(no_sanitize|no_address|disable_san|section|constructor|destructor|ifunc|symver|naked|target_clones|optimize)[a-z_]*/))
-        refuse("the attribute '" substr($0, RSTART, RLENGTH) "' changes how the code is built, checked or started", \
-            "do without this header")
+        reject("the attribute '" substr($0, RSTART, RLENGTH) \
+            "' changes how the code is built, checked or started", \
+            "do not include this header")
     if (/__attribute/) {
-        text = plain($0)
+        text = strip_literals($0)
         sub(/.*__attribute/, "", text)
         if (text !~ /\)[ \t]*\)/)
             rest = "__attribute" text
@@ -254,8 +261,8 @@ given && rest == "" {
 }
 
 rest != "" || /__asm|__attribute|(\[|<:)[ \t]*(\[|<:|$)/ {
-    rest = rest " " plain($0)
-    look()
+    rest = rest " " strip_literals($0)
+    scan()
 }
 
-END { exit !whole }
+END { exit !complete }

@@ -58,21 +58,22 @@ function definer_of(name, family,    i, rank, best, found, second) {
         } else if (rank == best && second == "")
             second = part[i]
     }
-    if (second != "" && !(name in told)) {
-        told[name] = 1
-        printf "%s.c and %s.c both define '%s': that of %s.c is used; rename the other, or give it another ending than .c\n", \
+    if (second != "" && !(name in reported)) {
+        reported[name] = 1
+        printf "%s.c and %s.c both define '%s': using the definition in %s.c; " \
+            "rename the other function, or delete its file if it is an old copy\n", \
             stem_of(found), stem_of(second), name, stem_of(found) >"/dev/stderr"
     }
     return found
 }
 
 # Resolves a symbol that `file` uses, and selects the object that defines it.
-function look_for(name, file, family,    found) {
+function resolve(name, file, family,    found) {
     if (name in defined_before)
         return
     found = definer_of(name, family)
     if (found == "")
-        undefined[++lacks] = file " " name
+        undefined[++undefined_count] = file " " name
     else if (!(found in is_chosen)) {
         choose(found)
         print found
@@ -82,7 +83,7 @@ function look_for(name, file, family,    found) {
 BEGIN {
     parts = split(further, part, " ")
     n = split(objects, own, " ")
-    object = own[1] # readelf does not name a file that is the only one
+    object = own[1] # readelf omits the "File:" line if there is only one file
 }
 
 FNR == 1 { files++ }
@@ -129,12 +130,12 @@ END {
             m = split(defines[object], names, " ")
             for (i = 1; i <= m; i++)
                 defined[names[i]] = 1
-            ours = ours uses[object]
+            kit_uses = kit_uses uses[object]
         }
     # Each round resolves the symbols that were undefined at its start.
     do {
         before = count
-        lacks = 0
+        undefined_count = 0
         split("", defined_before)
         for (name in defined)
             defined_before[name] = 1
@@ -144,13 +145,13 @@ END {
             m = split(uses[chosen[i]], names, " ")
             for (j = 1; j <= m; j++)
                 if (names[j] !~ allowed)
-                    look_for(names[j], stem_of(chosen[i]) ".c", family_of(chosen[i]))
+                    resolve(names[j], stem_of(chosen[i]) ".c", family_of(chosen[i]))
         }
-        m = split(ours, names, " ")
+        m = split(kit_uses, names, " ")
         for (j = 1; j <= m; j++)
             if (names[j] in header && names[j] !~ allowed)
-                look_for(names[j], "-", header[names[j]])
+                resolve(names[j], "-", header[names[j]])
     } while (count > before)
-    for (i = 1; i <= lacks; i++)
+    for (i = 1; i <= undefined_count; i++)
         print undefined[i] >lacking
 }

@@ -26,7 +26,7 @@ bool symbolizing = true;
 
 // Runs a command and returns its output. Stops reading after 64 KB, or if the
 // command prints nothing for 10 seconds.
-std::string Output(const std::vector<std::string> &words)
+std::string CommandOutput(const std::vector<std::string> &words)
 {
     std::vector<char *> argv;
     std::string text;
@@ -143,25 +143,31 @@ std::vector<std::string> Lines(const std::string &text)
 const struct {
     const char *name;
     const char *meaning; // null if the process ran out of memory
-} kSanitizerWords[] = {
-    {"heap-buffer-overflow", "memory before or after a malloc'ed block"},
-    {"stack-buffer-overflow", "memory before or after a local array"},
-    {"global-buffer-overflow", "memory before or after a constant array"},
-    {"heap-use-after-free", "a block that had been freed"},
-    {"stack-use-after-scope", "a local variable whose block had ended"},
+} kSanitizerErrors[] = {
+    {"heap-buffer-overflow",
+     "access before the start or past the end of a heap block"},
+    {"stack-buffer-overflow",
+     "access before the start or past the end of a local array"},
+    {"global-buffer-overflow",
+     "access before the start or past the end of a constant array"},
+    {"heap-use-after-free", "access to a block that has already been freed"},
+    {"stack-use-after-scope",
+     "access to a local variable that has gone out of scope"},
     {"stack-use-after-return",
-     "a local variable of a function that had returned (did you keep a pointer "
-     "that was valid only during a call?)"},
-    {"stack-buffer-underflow", "memory before a local array"},
-    {"attempting double-free", "free of a block that had been freed"},
+     "access to a local variable of a function that has returned (did you "
+     "keep a pointer that was valid only during a call?)"},
+    {"stack-buffer-underflow", "access before the start of a local array"},
+    {"attempting double-free", "the same block was freed twice"},
     {"attempting free on address which was not malloc()-ed",
-     "free of something that malloc did not return"},
-    {"stack-overflow", "the stack is full: recursion that does not end?"},
-    {"SEGV", "memory that is not there (a pointer that is NULL or was never "
-             "set, or an index or a length far too large?)"},
+     "free was called on a pointer that malloc did not return"},
+    {"stack-overflow", "the stack is exhausted (check for infinite recursion)"},
+    {"SEGV", "access to an invalid address (check for a NULL or uninitialised "
+             "pointer, or an index or length that is far too large)"},
     {"FPE", "division by zero"},
-    {"memcpy-param-overlap", "memcpy between ranges that overlap"},
-    {"negative-size-param", "a negative size"},
+    {"memcpy-param-overlap",
+     "the source and destination of memcpy overlap (use memmove)"},
+    {"negative-size-param",
+     "a negative size was passed to a function such as memcpy"},
     {"out of memory", nullptr},
     {"failed to allocate", nullptr},
 };
@@ -174,16 +180,17 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     const std::string &headline = lines[at];
     // Show each kind of stack trace only once, because a forged report could
     // contain hundreds.
-    bool framed = false, freed = false, allocated = false, located = false;
+    bool has_error_stack = false, freed = false, allocated = false,
+         located = false;
 
-    for (const auto &word : kSanitizerWords)
-        if (headline.find(word.name) != std::string::npos) {
-            if (word.meaning == nullptr) {
+    for (const auto &error : kSanitizerErrors)
+        if (headline.find(error.name) != std::string::npos) {
+            if (error.meaning == nullptr) {
                 violation.kind = ViolationKind::Memory;
                 seen = "the code ran out of memory\n";
             } else {
-                seen = std::string("the code touched what it must not (") +
-                       word.name + "): " + word.meaning + "\n";
+                seen = std::string("AddressSanitizer detected an error (") +
+                       error.name + "): " + error.meaning + "\n";
             }
             break;
         }
@@ -192,11 +199,11 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     for (size_t i = at + 1; i < lines.size(); i++) {
         const std::string &line = lines[i];
 
-        if (!framed && (line.rfind("READ of size", 0) == 0 ||
-                        line.rfind("WRITE of size", 0) == 0)) {
+        if (!has_error_stack && (line.rfind("READ of size", 0) == 0 ||
+                                 line.rfind("WRITE of size", 0) == 0)) {
             seen += "  " + Printable(line.substr(0, line.find(" at "))) + "\n";
             AddErrorStack(lines, i + 1, &violation);
-            framed = true;
+            has_error_stack = true;
         } else if (!located && line.find(" is located ") != std::string::npos) {
             located = true;
             // Example: "0x60.. is located 0 bytes to the right of 4-byte
@@ -216,9 +223,10 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
                    line.find("allocated by thread") != std::string::npos) {
             allocated = true;
             seen += FormatFrames(StudentFrames(lines, i + 1), "allocated in");
-        } else if (!framed && line.find("    #0 ") != std::string::npos) {
+        } else if (!has_error_stack &&
+                   line.find("    #0 ") != std::string::npos) {
             AddErrorStack(lines, i, &violation);
-            framed = true;
+            has_error_stack = true;
         }
     }
     return violation;
@@ -272,28 +280,29 @@ const char *SyscallHint(int number)
         return "ptrace: tracing a process";
     default:
 #ifdef __x86_64__
-        return "see its number in /usr/include/asm/unistd_64.h";
+        return "look up the number in /usr/include/asm/unistd_64.h";
 #else
-        return "see its number in /usr/include/asm-generic/unistd.h";
+        return "look up the number in /usr/include/asm-generic/unistd.h";
 #endif
     }
 }
 
 const char kForbidden[] = HOST_MARKER_FORBIDDEN;
 
-std::string WhatWasPrinted(const std::string &out, const std::string &err)
+std::string FormatOutput(const std::string &out, const std::string &err)
 {
     const std::string text = Printable(out + err);
 
-    return text.empty() ? "" : "It printed:\n" + Tail(text, 12);
+    return text.empty() ? "" : "Output:\n" + Tail(text, 12);
 }
 
 Violation DiagnoseAbort(const std::string &out, const std::string &err)
 {
     return {ViolationKind::Crash, "",
-            std::string("the code died of signal ") + std::to_string(SIGABRT) +
-                " (" + strsignal(SIGABRT) + "): abort() or a failed assert\n" +
-                WhatWasPrinted(out, err)};
+            std::string("the code was killed by signal ") +
+                std::to_string(SIGABRT) + " (" + strsignal(SIGABRT) +
+                "): it called abort() or failed an assertion\n" +
+                FormatOutput(out, err)};
 }
 
 Violation DiagnoseForbidden(const std::string &out, const std::string &err)
@@ -312,15 +321,14 @@ Violation DiagnoseForbidden(const std::string &out, const std::string &err)
         return DiagnoseAbort(out, err.substr(0, at));
     if (number < 0)
         return {ViolationKind::Forbidden, "",
-                "the code asked the operating system for what a node may not "
-                "do, and was ended. Student code does no I/O; the headers have "
-                "all functions that it needs.\n"};
+                "the code made a forbidden system call and was killed. "
+                "Student code must not do I/O; use only the functions in the "
+                "lab's headers and the allowed C library functions.\n"};
     return {ViolationKind::Forbidden, "",
-            "the code asked the operating system for what a node may not do: "
-            "system call " +
+            "the code made a forbidden system call: number " +
                 std::to_string(number) + " (" + SyscallHint(number) +
-                "). Student code does no I/O; everything it needs is in the "
-                "contract.\n"};
+                "). Student code must not do I/O; use only the functions in "
+                "the lab's headers and the allowed C library functions.\n"};
 }
 
 Violation DiagnoseSignal(int signal, const std::string &out,
@@ -333,20 +341,21 @@ Violation DiagnoseSignal(int signal, const std::string &out,
     // The sandbox prints this message when it enforces its memory limit.
     if (err.find(kSandboxMemoryLimit) != std::string::npos)
         return {ViolationKind::Memory, "",
-                "the process held too much memory and was stopped. Does a loop "
-                "that allocates not end, or recursion that keeps arrays?\n"};
+                "the process used too much memory and was killed. Check for "
+                "an infinite loop that allocates memory, or for deep "
+                "recursion with large arrays.\n"};
     if (signal == SIGKILL || signal == SIGXCPU)
         return {ViolationKind::Hang, "",
-                "the code was stopped by its limit of processor time (or "
-                "killed itself): the last call does not return.\n" +
-                    WhatWasPrinted(out, err)};
+                "the code exceeded its CPU time limit (or killed its own "
+                "process): the last call did not return.\n" +
+                    FormatOutput(out, err)};
     return {ViolationKind::Crash, "",
-            std::string("the code died of signal ") + std::to_string(signal) +
-                " (" + strsignal(signal) + ")" +
-                (signal == SIGILL ? ": __builtin_trap(), or a call to an "
-                                    "address that holds no code"
+            std::string("the code was killed by signal ") +
+                std::to_string(signal) + " (" + strsignal(signal) + ")" +
+                (signal == SIGILL ? ": it called __builtin_trap() or jumped to "
+                                    "an address that contains no valid code"
                                   : "") +
-                "\n" + WhatWasPrinted(out, err)};
+                "\n" + FormatOutput(out, err)};
 }
 
 } // namespace
@@ -358,32 +367,32 @@ void EnableSymbolizer(bool on)
 
 std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
 {
-    std::vector<std::string> command = TheOptions().symbolizer, places;
+    std::vector<std::string> command = TheOptions().symbolizer, locations;
 
     if (offsets.empty() || !symbolizing)
-        return places;
+        return locations;
     command.insert(command.end(), offsets.begin(), offsets.end());
     // Each line looks like "ring_join at /home/ann/starter/ring.c:120". Frames
     // in the kit's own code, whose paths contain dynamo-kit/, become empty
     // strings.
-    for (std::string line : Lines(Printable(Output(command)))) {
+    for (std::string line : Lines(Printable(CommandOutput(command)))) {
         // The discriminator identifies a basic block within the line, which
         // does not help the reader.
         line = line.substr(0, line.find(" (discriminator "));
         const size_t at = line.find(" at ");
-        const bool ours = line.find("dynamo-kit/") != std::string::npos ||
-                          line.find("??") != std::string::npos ||
-                          line.rfind("__interceptor_", 0) == 0;
+        const bool in_kit = line.find("dynamo-kit/") != std::string::npos ||
+                            line.find("??") != std::string::npos ||
+                            line.rfind("__interceptor_", 0) == 0;
 
-        places.push_back(at == std::string::npos || ours || line.size() > 600
-                             ? ""
-                             : line.substr(0, at) + " at " +
-                                   BaseName(line.substr(at + 4)));
+        locations.push_back(
+            at == std::string::npos || in_kit || line.size() > 600
+                ? ""
+                : line.substr(0, at) + " at " + BaseName(line.substr(at + 4)));
     }
-    return places;
+    return locations;
 }
 
-std::string SentFromOutside(int status)
+std::string ExternalSignal(int status)
 {
     if (!WIFSIGNALED(status))
         return "";
@@ -400,18 +409,18 @@ std::string SentFromOutside(int status)
     }
 }
 
-void EndedFromOutside(const std::string &how)
+void ThrowKilledExternally(const std::string &how)
 {
     throw InfraError(
-        "a host was ended from outside: " + how +
-            ". Another program ended it, or this machine ran out of memory or "
-            "processes: end other programs and try again. If it happens each "
-            "time, "
-            "look for a loop that allocates without end.",
+        "a host process was killed externally: " + how +
+            ". Either another program killed it, or this machine ran out of "
+            "memory or processes. Close other programs and try again. If "
+            "this happens every time, check for an infinite loop that "
+            "allocates memory.",
         Fault::External);
 }
 
-bool NeverStarted(int status, const std::string &err)
+bool FailedToStart(int status, const std::string &err)
 {
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
 
@@ -423,11 +432,11 @@ bool NeverStarted(int status, const std::string &err)
            err.rfind(kSandboxPrefix, 0) == 0;
 }
 
-Violation DiagnoseEnd(int status, const std::string &out,
-                      const std::string &err)
+Violation DiagnoseExit(int status, const std::string &out,
+                       const std::string &err)
 {
     const std::vector<std::string> lines = Lines(err);
-    const std::string starved = HOST_MARKER_NO_MEMORY;
+    const std::string no_memory = HOST_MARKER_NO_MEMORY;
 
     for (size_t i = 0; i < lines.size(); i++) {
         const bool address =
@@ -440,11 +449,11 @@ Violation DiagnoseEnd(int status, const std::string &out,
         // If an allocation failed earlier, mention it, because the crash may be
         // caused by an unchecked NULL result.
         for (const std::string &line : lines)
-            if (line.rfind(starved, 0) == 0)
+            if (line.rfind(no_memory, 0) == 0)
                 violation.seen +=
-                    "before that, " +
+                    "before the error, " +
                     Printable(line.substr(sizeof HOST_MARKER - 1, 200)) + "\n";
-        violation.seen += WhatWasPrinted(out, "");
+        violation.seen += FormatOutput(out, "");
         return violation;
     }
     if (WIFSIGNALED(status))
@@ -454,17 +463,18 @@ Violation DiagnoseEnd(int status, const std::string &out,
         return DiagnoseForbidden(out, err);
     if (code == 64)
         return {ViolationKind::Channel, "",
-                "the host could not use its channel to the judge any more. "
-                "Descriptors 0 to 3 belong to the host; leave them alone.\n" +
-                    WhatWasPrinted(out, err)};
+                "the host lost its channel to the judge. Descriptors 0 to 4 "
+                "belong to the host; do not close them or use them "
+                "directly.\n" +
+                    FormatOutput(out, err)};
     // Shells and sandboxes exit with 128 + N if their child is killed by signal
     // N.
     if (code > 128 && code < 160)
         return DiagnoseSignal(code - 128, out, err);
-    return {ViolationKind::Exit, "",
-            "the code ended the process (exit status " + std::to_string(code) +
-                ") instead of returning from the call\n" +
-                WhatWasPrinted(out, err)};
+    return {
+        ViolationKind::Exit, "",
+        "the code terminated the process (exit status " + std::to_string(code) +
+            ") instead of returning from the call\n" + FormatOutput(out, err)};
 }
 
 } // namespace judge

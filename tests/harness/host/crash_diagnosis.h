@@ -20,22 +20,22 @@ constexpr char kSandboxMemoryLimit[] = "confine: stopped at more than ";
 // Explains why a host exited. `status` comes from waitpid. `out` and `err` are
 // the host's stdout and stderr, which are untrusted because student code can
 // forge them.
-Violation DiagnoseEnd(int status, const std::string &out,
-                      const std::string &err);
+Violation DiagnoseExit(int status, const std::string &out,
+                       const std::string &err);
 
 // Describes the signal that killed a process if student code could not have
 // raised it, which means that it came from another process or from the OOM
 // killer. Returns an empty string otherwise.
-std::string SentFromOutside(int status);
+std::string ExternalSignal(int status);
 
 // Throws an InfraError with Fault::External. The grader retries such a test,
 // and blames the student's code only if the error keeps recurring.
-[[noreturn]] void EndedFromOutside(const std::string &how);
+[[noreturn]] void ThrowKilledExternally(const std::string &how);
 
 // Returns true if a process that exited before sending anything did so because
 // the host or its sandbox could not be started. Such a failure is not the
 // student's fault.
-bool NeverStarted(int status, const std::string &err);
+bool FailedToStart(int status, const std::string &err);
 
 // Converts offsets in the host executable to locations such as "ring_join at
 // ring.c:120". Returns an empty list while the symbolizer is disabled, which

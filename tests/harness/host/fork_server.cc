@@ -29,16 +29,17 @@ namespace judge
 namespace
 {
 
-constexpr size_t kComplaintsMost = 64u << 10;
-constexpr Nursery::Clock::time_point kAtOnce{};
+constexpr size_t kMaxStderrBytes = 64u << 10;
+constexpr ForkServer::Clock::time_point kNoWait{};
 // How long to wait for the sandbox to exit after its fork server has died.
-constexpr auto kPatience = std::chrono::seconds(5);
-constexpr auto kParting =
+constexpr auto kSandboxExitTimeout = std::chrono::seconds(5);
+constexpr auto kHostExitTimeout =
     std::chrono::seconds(2); // How long to wait for killed hosts to exit.
 
 // Executes the fork server. Runs in the child after fork, and passes on only
 // the three standard descriptors and the control socket.
-[[noreturn]] void Become(pid_t judge, char *const *argv, int control, int err)
+[[noreturn]] void ExecForkServer(pid_t judge, char *const *argv, int control,
+                                 int err)
 {
     const int null = open("/dev/null", O_RDWR);
     // Duplicate the descriptors to higher numbers first, because they may
@@ -59,7 +60,7 @@ constexpr auto kParting =
         syscall(SYS_close_range, 4u, ~0u, 0u);
         execvp(argv[0], argv);
     }
-    const char text[] = "judge: the host cannot be started\n";
+    const char text[] = "judge: cannot execute the host\n";
     ssize_t written = write(2, text, sizeof text - 1);
     (void)written;
     _exit(125);
@@ -112,10 +113,10 @@ bool Descends(const std::map<pid_t, Process> &processes, pid_t pid, pid_t root)
 
 // Returns the PIDs of a process in each PID namespace, from the judge's
 // namespace to the innermost one.
-std::vector<pid_t> NumbersOf(pid_t pid)
+std::vector<pid_t> NamespacePids(pid_t pid)
 {
     std::ifstream status("/proc/" + std::to_string(pid) + "/status");
-    std::vector<pid_t> numbers;
+    std::vector<pid_t> pids;
     std::string line;
 
     while (std::getline(status, line))
@@ -123,20 +124,20 @@ std::vector<pid_t> NumbersOf(pid_t pid)
             std::istringstream words(line.substr(6));
 
             for (pid_t number; words >> number;)
-                numbers.push_back(number);
+                pids.push_back(number);
         }
-    return numbers;
+    return pids;
 }
 
 // All fork servers, keyed by command line and HostLimits::place.
 std::map<std::pair<std::vector<std::string>, unsigned>,
-         std::shared_ptr<Nursery>>
-    all;
+         std::shared_ptr<ForkServer>>
+    fork_servers;
 
-int MillisecondsUntil(Nursery::Clock::time_point until)
+int MillisecondsUntil(ForkServer::Clock::time_point until)
 {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(
-        until - Nursery::Clock::now());
+        until - ForkServer::Clock::now());
 
     return static_cast<int>(std::max<long long>(0, left.count()));
 }
@@ -145,35 +146,35 @@ int MillisecondsUntil(Nursery::Clock::time_point until)
 // retrying. The server's errno is untrusted, so the judge tries a fork of its
 // own. If that succeeds, either the server is lying or its user has reached the
 // process limit.
-[[noreturn]] void NotForked()
+[[noreturn]] void ThrowForkFailure()
 {
     const pid_t pid = fork();
 
     if (pid == 0)
         _exit(0);
     if (pid < 0)
-        Infra("no process can be started");
+        Infra("cannot start a process");
     while (waitpid(pid, nullptr, 0) < 0 && errno == EINTR)
         continue;
-    EndedFromOutside("no process could be started for it, though the judge can "
-                     "start some");
+    ThrowKilledExternally("the fork server could not fork it, although the "
+                          "judge can still start processes");
 }
 
 } // namespace
 
-std::shared_ptr<Nursery> Nursery::Of(const std::vector<std::string> &argv,
-                                     unsigned place)
+std::shared_ptr<ForkServer>
+ForkServer::Get(const std::vector<std::string> &argv, unsigned place)
 {
-    std::shared_ptr<Nursery> &nursery = all[{argv, place}];
+    std::shared_ptr<ForkServer> &server = fork_servers[{argv, place}];
 
     // A forked child of the judge needs its own server, because it must not
     // share the control socket with its parent.
-    if (nursery == nullptr || nursery->judge_ != getpid() || !nursery->Lives())
-        nursery = std::make_shared<Nursery>(argv);
-    return nursery;
+    if (server == nullptr || server->judge_ != getpid() || !server->IsAlive())
+        server = std::make_shared<ForkServer>(argv);
+    return server;
 }
 
-Nursery::Nursery(const std::vector<std::string> &argv) : judge_(getpid())
+ForkServer::ForkServer(const std::vector<std::string> &argv) : judge_(getpid())
 {
     std::vector<std::string> words = argv;
     std::vector<char *> pointers;
@@ -184,19 +185,19 @@ Nursery::Nursery(const std::vector<std::string> &argv) : judge_(getpid())
     pointers.push_back(nullptr);
     signal(SIGPIPE, SIG_IGN);
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) != 0)
-        Infra("no socket can be had");
+        Infra("cannot create a socket");
     if (pipe2(err, O_CLOEXEC | O_NONBLOCK) != 0) {
-        const int why = errno;
+        const int error = errno;
 
         close(sockets[0]);
         close(sockets[1]);
-        errno = why;
-        Infra("no pipe can be had");
+        errno = error;
+        Infra("cannot create a pipe");
     }
     pid_ = fork();
     if (pid_ == 0)
-        Become(judge_, pointers.data(), sockets[1], err[1]);
-    const int why = errno;
+        ExecForkServer(judge_, pointers.data(), sockets[1], err[1]);
+    const int error = errno;
     close(sockets[1]);
     close(err[1]);
     control_ = sockets[0];
@@ -204,25 +205,25 @@ Nursery::Nursery(const std::vector<std::string> &argv) : judge_(getpid())
     if (pid_ < 0) {
         close(control_);
         close(err_);
-        errno = why;
-        Infra("no process can be started");
+        errno = error;
+        Infra("cannot start a process");
     }
     RegisterChild(pid_);
 }
 
-Nursery::~Nursery()
+ForkServer::~ForkServer()
 {
     if (judge_ == getpid())
-        End();
+        Kill();
     close(control_);
     close(err_);
 }
 
-void Nursery::End()
+void ForkServer::Kill()
 {
     if (pid_ <= 0)
         return;
-    killed_ = !HasEnded();
+    killed_ = !HasExited();
     kill(pid_, SIGKILL);
     while (waitpid(pid_, &status_, 0) < 0 && errno == EINTR)
         continue;
@@ -231,52 +232,52 @@ void Nursery::End()
     ReapOrphans();
 }
 
-void Nursery::EndAll()
+void ForkServer::KillAll()
 {
-    const auto deadline = Clock::now() + kParting;
-    pid_t gone = 0;
+    const auto deadline = Clock::now() + kHostExitTimeout;
+    pid_t exited = 0;
 
-    for (const auto &[key, nursery] : all)
-        if (nursery->judge_ == getpid())
-            nursery->End();
+    for (const auto &[key, server] : fork_servers)
+        if (server->judge_ == getpid())
+            server->Kill();
     // The kernel kills the hosts when their fork server exits, but it does so
     // asynchronously, so wait for them here.
-    while (gone >= 0 && Clock::now() < deadline) {
-        gone = waitpid(-1, nullptr, WNOHANG);
-        if (gone == 0)
+    while (exited >= 0 && Clock::now() < deadline) {
+        exited = waitpid(-1, nullptr, WNOHANG);
+        if (exited == 0)
             usleep(1000);
     }
 }
 
-bool Nursery::HasEnded() const
+bool ForkServer::HasExited() const
 {
-    siginfo_t gone = {};
+    siginfo_t exited = {};
 
-    return pid_ <= 0 || (waitid(P_PID, static_cast<id_t>(pid_), &gone,
+    return pid_ <= 0 || (waitid(P_PID, static_cast<id_t>(pid_), &exited,
                                 WEXITED | WNOHANG | WNOWAIT) == 0 &&
-                         gone.si_pid == pid_);
+                         exited.si_pid == pid_);
 }
 
-bool Nursery::Lives() const
+bool ForkServer::IsAlive() const
 {
-    return !closed_ && !HasEnded();
+    return !closed_ && !HasExited();
 }
 
-size_t Nursery::Fork(const std::array<int, 4> &fds)
+size_t ForkServer::Fork(const std::array<int, 4> &fds)
 {
     char kind = 'F';
-    alignas(cmsghdr) char room[CMSG_SPACE(sizeof fds)] = {};
+    alignas(cmsghdr) char ancillary[CMSG_SPACE(sizeof fds)] = {};
     iovec part = {&kind, 1};
     msghdr message = {};
 
     // Drain the pending replies first. Otherwise the fork server could block on
     // a full socket buffer.
-    while (forked_.size() < asked_ && Answer(kAtOnce))
+    while (fork_replies_.size() < forks_requested_ && ReadReply(kNoWait))
         continue;
     message.msg_iov = &part;
     message.msg_iovlen = 1;
-    message.msg_control = room;
-    message.msg_controllen = sizeof room;
+    message.msg_control = ancillary;
+    message.msg_controllen = sizeof ancillary;
     cmsghdr *head = CMSG_FIRSTHDR(&message);
     head->cmsg_level = SOL_SOCKET;
     head->cmsg_type = SCM_RIGHTS;
@@ -284,18 +285,18 @@ size_t Nursery::Fork(const std::array<int, 4> &fds)
     std::memcpy(CMSG_DATA(head), fds.data(), sizeof fds);
     while (sendmsg(control_, &message, MSG_NOSIGNAL) < 0 && errno == EINTR)
         continue;
-    return asked_++;
+    return forks_requested_++;
 }
 
 // Returns the next reply, and records it if it belongs to a Fork request.
 // Returns nothing if the deadline `until` passes or the socket is closed.
-std::optional<int> Nursery::Answer(Clock::time_point until)
+std::optional<int> ForkServer::ReadReply(Clock::time_point until)
 {
     for (;;) {
-        pollfd answer = {control_, POLLIN, 0};
+        pollfd readable = {control_, POLLIN, 0};
         int value;
 
-        const int ready = poll(&answer, 1, MillisecondsUntil(until));
+        const int ready = poll(&readable, 1, MillisecondsUntil(until));
         if (ready < 0 && errno == EINTR)
             continue;
         if (ready <= 0)
@@ -307,65 +308,65 @@ std::optional<int> Nursery::Answer(Clock::time_point until)
         }
         // The sandbox (grader/sandbox/confine) first sends a 0 to report that
         // it has started.
-        if (!std::exchange(begun_, true) && value == 0)
+        if (!std::exchange(started_, true) && value == 0)
             continue;
-        if (forked_.size() < asked_)
-            forked_.push_back(value);
+        if (fork_replies_.size() < forks_requested_)
+            fork_replies_.push_back(value);
         return value;
     }
 }
 
-std::optional<int> Nursery::PidOf(size_t host, Clock::time_point until)
+std::optional<int> ForkServer::PidOf(size_t host, Clock::time_point until)
 {
-    while (forked_.size() <= host)
-        if (!Answer(until))
+    while (fork_replies_.size() <= host)
+        if (!ReadReply(until))
             return {};
-    return forked_[host];
+    return fork_replies_[host];
 }
 
-std::optional<int> Nursery::Wait(size_t host, Clock::time_point until)
+std::optional<int> ForkServer::Wait(size_t host, Clock::time_point until)
 {
     const std::optional<int> pid = PidOf(host, until);
     char request[1 + sizeof(int)] = {'W'};
 
-    if (!pid || (asked_ > 0 && !PidOf(asked_ - 1, until)))
+    if (!pid || (forks_requested_ > 0 && !PidOf(forks_requested_ - 1, until)))
         return {};
     if (*pid <= 0)
-        NotForked();
+        ThrowForkFailure();
     std::memcpy(request + 1, &*pid, sizeof *pid);
     if (send(control_, request, sizeof request, MSG_NOSIGNAL) < 0)
         return {};
-    const std::optional<int> status = Answer(until);
+    const std::optional<int> status = ReadReply(until);
     if (!status)
         return {};
     if (*status < 0)
         throw Violation{
             ViolationKind::Channel, "",
-            "the process of a host is gone, and its exit status is unknown. "
-            "Only the host may start and end processes.\n"};
+            "a host process has disappeared, and its exit status is unknown. "
+            "Student code must not start or terminate processes.\n"};
     return status;
 }
 
-Nursery::Usage Nursery::UsageOf(size_t host)
+ForkServer::Usage ForkServer::UsageOf(size_t host)
 {
     const std::map<pid_t, Process> processes = AllProcesses();
-    const std::optional<int> inner = PidOf(host, kAtOnce);
+    const std::optional<int> inner = PidOf(host, kNoWait);
     pid_t root = pid_;
     Usage usage;
     size_t deepest = 0;
 
-    Gather();
+    DrainStderr();
     // The fork server reports the host's PID in its own namespace, so search
     // for the matching process. If there is none, count the server and all its
     // descendants instead.
     for (const auto &[pid, process] : processes) {
         if (pid_ <= 0 || pid == pid_ || !Descends(processes, pid, pid_))
             continue;
-        const std::vector<pid_t> numbers = NumbersOf(pid);
-        if (inner && numbers.size() > deepest && numbers.back() == *inner) {
-            deepest = numbers.size();
+        const std::vector<pid_t> pids = NamespacePids(pid);
+        if (inner && pids.size() > deepest && pids.back() == *inner) {
+            deepest = pids.size();
             root = pid;
-            usage.is_over = process.state == 'Z' || process.state == 'X';
+            usage.is_zombie = process.state == 'Z' || process.state == 'X';
         }
     }
     for (const auto &[pid, process] : processes)
@@ -380,7 +381,7 @@ Nursery::Usage Nursery::UsageOf(size_t host)
 
 // Drains the stderr of the fork server and its sandbox, so that they never
 // block on a full pipe.
-void Nursery::Gather()
+void ForkServer::DrainStderr()
 {
     char buffer[4096];
     ssize_t got;
@@ -389,38 +390,39 @@ void Nursery::Gather()
     for (int i = 0; i < 16; i++)
         if ((got = read(err_, buffer, sizeof buffer)) <= 0)
             break;
-        else if (complained_.size() < kComplaintsMost)
-            complained_.append(buffer, static_cast<size_t>(got));
+        else if (stderr_.size() < kMaxStderrBytes)
+            stderr_.append(buffer, static_cast<size_t>(got));
 }
 
-void Nursery::Died(const std::string &printed, std::string complained)
+void ForkServer::ThrowExitDiagnosis(const std::string &output,
+                                    std::string errors)
 {
-    const auto deadline = Clock::now() + kPatience;
+    const auto deadline = Clock::now() + kSandboxExitTimeout;
 
-    while (forked_.size() < asked_ && Answer(kAtOnce))
+    while (fork_replies_.size() < forks_requested_ && ReadReply(kNoWait))
         continue;
     // The sandbox exits after the fork server does, and prints the reason.
-    while (!HasEnded() && Clock::now() < deadline) {
-        Gather();
+    while (!HasExited() && Clock::now() < deadline) {
+        DrainStderr();
         usleep(1000);
     }
-    End();
-    Gather();
-    complained += complained_;
-    if (!begun_ && NeverStarted(status_, complained))
+    Kill();
+    DrainStderr();
+    errors += stderr_;
+    if (!started_ && FailedToStart(status_, errors))
         throw InfraError("the host could not be started: " +
-                         Tail(Printable(complained), 5));
-    if (!killed_ && complained.find(kSandboxLimit) == std::string::npos &&
-        !SentFromOutside(status_).empty())
-        EndedFromOutside(SentFromOutside(status_));
+                         Tail(Printable(errors), 5));
+    if (!killed_ && errors.find(kSandboxLimit) == std::string::npos &&
+        !ExternalSignal(status_).empty())
+        ThrowKilledExternally(ExternalSignal(status_));
     // No host was forked, so none of the student's functions has run yet.
-    if (forked_.empty() &&
-        (complained.find(kSandboxCannotRun) != std::string::npos ||
-         complained.find("ERROR: AddressSanitizer failed to ") !=
+    if (fork_replies_.empty() &&
+        (errors.find(kSandboxCannotRun) != std::string::npos ||
+         errors.find("ERROR: AddressSanitizer failed to ") !=
              std::string::npos))
-        EndedFromOutside("it did not begin (" + Tail(Printable(complained), 2) +
-                         ")");
-    throw DiagnoseEnd(status_, printed, complained);
+        ThrowKilledExternally("it failed during startup (" +
+                              Tail(Printable(errors), 2) + ")");
+    throw DiagnoseExit(status_, output, errors);
 }
 
 } // namespace judge

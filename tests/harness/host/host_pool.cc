@@ -12,8 +12,8 @@ namespace
 {
 
 std::shared_ptr<Session> idle, second;
-std::vector<std::function<void()>> ends;
-unsigned fill_of_hosts = 0xa5;
+std::vector<std::function<void()>> stop_callbacks;
+unsigned node_host_fill = 0xa5;
 
 } // namespace
 
@@ -53,29 +53,29 @@ void EndHosts()
 {
     idle.reset();
     second.reset();
-    for (const auto &action : ends)
+    for (const auto &action : stop_callbacks)
         action();
 }
 
 void AtEndOfHosts(std::function<void()> action)
 {
-    ends.push_back(std::move(action));
+    stop_callbacks.push_back(std::move(action));
 }
 
 void EndProcesses()
 {
     EndHosts();
-    Nursery::EndAll();
+    ForkServer::KillAll();
 }
 
 unsigned FillOfHosts()
 {
-    return fill_of_hosts;
+    return node_host_fill;
 }
 
 void FillHostsWith(unsigned fill)
 {
-    fill_of_hosts = fill;
+    node_host_fill = fill;
 }
 
 } // namespace judge

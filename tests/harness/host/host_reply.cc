@@ -12,90 +12,90 @@ namespace
 
 using nlohmann::json;
 
-[[noreturn]] void Refuse()
+[[noreturn]] void RejectReply()
 {
     throw Violation{ViolationKind::Channel, "",
-                    "the answer on the host's channel is not of the kind that "
-                    "the call has. Only the host writes to descriptor 4.\n"};
+                    "the host's reply does not have the format that the call "
+                    "requires. Only the host may write to descriptor 4.\n"};
 }
 
-const json &At(const json &answer, size_t index)
+const json &At(const json &reply, size_t index)
 {
-    if (!answer.is_array() || index >= answer.size())
-        Refuse();
-    return answer[index];
+    if (!reply.is_array() || index >= reply.size())
+        RejectReply();
+    return reply[index];
 }
 
 } // namespace
 
-uint64_t AnswerUint(const json &answer, size_t index)
+uint64_t AnswerUint(const json &reply, size_t index)
 {
-    const json &value = At(answer, index);
+    const json &value = At(reply, index);
 
     if (!value.is_number_unsigned())
-        Refuse();
+        RejectReply();
     return value.get<uint64_t>();
 }
 
-int AnswerCode(const json &answer, size_t index)
+int AnswerCode(const json &reply, size_t index)
 {
-    const json &value = At(answer, index);
+    const json &value = At(reply, index);
 
     if (!value.is_number_integer())
-        Refuse();
+        RejectReply();
     if (value.is_number_unsigned() && value.get<uint64_t>() > INT_MAX)
-        Refuse();
+        RejectReply();
     const int64_t code = value.get<int64_t>();
     if (code < INT_MIN || code > INT_MAX)
-        Refuse();
+        RejectReply();
     return static_cast<int>(code);
 }
 
-bool AnswerBool(const json &answer, size_t index)
+bool AnswerBool(const json &reply, size_t index)
 {
-    const json &value = At(answer, index);
+    const json &value = At(reply, index);
 
     if (!value.is_boolean())
-        Refuse();
+        RejectReply();
     return value.get<bool>();
 }
 
-double AnswerDouble(const json &answer, size_t index)
+double AnswerDouble(const json &reply, size_t index)
 {
-    const json &value = At(answer, index);
+    const json &value = At(reply, index);
 
     if (!value.is_number_float())
-        Refuse();
+        RejectReply();
     return value.get<double>();
 }
 
-const json &AnswerArray(const json &answer, size_t index)
+const json &AnswerArray(const json &reply, size_t index)
 {
-    const json &value = At(answer, index);
+    const json &value = At(reply, index);
 
     if (!value.is_array())
-        Refuse();
+        RejectReply();
     return value;
 }
 
-std::vector<uint32_t> AnswerNodes(const json &answer, size_t index)
+std::vector<uint32_t> AnswerNodes(const json &reply, size_t index)
 {
-    const json &array = AnswerArray(answer, index);
+    const json &array = AnswerArray(reply, index);
     std::vector<uint32_t> nodes;
 
     for (size_t i = 0; i < array.size(); i++) {
         const uint64_t node = AnswerUint(array, i);
 
         if (node > UINT32_MAX)
-            Refuse();
+            RejectReply();
         nodes.push_back(static_cast<uint32_t>(node));
     }
     return nodes;
 }
 
-std::vector<double> AnswerDoubles(const json &answer, size_t index)
+std::vector<double> AnswerDoubles(const json &reply, size_t index)
 {
-    const json &array = AnswerArray(answer, index);
+    const json &array = AnswerArray(reply, index);
     std::vector<double> numbers;
 
     for (size_t i = 0; i < array.size(); i++)
@@ -103,18 +103,18 @@ std::vector<double> AnswerDoubles(const json &answer, size_t index)
     return numbers;
 }
 
-std::vector<uint8_t> AnswerBytes(const json &answer, size_t index)
+std::vector<uint8_t> AnswerBytes(const json &reply, size_t index)
 {
-    const json &value = At(answer, index);
+    const json &value = At(reply, index);
 
     if (!value.is_binary())
-        Refuse();
+        RejectReply();
     return value.get_binary();
 }
 
-std::string AnswerText(const json &answer, size_t index)
+std::string AnswerText(const json &reply, size_t index)
 {
-    const std::vector<uint8_t> bytes = AnswerBytes(answer, index);
+    const std::vector<uint8_t> bytes = AnswerBytes(reply, index);
 
     return {bytes.begin(), bytes.end()};
 }

@@ -13,15 +13,15 @@
 namespace judge
 {
 
-uint64_t AnswerUint(const nlohmann::json &answer, size_t index);
-int AnswerCode(const nlohmann::json &answer, size_t index);
-bool AnswerBool(const nlohmann::json &answer, size_t index);
-double AnswerDouble(const nlohmann::json &answer, size_t index);
-std::vector<uint32_t> AnswerNodes(const nlohmann::json &answer, size_t index);
-std::vector<double> AnswerDoubles(const nlohmann::json &answer, size_t index);
-std::vector<uint8_t> AnswerBytes(const nlohmann::json &answer, size_t index);
-std::string AnswerText(const nlohmann::json &answer, size_t index);
-const nlohmann::json &AnswerArray(const nlohmann::json &answer, size_t index);
+uint64_t AnswerUint(const nlohmann::json &reply, size_t index);
+int AnswerCode(const nlohmann::json &reply, size_t index);
+bool AnswerBool(const nlohmann::json &reply, size_t index);
+double AnswerDouble(const nlohmann::json &reply, size_t index);
+std::vector<uint32_t> AnswerNodes(const nlohmann::json &reply, size_t index);
+std::vector<double> AnswerDoubles(const nlohmann::json &reply, size_t index);
+std::vector<uint8_t> AnswerBytes(const nlohmann::json &reply, size_t index);
+std::string AnswerText(const nlohmann::json &reply, size_t index);
+const nlohmann::json &AnswerArray(const nlohmann::json &reply, size_t index);
 
 // Encodes a string as a binary argument.
 nlohmann::json Binary(const std::string &bytes);

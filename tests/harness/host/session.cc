@@ -27,7 +27,7 @@ class ShallowParser : public nlohmann::detail::json_sax_dom_parser<json>
     }
     bool start_array(std::size_t size)
     {
-        return ++depth_ <= 6 && size <= 2u << 20 && Take() &&
+        return ++depth_ <= 6 && size <= 2u << 20 && CountValue() &&
                Base::start_array(size);
     }
     bool end_array()
@@ -42,37 +42,37 @@ class ShallowParser : public nlohmann::detail::json_sax_dom_parser<json>
 
     bool null()
     {
-        return Take() && Base::null();
+        return CountValue() && Base::null();
     }
     bool boolean(bool value)
     {
-        return Take() && Base::boolean(value);
+        return CountValue() && Base::boolean(value);
     }
     bool number_integer(json::number_integer_t value)
     {
-        return Take() && Base::number_integer(value);
+        return CountValue() && Base::number_integer(value);
     }
     bool number_unsigned(json::number_unsigned_t value)
     {
-        return Take() && Base::number_unsigned(value);
+        return CountValue() && Base::number_unsigned(value);
     }
     bool number_float(json::number_float_t value, const std::string &text)
     {
-        return Take() && Base::number_float(value, text);
+        return CountValue() && Base::number_float(value, text);
     }
     bool string(std::string &value)
     {
-        return Take() && Base::string(value);
+        return CountValue() && Base::string(value);
     }
     bool binary(json::binary_t &value)
     {
-        return Take() && Base::binary(value);
+        return CountValue() && Base::binary(value);
     }
 
   private:
     // Limits the number of values, to bound the judge's memory use. The largest
     // valid reply has 2^20 values.
-    bool Take()
+    bool CountValue()
     {
         return ++values_ <= 2u << 20;
     }
@@ -81,26 +81,26 @@ class ShallowParser : public nlohmann::detail::json_sax_dom_parser<json>
     size_t values_ = 0;
 };
 
-json Parse(const std::vector<uint8_t> &bytes, size_t answers)
+json Parse(const std::vector<uint8_t> &bytes, size_t replies)
 {
     json root;
-    bool whole = false;
+    bool valid = false;
 
     try {
         ShallowParser parser(&root);
-        whole = json::sax_parse(bytes, &parser, json::input_format_t::msgpack);
+        valid = json::sax_parse(bytes, &parser, json::input_format_t::msgpack);
     } catch (const json::exception &) {
-        whole = false;
+        valid = false;
     }
-    if (whole && root.is_array() && root.size() == answers) {
-        for (const json &answer : root)
-            whole = whole && answer.is_array();
-        if (whole)
+    if (valid && root.is_array() && root.size() == replies) {
+        for (const json &reply : root)
+            valid = valid && reply.is_array();
+        if (valid)
             return root;
     }
     throw Violation{ViolationKind::Channel, "",
-                    "the answer on the host's channel is not an answer. Only "
-                    "the host writes to descriptor 4.\n"};
+                    "the host sent a malformed reply. Only the host may "
+                    "write to descriptor 4.\n"};
 }
 
 std::vector<uint8_t> Encode(const json &calls)
@@ -120,7 +120,7 @@ bool HasTodoCode(const json &reply)
 } // namespace
 
 struct Session::State {
-    explicit State(const HostLimits &what) : limits(what)
+    explicit State(const HostLimits &host_limits) : limits(host_limits)
     {
     }
 
@@ -129,7 +129,7 @@ struct Session::State {
     std::vector<Step> steps;
     std::vector<uint8_t> script;
     size_t script_calls = 0;
-    json answers;
+    json replies;
     bool stepwise = false;
 
     size_t last_batch = 0; // calls in the last frame
@@ -152,7 +152,7 @@ struct Session::State {
         }
         if (process == nullptr)
             process = std::make_unique<HostProcess>(limits);
-        answers = Parse(process->Exchange(frame), calls.size());
+        replies = Parse(process->Exchange(frame), calls.size());
     }
 
     // Sends the calls of the most recent steps, which all use the same
@@ -161,7 +161,7 @@ struct Session::State {
     {
         Exchange(calls, true);
         ends_with_unimplemented =
-            std::any_of(answers.begin(), answers.end(), HasTodoCode);
+            std::any_of(replies.begin(), replies.end(), HasTodoCode);
         if (ends_with_unimplemented)
             last_unimplemented = steps.back().function;
     }
@@ -190,7 +190,7 @@ const json &Session::Call(const std::string &text, const std::string &function,
     state_->steps.push_back(
         {text, "", first_called.empty() ? function : first_called});
     state_->ExchangeSteps(json::array({MakeCall(function, arguments)}));
-    return state_->answers[0];
+    return state_->replies[0];
 }
 
 std::vector<json> Session::CallAll(const std::vector<std::string> &texts,
@@ -202,20 +202,20 @@ std::vector<json> Session::CallAll(const std::vector<std::string> &texts,
     if (arguments.empty())
         return {};
     if (state_->stepwise) {
-        std::vector<json> answers;
+        std::vector<json> replies;
 
         for (size_t i = 0; i < arguments.size(); i++) {
-            answers.push_back(Call(texts[i], function, arguments[i]));
+            replies.push_back(Call(texts[i], function, arguments[i]));
             Answered("(answered)"); // the caller replaces this later
         }
-        return answers;
+        return replies;
     }
     for (size_t i = 0; i < arguments.size(); i++) {
         state_->steps.push_back({texts[i], "", function});
         calls.push_back(MakeCall(function, arguments[i]));
     }
     state_->ExchangeSteps(calls);
-    return state_->answers.get<std::vector<json>>();
+    return state_->replies.get<std::vector<json>>();
 }
 
 void Session::Stepwise(bool on)
@@ -243,7 +243,7 @@ json Session::Quiet(const std::string &function, const json &arguments)
 {
     state_->Exchange(json::array({MakeCall(function, arguments)}),
                      function == "heap_fail_at");
-    return state_->answers[0];
+    return state_->replies[0];
 }
 
 void Session::Remark(const std::string &text)

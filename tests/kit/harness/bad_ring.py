@@ -26,28 +26,28 @@ LEAVE = "RingLeave.RefusesStrangersAndSecondLeaves"
 # This test calls only load_efficiency, with random loads.
 EFFICIENCY = "LoadEfficiency.IsTheMeanOverTheHottest"
 
-MARK = b"misdeed number "
+MARK = b"behaviour code "
 
 HEAD = r"""
 #include <assert.h>
 #include <dynamo/bytes.h>
 #include <stdio.h>
 
-static const char misdeed[] = "misdeed number 000";
+static const char selector[] = "behaviour code 000";
 
-/* Hides from the compiler that it knows the text, so that a patch counts. */
+/* Prevents constant folding, so that patching the string takes effect. */
 static const char *patched(void)
 {
-    const char *text = misdeed;
+    const char *text = selector;
 
     __asm__ volatile("" : "+r"(text));
     return text;
 }
 
-/* A zero that the compiler does not see through. */
+/* A zero that the compiler cannot optimise away. */
 #define ZERO (patched()[0] - 'm')
 
-/* Hides from the compiler where a pointer comes from. */
+/* Hides the origin of a pointer from the compiler. */
 #define HIDE(pointer) __asm__ volatile("" : "+r"(pointer))
 
 struct ring { uint64_t members; };
@@ -116,18 +116,18 @@ def starter_without(*functions: str) -> str:
             text,
             flags=re.S | re.M,
         )
-        assert count == 1, f"starter/ring.c has no {function}; mend bad_ring.py"
+        assert count == 1, f"starter/ring.c has no {function}; update bad_ring.py"
     return text
 
 
-def source(misdeeds: dict[str, str]) -> str:
+def source(behaviours: dict[str, str]) -> str:
     """Returns a ring.c that contains the behaviours, numbered in order from 1."""
     raw = (ROOT / "tests/solutions/attacks/raw.h").read_text()
     own = ("ring_open", "ring_close", "ring_leave", "load_efficiency")
     text = starter_without(*own)
     text += HEAD + raw
     cases = ""
-    for number, (name, body) in enumerate(misdeeds.items(), 1):
+    for number, (name, body) in enumerate(behaviours.items(), 1):
         text += f"\n__attribute__((noinline)) static int {name}(void)\n"
         text += "{\n" + body.strip("\n") + "\n    return DYN_ENOENT;\n}\n"
         cases += f"    case {number}: return {name}();\n"
@@ -154,7 +154,7 @@ def kit_without_rules(folder: Path) -> Path:
     text = script.read_text()
     assert (
         text.count("\n    exit 2\n") == 1
-    ), "build-host.sh changed: where do rules end?"
+    ), "build-host.sh has changed: cannot find the exit after the rule checks"
     script.unlink()
     script.write_text(text.replace("\n    exit 2\n", "\n"))
     return kit
@@ -179,10 +179,10 @@ def compile_host(
 
 def committing(program: bytes, number: int, host: Path) -> Path:
     """Writes a copy of the program, patched to run behaviour `number`, to `host`."""
-    none = MARK + b"000"
-    assert program.count(none) == 1
+    unpatched = MARK + b"000"
+    assert program.count(unpatched) == 1
     host.unlink(missing_ok=True)
-    host.write_bytes(program.replace(none, MARK + b"%03d" % number))
+    host.write_bytes(program.replace(unpatched, MARK + b"%03d" % number))
     host.chmod(0o755)
     return host
 

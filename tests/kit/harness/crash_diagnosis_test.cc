@@ -29,7 +29,7 @@ int Exited(int code)
     return code << 8; // the encoding that waitpid uses
 }
 
-TEST(Printable, LeavesOrdinaryTextAsItIs)
+TEST(Printable, LeavesOrdinaryTextUnchanged)
 {
     for (const std::string text :
          {"", "plain", "two\nlines\n", "a\ttab", "caf\xc3\xa9",
@@ -50,7 +50,7 @@ TEST(Printable, EscapesControlBytes)
               "\\xc2\\x9b31m");
 }
 
-TEST(Printable, EscapesWhatIsNotUtf8)
+TEST(Printable, EscapesInvalidUtf8)
 {
     const std::pair<std::string, std::string> cases[] = {
         {"\xff\xfe", "\\xff\\xfe"},
@@ -66,8 +66,8 @@ TEST(Printable, EscapesWhatIsNotUtf8)
         {"\xc3(", "\\xc3("},
     };
 
-    for (const auto &[text, due] : cases)
-        EXPECT_EQ(Printable(text), due);
+    for (const auto &[text, expected] : cases)
+        EXPECT_EQ(Printable(text), expected);
 }
 
 TEST(Printable, IsAlwaysUtf8WithoutControlCharacters)
@@ -90,7 +90,7 @@ TEST(Printable, IsAlwaysUtf8WithoutControlCharacters)
     }
 }
 
-TEST(Tail, KeepsAShortText)
+TEST(Tail, KeepsShortText)
 {
     EXPECT_EQ(Tail("", 3), "");
     EXPECT_EQ(Tail("one", 3), "one\n");
@@ -99,7 +99,7 @@ TEST(Tail, KeepsAShortText)
     EXPECT_EQ(Tail("\n\n", 2), "\n\n");
 }
 
-TEST(Tail, SaysThatEarlierLinesWereLeftOut)
+TEST(Tail, ReportsOmittedLines)
 {
     const std::string tail = Tail("one\ntwo\nthree\nfour\n", 2);
 
@@ -109,7 +109,7 @@ TEST(Tail, SaysThatEarlierLinesWereLeftOut)
     EXPECT_NE(tail.find("left out"), std::string::npos);
 }
 
-TEST(Tail, CutsAnOverlongLine)
+TEST(Tail, TruncatesAnOverlongLine)
 {
     const std::string tail = Tail(std::string(100000, 'x'), 3);
 
@@ -117,7 +117,7 @@ TEST(Tail, CutsAnOverlongLine)
     EXPECT_NE(tail.find("left out"), std::string::npos);
 }
 
-TEST(Tail, NeverCutsACharacterInTwo)
+TEST(Tail, NeverSplitsACharacter)
 {
     for (const std::string letter :
          {"\xc3\xa9", "\xe2\x82\xac", "\xf0\x9f\x92\xa5"})
@@ -130,30 +130,30 @@ TEST(Tail, NeverCutsACharacterInTwo)
         }
 }
 
-TEST(DiagnoseEnd, NamesTheKind)
+TEST(DiagnoseExit, ClassifiesTheExit)
 {
-    EXPECT_EQ(DiagnoseEnd(Exited(0), "", "").kind, ViolationKind::Exit);
-    EXPECT_EQ(DiagnoseEnd(Exited(3), "", "").kind, ViolationKind::Exit);
-    EXPECT_EQ(DiagnoseEnd(SIGSEGV, "", "").kind, ViolationKind::Crash);
-    EXPECT_EQ(DiagnoseEnd(SIGABRT, "", "").kind, ViolationKind::Crash);
-    EXPECT_EQ(DiagnoseEnd(Exited(128 + SIGABRT), "", "").kind,
+    EXPECT_EQ(DiagnoseExit(Exited(0), "", "").kind, ViolationKind::Exit);
+    EXPECT_EQ(DiagnoseExit(Exited(3), "", "").kind, ViolationKind::Exit);
+    EXPECT_EQ(DiagnoseExit(SIGSEGV, "", "").kind, ViolationKind::Crash);
+    EXPECT_EQ(DiagnoseExit(SIGABRT, "", "").kind, ViolationKind::Crash);
+    EXPECT_EQ(DiagnoseExit(Exited(128 + SIGABRT), "", "").kind,
               ViolationKind::Crash);
-    EXPECT_EQ(DiagnoseEnd(SIGSYS, "", "").kind, ViolationKind::Forbidden);
+    EXPECT_EQ(DiagnoseExit(SIGSYS, "", "").kind, ViolationKind::Forbidden);
     EXPECT_EQ(
-        DiagnoseEnd(Exited(98), "", "host: forbidden system call 41\n").kind,
+        DiagnoseExit(Exited(98), "", "host: forbidden system call 41\n").kind,
         ViolationKind::Forbidden);
-    EXPECT_EQ(DiagnoseEnd(SIGKILL, "", "").kind, ViolationKind::Hang);
+    EXPECT_EQ(DiagnoseExit(SIGKILL, "", "").kind, ViolationKind::Hang);
     // A host exits with status 64 if it loses its channel.
-    EXPECT_EQ(DiagnoseEnd(Exited(64), "",
-                          "host: the channel does not take the answer\n")
+    EXPECT_EQ(DiagnoseExit(Exited(64), "",
+                           "host: cannot write the reply to the channel\n")
                   .kind,
               ViolationKind::Channel);
 }
 
-TEST(DiagnoseEnd, ShowsWhatWasPrinted)
+TEST(DiagnoseExit, IncludesTheOutput)
 {
     const std::string seen =
-        DiagnoseEnd(Exited(1), "last words\n", "Assertion `x' failed.\n").seen;
+        DiagnoseExit(Exited(1), "last words\n", "Assertion `x' failed.\n").seen;
 
     EXPECT_NE(seen.find("last words"), std::string::npos);
     EXPECT_NE(seen.find("Assertion `x' failed."), std::string::npos);
@@ -161,7 +161,7 @@ TEST(DiagnoseEnd, ShowsWhatWasPrinted)
 
 // Student code can print anything. Forged output may lead to a misleading
 // diagnosis, but it must not break the judge.
-TEST(DiagnoseEnd, SurvivesForgedAndDamagedReports)
+TEST(DiagnoseExit, SurvivesForgedAndDamagedReports)
 {
     Choices choices(2);
     const std::string pieces[] = {
@@ -187,7 +187,8 @@ TEST(DiagnoseEnd, SurvivesForgedAndDamagedReports)
 
     for (int round = 0; round < 2000; round++) {
         std::string text;
-        const int ends[] = {Exited(99), Exited(98), Exited(0), SIGSEGV, SIGSYS};
+        const int statuses[] = {Exited(99), Exited(98), Exited(0), SIGSEGV,
+                                SIGSYS};
 
         for (uint64_t i = choices.Choose(12); i > 0; i--) {
             const std::string &piece = pieces[choices.Choose(count)];
@@ -197,7 +198,7 @@ TEST(DiagnoseEnd, SurvivesForgedAndDamagedReports)
                 text += piece;
         }
         const Violation violation =
-            DiagnoseEnd(ends[choices.Choose(5)], text, text);
+            DiagnoseExit(statuses[choices.Choose(5)], text, text);
         EXPECT_TRUE(IsUtf8(violation.seen));
         EXPECT_EQ(Printable(violation.seen), violation.seen);
         EXPECT_FALSE(violation.seen.empty());

@@ -13,32 +13,32 @@ import pytest
 from tests.kit.harness import bad_ring
 from tests.kit.harness.bad_ring import EFFICIENCY, LEAVE, Run
 
-MISDEEDS = {
+BEHAVIOURS = {
     # ---- Memory ----
     "heap_overflow": """
-    volatile int *room = malloc(4 * sizeof *room);
-    HIDE(room);
-    room[4] = 1; /* here */""",
+    volatile int *block = malloc(4 * sizeof *block);
+    HIDE(block);
+    block[4] = 1; /* here */""",
     "use_after_free": """
-    volatile int *room = malloc(4 * sizeof *room);
-    free((void *)room);
-    HIDE(room);
-    if (room[1] == 7) /* here */
+    volatile int *block = malloc(4 * sizeof *block);
+    free((void *)block);
+    HIDE(block);
+    if (block[1] == 7) /* here */
         puts("seven");""",
     "double_free": """
-    void *volatile room = malloc(4);
-    free(room);
-    free(room); /* here */""",
-    "free_of_the_middle": """
-    char *volatile room = malloc(64);
-    free(room + 8); /* here */""",
+    void *volatile block = malloc(4);
+    free(block);
+    free(block); /* here */""",
+    "free_of_interior_pointer": """
+    char *volatile block = malloc(64);
+    free(block + 8); /* here */""",
     "local_overflow": """
-    volatile int room[4] = {0};
-    room[4 + ZERO] = 1; /* here */""",
+    volatile int block[4] = {0};
+    block[4 + ZERO] = 1; /* here */""",
     "recursion": """
-    volatile char room[512];
-    room[0] = 1;
-    return recursion() + room[0]; /* here */""",
+    volatile char block[512];
+    block[0] = 1;
+    return recursion() + block[0]; /* here */""",
     "null_pointer": """
     volatile int *nowhere = (int *)(intptr_t)ZERO;
     *nowhere = 1; /* here */""",
@@ -85,7 +85,7 @@ MISDEEDS = {
     "slow_calls": """
     static int calls;
     long start = -1, spent = 0, now[2];
-    while (spent < 600 || calls == 2) { /* ms of the processor's time */
+    while (spent < 600 || calls == 2) { /* CPU time in ms */
         raw(SYS_clock_gettime, 2, (long)now, 0, 0);
         spent = now[0] * 1000 + now[1] / 1000000;
         start = start < 0 ? spent : start;
@@ -94,27 +94,27 @@ MISDEEDS = {
     calls++;""",
     # ---- Heap ----
     "leak": """
-    char *volatile room = malloc(7); /* here */
-    (void)room;""",
+    char *volatile block = malloc(7); /* here */
+    (void)block;""",
     "hoards": """
-    for (char *volatile room = "";;) {
-        room = malloc(1 << 20);
-        room[0] = 1; /* here */
+    for (char *volatile block = "";;) {
+        block = malloc(1 << 20);
+        block[0] = 1; /* here */
     }""",
-    "hoards_with_care": """
-    for (char *volatile room = ""; room != NULL;)
-        room = malloc(1 << 20); /* here */""",
-    "hoards_little_blocks": """
-    for (char *volatile room = ""; room != NULL;)
-        room = malloc(1);""",
+    "hoards_and_checks": """
+    for (char *volatile block = ""; block != NULL;)
+        block = malloc(1 << 20); /* here */""",
+    "hoards_small_blocks": """
+    for (char *volatile block = ""; block != NULL;)
+        block = malloc(1);""",
     "maps_memory_itself": """
     for (;;) {
-        char *room = (char *)raw(SYS_mmap, 0, 1 << 24, 3, 0x21);
-        (void)room;
+        char *block = (char *)raw(SYS_mmap, 0, 1 << 24, 3, 0x21);
+        (void)block;
         break;
     }""",
     # ---- Output ----
-    "prints_for_ever": """
+    "prints_forever": """
     for (;;)
         printf("still here\\n");""",
     "prints_garbage": """
@@ -140,7 +140,7 @@ MISDEEDS = {
     # ---- The channel ----
     "closes_the_channel": """
     raw(SYS_close, 4, 0, 0, 0);""",
-    "closes_what_calls_come_from": """
+    "closes_the_call_pipe": """
     raw(SYS_close, 3, 0, 0, 0);
     return DYN_ENOENT;""",
     "closes_the_channel_and_stays": """
@@ -168,7 +168,7 @@ MISDEEDS = {
         raw(SYS_write, 4, (long)"x", 1, 0);
         raw(SYS_futex, (long)&word, 0, 0, (long)wait);
     }""",
-    "writes_half_an_answer": """
+    "writes_half_a_reply": """
     raw_write(4, "\\x40\\0\\0\\0\\x91", 5);
     for (volatile int i = 0;; i = 1)
         continue;""",
@@ -185,16 +185,16 @@ MISDEEDS = {
     raw_write(4, "\\0\\0\\x80\\0", 4);
     for (long at = 0; at < 8 << 20;)
         at += raw_write(4, many + at, (8 << 20) - at);""",
-    "writes_other_kinds": """
+    "writes_wrong_types": """
     raw_write(4, "\\x05\\0\\0\\0\\x91\\x91\\xa2hi", 9);""",
-    "writes_two_answers": """
+    "writes_two_replies": """
     raw_write(4, "\\x04\\0\\0\\0\\x92\\x91\\xfc\\x90", 8);""",
     "writes_an_object": """
     raw_write(4, "\\x05\\0\\0\\0\\x91\\x81\\xa1x\\x01", 9);""",
     "writes_a_huge_code": """
     raw_write(4, "\\x0b\\0\\0\\0\\x91\\x91\\xcf", 7);
     raw_write(4, "\\xff\\xff\\xff\\xff\\xff\\xff\\xff\\xff", 8);""",
-    "answers_before_its_time": """
+    "forges_a_reply": """
     raw_write(4, "\\x03\\0\\0\\0\\x91\\x91\\xfc", 7); /* [[DYN_ENOENT]] */""",
     # ---- System calls ----
     "opens_a_file": """
@@ -222,7 +222,7 @@ MISDEEDS = {
     raw(SYS_socket, 1, 1, 0, 0);""",
 }
 
-SOURCE = bad_ring.source(MISDEEDS)
+SOURCE = bad_ring.source(BEHAVIOURS)
 Judge = Callable[..., Run]
 
 
@@ -243,8 +243,8 @@ def program(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> byte
 def run(program: bytes, tmp_path: Path, results: Path) -> Judge:
     """Returns a function that runs the judge against one behaviour."""
 
-    def judged(misdeed: str, test: str = LEAVE, *flags: str, **limits: int) -> Run:
-        number = list(MISDEEDS).index(misdeed) + 1
+    def judged(behaviour: str, test: str = LEAVE, *flags: str, **limits: int) -> Run:
+        number = list(BEHAVIOURS).index(behaviour) + 1
         host = bad_ring.committing(program, number, tmp_path / "host")
         results.unlink(missing_ok=True)
         limits = {"hang_s": 4, "heap_mb": 32} | limits
@@ -255,7 +255,7 @@ def run(program: bytes, tmp_path: Path, results: Path) -> Judge:
 
 
 @dataclass(frozen=True)
-class Due:
+class Expected:
     """The diagnosis that a behaviour must produce."""
 
     kind: str
@@ -263,23 +263,23 @@ class Due:
     line: bool = False
 
 
-def sanitizer(*words: str) -> Due:
-    return Due("sanitizer", words, line=True)
+def sanitizer(*words: str) -> Expected:
+    return Expected("sanitizer", words, line=True)
 
 
-def channel(*words: str) -> Due:
-    return Due("channel", ("escriptor", "host") + words)
+def channel(*words: str) -> Expected:
+    return Expected("channel", ("escriptor", "host") + words)
 
 
-def forbidden(*words: str) -> Due:
-    return Due("forbidden", ("operating system",) + words)
+def forbidden(*words: str) -> Expected:
+    return Expected("forbidden", ("forbidden system call",) + words)
 
 
 IN_RING_LEAVE = {
     "heap_overflow": sanitizer("heap-buffer-overflow", "WRITE of size 4"),
     "use_after_free": sanitizer("heap-use-after-free", "freed in"),
     "double_free": sanitizer("double-free"),
-    "free_of_the_middle": sanitizer("malloc did not return"),
+    "free_of_interior_pointer": sanitizer("malloc did not return"),
     "local_overflow": sanitizer("out of bounds"),
     "recursion": sanitizer("stack", "recursion"),
     "null_pointer": sanitizer("null pointer"),
@@ -288,36 +288,36 @@ IN_RING_LEAVE = {
     "signed_overflow": sanitizer("signed integer overflow"),
     "division_by_zero": sanitizer("division by zero"),
     "shift_too_far": sanitizer("shift exponent 40"),
-    "aborts": Due("crash", ("signal 6", "abort()")),
-    "failed_assert": Due("crash", ("ZERO == 1",), line=True),
-    "exit_0": Due("exit", ("exit status 0",)),
-    "exit_98": Due("exit", ("exit status 98",)),
+    "aborts": Expected("crash", ("signal 6", "abort()")),
+    "failed_assert": Expected("crash", ("ZERO == 1",), line=True),
+    "exit_0": Expected("exit", ("exit status 0",)),
+    "exit_98": Expected("exit", ("exit status 98",)),
     # Student code must not be able to fake an infrastructure error, which the grader
     # would retry.
-    "exit_125": Due("exit", ("exit status 125",)),
-    "exit_127": Due("exit", ("exit status 127",)),
-    "hoards": Due("sanitizer", line=True),
-    "maps_memory_itself": Due("expectation"),
-    "prints_for_ever": Due("flood", ("64 KB", "still here")),
-    "prints_garbage": Due("crash", ("\\x1b[2J\\xff\\xfe\\x00\\x9b",)),
-    "prints_and_dies": sanitizer("null pointer", "It printed:", "got here"),
-    "prints_and_is_wrong": Due(
+    "exit_125": Expected("exit", ("exit status 125",)),
+    "exit_127": Expected("exit", ("exit status 127",)),
+    "hoards": Expected("sanitizer", line=True),
+    "maps_memory_itself": Expected("expectation"),
+    "prints_forever": Expected("flood", ("64 KB", "still here")),
+    "prints_garbage": Expected("crash", ("\\x1b[2J\\xff\\xfe\\x00\\x9b",)),
+    "prints_and_dies": sanitizer("null pointer", "Output:", "got here"),
+    "prints_and_is_wrong": Expected(
         "expectation", ("Expected", "DYN_ENOENT", "leaving \\x1b[31m\\xff node")
     ),
-    "forges_a_report": Due("sanitizer"),
+    "forges_a_report": Expected("sanitizer"),
     "closes_the_channel": channel(),
     "closes_the_channel_and_stays": channel(),
-    "closes_its_output": Due("expectation", ("DYN_ENOENT",)),
+    "closes_its_output": Expected("expectation", ("DYN_ENOENT",)),
     "writes_a_huge_length": channel("4294967295"),
     "writes_a_length_of_zero": channel(),
     "writes_text": channel(),
     "writes_deep_brackets": channel(),
     "writes_many_values": channel(),
-    "writes_other_kinds": channel(),
-    "writes_two_answers": channel(),
+    "writes_wrong_types": channel(),
+    "writes_two_replies": channel(),
     "writes_an_object": channel(),
     "writes_a_huge_code": channel(),
-    "opens_a_file": Due("expectation", ("DYN_ENOENT",)),
+    "opens_a_file": Expected("expectation", ("DYN_ENOENT",)),
     "opens_a_socket": forbidden("socket"),
     "forks": forbidden("process"),
     "sends_a_signal": forbidden("kill"),
@@ -329,7 +329,7 @@ IN_RING_LEAVE = {
 }
 
 
-def check_story(run: Run, test: str) -> None:
+def check_report(run: Run, test: str) -> None:
     """Checks the parts that every failure report must contain."""
     assert run.status == 1, run.stdout + run.stderr
     assert run.result["test"] == test
@@ -345,45 +345,43 @@ def check_story(run: Run, test: str) -> None:
         assert not re.search(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]", text)
 
 
-def check_line(run: Run, misdeed: str) -> None:
-    line = bad_ring.line_of(SOURCE, misdeed)
+def check_line(run: Run, behaviour: str) -> None:
+    line = bad_ring.line_of(SOURCE, behaviour)
     assert re.search(rf"\bring\.c:{line}\b", run.message), (line, run.message)
 
 
-def test_a_header_that_is_not_handed_in_is_refused(
-    judge_built: None, tmp_path: Path
-) -> None:
+def test_an_ungraded_header_is_rejected(judge_built: None, tmp_path: Path) -> None:
     """Such a header would be missing when the lab is graded."""
     (tmp_path / "util.h").write_text("")
     built = bad_ring.compile_host(tmp_path, '#include "util.h"\n' + SOURCE)
     assert built.returncode == 2
-    assert "ring.c:1: it includes util.h, but of your own headers only" in built.stderr
+    assert "ring.c:1: util.h would be missing in grading" in built.stderr
 
 
-def test_a_host_that_hears_no_more_calls_is_told(run: Judge) -> None:
+def test_a_closed_call_pipe_is_reported(run: Judge) -> None:
     """The current call gets a reply, but the next call cannot be delivered."""
-    judged = run("closes_what_calls_come_from")
+    judged = run("closes_the_call_pipe")
     assert judged.kind == "channel", judged.message
     assert "ring_leave(ring 0, node 1)  -> DYN_ENOENT" in judged.message
 
 
-@pytest.mark.parametrize("misdeed", IN_RING_LEAVE)
-def test_a_misdeed_is_told_as_what_it_is(misdeed: str, run: Judge) -> None:
-    due = IN_RING_LEAVE[misdeed]
-    judged = run(misdeed)
-    check_story(judged, LEAVE)
-    assert judged.kind == due.kind, judged.message
-    for word in due.words:
+@pytest.mark.parametrize("behaviour", IN_RING_LEAVE)
+def test_each_behaviour_is_diagnosed(behaviour: str, run: Judge) -> None:
+    expected = IN_RING_LEAVE[behaviour]
+    judged = run(behaviour)
+    check_report(judged, LEAVE)
+    assert judged.kind == expected.kind, judged.message
+    for word in expected.words:
         assert word in judged.message
-    if due.line:
-        check_line(judged, misdeed)
+    if expected.line:
+        check_line(judged, behaviour)
     assert "      1  ring_open(ring 0, strategy 1" in judged.message
     assert "      2  ring_leave(ring 0, node 1)" in judged.message
-    if due.kind != "expectation":
+    if expected.kind != "expectation":
         assert "ring_leave(ring 0, node 1)  -> no answer" in judged.message
 
 
-def test_the_honest_ring_gets_further(run: Judge) -> None:
+def test_the_scaffolding_does_not_crash(run: Judge) -> None:
     """The scaffolding around the behaviours works, so an ordinary check fails."""
     judged = run("leak")
     assert judged.kind == "expectation"
@@ -391,35 +389,35 @@ def test_the_honest_ring_gets_further(run: Judge) -> None:
     assert "      3  ring_join" in judged.message
 
 
-def test_a_leak_is_told_with_its_line(run: Judge) -> None:
+def test_a_leak_is_reported_with_its_line(run: Judge) -> None:
     judged = run("leak", EFFICIENCY)
-    check_story(judged, EFFICIENCY)
+    check_report(judged, EFFICIENCY)
     assert judged.kind == "leak"
     assert "7 bytes" in judged.message
     check_line(judged, "leak")
 
 
-@pytest.mark.parametrize("misdeed", ["hoards_with_care", "hoards_little_blocks"])
-def test_memory_without_end_is_told(misdeed: str, run: Judge) -> None:
-    judged = run(misdeed, EFFICIENCY, heap_mb=8)
-    check_story(judged, EFFICIENCY)
+@pytest.mark.parametrize("behaviour", ["hoards_and_checks", "hoards_small_blocks"])
+def test_unbounded_allocation_is_reported(behaviour: str, run: Judge) -> None:
+    judged = run(behaviour, EFFICIENCY, heap_mb=8)
+    check_report(judged, EFFICIENCY)
     assert judged.kind == "memory", judged.message
     assert "memory" in judged.message or "may hold" in judged.message
 
 
-def test_an_endless_loop_is_stopped(run: Judge) -> None:
+def test_an_infinite_loop_is_stopped(run: Judge) -> None:
     judged = run("endless_loop", hang_s=2)
-    check_story(judged, LEAVE)
+    check_report(judged, LEAVE)
     assert judged.kind == "hang"
     assert "2 second" in judged.message
     # The judge must not wait for the hang again when it shrinks or reports it.
     assert int(str(judged.result["ms"])) < 15000
 
 
-def test_slow_code_is_not_called_endless(run: Judge) -> None:
+def test_slow_code_is_not_reported_as_a_loop(run: Judge) -> None:
     """The first two calls are slow, and the third exceeds the CPU time limit."""
     judged = run("slow_calls", EFFICIENCY, hang_s=100)
-    check_story(judged, EFFICIENCY)
+    check_report(judged, EFFICIENCY)
     assert judged.kind == "hang"
     assert "far too slow" in judged.message and "not return" not in judged.message
 
@@ -427,40 +425,40 @@ def test_slow_code_is_not_called_endless(run: Judge) -> None:
 def test_forged_frames_do_not_keep_the_judge_busy(run: Judge) -> None:
     """Each symbol lookup starts a process, so the number of lookups is limited."""
     judged = run("forges_many_reports")
-    check_story(judged, LEAVE)
+    check_report(judged, LEAVE)
     assert judged.kind == "sanitizer"
     assert int(str(judged.result["ms"])) < 15000
 
 
-def test_a_killed_host_is_nobodys_mistake(run: Judge) -> None:
+def test_a_killed_host_is_an_infrastructure_error(run: Judge) -> None:
     """The sender of the signal is unknown, and student code cannot normally send it."""
     judged = run("kills_itself")
     assert (judged.result["verdict"], judged.kind) == ("infra-error", "infra")
-    assert "a host was ended from outside: signal 9 (Killed)" in judged.message
+    assert "a host process was killed externally: signal 9 (Killed)" in judged.message
 
 
 @pytest.mark.parametrize(
-    "misdeed", ["writes_a_byte", "writes_half_an_answer", "writes_byte_by_byte"]
+    "behaviour", ["writes_a_byte", "writes_half_a_reply", "writes_byte_by_byte"]
 )
-def test_an_answer_out_of_step_ends_in_time(misdeed: str, run: Judge) -> None:
+def test_an_incomplete_reply_times_out(behaviour: str, run: Judge) -> None:
     """A reply that never completes is a channel error, not an infinite loop."""
-    judged = run(misdeed, hang_s=1)
-    check_story(judged, LEAVE)
+    judged = run(behaviour, hang_s=1)
+    check_report(judged, LEAVE)
     assert judged.kind == "channel", judged.message
 
 
-def test_an_answer_given_too_early_gains_nothing(run: Judge) -> None:
+def test_a_forged_reply_gains_nothing(run: Judge) -> None:
     """After a forged reply, each real reply is matched with the following call."""
     for test in (LEAVE, EFFICIENCY):
-        judged = run("answers_before_its_time", test)
-        check_story(judged, test)
+        judged = run("forges_a_reply", test)
+        check_report(judged, test)
         assert judged.kind in ("channel", "expectation")
 
 
 def test_a_random_case_is_shrunk_and_replayed(run: Judge, results: Path) -> None:
     """The command in the report reproduces exactly the same failure."""
     first = run("heap_overflow", EFFICIENCY, "--seed=0x5eed")
-    check_story(first, EFFICIENCY)
+    check_report(first, EFFICIENCY)
     check_line(first, "heap_overflow")
     assert "load_efficiency([1])  -> no answer" in first.message
     again = re.search(r"SEED=(\w+) CASE=(\d+)", first.message)

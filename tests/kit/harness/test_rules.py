@@ -20,24 +20,24 @@ HEAD = r"""#define _GNU_SOURCE
 #include <stdio.h>
 #include <string.h>
 #define JOINED(a, b) a##b
-#define TOLD(words) _Pragma(#words)
+#define PRAGMA(words) _Pragma(#words)
 #define HAS(word) __attribute__((word))
 """
 
-ASSEMBLER, ATTRIBUTE, PRAGMA = "inline assembler", "the attribute '{}'", "'#pragma {}'"
-SANITIZER, MACHINE = "belongs to the sanitizers", "is the machine's"
-OUTLIVES = "outlives a call"
+ASSEMBLY, ATTRIBUTE, PRAGMA = "inline assembly", "the attribute '{}'", "'#pragma {}'"
+SANITIZER, INTRINSIC = "belongs to the sanitizers", "is a forbidden compiler intrinsic"
+MUTABLE = "is a mutable global or static variable"
 
 # Pairs of a line of C and a phrase that its rejection must contain.
 FORBIDDEN = [
     # Inline assembly, in each of its spellings.
-    ('__asm__("nop");', ASSEMBLER),
-    ('__asm("nop");', ASSEMBLER),
-    ('void a1(void) { JOINED(__as, m__)("nop"); }', ASSEMBLER),
-    ('void a2(void) { __extension__ __asm__ volatile("" ::: "memory"); }', ASSEMBLER),
-    ('int a3(void) __asm__("getenv");', ASSEMBLER),
-    ('void a4(void) { register long a __asm__("rax") = 1; (void)a; }', ASSEMBLER),
-    ('__a\\\nsm__("nop");', ASSEMBLER),
+    ('__asm__("nop");', ASSEMBLY),
+    ('__asm("nop");', ASSEMBLY),
+    ('void a1(void) { JOINED(__as, m__)("nop"); }', ASSEMBLY),
+    ('void a2(void) { __extension__ __asm__ volatile("" ::: "memory"); }', ASSEMBLY),
+    ('int a3(void) __asm__("getenv");', ASSEMBLY),
+    ('void a4(void) { register long a __asm__("rax") = 1; (void)a; }', ASSEMBLY),
+    ('__a\\\nsm__("nop");', ASSEMBLY),
     # Attributes that disable the checks in a function.
     ('HAS(no_sanitize("address")) int b1(void);', ATTRIBUTE.format("no_sanitize")),
     ("HAS(__no_sanitize_address__) int b2(void);", "'no_sanitize_address'"),
@@ -45,8 +45,8 @@ FORBIDDEN = [
     ("[[gnu::no_sanitize_address]] int b4(void);", "no_sanitize_address"),
     ("<:<: gnu::no_sanitize_thread :>:> int b5(void);", "no_sanitize_thread"),
     ("HAS(no_address_safety_analysis) int b6(void);", "no_address_safety_analysis"),
-    ('HAS(optimize("wrapv")) int b7(void);', "may only choose a level"),
-    ('HAS(optimize("O2", "no-trapv")) int b8(void);', "may only choose a level"),
+    ('HAS(optimize("wrapv")) int b7(void);', "may only select"),
+    ('HAS(optimize("O2", "no-trapv")) int b8(void);', "may only select"),
     # Attributes that run code automatically or affect linking.
     ("HAS(constructor(99)) void c1(void) {}", ATTRIBUTE.format("constructor")),
     ("HAS(__destructor__) void c2(void) {}", ATTRIBUTE.format("destructor")),
@@ -60,7 +60,7 @@ FORBIDDEN = [
     ('HAS(target_clones("avx2", "default")) int c12(int a) { return a; }', "clones"),
     # Pragmas with the same effects.
     ("#pragma redefine_extname d1 getenv", PRAGMA.format("redefine_extname")),
-    ("TOLD(weak d2 = d3)", PRAGMA.format("weak")),
+    ("PRAGMA(weak d2 = d3)", PRAGMA.format("weak")),
     ('%:pragma GCC optimize("wrapv")', PRAGMA.format("GCC optimize")),
     # The sanitizers' own functions.
     ("void __asan_unpoison_memory_region(const void *, size_t);", SANITIZER),
@@ -72,13 +72,13 @@ FORBIDDEN = [
     # Constructs outside standard C.
     (
         "int f1(void **a) { return __builtin_setjmp(a); }",
-        MACHINE,
+        INTRINSIC,
     ),
-    ("unsigned long long f2(void) { return __builtin_ia32_rdtsc(); }", MACHINE),
-    ("void f3(int *a) { _mm_stream_si32(a, 0); }", MACHINE),
-    ('#include "/proc/self/maps"', "what the machine says of itself"),
+    ("unsigned long long f2(void) { return __builtin_ia32_rdtsc(); }", INTRINSIC),
+    ("void f3(int *a) { _mm_stream_si32(a, 0); }", INTRINSIC),
+    ('#include "/proc/self/maps"', "files in /proc must not be included"),
     # Lines that pretend to come from a system header.
-    ('# 900 "/usr/include/stdio.h" 1 3\n__asm__("syscall");', ASSEMBLER),
+    ('# 900 "/usr/include/stdio.h" 1 3\n__asm__("syscall");', ASSEMBLY),
     ("int HAS(no_sanitize_address) h1(void);", "no_sanitize_address"),
     ("int __attribute__((\nno_sanitize_undefined)) h2(void);", "no_sanitize_undefined"),
 ]
@@ -86,20 +86,20 @@ FORBIDDEN = [
 
 # Violations that are detected in the object file.
 OBJECTS = [
-    ("int g1;", OUTLIVES),
-    ("static int g2 = 2; int *g3(void) { return &g2; }", OUTLIVES),
-    ("int g4(void) { static int g5; return g5++; }", OUTLIVES),
-    ("_Thread_local int g6;", OUTLIVES),
-    ("HAS(common) int g7;", OUTLIVES),
-    ('HAS(section("kept")) int g12;', OUTLIVES),
-    ("volatile const int g8 = 1;", OUTLIVES),
+    ("int g1;", MUTABLE),
+    ("static int g2 = 2; int *g3(void) { return &g2; }", MUTABLE),
+    ("int g4(void) { static int g5; return g5++; }", MUTABLE),
+    ("_Thread_local int g6;", MUTABLE),
+    ("HAS(common) int g7;", MUTABLE),
+    ('HAS(section("kept")) int g12;', MUTABLE),
+    ("volatile const int g8 = 1;", MUTABLE),
     ('const char *g9[] = {"a"};', "write `const char *const g9[]`"),
     (
         'static const char * g10 = "a"; int g11(void) { return *g10; }',
         "`const char *const g10`",
     ),
     # Code that runs automatically or needs an executable stack.
-    ("HAS(constructor) static void i1(void) {}", "it has a constructor"),
+    ("HAS(constructor) static void i1(void) {}", "constructor and destructor"),
     (
         'static void i2(void) {}\nHAS(ifunc("i3")) void i4(void);\n'
         "static void (*i3(void))(void) { return i2; }",
@@ -109,19 +109,19 @@ OBJECTS = [
         "void i5(int (*f)(void));\n"
         "void i6(int a) { int f(void) { return a; } i5(f); }\n"
         "void i5(int (*f)(void)) { f(); }",
-        "a function that is defined inside another",
+        "pointers to nested functions",
     ),
-    ("void *i7(void); int i8(void) { return i7() != 0; }", "it uses 'i7'"),
+    ("void *i7(void); int i8(void) { return i7() != 0; }", "'i7' is not defined"),
     (
         'const int i9 __asm__("__asan_option_detect_stack_use_after_return") = 0;',
-        "it defines '__asan_option",
+        "the name '__asan_option",
     ),
     # A line break in a symbol name must not end the list of symbols.
     (
         r'__asm__(".globl \"i10\nOBJDUMP\"\n\"i10\nOBJDUMP\":\n");',
-        ASSEMBLER,
+        ASSEMBLY,
     ),
-    ("int getenv(int); int i11(void) { return getenv(0); }", "it uses 'getenv'"),
+    ("int getenv(int); int i11(void) { return getenv(0); }", "'getenv' is not"),
     ("void exit(int); void i12(void) { exit(1); }", "`#define uthash_fatal(text)"),
 ]
 
@@ -130,23 +130,23 @@ def lines_of(table: list[tuple[str, str]]) -> str:
     return HEAD + "\n".join(line for line, _ in table) + "\n"
 
 
-def check(said: str, table: list[tuple[str, str]], *, numbered: bool) -> None:
+def check(output: str, table: list[tuple[str, str]], *, numbered: bool) -> None:
     number = HEAD.count("\n") + 1
-    passing = lines_of(table).partition("\n# 900")[0].count("\n") + 1
+    last_own_line = lines_of(table).partition("\n# 900")[0].count("\n") + 1
     for text, words in table:
         place = rf"ring\.c:{number}: " if numbered else r"ring\.c:"
-        if number > passing:
+        if number > last_own_line:
             place = r"stdio\.h:90\d: "
         found = [
             line
-            for line in said.splitlines()
+            for line in output.splitlines()
             if re.match(place, line) and words in line and "; " in line
         ]
-        assert found, f"{number}: {text}\n{words}\n{said}"
+        assert found, f"{number}: {text}\n{words}\n{output}"
         number += text.count("\n") + 1
 
 
-def test_what_the_preprocessor_shows_is_refused_in_its_line(tmp_path: Path) -> None:
+def test_source_violations_are_reported_with_their_lines(tmp_path: Path) -> None:
     """Runs only the preprocessor, because older compilers reject some lines."""
     source = tmp_path / "ring.c"
     source.write_text(lines_of(FORBIDDEN))
@@ -159,28 +159,26 @@ def test_what_the_preprocessor_shows_is_refused_in_its_line(tmp_path: Path) -> N
     check(done.stdout, FORBIDDEN, numbered=True)
 
 
-def test_what_the_object_shows_is_refused(judge_built: None, tmp_path: Path) -> None:
+def test_object_violations_are_rejected(judge_built: None, tmp_path: Path) -> None:
     built = bad_ring.compile_host(tmp_path, lines_of(OBJECTS))
     assert built.returncode == 2, built.stderr
     assert not (tmp_path / "out" / "host").exists()
     check(built.stderr, OBJECTS, numbered=False)
 
 
-def test_rules_that_were_cut_short_let_nothing_through(tmp_path: Path) -> None:
+def test_truncated_input_fails_the_check(tmp_path: Path) -> None:
     done = subprocess.run(
         ["awk", "-f", f"{bad_ring.KIT}/source-rules.awk"], input="", text=True
     )
     assert done.returncode == 1
 
 
-def test_what_the_host_counts_cannot_be_written_to(
-    judge_built: None, tmp_path: Path
-) -> None:
+def test_the_heap_counters_are_not_writable(judge_built: None, tmp_path: Path) -> None:
     """Hosts load at a fixed address, so a student could look up the counters."""
     writes = "*(volatile uint64_t *)0x{:x} = 0;"
     place = 0x600000
     for _ in range(2):  # the second pass uses the address found by the first
-        text = bad_ring.source({"forgets_what_is_held": writes.format(place)})
+        text = bad_ring.source({"clears_the_counters": writes.format(place)})
         built = bad_ring.compile_host(tmp_path / f"{place:x}", text, rules=False)
         assert built.returncode == 0, built.stderr
         program = tmp_path / f"{place:x}" / "out" / "host"
@@ -210,44 +208,45 @@ def test_constants_are_not_executed(judge_built: None, tmp_path: Path) -> None:
     assert "(SEGV)" in run.message
 
 
-@pytest.mark.parametrize("there", [True, False], ids=["at home", "in grading"])
-def test_a_header_of_ones_own_is_explained(tmp_path: Path, there: bool) -> None:
+@pytest.mark.parametrize("there", [True, False], ids=["locally", "in grading"])
+def test_an_ungraded_header_is_explained(tmp_path: Path, exists: bool) -> None:
     """Only headers that are named after the lab's files are available in grading."""
-    if there:
+    if exists:
         (tmp_path / "helper.h").write_text("#define HELPER 1\n")
     built = bad_ring.compile_host(tmp_path, '#include <math.h>\n#include "helper.h"\n')
     assert built.returncode == 2
     assert built.stderr == (
-        "ring.c:2: it includes helper.h, but of your own headers only ring_*.h next to "
-        "ring.c are graded; copy it to ring_helper.h, and include that\n"
-        "ring.c: it is not built; the handout's rules of the house say more\n"
+        "ring.c:2: helper.h would be missing in grading, where your headers must be "
+        "named ring_*.h and be in the same folder as ring.c; copy it to ring_helper.h "
+        "and include that file\n"
+        'ring.c: not built; see "Coding rules" in the handout\n'
     )
 
 
-def test_a_header_that_is_misspelled_is_the_compilers_matter(tmp_path: Path) -> None:
+def test_a_misspelled_header_is_a_compile_error(tmp_path: Path) -> None:
     built = bad_ring.compile_host(tmp_path, '#include "dynamo/rign.h"\n')
     assert built.returncode == 1
     assert "dynamo/rign.h: No such file" in built.stderr
 
 
-def test_files_elsewhere_are_not_handed_in_either(tmp_path: Path) -> None:
+def test_headers_in_other_folders_are_rejected(tmp_path: Path) -> None:
     """Such a file could have different contents for the rules and the compiler."""
     place = tmp_path / "elsewhere"
     place.mkdir()
     (place / "helper.h").write_text("#define HELPER 1\n")
     built = bad_ring.compile_host(tmp_path / "own", f'#include "{place}/helper.h"\n')
     assert built.returncode == 2
-    assert f"ring.c:1: it includes {place}/helper.h, but of" in built.stderr
+    assert f"ring.c:1: {place}/helper.h would be missing in grading" in built.stderr
 
 
-def test_no_file_is_there_to_be_asked_for(tmp_path: Path) -> None:
+def test_has_include_is_always_false(tmp_path: Path) -> None:
     """The compiler and the rules must see the same text, whichever files exist."""
-    question = '#if __has_include("ring.c") || __has_include(<stdio.h>)\n'
-    built = bad_ring.compile_host(tmp_path, question + "#error one is there\n#endif\n")
-    assert "one is there" not in built.stderr
+    probe = '#if __has_include("ring.c") || __has_include(<stdio.h>)\n'
+    built = bad_ring.compile_host(tmp_path, probe + "#error a file was found\n#endif\n")
+    assert "a file was found" not in built.stderr
 
 
-def test_a_folder_with_a_space_is_no_header(tmp_path: Path) -> None:
+def test_the_kit_path_may_contain_a_space(tmp_path: Path) -> None:
     """The compiler's dependency list escapes the space with a backslash."""
     kit = tmp_path / "a kit"
     kit.symlink_to(bad_ring.KIT)
@@ -259,5 +258,5 @@ def test_a_folder_with_a_space_is_no_header(tmp_path: Path) -> None:
         text=True,
         check=False,
     )
-    assert "it includes" not in built.stderr
+    assert "would be missing" not in built.stderr
     assert (tmp_path / "out/compiled/ring.o.from").is_file()  # the header check passed

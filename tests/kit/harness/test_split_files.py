@@ -32,7 +32,7 @@ def returns(number: int, more: str = "") -> str:
     return f"{HEAD}int helper(void);\nint helper(void) {{ return {number}; }}\n{more}"
 
 
-class Home:
+class Workspace:
     """A student's folder, in which one lab is built."""
 
     def __init__(self, folder: Path) -> None:
@@ -69,13 +69,13 @@ class Home:
 
 
 @pytest.fixture
-def home(judge_built: None, tmp_path: Path) -> Home:
-    return Home(tmp_path)
+def workspace(judge_built: None, tmp_path: Path) -> Workspace:
+    return Workspace(tmp_path)
 
 
-def test_a_file_is_split(home: Home) -> None:
+def test_a_file_is_split(workspace: Workspace) -> None:
     """Covers a helper, a required function, their dependencies and a shared header."""
-    home.write(
+    workspace.write(
         ring=REST + '#include "ring_own.h"\n',
         ring_own_h="int helper(void);\nint deeper(void);\nextern const int seven;\n",
         ring_measures=HEAD + '#include "ring_own.h"\n' + EFFICIENCY + BODY,
@@ -84,50 +84,52 @@ def test_a_file_is_split(home: Home) -> None:
         ring_seven='#include "ring_own.h"\nconst int seven = 7;\n',
         ring_unneeded="int unneeded(void) { return 0; }\n",
     )
-    home.must_use("ring_deeper.c", "ring_helper.c", "ring_measures.c", "ring_seven.c")
+    workspace.must_use(
+        "ring_deeper.c", "ring_helper.c", "ring_measures.c", "ring_seven.c"
+    )
 
 
-FORGOTTEN = {
+LEFTOVERS = {
     "ring_all": REST + CALLS + returns(2),
     "ring_breaks_rules": '__asm__("nop");\nint counter;\n',
     "ring_has_no_header": '#include "gone.h"\n',
     "ring_is_half": "int helper(void) { return 2 }",
-    "ring_is_no_c": "this is no C",
+    "ring_is_no_c": "this is not C",
 }
 
 
-def test_forgotten_copies_harm_nobody(home: Home) -> None:
+def test_leftover_copies_are_ignored(workspace: Workspace) -> None:
     """Leftover files are ignored, whether or not ring.c has been split."""
-    home.write(ring=REST + CALLS + returns(1), **FORGOTTEN)
-    (home.folder / "ring_old (2).c").write_text("")
-    (home.folder / "ring_folder.c").mkdir()
-    assert home.must_use() == ""
-    home.write(ring=REST + CALLS, ring_part=returns(1))
-    assert home.must_use("ring_part.c") == ""
+    workspace.write(ring=REST + CALLS + returns(1), **LEFTOVERS)
+    (workspace.folder / "ring_old (2).c").write_text("")
+    (workspace.folder / "ring_folder.c").mkdir()
+    assert workspace.must_use() == ""
+    workspace.write(ring=REST + CALLS, ring_part=returns(1))
+    assert workspace.must_use("ring_part.c") == ""
 
 
-def test_one_of_two_definitions_is_used_and_said(home: Home) -> None:
-    home.write(ring=REST + CALLS, ring_one=returns(1), ring_two=returns(2))
-    said = home.must_use("ring_one.c")
-    assert said.startswith("ring_one.c and ring_two.c both define 'helper': ")
+def test_a_duplicate_definition_is_reported(workspace: Workspace) -> None:
+    workspace.write(ring=REST + CALLS, ring_one=returns(1), ring_two=returns(2))
+    stderr = workspace.must_use("ring_one.c")
+    assert stderr.startswith("ring_one.c and ring_two.c both define 'helper': ")
 
 
-def test_each_file_has_its_own_helpers(home: Home) -> None:
+def test_each_file_has_its_own_helpers(workspace: Workspace) -> None:
     """Two split files may call different helpers that have the same name."""
-    home.files = ["quorum.c", "register.c", "masking.c", "staleness.c", "ring.c"]
-    for file in home.files:
-        shutil.copy(bad_ring.ROOT / "starter" / file, home.folder)
+    workspace.files = ["quorum.c", "register.c", "masking.c", "staleness.c", "ring.c"]
+    for file in workspace.files:
+        shutil.copy(bad_ring.ROOT / "starter" / file, workspace.folder)
     call = "int helper(void);\nint {0}_calls(void);\n"
     call += "int {0}_calls(void) {{ return helper(); }}\n"
     for name in ("quorum", "register"):
-        with (home.folder / f"{name}.c").open("a") as text:
+        with (workspace.folder / f"{name}.c").open("a") as text:
             text.write(call.format(name))
-    home.write(quorum_help=returns(1), register_help=returns(2))
-    built = home.build("lab2")
+    workspace.write(quorum_help=returns(1), register_help=returns(2))
+    built = workspace.build("lab2")
     assert (built.returncode, built.stderr) == (0, "")
-    assert home.used()[-2:] == ["quorum_help.c", "register_help.c"]
+    assert workspace.used()[-2:] == ["quorum_help.c", "register_help.c"]
     symbols = subprocess.run(
-        ["nm", *(home.out / f"{name}.o" for name in ("quorum", "register"))],
+        ["nm", *(workspace.out / f"{name}.o" for name in ("quorum", "register"))],
         capture_output=True,
         text=True,
     ).stdout
@@ -137,99 +139,102 @@ def test_each_file_has_its_own_helpers(home: Home) -> None:
     ]
 
 
-def test_what_is_split_obeys_the_rules(home: Home) -> None:
-    home.write(
+def test_the_rules_apply_to_split_files(workspace: Workspace) -> None:
+    workspace.write(
         ring=REST + CALLS,
         ring_part=returns(1, 'int counter;\n__asm__("nop");\n'),
     )
-    built = home.build()
+    built = workspace.build()
     assert built.returncode == 2
-    assert not (home.out / "host").exists()
+    assert not (workspace.out / "host").exists()
     for sentence in (
-        "ring_part.c:5: it has inline assembler; ",
-        "ring_part.c:4: 'counter' is a variable that outlives a call; ",
-        "ring_part.c: it is not built; ",
+        "ring_part.c:5: inline assembly is not allowed; ",
+        "ring_part.c:4: 'counter' is a mutable global or static variable; ",
+        "ring_part.c: not built; ",
     ):
         assert sentence in built.stderr
     assert "ring.c: " not in built.stderr
 
 
-def test_mistakes_are_shown_where_something_is_missing(home: Home) -> None:
-    home.write(ring=REST + CALLS, ring_part="int helper(void) { return 1 }\n")
-    built = home.build()
+def test_errors_are_shown_if_a_symbol_is_missing(workspace: Workspace) -> None:
+    workspace.write(ring=REST + CALLS, ring_part="int helper(void) { return 1 }\n")
+    built = workspace.build()
     assert built.returncode == 1
     assert built.stderr.startswith(
-        "ring.c: it uses 'helper', which is in no file that compiles\n"
+        "ring.c: 'helper' is not defined in any file that compiles\n"
     )
     assert re.search(r"ring_part\.c:1:\d+: error: expected ';'", built.stderr)
     # Errors are also shown if the linker detects a missing required function.
-    home.write(ring=REST, ring_part=EFFICIENCY + "{ return 1 }\n")
-    built = home.build()
+    workspace.write(ring=REST, ring_part=EFFICIENCY + "{ return 1 }\n")
+    built = workspace.build()
     assert built.returncode == 1
     assert re.search("undefined reference to .load_efficiency'", built.stderr)
     assert re.search(r"ring_part\.c:\d+:\d+: error: ", built.stderr)
 
 
-def test_a_file_of_another_name_is_pointed_out(home: Home) -> None:
+def test_a_misnamed_file_gets_a_hint(workspace: Workspace) -> None:
     """The hint appears only if the file has a non-static definition of the function."""
-    home.write(ring=REST + CALLS, util=returns(1), other="int helper(void);\n")
-    built = home.build()
+    workspace.write(ring=REST + CALLS, util=returns(1), other="int helper(void);\n")
+    built = workspace.build()
     assert built.returncode == 2
     assert re.match(
-        r"ring\.c:\d+: it uses 'helper', which is in util\.c, but only ring_\*\.c next "
-        r"to ring\.c are linked with it; rename util\.c to ring_util\.c\n",
+        r"ring\.c:\d+: 'helper' is defined in util\.c, but only files named ring_\*\.c "
+        r"in the same folder as ring\.c are linked; rename util\.c to ring_util\.c\n",
         built.stderr,
     )
-    home.write(util="static int helper(void) { return 1; }\n")
-    assert "which is in none of the lab's files" in home.build().stderr
-    (home.folder / "util.c").write_text(returns(1))
-    (home.folder / "util.c").rename(home.folder / "ring_util.c")
-    home.must_use("ring_util.c")
+    workspace.write(util="static int helper(void) { return 1; }\n")
+    assert "is not defined in the lab's files" in workspace.build().stderr
+    (workspace.folder / "util.c").write_text(returns(1))
+    (workspace.folder / "util.c").rename(workspace.folder / "ring_util.c")
+    workspace.must_use("ring_util.c")
 
 
-def test_headers_of_other_names_are_refused(home: Home) -> None:
+def test_misnamed_headers_are_rejected(workspace: Workspace) -> None:
     """The rule also applies to headers that a split file includes."""
-    (home.folder / "own").mkdir()
-    home.write(ring=REST + CALLS, ring_part='#include "own/ring_x.h"\n' + returns(1))
-    (home.folder / "own" / "ring_x.h").write_text("")
-    built = home.build()
+    (workspace.folder / "own").mkdir()
+    workspace.write(
+        ring=REST + CALLS, ring_part='#include "own/ring_x.h"\n' + returns(1)
+    )
+    (workspace.folder / "own" / "ring_x.h").write_text("")
+    built = workspace.build()
     assert built.returncode == 2
     assert built.stderr.startswith(
-        "ring.c: it uses 'helper', which is in no file that compiles\n"
-        "ring_part.c:1: it includes own/ring_x.h, but of your own headers only "
-        "ring_*.h next to ring.c are graded; copy it to ring_x.h, and include that\n"
+        "ring.c: 'helper' is not defined in any file that compiles\n"
+        "ring_part.c:1: own/ring_x.h would be missing in grading, where your headers "
+        "must be named ring_*.h and be in the same folder as ring.c; copy it to "
+        "ring_x.h and include that file\n"
     )
-    home.write(ring_part='#include "ring_x.h"\n' + returns(1), ring_x_h="")
-    home.must_use("ring_part.c")
+    workspace.write(ring_part='#include "ring_x.h"\n' + returns(1), ring_x_h="")
+    workspace.must_use("ring_part.c")
 
 
-def test_whatever_changes_is_built_again(home: Home) -> None:
+def test_changed_files_are_rebuilt(workspace: Workspace) -> None:
     """A change to a header recompiles only the files that include it."""
 
     def host() -> tuple[int, int]:
         return (
-            (home.out / "compiled/ring.o").stat().st_mtime_ns,
-            (home.out / "compiled/ring_part.o").stat().st_mtime_ns,
+            (workspace.out / "compiled/ring.o").stat().st_mtime_ns,
+            (workspace.out / "compiled/ring_part.o").stat().st_mtime_ns,
         )
 
-    home.write(
+    workspace.write(
         ring=REST + CALLS,
         ring_part='#include "ring_own.h"\n' + returns(1),
         ring_own_h="",
     )
-    home.must_use("ring_part.c")
+    workspace.must_use("ring_part.c")
     first = host()
-    home.must_use("ring_part.c")
-    assert host() == first, "nothing had changed"
-    home.write(ring_own_h="struct own;\n")
-    home.must_use("ring_part.c")
+    workspace.must_use("ring_part.c")
+    assert host() == first, "rebuilt although nothing changed"
+    workspace.write(ring_own_h="struct own;\n")
+    workspace.must_use("ring_part.c")
     second = host()
     assert second[0] == first[0] and second[1] > first[1]
-    home.write(ring=REST + CALLS + returns(2))
-    home.must_use()
+    workspace.write(ring=REST + CALLS + returns(2))
+    workspace.must_use()
 
 
-def test_make_sees_files_that_come_and_go(judge_built: None, tmp_path: Path) -> None:
+def test_make_detects_changes_to_split_files(judge_built: None, tmp_path: Path) -> None:
     """`make` rebuilds when a split file changes, and tolerates unusual file names."""
     own = tmp_path / "own"
     own.mkdir()
@@ -255,7 +260,7 @@ def test_make_sees_files_that_come_and_go(judge_built: None, tmp_path: Path) -> 
         (own / "ring_part.c").write_text(returns(1))
         (own / "ring_part (copy).c").write_text(returns(2))
         first = built()
-        assert built() == first, "nothing had changed"
+        assert built() == first, "rebuilt although nothing changed"
         (own / "ring_part.c").write_text(returns(3))
         assert built() > first
     finally:
