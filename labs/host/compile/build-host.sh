@@ -3,25 +3,27 @@
 #
 #     sh build-host.sh KIT OUT LAB FILE...
 #
-# KIT   include/, obj/FOLDER/*.o, allowed-symbols.txt, heap.syms, *.awk, same-view.h
-# OUT   gets the objects and the program OUT/host; is made if missing. OUT/sources and
-#       OUT/objects name the files that the host was built from, and what was linked
-# LAB   lab1, lab2 ...: which calls the host answers
-# FILE  a student's file.c, or a file.o of ours that is only linked
+#   KIT   The kit's build folder, with include/, obj/FOLDER/*.o, allowed-symbols.txt,
+#         heap.syms, *.awk and same-view.h.
+#   OUT   The folder for the objects and the executable OUT/host, created if necessary.
+#         OUT/sources and OUT/objects list the files that were compiled and linked.
+#   LAB   The lab whose calls the host supports: lab1, lab2, and so on.
+#   FILE  A student's .c file, or a precompiled reference .o file, which is only linked.
 #
-# Students may split their files. For ring.c, files beside it that are called ring_*.c are
-# linked if they define something that the other files lack, as members of a library are.
-# So a forgotten ring_old.c harms nobody. All files may include headers called ring_*.h.
+# Students may split their code across files. A file named ring_*.c next to ring.c is
+# linked only if it defines a symbol that the other files need, like a member of a
+# static library. A leftover ring_old.c is therefore harmless. Any file may include
+# headers named ring_*.h.
 #
-# BESIDE  in the environment: a folder of several OUTs. What another one has compiled of the
-#         same files serves here too.
+# The environment variable BESIDE may name a folder that contains several OUT folders.
+# Objects that one of them compiled from identical files are reused.
 #
-# With the address and undefined-behaviour sanitizers, and unoptimised: quick to
-# build, and good to debug. A file is compiled again when it, or what it includes,
-# is not what it was.
+# The code is built with AddressSanitizer and UndefinedBehaviorSanitizer. It is not
+# optimised, so that it builds quickly and is easy to debug. A file is recompiled when
+# its contents or the contents of its headers change.
 #
-# Exit status: 0 built; 1 the compiler or linker refused; 2 a rule of the kit
-# refused, with a sentence on standard error; 3 used wrongly.
+# Exit status: 0 on success, 1 for a compiler or linker error, 2 for a violation of the
+# coding rules (explained on stderr), and 3 for a usage or internal error.
 set -u
 export LC_ALL=C
 
@@ -33,8 +35,8 @@ kit=$1 out=$2 lab=$3
 shift 3
 
 sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
-# DWARF 4: in 5, addr2line 2.40 takes a header's function to be the .c file's.
-# A plain char is signed where submissions are graded, and would not be on Arm.
+# Use DWARF 4, because with DWARF 5, addr2line 2.40 attributes a function in a header to
+# the .c file. Use -fsigned-char so that Arm machines match the grading machines.
 flags="-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -gdwarf-4 -O0 -Wall -Wextra -Wpedantic -fno-omit-frame-pointer -fno-common $sanitize"
 link="$sanitize -Wl,--build-id=none" # a checksum that nobody reads
 own=$(echo "$kit/obj/$lab"-*)
@@ -43,10 +45,11 @@ if [ ! -d "$own" ]; then
     exit 3
 fi
 
-# What objects were made from, a line each, "OBJECT SUM FILE SUM FILE ...": all that
-# their compiler read but the system's headers, this script, and the rules. Contents, not
-# times: a file that is copied back may be older. Few processes for all of them, for
-# every save waits for this.
+# Prints one line per object, "OBJECT SUM FILE SUM FILE ...", with the checksums of its
+# inputs. The inputs are this script, source-rules.awk, and every file that the compiler
+# read except for system headers. Checksums are used instead of timestamps because a
+# restored file can be older than its object. This runs on every save, so it handles all
+# the objects with only a few processes.
 made_from() {
     lists=''
     for source in "$@"; do
@@ -55,7 +58,8 @@ made_from() {
         [ ! -f "$list" ] || lists="$lists $list"
     done
     [ -n "$lists" ] || return 0
-    # A list is "name.o: \", then one file or two a line, with "\" at the end.
+    # A dependency file starts with "name.o:", followed by one or two files per line.
+    # Continued lines end with a backslash.
     # shellcheck disable=SC2086
     files=$(awk '{ sub(/^[^ ]*: */, ""); sub(/\\$/, ""); for (i = 1; i <= NF; i++) if ($i !~ /^\/usr\// && !seen[$i]++) print $i }' $lists)
     # shellcheck disable=SC2086
@@ -68,16 +72,18 @@ made_from() {
           if (last) print line }' - $lists
 }
 
-# The last line of what the rules say: by its beginning the grader knows them.
+# Prints the closing line of a rejection. The grader recognises rule violations by the
+# "FILE: " or "FILE:LINE: " prefix.
 say_where_rules_are() {
     echo "${1##*/}: it is not built; the handout's rules of the house say more" >&2
 }
 
-# Whether a file is graded too if $file includes it. `stems` are the names of the lab's files.
+# Succeeds if the file $1, which $file includes, will also be present in grading.
+# `stems` holds the names of the lab's files without their extensions.
 is_graded() {
     case " $given " in *" $1 "*) return 0 ;; esac
     place=${1%"${1##*/}"}
-    # The newest POSIX has -ef, as dash does.
+    # -ef is in POSIX.1-2024, and dash supports it.
     # shellcheck disable=SC3013
     [ "${place:-.}" -ef "${folder:-.}" ] || return 1
     for stem in $stems; do
@@ -86,7 +92,7 @@ is_graded() {
     return 1
 }
 
-# Refuses a header that would be missing in grading, and names the way out.
+# Rejects a header that would be missing in grading, and suggests a valid name.
 refuse_header() {
     line=$(grep -nF -- "$1" "$file" | head -n 1 | cut -d : -f 1)
     for stem in $stems; do
@@ -98,12 +104,14 @@ refuse_header() {
     say_where_rules_are "$file"
 }
 
-# Takes the object that another lab's host has of the same contents. Its list of them is
-# written last, so it is looked at before and after.
+# Copies the object from another lab's host if it was compiled from identical files.
+# That build writes its .from file last, so the file is read before and after the copy
+# to detect a concurrent rebuild.
 take_from_beside() {
     for list in "$BESIDE"/*/compiled/"${object##*/}.from"; do
         read -r from 2>/dev/null <"$list" || continue
-        # Its ring.o may be the reference's, from a time when the student had no ring.c.
+        # The other ring.o may have been compiled from the reference solution, before
+        # the student had a ring.c.
         case "$from " in *" $file "*) ;; *) continue ;; esac
         theirs=${list%.from}
         for end in '' .d .said .broken; do
@@ -121,8 +129,8 @@ END
     return 1
 }
 
-# Compiles $1 to $object, unless that was made from the same. Ends with 1 if the compiler
-# refuses, and with 2 if a rule does. Warnings wait in $object.said.
+# Compiles $1 to $object, unless the object is up to date. Returns 1 for a compiler
+# error and 2 for a rule violation. Warnings are saved in $object.said.
 compile() {
     file=$1
     folder=${file%"${file##*/}"}
@@ -135,7 +143,7 @@ compile() {
     if [ -z "$from" ]; then
         rm -f "$object.from"
         [ -z "${BESIDE-}" ] || ! take_from_beside || return 0
-        # At the same time the rules look for what an object no longer shows.
+        # Check the source rules in parallel with the compilation.
         # shellcheck disable=SC2086
         { gcc $flags -imacros "$kit/same-view.h" -I"$kit/include" -w -E "$file" 2>/dev/null && echo '# end'; } |
             awk -f "$kit/source-rules.awk" >"$object.broken" &
@@ -143,7 +151,8 @@ compile() {
         # shellcheck disable=SC2086
         if ! gcc $flags -imacros "$kit/same-view.h" -I"$kit/include" -MD -MF "$object.d" -c "$file" -o "$object" 2>"$object.said"; then
             kill "$rules" 2>/dev/null
-            # In grading a header that lay beside the file is gone.
+            # In grading, a header with an invalid name has been removed, so explain the
+            # rule instead of showing the compiler's error.
             absent=$(sed -n 's/^.* fatal error: \(.*\): No such file or directory$/\1/p' "$object.said")
             case $absent in '' | dynamo/*) ;; *)
                 if grep -q "include[ \t]*\"$absent\"" "$file" && ! is_graded "$folder$absent"; then
@@ -159,12 +168,12 @@ compile() {
         while read -r names; do
             blank=
             for name in $names; do
-                # "a\ b.h" is one name, and "\" alone the end of a line.
+                # "a\ b.h" is a single name, and a lone "\" continues the line.
                 after_blank=$blank blank=
                 case $name in \\) continue ;; *\\) blank=1; continue ;; esac
                 [ -z "$after_blank" ] || continue
                 case $name in "$file" | *:) continue ;; */../*) name=$(readlink -f "$name") ;; esac
-                # Compilers keep their headers in many places, none of which changes.
+                # Allow the kit's headers and the usual locations of system headers.
                 case $name in "$kit"/* | /usr/* | /opt/* | /nix/*) continue ;; esac
                 is_graded "$name" && continue
                 refuse_header "${name#"$folder"}"
@@ -186,13 +195,14 @@ for file in "$@"; do
     stem=${file##*/}
     stem=${stem%.?}
     stems="$stems $stem"
-    # Of a file that is ours, too: others may need what the student's has beside it.
+    # Look for split files of precompiled objects too, because the student's other files
+    # may depend on them.
     case $file in
     *.o) ours="$ours $file" folder=$beside ;;
     *) folder=${file%"${file##*/}"} ;;
     esac
     for part in "$folder$stem"_*.c; do
-        # No match is "ring_*.c" itself, and "ring_old (2).c" is a copy.
+        # Skip the unexpanded pattern "ring_*.c", and copies such as "ring_old (2).c".
         case ${part##*/} in *[!A-Za-z0-9_.-]*) continue ;; esac
         case " $given$split " in *" $part "* | *"/${part##*/} "*) continue ;; esac
         [ ! -f "$part" ] || split="$split $part"
@@ -209,8 +219,8 @@ for file in "$@"; do
     [ ! -s "$object.said" ] || cat "$object.said" >&2
 done
 
-# Writes to OUT/needed which of the objects $* the others need, and to OUT/lacking which
-# names stay undefined.
+# Writes the objects in $* that the other files need to OUT/needed, and the symbols that
+# remain undefined to OUT/lacking.
 choose_from() {
     : >"$out/lacking"
     # shellcheck disable=SC2086
@@ -239,7 +249,7 @@ if [ -n "$split" ]; then
             objects="$objects $object" used="$used $part"
             [ ! -s "$object.said" ] || cat "$object.said" >&2
         done
-        # What is wrong with a file matters only if it may have what the others lack.
+        # Report errors in a split file only if it might define a missing symbol.
         if [ -s "$out/unbuilt" ] && grep -v '^-' "$out/lacking" >"$out/refused"; then
             sed "s/\(.*\) \(.*\)/\1: it uses '\2', which is in no file that compiles/" "$out/refused" >&2
             cat "$out/unbuilt" >&2
@@ -248,7 +258,7 @@ if [ -n "$split" ]; then
     fi
 fi
 
-# All broken rules are shown at once, each in a sentence.
+# Collect all rule violations, one per line, so that they are reported together.
 for object in $objects; do
     [ ! -s "$object.broken" ] || cat "$object.broken"
 done >"$out/refused"
@@ -271,14 +281,14 @@ if [ -s "$out/refused" ]; then
     done
     exit 2
 fi
-# Other names: those of the heap that the host counts, and what object-rules.awk says.
+# Rename symbols: the functions in heap.syms, and those that object-rules.awk chose.
 linked=
 while read -r object options; do
     place=$out/${object##*/}
     linked="$linked $place"
     before=
     [ ! -f "$object.names" ] || read -r before <"$object.names"
-    # The newest POSIX has -nt, as dash does.
+    # -nt is in POSIX.1-2024, and dash supports it.
     # shellcheck disable=SC3013
     if [ "$before" != "$options" ] || [ ! "$place" -nt "$object" ] || [ ! "$place" -nt "$kit/heap.syms" ]; then
         # shellcheck disable=SC2086
@@ -287,13 +297,13 @@ while read -r object options; do
     fi
 done <"$out/names"
 
-# gold, where it is there, links four times as fast: every save waits for this.
-# Unlike ld it would let constants be executed.
+# Use gold if it is available, because it links four times as fast and this runs on
+# every save. Unlike ld, gold needs --rosegment to make constant data non-executable.
 command -v ld.gold >/dev/null && link="$link -fuse-ld=gold -Wl,--rosegment"
-# Hosts begin and die by the hundred: a quarter of their time to begin would be spent
-# on loading shared libraries.
-# A host lies at a fixed place: at random ones, of which Ubuntu has more than Debian, it
-# may lie where gcc 12's address sanitizer keeps its memory, and does not begin.
+# Link the sanitizers statically, because loading shared libraries would take a quarter
+# of a host's startup time. Use a fixed load address, because a randomised one can
+# collide with the memory that gcc 12's AddressSanitizer reserves, which prevents the
+# host from starting. Ubuntu randomises more address bits than Debian does.
 link="$link -static-libasan -static-libubsan -no-pie"
 # shellcheck disable=SC2086
 gcc $link -o "$out/host.part" "$kit"/obj/[!l]*/*.o "$own"/*.o $linked $ours \

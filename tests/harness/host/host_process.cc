@@ -23,7 +23,7 @@ namespace
 using Clock = std::chrono::steady_clock;
 
 constexpr int kPollMs = 50;
-constexpr size_t kFrameMax = 8u << 20; // bytes of one answer
+constexpr size_t kFrameMax = 8u << 20; // maximum reply size in bytes
 
 struct Pipe {
     int read = -1, write = -1;
@@ -45,8 +45,10 @@ void Close(int *fd)
     *fd = -1;
 }
 
-// Code that hangs in one test mostly hangs in many: from the third time it gets
-// less time. On a slow and busy machine, a call of right code has taken 3 seconds.
+// Returns the CPU time limit for one call, in seconds. Code that hangs in one
+// test usually hangs in many, so the limit is lowered after two hangs. The
+// initial limit is generous because correct code has needed 3 seconds on a
+// slow, busy machine.
 double CpuLimit(int hangs)
 {
     return hangs < 2 ? 6 : 2;
@@ -54,7 +56,8 @@ double CpuLimit(int hangs)
 
 int hangs_seen = 0;
 
-// Processor time from which a call that returned was slow: most take a thousandth.
+// A call that uses more CPU time than this counts as slow. Most calls take
+// about a millisecond.
 constexpr double kSlowS = 0.2;
 bool slow_seen = false;
 
@@ -70,9 +73,10 @@ HostProcess::HostProcess(const HostLimits &limits) : limits_(limits)
     words.push_back("--fill=" + std::to_string(limits.fill));
     nursery_ = Nursery::Of(words, limits.place);
 
-    // A host that is gone is told by an error, not by a signal.
+    // Make a write to a dead host fail with EPIPE instead of raising SIGPIPE.
     signal(SIGPIPE, SIG_IGN);
-    // Two pipes: a message through a pair of sockets costs twice as much.
+    // Use a pipe in each direction, because a message over a socket pair costs
+    // twice as much.
     Pipe calls = MakePipe(), answers = MakePipe(), out = MakePipe(),
          err = MakePipe();
     number_ = nursery_->Fork({calls.read, answers.write, out.write, err.write});
@@ -84,12 +88,12 @@ HostProcess::HostProcess(const HostLimits &limits) : limits_(limits)
     answers_ = answers.read;
     out_ = out.read;
     err_ = err.read;
-    // Answers are read where they are waited for (timed_read.h).
+    // The reply pipe stays in blocking mode (see timed_read.h).
     for (int fd : {calls_, out_, err_})
         fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_NONBLOCK);
 }
 
-// The end of its channel is a host's end.
+// The host exits when its channel is closed.
 HostProcess::~HostProcess()
 {
     Close(&calls_);
@@ -98,7 +102,7 @@ HostProcess::~HostProcess()
     Close(&err_);
 }
 
-// Reads what the pipes hold; of endless output, as much as is allowed.
+// Reads all pending stdout and stderr data, up to the output limit.
 void HostProcess::Gather()
 {
     const size_t most = static_cast<size_t>(limits_.output_kb) * 1024;
@@ -128,7 +132,8 @@ void HostProcess::Kill(ViolationKind kind, const std::string &seen)
     throw Violation{kind, "", seen};
 }
 
-// False: there is nothing now.
+// Reads once from `fd` and appends the data to `text`. Closes the descriptor at
+// end of file or on error. Returns false if no data was available.
 bool HostProcess::Take(int *fd, std::string *text)
 {
     char buffer[16384];
@@ -158,7 +163,7 @@ void HostProcess::Watch(double *cpu_at_start)
     const Nursery::Usage usage = nursery_->UsageOf(number_);
     const long limit = 2L * limits_.heap_mb + 512;
 
-    // Something that it left behind may hold its channel open.
+    // The host can be dead while a child process keeps its channel open.
     if (usage.is_over)
         Died();
     if (usage.resident_mb > limit)
@@ -189,13 +194,14 @@ void HostProcess::Hang(const std::string &time)
              (printed.empty() ? "" : "\nIt printed:\n" + Tail(printed, 12)));
 }
 
-// The far side is gone. What it left tells how it ended.
+// Handles the loss of the host. Collects its remaining output and its exit
+// status, and throws the diagnosis.
 void HostProcess::Died()
 {
     const auto deadline = Clock::now() + std::chrono::seconds(2);
 
-    // The end of the text arrives with the end of the process; a grandchild
-    // that keeps the pipe open must not keep us.
+    // The output pipes normally reach end of file when the host exits. Use a
+    // deadline, because a grandchild may keep them open.
     while ((out_ >= 0 || err_ >= 0) && Clock::now() < deadline) {
         pollfd fds[2] = {{out_, POLLIN, 0}, {err_, POLLIN, 0}};
 
@@ -221,7 +227,7 @@ void HostProcess::Died()
     nursery_->Died(printed_, complained_);
 }
 
-// Sends what the channel takes of out[*sent...].
+// Writes as much of `out` as the pipe accepts, starting at offset `*sent`.
 void HostProcess::Send(const std::vector<uint8_t> &out, size_t *sent)
 {
     const ssize_t put = write(calls_, out.data() + *sent, out.size() - *sent);
@@ -232,7 +238,7 @@ void HostProcess::Send(const std::vector<uint8_t> &out, size_t *sent)
         Died();
 }
 
-// Reads what has come of the answer. True: all of it is there.
+// Reads the available part of the reply. Returns true once it is complete.
 bool HostProcess::Receive(std::vector<uint8_t> *in)
 {
     uint8_t buffer[65536];
@@ -262,8 +268,8 @@ bool HostProcess::Receive(std::vector<uint8_t> *in)
 void HostProcess::Pump(const std::vector<uint8_t> &out,
                        std::vector<uint8_t> *in)
 {
-    // Time that was waited, of which each poll adds no more than it may take: a judge
-    // that was kept from running must not take its own absence for the host's.
+    // Each poll adds at most its timeout to `waited`. Otherwise the host would
+    // be blamed for time during which the judge was not scheduled.
     constexpr std::chrono::milliseconds poll_most(kPollMs);
     Clock::duration waited(0);
     auto next_watch = Clock::now() + std::chrono::milliseconds(100);
@@ -272,8 +278,8 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
 
     in->clear();
     Send(out, &sent);
-    // Most answers come at once: one is waited for a little without a look at what
-    // the host prints.
+    // Fast path: most replies arrive immediately, so wait briefly for the reply
+    // before polling the host's output as well.
     bool whole = sent == out.size() && Receive(in);
     while (!whole) {
         const int sending = sent < out.size() ? calls_ : -1;
@@ -295,7 +301,7 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
             whole = Receive(in);
         if (whole)
             break;
-        // A grandchild may hold the channel open for a sandbox that is gone.
+        // A grandchild may keep the channel open after the sandbox has exited.
         if (fds[0].revents == 0 && !nursery_->Lives())
             Died();
         if (Clock::now() > next_watch) {

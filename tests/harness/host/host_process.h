@@ -1,4 +1,4 @@
-// host_process.h: the process that student code lives in, seen from outside.
+// host_process.h: the judge's handle on a process that runs student code.
 #pragma once
 
 #include "harness/base/host_limits.h"
@@ -13,31 +13,34 @@
 namespace judge
 {
 
-// Nothing that comes out of this process is believed: lengths are bounded, time
-// is bounded, and an end of any kind becomes a Violation that says which.
+// All data from the host is untrusted. Reply sizes and response times are
+// bounded, and every way in which the host can exit becomes a Violation that
+// describes it.
 class HostProcess
 {
   public:
-    // Asks for the host, and does not wait until it is there: that it could not
-    // be started is told by the first Exchange. Throws InfraError when it cannot
-    // even be asked for.
+    // Requests a host without waiting for it to start. If it fails to start,
+    // the first Exchange reports the error. Throws InfraError if the request
+    // cannot be made.
     explicit HostProcess(const HostLimits &limits);
-    ~HostProcess(); // ends it
+    ~HostProcess(); // makes the host exit
     HostProcess(const HostProcess &) = delete;
     HostProcess &operator=(const HostProcess &) = delete;
 
-    // Sends one frame and returns the frame that answers it. Throws a Violation
-    // when the host ends instead (with its nursery, and so with all hosts of it,
-    // where it had to be killed), or InfraError when no host could be started.
+    // Sends one frame and returns the reply. Throws a Violation if the host
+    // exits or misbehaves, and InfraError if it could not be started. Killing a
+    // misbehaving host also kills its fork server and all other hosts of that
+    // server.
     std::vector<uint8_t> Exchange(const std::vector<uint8_t> &frame);
 
-    // False: its nursery is gone, and it with it.
+    // Returns false if the fork server, and therefore the host, has died.
     bool Lives() const
     {
         return nursery_->Lives();
     }
 
-    // What the student's code has printed so far, made printable.
+    // Returns the output of the student's code so far, with unprintable bytes
+    // escaped.
     std::string Printed();
     void ForgetPrinted();
 
@@ -48,16 +51,16 @@ class HostProcess
     void Gather();
     static bool Take(int *fd, std::string *text);
     void ReadOutput(int *fd, std::string *text);
-    void Watch(double *cpu_at_start); // memory and processor time
+    void Watch(double *cpu_at_start); // memory and CPU time
     [[noreturn]] void Hang(const std::string &time);
     [[noreturn]] void Kill(ViolationKind kind, const std::string &seen);
     [[noreturn]] void Died();
 
     HostLimits limits_;
     std::shared_ptr<Nursery> nursery_;
-    size_t number_ = 0; // among the hosts of the nursery
+    size_t number_ = 0; // this host's index in the fork server
     int calls_ = -1, answers_ = -1, out_ = -1, err_ = -1; // pipes
-    std::string printed_, complained_; // standard output, standard error
+    std::string printed_, complained_;
 };
 
 } // namespace judge

@@ -17,13 +17,14 @@ namespace
 
 constexpr long kBriefNs = 5'000'000;
 
-volatile sig_atomic_t waiting = -1; // the descriptor that is read now
-volatile sig_atomic_t hurried = 0;  // it was told not to block
-volatile sig_atomic_t is_armed = 0; // the timer is going to go off
+volatile sig_atomic_t waiting = -1; // the descriptor being read, or -1
+// the handler has set O_NONBLOCK on the descriptor
+volatile sig_atomic_t hurried = 0;
+volatile sig_atomic_t is_armed = 0; // the timer is pending
 
-// The kernel begins an interrupted read anew, as SA_RESTART asks, and then finds a
-// descriptor that does not block. So a signal that comes just before the read, or
-// just after it, does no harm either.
+// Handles SIGALRM by making the descriptor non-blocking. Because of SA_RESTART,
+// the kernel restarts the interrupted read, which then fails with EAGAIN. The
+// same approach works if the signal arrives just before or just after the read.
 void Hurry(int)
 {
     const int saved = errno;
@@ -36,10 +37,10 @@ void Hurry(int)
     errno = saved;
 }
 
-bool is_made = false; // the timer, by this process
+bool is_made = false; // true once this process has created the timer
 timer_t timer;
 
-// A child has none of its parent's timers.
+// Resets the state after fork, because a child does not inherit timers.
 void Forget()
 {
     is_made = false;

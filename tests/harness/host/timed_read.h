@@ -1,8 +1,9 @@
-// timed_read.h: a read that gives up soon, in one system call.
+// timed_read.h: a read with a short timeout that needs only one system call.
 //
-// A judge that asks the kernel whether an answer is there, and then reads it, makes
-// two calls and goes to sleep in the first. Lockstep lives on few system calls, so
-// the read itself waits, and a timer that seldom goes off sees that it ends.
+// Calling poll and then read takes two system calls per reply. The judge and
+// the hosts run in lockstep, so system calls dominate the run time. This
+// function therefore blocks in read, and relies on a timer, which rarely fires,
+// to interrupt it.
 #pragma once
 
 #include <cstddef>
@@ -11,11 +12,13 @@
 namespace judge
 {
 
-// Reads as read() does from a descriptor in blocking mode whose only reader is the
-// calling process, but comes back with EAGAIN when nothing came within 5 ms, or
-// sooner: the timer runs from one of the reads before. Takes SIGALRM for itself, which
-// goes off at most once within 5 ms after the last call, and only in programs with
-// one thread; poll() and its like then end with EINTR.
+// Works like read(), but fails with EAGAIN if no data arrives within 5 ms. The
+// timeout can be shorter, because the timer may have been started by an earlier
+// call. The descriptor must be in blocking mode and have no other reader, and
+// the program must be single-threaded.
+//
+// The function takes over SIGALRM. The signal can fire once within 5 ms after
+// the last call, in which case calls such as poll() fail with EINTR.
 ssize_t ReadBriefly(int fd, void *buffer, size_t size);
 
 } // namespace judge

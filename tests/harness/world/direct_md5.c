@@ -1,5 +1,6 @@
-/* direct_md5.c: the md5 of student code in a program that explores. Each of its thousands
- * of runs hashes the same tokens and keys, so the digests of short texts are remembered. */
+/* direct_md5.c: the md5 function that student code calls in an explorer. An
+ * explorer hashes the same tokens and keys in thousands of runs, so the digests
+ * of short inputs are cached. */
 #include "dynamo/hash.h"
 
 #include <string.h>
@@ -8,11 +9,12 @@ enum { TEXT_MOST = 24, KNOWN = 4096 };
 
 static struct known {
     uint8_t text[TEXT_MOST];
-    size_t size; /* 0: none yet */
+    size_t size; /* 0 if the entry is unused */
     struct digest digest;
 } known[KNOWN];
 
-/* Its name in a student's object (labs/host/md5_count.h); nobody counts here. */
+/* md5 is renamed to host_md5 in a student's object file
+ * (labs/host/md5_count.h). This implementation does not count calls. */
 struct digest host_md5(struct slice bytes);
 
 struct digest host_md5(struct slice bytes)

@@ -1,4 +1,4 @@
-// timed_read_test.cc: a read that waits, and ends.
+// timed_read_test.cc: tests the blocking read with a timeout.
 #include "harness/host/timed_read.h"
 
 #include <cerrno>
@@ -27,7 +27,7 @@ class BriefRead : public testing::Test
         close(ends_[1]);
     }
 
-    // What came, or the error's name.
+    // Returns the data that was read, or the name of the error.
     std::string Read()
     {
         char buffer[64];
@@ -69,7 +69,7 @@ TEST_F(BriefRead, TellsTheEnd)
     ends_[1] = -1;
 }
 
-// A child has no timer of its parent's, though one was to go off just then.
+// A child does not inherit the parent's timer, even if that timer is pending.
 TEST_F(BriefRead, GivesUpInAChildToo)
 {
     ASSERT_EQ(write(ends_[1], "abc", 3), 3);
@@ -83,7 +83,7 @@ TEST_F(BriefRead, GivesUpInAChildToo)
     EXPECT_EQ(status, 0);
 }
 
-// Bytes that come just when the timer goes off are neither lost nor read twice.
+// Bytes that arrive just as the timer fires are neither lost nor duplicated.
 TEST_F(BriefRead, LosesNothingThatComesAsItGivesUp)
 {
     constexpr int kBytes = 200;

@@ -1,4 +1,4 @@
-// md5_test.cc: the md5 of student code in a program that explores.
+// md5_test.cc: tests the caching md5 that student code calls in an explorer.
 #include <gtest/gtest.h>
 
 #include <cstring>
@@ -17,7 +17,8 @@ namespace
 
 TEST(DirectMd5, IsMd5WhateverItRemembers)
 {
-    // More texts than it has room for, each twice, and of each size.
+    // Hash more distinct inputs than the cache holds, twice each, with sizes
+    // from 0 to 39 bytes.
     for (unsigned i = 0; i < 40 * 1000; i++) {
         std::string text = std::to_string(i / 2 % 500);
 
