@@ -38,7 +38,7 @@ sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
 # Use DWARF 4, because with DWARF 5, addr2line 2.40 attributes a function in a header to
 # the .c file. Use -fsigned-char so that Arm machines match the grading machines.
 flags="-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -gdwarf-4 -O0 -Wall -Wextra -Wpedantic -fno-omit-frame-pointer -fno-common $sanitize"
-link="$sanitize -Wl,--build-id=none" # a checksum that nobody reads
+link="$sanitize -Wl,--build-id=none" # the build ID is never used
 own=$(echo "$kit/obj/$lab"-*)
 if [ ! -d "$own" ]; then
     echo "build-host.sh: the kit has no lab '$lab'; run make kit" >&2
@@ -50,7 +50,7 @@ fi
 # read except for system headers. Checksums are used instead of timestamps because a
 # restored file can be older than its object. This runs on every save, so it handles all
 # the objects with only a few processes.
-made_from() {
+input_checksums() {
     lists=''
     for source in "$@"; do
         list=${source##*/}
@@ -74,8 +74,8 @@ made_from() {
 
 # Prints the closing line of a rejection. The grader recognises rule violations by the
 # "FILE: " or "FILE:LINE: " prefix.
-say_where_rules_are() {
-    echo "${1##*/}: it is not built; the handout's rules of the house say more" >&2
+print_rules_hint() {
+    echo "${1##*/}: not built; see \"Coding rules\" in the handout" >&2
 }
 
 # Succeeds if the file $1, which $file includes, will also be present in grading.
@@ -93,21 +93,23 @@ is_graded() {
 }
 
 # Rejects a header that would be missing in grading, and suggests a valid name.
-refuse_header() {
+reject_header() {
     line=$(grep -nF -- "$1" "$file" | head -n 1 | cut -d : -f 1)
     for stem in $stems; do
         case ${file##*/} in "$stem".c | "$stem"_*) break ;; esac
     done
     better=${1##*/}
     better=${stem}_${better#"${stem}_"}
-    echo "${file##*/}:${line:+$line:} it includes $1, but of your own headers only ${stem}_*.h next to $stem.c are graded; copy it to $better, and include that" >&2
-    say_where_rules_are "$file"
+    echo "${file##*/}:${line:+$line:} $1 would be missing in grading, where your headers must" \
+        "be named ${stem}_*.h and be in the same folder as $stem.c; copy it to $better and" \
+        "include that file" >&2
+    print_rules_hint "$file"
 }
 
 # Copies the object from another lab's host if it was compiled from identical files.
 # That build writes its .from file last, so the file is read before and after the copy
 # to detect a concurrent rebuild.
-take_from_beside() {
+reuse_object() {
     for list in "$BESIDE"/*/compiled/"${object##*/}.from"; do
         read -r from 2>/dev/null <"$list" || continue
         # The other ring.o may have been compiled from the reference solution, before
@@ -118,7 +120,7 @@ take_from_beside() {
             cp "$theirs$end" "$object$end" 2>/dev/null || continue 2
         done
         read -r mine <<END
-$(made_from "$file")
+$(input_checksums "$file")
 END
         read -r after 2>/dev/null <"$list" || continue
         if [ "$after" = "$from" ] && [ "${mine#* }" = "${from#* }" ]; then
@@ -142,7 +144,7 @@ compile() {
     case $made in *"$newline$from$newline"*) ;; *) from= ;; esac
     if [ -z "$from" ]; then
         rm -f "$object.from"
-        [ -z "${BESIDE-}" ] || ! take_from_beside || return 0
+        [ -z "${BESIDE-}" ] || ! reuse_object || return 0
         # Check the source rules in parallel with the compilation.
         # shellcheck disable=SC2086
         { gcc $flags -imacros "$kit/same-view.h" -I"$kit/include" -w -E "$file" 2>/dev/null && echo '# end'; } |
@@ -156,7 +158,7 @@ compile() {
             absent=$(sed -n 's/^.* fatal error: \(.*\): No such file or directory$/\1/p' "$object.said")
             case $absent in '' | dynamo/*) ;; *)
                 if grep -q "include[ \t]*\"$absent\"" "$file" && ! is_graded "$folder$absent"; then
-                    refuse_header "$absent"
+                    reject_header "$absent"
                     return 2
                 fi
                 ;;
@@ -164,7 +166,7 @@ compile() {
             cat "$object.said" >&2
             return 1
         fi
-        wait "$rules" || { echo "build-host.sh: ${file##*/} was compiled, but the rules could not read it" >&2; exit 3; }
+        wait "$rules" || { echo "build-host.sh: cannot check ${file##*/} against the coding rules" >&2; exit 3; }
         while read -r names; do
             blank=
             for name in $names; do
@@ -176,11 +178,11 @@ compile() {
                 # Allow the kit's headers and the usual locations of system headers.
                 case $name in "$kit"/* | /usr/* | /opt/* | /nix/*) continue ;; esac
                 is_graded "$name" && continue
-                refuse_header "${name#"$folder"}"
+                reject_header "${name#"$folder"}"
                 return 2
             done
         done <"$object.d"
-        made_from "$file" >"$object.from"
+        input_checksums "$file" >"$object.from"
     fi
 }
 
@@ -210,7 +212,7 @@ for file in "$@"; do
 done
 
 # shellcheck disable=SC2086
-made=$newline$(made_from "$@" $split)$newline
+made=$newline$(input_checksums "$@" $split)$newline
 objects='' used=''
 for file in "$@"; do
     case $file in *.o) continue ;; esac
@@ -221,7 +223,7 @@ done
 
 # Writes the objects in $* that the other files need to OUT/needed, and the symbols that
 # remain undefined to OUT/lacking.
-choose_from() {
+select_split_files() {
     : >"$out/lacking"
     # shellcheck disable=SC2086
     readelf -sW $objects $ours "$own"/*.o "$@" | awk -v objects="$objects" -v further="$*" -v lacking="$out/lacking" \
@@ -229,7 +231,7 @@ choose_from() {
 }
 
 if [ -n "$split" ]; then
-    choose_from
+    select_split_files
     if [ -s "$out/lacking" ]; then
         compiled=''
         for part in $split; do
@@ -241,7 +243,7 @@ if [ -n "$split" ]; then
             fi
         done
         # shellcheck disable=SC2086
-        choose_from $compiled
+        select_split_files $compiled
         for part in $split; do
             object=${part##*/}
             object=$out/compiled/${object%.c}.o
@@ -251,7 +253,7 @@ if [ -n "$split" ]; then
         done
         # Report errors in a split file only if it might define a missing symbol.
         if [ -s "$out/unbuilt" ] && grep -v '^-' "$out/lacking" >"$out/refused"; then
-            sed "s/\(.*\) \(.*\)/\1: it uses '\2', which is in no file that compiles/" "$out/refused" >&2
+            sed "s/\(.*\) \(.*\)/\1: '\2' is not defined in any file that compiles/" "$out/refused" >&2
             cat "$out/unbuilt" >&2
             exit "${refusal:-2}"
         fi
@@ -266,7 +268,7 @@ others=
 for file in "$beside"*.c; do
     [ ! -f "$file" ] || others=$others$file$newline
 done
-: >"$out/names" # it stays empty if all files are precompiled
+: >"$out/names" # remains empty if all files are precompiled
 # shellcheck disable=SC2086
 readelf -SsW $objects $ours | BESIDE_C=$others awk -v objects="${objects# }" -v names="$out/names" \
     -f "$kit/object-rules.awk" "$kit/allowed-symbols.txt" "$kit/heap.syms" "$kit"/include/dynamo/*.h - >>"$out/refused" || exit 3
@@ -276,7 +278,7 @@ if [ -s "$out/refused" ]; then
         name=${object##*/}
         name=${name%.o}.c
         if [ -s "$object.broken" ] || grep -q "^$name:" "$out/refused"; then
-            say_where_rules_are "$name"
+            print_rules_hint "$name"
         fi
     done
     exit 2

@@ -34,7 +34,7 @@ Pipe MakePipe()
     int ends[2];
 
     if (pipe2(ends, O_CLOEXEC) != 0)
-        Infra("no pipe can be had");
+        Infra("cannot create a pipe");
     return {ends[0], ends[1]};
 }
 
@@ -66,26 +66,26 @@ bool slow_seen = false;
 HostProcess::HostProcess(const HostLimits &limits) : limits_(limits)
 {
     const Options &options = TheOptions();
-    std::vector<std::string> words = options.wrap;
+    std::vector<std::string> argv = options.wrap;
 
-    words.push_back(limits_.program.empty() ? options.host : limits_.program);
-    words.push_back("--heap-mb=" + std::to_string(limits.heap_mb));
-    words.push_back("--fill=" + std::to_string(limits.fill));
-    nursery_ = Nursery::Of(words, limits.place);
+    argv.push_back(limits_.program.empty() ? options.host : limits_.program);
+    argv.push_back("--heap-mb=" + std::to_string(limits.heap_mb));
+    argv.push_back("--fill=" + std::to_string(limits.fill));
+    server_ = ForkServer::Get(argv, limits.place);
 
     // Make a write to a dead host fail with EPIPE instead of raising SIGPIPE.
     signal(SIGPIPE, SIG_IGN);
     // Use a pipe in each direction, because a message over a socket pair costs
     // twice as much.
-    Pipe calls = MakePipe(), answers = MakePipe(), out = MakePipe(),
+    Pipe calls = MakePipe(), replies = MakePipe(), out = MakePipe(),
          err = MakePipe();
-    number_ = nursery_->Fork({calls.read, answers.write, out.write, err.write});
+    index_ = server_->Fork({calls.read, replies.write, out.write, err.write});
     close(calls.read);
-    close(answers.write);
+    close(replies.write);
     close(out.write);
     close(err.write);
     calls_ = calls.write;
-    answers_ = answers.read;
+    replies_ = replies.read;
     out_ = out.read;
     err_ = err.read;
     // The reply pipe stays in blocking mode (see timed_read.h).
@@ -97,44 +97,44 @@ HostProcess::HostProcess(const HostLimits &limits) : limits_(limits)
 HostProcess::~HostProcess()
 {
     Close(&calls_);
-    Close(&answers_);
+    Close(&replies_);
     Close(&out_);
     Close(&err_);
 }
 
 // Reads all pending stdout and stderr data, up to the output limit.
-void HostProcess::Gather()
+void HostProcess::DrainOutput()
 {
-    const size_t most = static_cast<size_t>(limits_.output_kb) * 1024;
+    const size_t max_bytes = static_cast<size_t>(limits_.output_kb) * 1024;
 
     for (const auto &[fd, text] :
-         {std::pair(&out_, &printed_), std::pair(&err_, &complained_)})
-        while (*fd >= 0 && text->size() <= most && Take(fd, text))
+         {std::pair(&out_, &stdout_), std::pair(&err_, &stderr_)})
+        while (*fd >= 0 && text->size() <= max_bytes && ReadChunk(fd, text))
             continue;
 }
 
 std::string HostProcess::Printed()
 {
-    Gather();
-    return Printable(printed_ + complained_);
+    DrainOutput();
+    return Printable(stdout_ + stderr_);
 }
 
 void HostProcess::ForgetPrinted()
 {
-    Gather();
-    printed_.clear();
-    complained_.clear();
+    DrainOutput();
+    stdout_.clear();
+    stderr_.clear();
 }
 
 void HostProcess::Kill(ViolationKind kind, const std::string &seen)
 {
-    nursery_->End();
+    server_->Kill();
     throw Violation{kind, "", seen};
 }
 
 // Reads once from `fd` and appends the data to `text`. Closes the descriptor at
 // end of file or on error. Returns false if no data was available.
-bool HostProcess::Take(int *fd, std::string *text)
+bool HostProcess::ReadChunk(int *fd, std::string *text)
 {
     char buffer[16384];
     const ssize_t got = read(*fd, buffer, sizeof buffer);
@@ -148,55 +148,55 @@ bool HostProcess::Take(int *fd, std::string *text)
 
 void HostProcess::ReadOutput(int *fd, std::string *text)
 {
-    Take(fd, text);
-    if (printed_.size() + complained_.size() >
+    ReadChunk(fd, text);
+    if (stdout_.size() + stderr_.size() >
         static_cast<size_t>(limits_.output_kb) * 1024)
         Kill(ViolationKind::Flood,
              "the code printed more than " + std::to_string(limits_.output_kb) +
-                 " KB in one test and was stopped. Is there a print "
-                 "in a loop that does not end?\n" +
+                 " KB in one test and was stopped. Check for a print "
+                 "statement in an infinite loop.\n" +
                  Tail(Printed(), 8));
 }
 
-void HostProcess::Watch(double *cpu_at_start)
+void HostProcess::EnforceLimits(double *cpu_at_start)
 {
-    const Nursery::Usage usage = nursery_->UsageOf(number_);
+    const ForkServer::Usage usage = server_->UsageOf(index_);
     const long limit = 2L * limits_.heap_mb + 512;
 
     // The host can be dead while a child process keeps its channel open.
-    if (usage.is_over)
-        Died();
+    if (usage.is_zombie)
+        ThrowExitDiagnosis();
     if (usage.resident_mb > limit)
         Kill(ViolationKind::Memory,
-             "the process held more than " + std::to_string(limit) +
-                 " MB of memory and was stopped. Does a loop that "
-                 "allocates not end, or recursion that keeps arrays?");
+             "the process used more than " + std::to_string(limit) +
+                 " MB of memory and was killed. Check for an infinite loop "
+                 "that allocates memory, or for deep recursion with large "
+                 "arrays.");
     if (*cpu_at_start < 0)
         *cpu_at_start = usage.cpu_s;
     if (usage.cpu_s - *cpu_at_start > CpuLimit(hangs_seen))
-        Hang(std::to_string(static_cast<int>(CpuLimit(hangs_seen))) +
-             " seconds of processor time");
+        ThrowHang(std::to_string(static_cast<int>(CpuLimit(hangs_seen))) +
+                  " seconds of CPU time");
 }
 
-void HostProcess::Hang(const std::string &time)
+void HostProcess::ThrowHang(const std::string &time)
 {
     const std::string printed = Printed();
 
     hangs_seen++;
     Kill(ViolationKind::Hang,
-         "no answer after " + time +
-             (slow_seen
-                  ? ". Earlier calls were slow as well, so the code is far "
-                    "too slow, even if it is right. Look for work that is "
-                    "done again and again."
-                  : ": the last call does not return. Look for a loop whose "
-                    "condition never becomes false.") +
-             (printed.empty() ? "" : "\nIt printed:\n" + Tail(printed, 12)));
+         "no reply after " + time +
+             (slow_seen ? ". Earlier calls were also slow, so the code may be "
+                          "correct but is far too slow. Look for work that is "
+                          "repeated unnecessarily."
+                        : ": the last call did not return. Look for a loop "
+                          "whose condition never becomes false.") +
+             (printed.empty() ? "" : "\nOutput:\n" + Tail(printed, 12)));
 }
 
 // Handles the loss of the host. Collects its remaining output and its exit
 // status, and throws the diagnosis.
-void HostProcess::Died()
+void HostProcess::ThrowExitDiagnosis()
 {
     const auto deadline = Clock::now() + std::chrono::seconds(2);
 
@@ -206,62 +206,63 @@ void HostProcess::Died()
         pollfd fds[2] = {{out_, POLLIN, 0}, {err_, POLLIN, 0}};
 
         if (poll(fds, 2, 20) == 0 &&
-            (!nursery_->Lives() || nursery_->UsageOf(number_).is_over))
+            (!server_->IsAlive() || server_->UsageOf(index_).is_zombie))
             break;
         if (fds[0].revents != 0)
-            ReadOutput(&out_, &printed_);
+            ReadOutput(&out_, &stdout_);
         if (fds[1].revents != 0)
-            ReadOutput(&err_, &complained_);
+            ReadOutput(&err_, &stderr_);
     }
     std::optional<int> status;
-    if (nursery_->Lives())
-        status = nursery_->Wait(number_, deadline);
-    if (status && !SentFromOutside(*status).empty())
-        EndedFromOutside(SentFromOutside(*status));
+    if (server_->IsAlive())
+        status = server_->Wait(index_, deadline);
+    if (status && !ExternalSignal(*status).empty())
+        ThrowKilledExternally(ExternalSignal(*status));
     if (status)
-        throw DiagnoseEnd(*status, printed_, complained_);
-    if (nursery_->Lives())
+        throw DiagnoseExit(*status, stdout_, stderr_);
+    if (server_->IsAlive())
         Kill(ViolationKind::Channel,
-             "the code closed the channel to the judge and went on. "
-             "Descriptors 0 to 4 belong to the host; leave them alone.");
-    nursery_->Died(printed_, complained_);
+             "the code closed the channel to the judge and kept running. "
+             "Descriptors 0 to 4 belong to the host; do not close them or "
+             "use them directly.");
+    server_->ThrowExitDiagnosis(stdout_, stderr_);
 }
 
 // Writes as much of `out` as the pipe accepts, starting at offset `*sent`.
 void HostProcess::Send(const std::vector<uint8_t> &out, size_t *sent)
 {
-    const ssize_t put = write(calls_, out.data() + *sent, out.size() - *sent);
+    const ssize_t written =
+        write(calls_, out.data() + *sent, out.size() - *sent);
 
-    if (put > 0)
-        *sent += static_cast<size_t>(put);
-    else if (put < 0 && errno != EAGAIN && errno != EINTR)
-        Died();
+    if (written > 0)
+        *sent += static_cast<size_t>(written);
+    else if (written < 0 && errno != EAGAIN && errno != EINTR)
+        ThrowExitDiagnosis();
 }
 
 // Reads the available part of the reply. Returns true once it is complete.
 bool HostProcess::Receive(std::vector<uint8_t> *in)
 {
     uint8_t buffer[65536];
-    const ssize_t got = ReadBriefly(answers_, buffer, sizeof buffer);
+    const ssize_t got = TimedRead(replies_, buffer, sizeof buffer);
     uint32_t size;
 
     if (got > 0)
         in->insert(in->end(), buffer, buffer + got);
     else if (got == 0 || (errno != EAGAIN && errno != EINTR))
-        Died();
+        ThrowExitDiagnosis();
     if (in->size() < sizeof size)
         return false;
     std::memcpy(&size, in->data(), sizeof size);
     if (size == 0 || size > kFrameMax)
         Kill(ViolationKind::Channel,
-             "the answer on the host's channel is not an answer: "
-             "its length field says " +
+             "the host sent a malformed reply: its length field is " +
                  std::to_string(size) +
-                 ". Only the host writes to descriptor 4.");
+                 ". Only the host may write to descriptor 4.");
     if (in->size() > sizeof size + size)
         Kill(ViolationKind::Channel,
-             "more came on the host's channel than the answer. Only "
-             "the host writes to descriptor 4.");
+             "the host sent extra data after its reply. Only the host may "
+             "write to descriptor 4.");
     return in->size() == sizeof size + size;
 }
 
@@ -270,9 +271,9 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
 {
     // Each poll adds at most its timeout to `waited`. Otherwise the host would
     // be blamed for time during which the judge was not scheduled.
-    constexpr std::chrono::milliseconds poll_most(kPollMs);
+    constexpr std::chrono::milliseconds max_poll(kPollMs);
     Clock::duration waited(0);
-    auto next_watch = Clock::now() + std::chrono::milliseconds(100);
+    auto next_check = Clock::now() + std::chrono::milliseconds(100);
     double cpu_at_start = -1;
     size_t sent = 0;
 
@@ -280,44 +281,45 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
     Send(out, &sent);
     // Fast path: most replies arrive immediately, so wait briefly for the reply
     // before polling the host's output as well.
-    bool whole = sent == out.size() && Receive(in);
-    while (!whole) {
+    bool complete = sent == out.size() && Receive(in);
+    while (!complete) {
         const int sending = sent < out.size() ? calls_ : -1;
-        pollfd fds[4] = {{answers_, POLLIN, 0},
+        pollfd fds[4] = {{replies_, POLLIN, 0},
                          {out_, POLLIN, 0},
                          {err_, POLLIN, 0},
                          {sending, POLLOUT, 0}};
 
-        const auto begun = Clock::now();
+        const auto poll_start = Clock::now();
         poll(fds, 4, kPollMs);
-        waited += std::min<Clock::duration>(Clock::now() - begun, poll_most);
+        waited +=
+            std::min<Clock::duration>(Clock::now() - poll_start, max_poll);
         if (fds[1].revents != 0)
-            ReadOutput(&out_, &printed_);
+            ReadOutput(&out_, &stdout_);
         if (fds[2].revents != 0)
-            ReadOutput(&err_, &complained_);
+            ReadOutput(&err_, &stderr_);
         if (fds[3].revents != 0)
             Send(out, &sent);
         if (fds[0].revents != 0)
-            whole = Receive(in);
-        if (whole)
+            complete = Receive(in);
+        if (complete)
             break;
         // A grandchild may keep the channel open after the sandbox has exited.
-        if (fds[0].revents == 0 && !nursery_->Lives())
-            Died();
-        if (Clock::now() > next_watch) {
-            Watch(&cpu_at_start);
-            next_watch = Clock::now() + std::chrono::milliseconds(100);
+        if (fds[0].revents == 0 && !server_->IsAlive())
+            ThrowExitDiagnosis();
+        if (Clock::now() > next_check) {
+            EnforceLimits(&cpu_at_start);
+            next_check = Clock::now() + std::chrono::milliseconds(100);
         }
-        const bool over = waited > std::chrono::seconds(limits_.hang_s);
-        if (over && !in->empty())
+        const bool timed_out = waited > std::chrono::seconds(limits_.hang_s);
+        if (timed_out && !in->empty())
             Kill(ViolationKind::Channel,
-                 "an answer on the host's channel stops in its "
-                 "middle. Only the host writes to descriptor 4.");
-        if (over)
-            Hang(std::to_string(limits_.hang_s) + " seconds");
+                 "the host sent an incomplete reply. Only the host may write "
+                 "to descriptor 4.");
+        if (timed_out)
+            ThrowHang(std::to_string(limits_.hang_s) + " seconds");
     }
     if (cpu_at_start >= 0 && !slow_seen)
-        slow_seen = nursery_->UsageOf(number_).cpu_s - cpu_at_start > kSlowS;
+        slow_seen = server_->UsageOf(index_).cpu_s - cpu_at_start > kSlowS;
     in->erase(in->begin(), in->begin() + 4);
 }
 

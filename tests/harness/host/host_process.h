@@ -36,7 +36,7 @@ class HostProcess
     // Returns false if the fork server, and therefore the host, has died.
     bool Lives() const
     {
-        return nursery_->Lives();
+        return server_->IsAlive();
     }
 
     // Returns the output of the student's code so far, with unprintable bytes
@@ -48,19 +48,19 @@ class HostProcess
     void Pump(const std::vector<uint8_t> &out, std::vector<uint8_t> *in);
     void Send(const std::vector<uint8_t> &out, size_t *sent);
     bool Receive(std::vector<uint8_t> *in);
-    void Gather();
-    static bool Take(int *fd, std::string *text);
+    void DrainOutput();
+    static bool ReadChunk(int *fd, std::string *text);
     void ReadOutput(int *fd, std::string *text);
-    void Watch(double *cpu_at_start); // memory and CPU time
-    [[noreturn]] void Hang(const std::string &time);
+    void EnforceLimits(double *cpu_at_start); // memory and CPU time
+    [[noreturn]] void ThrowHang(const std::string &time);
     [[noreturn]] void Kill(ViolationKind kind, const std::string &seen);
-    [[noreturn]] void Died();
+    [[noreturn]] void ThrowExitDiagnosis();
 
     HostLimits limits_;
-    std::shared_ptr<Nursery> nursery_;
-    size_t number_ = 0; // this host's index in the fork server
-    int calls_ = -1, answers_ = -1, out_ = -1, err_ = -1; // pipes
-    std::string printed_, complained_;
+    std::shared_ptr<ForkServer> server_;
+    size_t index_ = 0; // this host's index in the fork server
+    int calls_ = -1, replies_ = -1, out_ = -1, err_ = -1; // pipes
+    std::string stdout_, stderr_;
 };
 
 } // namespace judge

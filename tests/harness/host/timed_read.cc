@@ -15,77 +15,78 @@ namespace judge
 namespace
 {
 
-constexpr long kBriefNs = 5'000'000;
+constexpr long kReadTimeoutNs = 5'000'000;
 
-volatile sig_atomic_t waiting = -1; // the descriptor being read, or -1
+volatile sig_atomic_t reading_fd = -1; // the descriptor being read, or -1
 // the handler has set O_NONBLOCK on the descriptor
-volatile sig_atomic_t hurried = 0;
+volatile sig_atomic_t made_nonblocking = 0;
 volatile sig_atomic_t is_armed = 0; // the timer is pending
 
 // Handles SIGALRM by making the descriptor non-blocking. Because of SA_RESTART,
 // the kernel restarts the interrupted read, which then fails with EAGAIN. The
 // same approach works if the signal arrives just before or just after the read.
-void Hurry(int)
+void OnReadTimeout(int)
 {
     const int saved = errno;
 
     is_armed = 0;
-    if (waiting >= 0) {
-        fcntl(waiting, F_SETFL, O_NONBLOCK);
-        hurried = 1;
+    if (reading_fd >= 0) {
+        fcntl(reading_fd, F_SETFL, O_NONBLOCK);
+        made_nonblocking = 1;
     }
     errno = saved;
 }
 
-bool is_made = false; // true once this process has created the timer
+bool timer_created = false; // true once this process has created the timer
 timer_t timer;
 
 // Resets the state after fork, because a child does not inherit timers.
-void Forget()
+void ResetTimerInChild()
 {
-    is_made = false;
+    timer_created = false;
     is_armed = 0;
 }
 
-void Make()
+void CreateReadTimer()
 {
-    static const int told = pthread_atfork(nullptr, nullptr, Forget);
+    static const int atfork_result =
+        pthread_atfork(nullptr, nullptr, ResetTimerInChild);
     struct sigaction action = {};
     struct sigevent event = {};
 
-    action.sa_handler = Hurry;
+    action.sa_handler = OnReadTimeout;
     action.sa_flags = SA_RESTART;
     event.sigev_notify = SIGEV_SIGNAL;
     event.sigev_signo = SIGALRM;
-    if (told != 0 || sigaction(SIGALRM, &action, nullptr) != 0 ||
+    if (atfork_result != 0 || sigaction(SIGALRM, &action, nullptr) != 0 ||
         timer_create(CLOCK_MONOTONIC, &event, &timer) != 0)
-        throw InfraError(std::string("no timer can be had: ") +
+        throw InfraError(std::string("cannot create a timer: ") +
                          std::strerror(errno));
-    is_made = true;
+    timer_created = true;
 }
 
-void Arm()
+void ArmReadTimer()
 {
-    const struct itimerspec once = {{0, 0}, {0, kBriefNs}};
+    const struct itimerspec once = {{0, 0}, {0, kReadTimeoutNs}};
 
-    if (!is_made)
-        Make();
+    if (!timer_created)
+        CreateReadTimer();
     is_armed = 1;
     timer_settime(timer, 0, &once, nullptr);
 }
 
 } // namespace
 
-ssize_t ReadBriefly(int fd, void *buffer, size_t size)
+ssize_t TimedRead(int fd, void *buffer, size_t size)
 {
     if (is_armed == 0)
-        Arm();
-    waiting = fd;
+        ArmReadTimer();
+    reading_fd = fd;
     const ssize_t got = read(fd, buffer, size);
     const int error = errno;
-    waiting = -1;
-    if (hurried != 0) {
-        hurried = 0;
+    reading_fd = -1;
+    if (made_nonblocking != 0) {
+        made_nonblocking = 0;
         fcntl(fd, F_SETFL, 0);
     }
     errno = error;

@@ -19,6 +19,6 @@ namespace judge
 //
 // The function takes over SIGALRM. The signal can fire once within 5 ms after
 // the last call, in which case calls such as poll() fail with EINTR.
-ssize_t ReadBriefly(int fd, void *buffer, size_t size);
+ssize_t TimedRead(int fd, void *buffer, size_t size);
 
 } // namespace judge

@@ -5,13 +5,13 @@
 
 #include <string.h>
 
-enum { TEXT_MOST = 24, KNOWN = 4096 };
+enum { MAX_CACHED_BYTES = 24, CACHE_SIZE = 4096 };
 
-static struct known {
-    uint8_t text[TEXT_MOST];
+static struct cache_entry {
+    uint8_t text[MAX_CACHED_BYTES];
     size_t size; /* 0 if the entry is unused */
     struct digest digest;
-} known[KNOWN];
+} cache[CACHE_SIZE];
 
 /* md5 is renamed to host_md5 in a student's object file
  * (labs/host/md5_count.h). This implementation does not count calls. */
@@ -19,19 +19,19 @@ struct digest host_md5(struct slice bytes);
 
 struct digest host_md5(struct slice bytes)
 {
-    struct known *place;
+    struct cache_entry *entry;
     uint32_t hash = 0;
 
-    if (bytes.size == 0 || bytes.size > TEXT_MOST)
+    if (bytes.size == 0 || bytes.size > MAX_CACHED_BYTES)
         return md5(bytes);
     for (size_t i = 0; i < bytes.size; i++)
         hash = (hash + bytes.data[i] + 1) * 0x9e3779b1u;
-    place = &known[(hash >> 16) % KNOWN];
-    if (place->size != bytes.size ||
-        memcmp(place->text, bytes.data, bytes.size) != 0) {
-        place->digest = md5(bytes);
-        place->size = bytes.size;
-        memcpy(place->text, bytes.data, bytes.size);
+    entry = &cache[(hash >> 16) % CACHE_SIZE];
+    if (entry->size != bytes.size ||
+        memcmp(entry->text, bytes.data, bytes.size) != 0) {
+        entry->digest = md5(bytes);
+        entry->size = bytes.size;
+        memcpy(entry->text, bytes.data, bytes.size);
     }
-    return place->digest;
+    return entry->digest;
 }

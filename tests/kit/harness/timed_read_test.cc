@@ -13,7 +13,7 @@ namespace judge
 namespace
 {
 
-class BriefRead : public testing::Test
+class TimedReadTest : public testing::Test
 {
   protected:
     void SetUp() override
@@ -31,7 +31,7 @@ class BriefRead : public testing::Test
     std::string Read()
     {
         char buffer[64];
-        const ssize_t got = ReadBriefly(ends_[0], buffer, sizeof buffer);
+        const ssize_t got = TimedRead(ends_[0], buffer, sizeof buffer);
 
         if (got < 0)
             return errno == EAGAIN ? "EAGAIN" : "another error";
@@ -46,13 +46,13 @@ class BriefRead : public testing::Test
     int ends_[2];
 };
 
-TEST_F(BriefRead, TakesWhatIsThere)
+TEST_F(TimedReadTest, ReturnsAvailableData)
 {
     ASSERT_EQ(write(ends_[1], "abc", 3), 3);
     EXPECT_EQ(Read(), "abc");
 }
 
-TEST_F(BriefRead, GivesUpAndLeavesTheDescriptorAsItWas)
+TEST_F(TimedReadTest, TimesOutAndRestoresBlockingMode)
 {
     for (int i = 0; i < 20; i++) {
         EXPECT_EQ(Read(), "EAGAIN");
@@ -62,7 +62,7 @@ TEST_F(BriefRead, GivesUpAndLeavesTheDescriptorAsItWas)
     EXPECT_EQ(Read(), "abc");
 }
 
-TEST_F(BriefRead, TellsTheEnd)
+TEST_F(TimedReadTest, ReportsEndOfFile)
 {
     close(ends_[1]);
     EXPECT_EQ(Read(), "");
@@ -70,7 +70,7 @@ TEST_F(BriefRead, TellsTheEnd)
 }
 
 // A child does not inherit the parent's timer, even if that timer is pending.
-TEST_F(BriefRead, GivesUpInAChildToo)
+TEST_F(TimedReadTest, TimesOutInAForkedChild)
 {
     ASSERT_EQ(write(ends_[1], "abc", 3), 3);
     EXPECT_EQ(Read(), "abc");
@@ -84,7 +84,7 @@ TEST_F(BriefRead, GivesUpInAChildToo)
 }
 
 // Bytes that arrive just as the timer fires are neither lost nor duplicated.
-TEST_F(BriefRead, LosesNothingThatComesAsItGivesUp)
+TEST_F(TimedReadTest, LosesNoDataThatArrivesAtTheTimeout)
 {
     constexpr int kBytes = 200;
     const pid_t child = fork();

@@ -15,7 +15,7 @@ namespace judge
 namespace
 {
 
-TEST(DirectMd5, IsMd5WhateverItRemembers)
+TEST(DirectMd5, MatchesMd5WithAndWithoutCacheHits)
 {
     // Hash more distinct inputs than the cache holds, twice each, with sizes
     // from 0 to 39 bytes.
@@ -25,8 +25,8 @@ TEST(DirectMd5, IsMd5WhateverItRemembers)
         text.resize(i / 1000);
         const slice bytes = {reinterpret_cast<const uint8_t *>(text.data()),
                              text.size()};
-        const digest got = host_md5(bytes), right = md5(bytes);
-        ASSERT_EQ(std::memcmp(&got, &right, sizeof got), 0) << i;
+        const digest got = host_md5(bytes), expected = md5(bytes);
+        ASSERT_EQ(std::memcmp(&got, &expected, sizeof got), 0) << i;
     }
 }
 
