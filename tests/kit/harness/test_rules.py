@@ -208,7 +208,7 @@ def test_constants_are_not_executed(judge_built: None, tmp_path: Path) -> None:
     assert "(SEGV)" in run.message
 
 
-@pytest.mark.parametrize("there", [True, False], ids=["locally", "in grading"])
+@pytest.mark.parametrize("exists", [True, False], ids=["locally", "in grading"])
 def test_an_ungraded_header_is_explained(tmp_path: Path, exists: bool) -> None:
     """Only headers that are named after the lab's files are available in grading."""
     if exists:
