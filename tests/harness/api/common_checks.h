@@ -1,4 +1,4 @@
-// common_checks.h: all checks that hold for every function of the contracts.
+// common_checks.h: includes all checks that apply to every student function.
 #pragma once
 
 #include "harness/api/contract_checks.h"

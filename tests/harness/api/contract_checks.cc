@@ -154,7 +154,8 @@ void FailEach(Trial &t, const std::string &what,
 {
     constexpr uint64_t kMost = 5000;
 
-    // The first ones all, then fewer: each attempt may take one of the host's places.
+    // Try each of the first 256 allocations, then skip more and more of them,
+    // because each attempt may use up one of the host's object slots.
     for (uint64_t nth = 1; nth <= kMost; nth += 1 + nth / 256) {
         t.FailAllocation(nth);
         const int code = call();

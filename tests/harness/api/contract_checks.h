@@ -1,5 +1,5 @@
-// contract_checks.h: what every function of the contracts owes its caller: when it
-// refuses (err.h), and when it writes or reads bytes.
+// contract_checks.h: checks for the conventions that every student function
+// must follow: error handling (err.h), encoding and decoding.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -13,68 +13,77 @@
 namespace judge
 {
 
-// "DYN_EINVAL", as an answer in the story.
+// Returns the name of an error code, such as "DYN_EINVAL", for use as the
+// result of a step.
 std::string CodeText(int code);
 
-// A function with results stores them if it succeeds, and only then.
+// Checks that `function` set its output arguments if and only if it succeeded.
 void ExpectUntouched(Trial &t, int code, bool untouched,
                      const std::string &function);
 
-// The same for a function with two results: how many of them are untouched.
+// Like ExpectUntouched, for a function with two output arguments. `untouched`
+// is the number of output arguments that were not modified.
 void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
                          const std::string &function);
 
-// Reads the answer [code, made, only_results] of a function that makes something and
-// stores it in `result`, such as "*ring". Gives the code.
+// Parses the host's reply [code, created, only_results] for a function that
+// creates an object, and returns the code. `result` names the output argument,
+// such as "*ring".
 int OneThing(Trial &t, const nlohmann::json &answer,
              const std::string &function, const std::string &result,
              bool *only_results);
 
-// Reads the answer [code, number, untouched] of a function with one result, and tells it
-// with its `unit`: {"node ", ""}, {"", " us"}. Gives the code; *number is 0 where
-// nothing was stored.
+// The text to print before and after a number, such as {"node ", ""} or {"", "
+// us"}.
 struct Unit {
     std::string before, after;
 };
 int OneNumber(Trial &t, const nlohmann::json &answer,
               const std::string &function, uint64_t *number,
               const Unit &unit = {});
-// The same of a function that may have none to give: nullopt is DYN_ENOENT. Anything else
-// it must not return.
+// Like OneNumber, for a function whose result may not exist. Returns nullopt
+// for DYN_ENOENT. Any other error fails the test.
 std::optional<uint64_t> OneNumberIfAny(Trial &t, const nlohmann::json &answer,
                                        const std::string &function,
                                        const Unit &unit = {});
 
-// The bytes are those of the contract.
+// Checks that `seen` equals `expected`, and reports the first difference if it
+// does not.
 void ExpectBytes(Trial &t, const std::string &seen, const std::string &expected,
                  const std::string &what);
 
-// Bytes with a damage, and what it is: "whose count is 1".
+// A corrupt encoding, with a description such as "with a count of 1".
 struct Damage {
     std::string what, bytes;
 };
 
-// Bytes that are cut off anywhere, that others follow, and those that are given:
-// `decode` must refuse each with DYN_ECORRUPT.
+// Checks that `decode` returns DYN_ECORRUPT for every entry of `damaged`, for
+// every proper prefix of the valid encoding `bytes`, and for `bytes` followed
+// by extra data.
 void ExpectDamageRefused(Trial &t, const std::string &bytes,
                          const std::vector<Damage> &damaged,
                          int (*decode)(Trial &t, const std::string &bytes));
 
-// Up to three random changes of bytes that have `head` bytes and then items of `each`: a bit
-// flipped, bytes cut out or inserted, the first two items swapped.
+// Applies up to three random mutations to an encoding that consists of a
+// `head`-byte header and items of `each` bytes. A mutation flips a bit, deletes
+// or inserts bytes, or swaps the first two items.
 std::string Altered(Trial &t, std::string bytes, size_t head, size_t each);
-// Up to three random bytes in place of others.
+// Overwrites up to three bytes with random values.
 std::string Overwritten(Trial &t, std::string bytes);
 
-// Makes a call that gives a code, and lets each of its allocations fail in turn,
-// until it needs no more and succeeds. After each failure `unchanged` looks.
+// Runs `call` repeatedly, making its first allocation fail, then its second,
+// and so on until it succeeds. Each failed call must return DYN_ENOMEM, after
+// which `unchanged` is called to verify the state.
 void FailEach(Trial &t, const std::string &what,
               const std::function<int()> &call,
               const std::function<void()> &unchanged);
 
-// The same for a call that only asks; `result` says in words what the last one gave. A call
-// may do without the memory. Then it must give what it gives with enough memory, so that
-// other mistakes cost no points here.
+// Like FailEach, for a read-only call. `result` formats the result of the most
+// recent call.
+//
+// The call may succeed despite a failed allocation. Its result is then compared
+// with the result of the same call with enough memory, rather than with a
+// model, so that unrelated bugs do not cost points in this test.
 void FailEachOfQuestion(Trial &t, const std::string &what,
                         const std::function<int()> &call,
                         const std::function<void()> &unchanged,

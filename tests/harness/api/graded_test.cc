@@ -120,7 +120,7 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
     for (const HeapBlock &block : blocks)
         sites.push_back(Hex(block.site));
     const auto places = Symbolize(sites);
-    std::map<std::string, int> lines; // equal ones once
+    std::map<std::string, int> lines; // counts identical lines
     for (size_t i = 0; i < blocks.size() && i < 8; i++)
         lines[std::to_string(blocks[i].size) + " bytes, allocated in " +
               (i < places.size() && !places[i].empty() ? places[i] : "?")]++;

@@ -1,19 +1,25 @@
-// graded_test.h: how a graded test is written.
+// graded_test.h: the API for writing graded tests.
 //
-//     GRADED_TEST(RingLeave, RefusesAStranger,
-//                 "A node that is not a member cannot leave.")
-//     {
-//         StudentRing ring(t, {RING_TOKENS, 4, 0, 1});
-//         t.ExpectCode(DYN_ENOENT, ring.Leave(7), "leave of a stranger");
-//     }
+//       GRADED_TEST(RingLeave, RejectsANonMember,
+//                   "A node that is not a member cannot leave.")
+//       {
+//           StudentRing ring(t, {RING_TOKENS, 4, 0, 1});
+//           t.ExpectCode(DYN_ENOENT, ring.Leave(7), "ring_leave");
+//       }
 //
-// GRADED_PROPERTY takes a number of cases too and runs its body that often, on
-// inputs that the body builds from t.Choose(); a failing case is shrunk.
-// GRADED_WORLD has more cases tried in a quicker way (explore.h). GRADED_SCHEDULES
-// runs its body, which is a world, on every schedule of so many turns at most
-// (schedule_enumerator.h). HUNT is for what is to be found, with points for nobody: it goes
-// well when a run breaks its rule. `t` is the Trial. The sentence is the invariant as a student reads
-// it.
+// The string states the rule under test, and is shown to students. In the body,
+// `t` is the Trial. The other macros are variants of GRADED_TEST:
+//
+// - GRADED_PROPERTY runs the body for a given number of cases, with inputs
+//   built from t.Choose(). A failing case is shrunk.
+// - GRADED_WORLD is for a simulated cluster. It also tries many more cases in a
+//   faster explorer process (explore.h).
+// - GRADED_SCHEDULES runs a simulated cluster on every schedule up to a bound
+//   (schedule_enumerator.h).
+// - GRADED_RACE uses fixed random inputs, so that metrics are comparable.
+// - GRADED_REAL runs real processes (scenario/real_test.h).
+// - HUNT defines a search, which succeeds if some run violates the rule. It is
+//   worth no points.
 #pragma once
 
 #include "harness/base/metric.h"
@@ -55,7 +61,7 @@ class Trial
     {
         return choices_.Turn(bound, state);
     }
-    // A number from least to most, both included.
+    // Returns a number from `min` to `max`, inclusive.
     uint64_t Between(uint64_t least, uint64_t most)
     {
         return least + choices_.Choose(most - least + 1);
@@ -65,14 +71,15 @@ class Trial
         return choices_;
     }
 
-    // The rule was broken: what was expected, what was seen instead.
+    // Fails the test by throwing a Violation.
     [[noreturn]] void Fail(const std::string &expected, const std::string &seen)
     {
         broken_ = ViolationOf(expected, seen);
         throw *broken_;
     }
-    // Builds the violation for a failed expectation. The failure is attributed to a
-    // stub if the last call returned DYN_ETODO, or if SawUnimplemented was called.
+    // Builds the violation for a failed expectation. The failure is attributed
+    // to a stub if the last call returned DYN_ETODO, or if SawUnimplemented was
+    // called.
     Violation ViolationOf(const std::string &expected,
                           const std::string &seen) const;
     // Records that student code returned DYN_ETODO. Only the first call counts.
@@ -81,7 +88,7 @@ class Trial
         if (!unimplemented_)
             unimplemented_ = where;
     }
-    // What Fail was told. NULL: it was not called.
+    // Returns the violation that Fail threw, or NULL if Fail was not called.
     const Violation *Broken() const
     {
         return broken_ ? &*broken_ : nullptr;
@@ -94,7 +101,7 @@ class Trial
     }
     void ExpectCode(int expected, int seen, const std::string &of);
 
-    // What breaks a rule from now on is what the hunt is for.
+    // Marks any subsequent violation as the one that a search is looking for.
     void Hit()
     {
         hit_ = true;
@@ -104,18 +111,20 @@ class Trial
         return hit_;
     }
 
-    // A second host that sees nothing of the first; its fresh memory holds
-    // other bytes. The trial goes on in it, until FirstHost.
+    // Switches to a second host that shares no state with the first, and whose
+    // newly allocated memory is filled with `fill`. FirstHost switches back.
     void OtherHost(unsigned fill);
     void FirstHost();
 
-    // From now on the nth allocation of the student's code fails; 0: none.
+    // Makes the student code's nth allocation from now fail. Pass 0 to disable
+    // this.
     void FailAllocation(uint64_t nth);
-    // How many bytes the student's code holds now.
+    // Returns the number of bytes that the student's code currently has
+    // allocated.
     uint64_t HeldBytes();
 
-    // Call it before the rule is checked: students always see the number, and are ranked by
-    // it if they pass the test.
+    // Reports a metric. Call this before checking the rule, so that students
+    // see the value even if the test fails. Only students who pass are ranked.
     void Measured(const Metric &measure)
     {
         measures_.push_back(measure);
@@ -125,24 +134,26 @@ class Trial
         return measures_;
     }
 
-    // Numbers for rings and the like, each used once in a case.
+    // Returns a handle for a new object in the host, such as a ring. Handles
+    // are unique within a case.
     int NextHandle()
     {
         return handles_++;
     }
 
-    // Done, last first, when a case has gone well: closing what it opened.
+    // Registers a cleanup action. If the case passes, the actions run in
+    // reverse order of registration.
     void AtEnd(std::function<void()> action)
     {
         at_end_.push_back(std::move(action));
     }
-    // Closes, and expects that nothing stays allocated.
+    // Runs the cleanup actions and checks for memory leaks.
     void Finish();
 
-    // ---- For worlds (world.h) ----
+    // ---- For simulated clusters (world.h) ----
 
-    // Whether what happens is to be written down, and how its description
-    // begins: JSON members, each with a comma before it.
+    // Enables tracing. `head` holds JSON members for the trace's header, each
+    // preceded by a comma.
     void Trace(const std::string &head)
     {
         tracing_ = true;
@@ -156,13 +167,15 @@ class Trial
     {
         return trace_head_;
     }
-    // Grows whenever something happens in a world.
+    // Returns the next value of a counter that orders the events of all
+    // clusters in this trial.
     uint64_t NextMoment()
     {
         return ++moment_;
     }
-    // Of several worlds, the one in which something happened last is kept, with its faults:
-    // a rule was broken there.
+    // Records a finished cluster run. If a test runs several clusters, only the
+    // trace and faults of the most recently active cluster are kept, because
+    // any violation occurred there.
     void KeepRun(const std::string &trace, const std::string &faults,
                  uint64_t events, uint64_t last_moment)
     {
@@ -173,7 +186,7 @@ class Trial
         trace_ = trace;
         faults_ = faults;
     }
-    uint64_t Events() const // handlers that worlds have run
+    uint64_t Events() const // number of simulated handler calls
     {
         return events_;
     }
@@ -181,21 +194,24 @@ class Trial
     {
         return trace_;
     }
-    // What befell nodes and network, as lines of a script (fault_script.h).
+    // Returns the injected node and network faults as a fault script
+    // (fault_script.h).
     const std::string &TheFaults() const
     {
         return faults_;
     }
-    // Of an explorer: runs that end like others need not read everything at the end.
+    // Lets a run skip its final reads if earlier runs ended in the same state.
+    // Used by explorers.
     void SkipKnownEnds(KnownEnds *ends)
     {
         ends_ = ends;
     }
-    KnownEnds *EndsToSkip() const // NULL: none
+    KnownEnds *EndsToSkip() const // NULL if nothing may be skipped
     {
         return ends_;
     }
-    // The clients are there: what is drawn from now on is not kept in a script.
+    // Marks the end of the workload setup. A saved fault script records only
+    // the choices made before this call.
     void RunBegins()
     {
         drawn_ = choices_.Taken().size();
@@ -204,8 +220,9 @@ class Trial
     {
         return drawn_;
     }
-    // The test draws faults, and could follow a script. `refusal`: why it does not
-    // follow the one there is.
+    // Records that the test injects random faults, and can therefore follow a
+    // fault script. `refusal` explains why the given script cannot be used, and
+    // is empty otherwise.
     void DrewFaults(const std::string &refusal)
     {
         drew_faults_ = true;
@@ -241,40 +258,47 @@ using TrialBody = void (*)(Trial &);
 
 struct TrialInfo {
     const char *suite, *name, *rule;
-    int cases; // 0: a test without random inputs
-    // So many more in a quicker way, before those, where that can be had
-    // (explore.h). Only for bodies that do nothing but run a world.
+    int cases; // 0 if the test has no random inputs
+    // The number of cases to try first in an explorer, if one is available
+    // (explore.h). Only valid if the body does nothing but run a simulated
+    // cluster.
     int explored = 0;
-    // Instead of random cases: every schedule with so many turns at most, as far
-    // as `cases` and `explored` runs go; 0: random cases.
+    // If nonzero, the judge and the explorer, respectively, enumerate schedules
+    // with at most this many turns instead of running random cases. `cases` and
+    // `explored` then limit the number of runs.
     size_t turns = 0, turns_explored = 0;
-    // Of a hunt: where the handout asks for it (#part-d). Else none.
+    // For a search, the anchor of the handout section that describes it. NULL
+    // for other tests.
     const char *hunt = nullptr;
-    // One case whose random inputs are the same in each run, so that what is measured
-    // can be compared, unless a seed is asked for, as in grading.
+    // If true, the test has a single case with fixed random inputs, so that its
+    // metrics are comparable between runs. An explicit seed, as used in
+    // grading, overrides the fixed one.
     bool race = false;
-    // It runs real processes (scenario/real_test.h). Their timing cannot be replayed, so the
-    // first run is traced, and a failure is neither repeated nor shrunk.
+    // If true, the test runs real processes (scenario/real_test.h). Their
+    // timing cannot be replayed, so the first run is traced, and a failure is
+    // neither repeated nor shrunk.
     bool real = false;
 };
 
-// Makes a graded test one of GoogleTest's (gtest_registration.cc), as TEST would. Without TEST,
-// the labs' models and suites compile without GoogleTest's headers, which is quicker.
+// Registers a graded test with GoogleTest (gtest_registration.cc). Avoiding the
+// TEST macro lets the labs' models and suites compile without GoogleTest's
+// headers, which is faster.
 bool TellGoogleTest(const TrialInfo &info, TrialBody body, const char *file,
                     int line);
 
-// A block that student code holds, or was refused: bytes, and the call's offset
-// in the host's program file.
+// An allocation by student code, whether granted or denied. `site` is the
+// offset of the call in the host executable.
 struct HeapBlock {
     uint64_t size = 0, site = 0;
 };
 
-// Throws a Violation if blocks are still held when all is closed, or if memory
-// was refused (a size that is not 0).
+// Throws a Violation if `held` blocks have leaked, or if an allocation exceeded
+// the memory limit (refused.size is nonzero).
 void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
                const HeapBlock &refused);
 
-// The name of an error code as students write it: "DYN_EINVAL (-1)".
+// Formats an error code with its name, value and description, as in "DYN_EINVAL
+// (-1, ...)".
 std::string CodeName(int code);
 
 #define TRIAL_OF(suite, name, ...)                                             \

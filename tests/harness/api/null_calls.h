@@ -1,4 +1,4 @@
-// null_calls.h: calls with NULL pointers, which every function of the contracts refuses.
+// null_calls.h: checks that student functions reject NULL pointers.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -9,8 +9,8 @@
 namespace judge
 {
 
-// A call with a NULL pointer, to be refused with DYN_EINVAL or, where the result
-// is a count, with 0.
+// A call with a NULL argument. It must return DYN_EINVAL, or 0 if the function
+// returns a count.
 struct NullCall {
     const char *text, *function;
     nlohmann::json arguments;

@@ -1,5 +1,5 @@
-// placement_model.h: who owns a key, by the rule of ring.h for RING_TOKENS and not by
-// anybody's ring.
+// placement_model.h: computes a key's owners as ring.h specifies for
+// RING_TOKENS, independently of any ring implementation.
 #pragma once
 
 #include "harness/base/bytes.h"
@@ -15,14 +15,14 @@ namespace judge
 class Placement
 {
   public:
-    // Each of these nodes has joined, with weight 1.
+    // Builds a ring in which each of `nodes` has weight 1.
     Placement(const ring_config &ring, const std::vector<node_id> &nodes);
 
-    // The first `n` of the key's preference list.
+    // Returns the first `n` nodes of the key's preference list.
     std::vector<node_id> Owners(const std::string &key, size_t n) const;
 
   private:
-    std::vector<std::pair<Digest, node_id>> tokens_; // ascending
+    std::vector<std::pair<Digest, node_id>> tokens_; // sorted by position
 };
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// ring_strategy.h: the strategy of a ring as a number.
+// ring_strategy.h: reads a ring's strategy as an integer.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -9,7 +9,8 @@
 namespace judge
 {
 
-// Tests also try numbers that no strategy has, which C++ may not load as one.
+// Tests also pass out-of-range strategies, and loading such a value as an enum
+// is undefined behaviour in C++.
 inline uint32_t StrategyOf(const ring_config &config)
 {
     uint32_t number = 0;

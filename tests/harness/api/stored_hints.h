@@ -1,4 +1,5 @@
-// stored_hints.h: hints in the store of a node of lab 4, where handoff.h has them.
+// stored_hints.h: finds hints in a lab 4 node's store, using the layout that
+// handoff.h specifies.
 #pragma once
 
 #include "harness/base/contract.h"
@@ -10,10 +11,10 @@
 namespace judge
 {
 
-// Where the hint for an owner is kept.
+// Returns the store key of the hint for `owner` and `key`.
 std::string HintPlace(node_id owner, const std::string &key);
 
-// How many a store holds.
+// Returns the number of hints in a store.
 size_t HintsIn(const std::map<std::string, std::string, std::less<>> &stored);
 
 } // namespace judge

@@ -1,4 +1,5 @@
-// student_object.h: what proxies of the contracts' things (a clock, a tree) share.
+// student_object.h: the base class of test-side proxies for objects in the
+// student's code, such as a clock or a tree.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -14,15 +15,15 @@
 namespace judge
 {
 
-// What a function that encodes answered.
+// The result of a call to an encoding function.
 struct Encoded {
     int code = 0;
     uint64_t length = 0;
-    std::string
-        bytes; // if it succeeded and the length is no more than asked for
+    std::string bytes; // valid if the call succeeded and length <= capacity
 };
 
-// Something in the host that has a name and is closed when its trial ends.
+// A named object in the host. It is closed automatically at the end of the
+// trial.
 class StudentThing
 {
   public:
@@ -37,24 +38,27 @@ class StudentThing
     void Close();
 
   protected:
-    // `prefix` is that of its functions: "vclock".
+    // `prefix` is the common prefix of the object's C functions, such as
+    // "vclock".
     StudentThing(Trial &t, const char *noun, const char *prefix);
 
-    // Makes it by a call of `function` whose answer is [code, made]. Gives the
-    // code; anything but DYN_OK leaves nothing to close.
+    // Creates the object by calling `function`, whose reply is [code, created].
+    // Returns the code. The object needs closing only if the code is DYN_OK.
     int Make(const std::string &text, const std::string &function,
              const nlohmann::json &arguments);
-    // The same, where it must succeed.
+    // Like Make, but fails the test unless the call returns DYN_OK.
     void MustMake(const std::string &text, const std::string &function,
                   const nlohmann::json &arguments);
-    // A call that answers a code.
+    // Calls a function that returns an error code.
     int Code(const std::string &text, const std::string &function,
              const nlohmann::json &arguments) const;
     uint64_t Number(const std::string &text, const std::string &function,
                     const nlohmann::json &arguments) const;
-    // Its bytes by PREFIX_encode. nullopt: as many as it needs.
+    // Encodes the object with PREFIX_encode. If `capacity` is nullopt, queries
+    // the required size first.
     Encoded EncodeInto(std::optional<uint64_t> capacity) const;
-    // By a function of these arguments, in words and as they are, and a capacity.
+    // Calls the encoding function `function` with `arguments` and a buffer of
+    // `capacity` bytes. `text` describes the arguments in failure reports.
     Encoded EncodeBy(const std::string &function, const std::string &text,
                      nlohmann::json arguments, uint64_t capacity) const;
 
@@ -64,8 +68,9 @@ class StudentThing
     std::shared_ptr<bool> open_ = std::make_shared<bool>(false);
 };
 
-// Encodes into too little room, just enough and more. The code and the length must fit, and
-// the bytes must be `right` if that is not empty.
+// Calls `encode` with buffers that are too small, exactly large enough, and
+// larger. Checks the return code and the length, and also the bytes unless
+// `expected` is empty.
 void ExpectNeedsRoom(Trial &t, const std::string &function, uint64_t length,
                      const std::function<Encoded(uint64_t capacity)> &encode,
                      const std::string &right = "");

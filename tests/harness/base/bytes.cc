@@ -1,5 +1,5 @@
-// MD5() and not EVP, which reads configuration files and makes a judge, which has its
-// libraries in it, twice as large.
+// Uses the deprecated MD5() rather than the EVP interface, which reads
+// configuration files and would double the size of a statically linked judge.
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "harness/base/bytes.h"
 
@@ -12,7 +12,7 @@
 namespace judge
 {
 
-constexpr size_t kShownMost = 64; // bytes
+constexpr size_t kShownMost = 64;
 
 std::string ShowBytes(const std::string &bytes)
 {

@@ -1,4 +1,4 @@
-// bytes.h: bytes as contracts lay them down, and in words.
+// bytes.h: helpers for encoding, hashing and printing byte strings.
 #pragma once
 
 #include <array>
@@ -9,21 +9,25 @@
 namespace judge
 {
 
-std::string ShowBytes(const std::string &bytes); // "4 bytes 00000000"
-// The same, and their MD5 if not all are shown: other bytes give another text.
+// Formats the length and the first 64 bytes, as in "4 bytes 00000000".
+std::string ShowBytes(const std::string &bytes);
+// Like ShowBytes, but appends the MD5 digest if the bytes are truncated, so
+// that different inputs produce different strings.
 std::string ShowExactly(const std::string &bytes);
-// 'tea', or how many bytes if it is long, or their digits if they are no text.
+// Formats a short printable value in quotes, as in 'tea'. Other short values
+// are shown in hex, and long values only by their length.
 std::string ShowValue(const std::string &value);
 std::string Hex(uint64_t number); // "0x2a"
-// Two lowercase digits for each byte, and the reverse.
+// Convert between bytes and lowercase hex, with two digits per byte.
 std::string HexDigits(std::string_view bytes);
 std::string FromHexDigits(std::string_view digits);
-// The lowest bytes of a number, the most significant first.
+// Encodes the low `size` bytes of `number` in big-endian order.
 std::string BigEndian(uint64_t number, int size);
-// The number that up to 8 such bytes say.
+// Decodes a big-endian number of up to 8 bytes.
 uint64_t FromBigEndian(std::string_view bytes);
 
-using Digest = std::array<unsigned char, 16>; // ordered as numbers are
+// compares like a 128-bit big-endian number
+using Digest = std::array<unsigned char, 16>;
 
 Digest Md5(const std::string &bytes);
 

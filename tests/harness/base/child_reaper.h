@@ -1,7 +1,9 @@
-// child_reaper.h: reaps orphaned processes, without taking the exit status of our own children.
+// child_reaper.h: reaps orphaned processes without consuming the exit status of
+// the judge's own children.
 //
-// The judge is a subreaper. When a sandbox or a node is killed, its descendants exit and become
-// the judge's zombies. They count towards the sandbox user's process limit until they are reaped.
+// The judge is a subreaper. When a sandbox or a node is killed, its descendants
+// exit and become zombie children of the judge. They count towards the sandbox
+// user's process limit until they are reaped.
 #pragma once
 
 #include <sys/types.h>
@@ -9,7 +11,8 @@
 namespace judge
 {
 
-// Between these calls, ReapOrphans leaves the child to whoever started it.
+// ReapOrphans does not reap a registered child. The code that started the child
+// must wait for it.
 void RegisterChild(pid_t pid);
 void UnregisterChild(pid_t pid);
 

@@ -7,8 +7,9 @@ namespace judge
 namespace
 {
 
-// Where a text that is too long for `room` columns is best broken: after the
-// last space that leaves most of the line filled, else where the line is full.
+// Returns the offset at which to break `text` so that the first line fits in
+// `max_width` columns. Breaks after the last space in the second half of the
+// line, or at the end of the line if there is no such space.
 size_t BreakAt(const std::string &text, size_t room)
 {
     size_t at = 0, columns = 0, space = 0;

@@ -1,4 +1,4 @@
-// columns.h: text for a terminal, 100 columns wide.
+// columns.h: pads and wraps text for a 100-column terminal.
 #pragma once
 
 #include <cstddef>
@@ -8,16 +8,19 @@ namespace judge
 {
 
 constexpr size_t kColumns = 100;
-constexpr size_t kWhoColumns = 10; // who acts, where a run is told
+constexpr size_t kWhoColumns = 10; // width of a timeline's actor column
 
-// Columns that a text takes: its characters.
+// Returns the display width of a UTF-8 string, counting one column per code
+// point.
 size_t Width(const std::string &text);
 
-// Filled up with spaces to `width` columns; what is wider stays as it is.
+// Right- or left-align `text` by padding it with spaces to `width` columns.
+// Wider text is returned unchanged.
 std::string Right(const std::string &text, size_t width);
 std::string Left(const std::string &text, size_t width);
 
-// One paragraph, its later lines indented as far as the end of `first`.
+// Wraps `text` as a paragraph that starts with the prefix `first`. Continuation
+// lines are indented by the width of the prefix.
 std::string Paragraph(const std::string &first, std::string text,
                       size_t columns = kColumns);
 

@@ -1,5 +1,5 @@
-// config_values.h: the numbers that all nodes of a cluster are configured with, as
-// config.def lists them.
+// config_values.h: the numeric settings shared by all nodes of a cluster,
+// generated from config.def.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,8 @@
 namespace judge
 {
 
-// With what dynamo-node takes where its command line says nothing.
+// Each field defaults to the same value as the corresponding dynamo-node
+// option.
 struct ConfigValues {
 #define CONFIG_VALUE(name, least, most, usual, text) uint32_t name = usual;
 #include "dynamo/config.def"

@@ -1,4 +1,5 @@
-// contract.h: the contracts, which are C, for the judge, which is C++.
+// contract.h: includes the kit's C headers with C linkage, for use in the
+// judge.
 #pragma once
 
 extern "C" {

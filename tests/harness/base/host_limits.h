@@ -12,7 +12,7 @@ struct HostLimits {
     int heap_mb = 512;    // maximum heap usage of student code
     int output_kb = 64;   // maximum output of student code
     unsigned fill = 0xa5; // the byte that newly allocated memory is filled with
-    unsigned place = 0;   // each value gets its own fork server
+    unsigned place = 0;   // selects the fork server, one per distinct value
 };
 
 } // namespace judge

@@ -1,5 +1,5 @@
-// lab_file.h: what lab.toml says: parts, points, limits. Points live there and
-// nowhere else.
+// lab_file.h: parses lab.toml, which defines a lab's parts, points and limits.
+// Points are not defined anywhere else.
 #pragma once
 
 #include "harness/base/host_limits.h"
@@ -14,13 +14,14 @@ namespace judge
 
 struct Part {
     std::string id, title, anchor;
-    double hidden_points = 0; // a handout's lab.toml says only their sum
+    double hidden_points = 0; // student packages list only the total
 };
 
 struct GradedTest {
     std::string part, suite;
     double points = 0;
-    // Its part and its own place in lab.toml, which has both in the order of work.
+    // The indexes of the test's part and of the test in lab.toml. Sorting by
+    // this pair gives the suggested order of work.
     std::pair<size_t, size_t> place;
 };
 
@@ -28,14 +29,17 @@ struct LabFile {
     std::string id, title, handout;
     HostLimits limits;
     std::vector<Part> parts;
-    std::map<std::string, GradedTest> tests; // by "Suite.Name"
-    bool chosen = false; // a course has chosen these of the suite's tests
+    std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
+    // True if a course has selected only some of the lab's tests.
+    bool chosen = false;
 };
 
-// Throws std::runtime_error with a sentence that names the file and the fix.
+// Parses the file at `path`. On error, throws std::runtime_error with a message
+// that names the file and the problem.
 LabFile LoadLab(const std::string &path);
 
-// Loads the file named by --lab as this process's lab. Throws like LoadLab.
+// Loads the file named by --lab, which TheLab() then returns. Throws the same
+// errors as LoadLab.
 void LoadTheLab();
 const LabFile &TheLab();
 

@@ -1,4 +1,5 @@
-// metric.h: what a test has measured besides: a number by which students are ranked.
+// metric.h: a measurement that a test reports in addition to its verdict, used
+// to rank students.
 #pragma once
 
 #include <string>
@@ -7,8 +8,10 @@ namespace judge
 {
 
 struct Metric {
-    enum Best { kLeast, kMost, kNeither }; // the last is only shown
-    std::string name, unit;                // "99.9th percentile", "ms"
+    // Whether lower or higher values rank first. A kNeither metric is displayed
+    // but not ranked.
+    enum Best { kLeast, kMost, kNeither };
+    std::string name, unit; // e.g. "99.9th percentile", "ms"
     double value;
     Best best;
 };

@@ -1,4 +1,4 @@
-// options.h: what the judge's command line says.
+// options.h: the judge's command-line options.
 #pragma once
 
 #include <cstdint>
@@ -10,43 +10,53 @@ namespace judge
 {
 
 struct Options {
-    std::string host;  // the program that holds student code
-    std::string peers; // that of every second node of a world; empty: the same
-    std::vector<std::string> wrap;        // argv put before it (a sandbox)
-    std::vector<std::string> symbolizer;  // argv that addresses are appended to
-    std::string lab;                      // path of lab.toml
-    std::string results;                  // JSON Lines, one a test; empty: none
-    std::string steps = "build/failures"; // where scripts of failures go
-    std::string source;                   // SRC, for the commands we print
-    std::string trace;  // with --case: the run's trace goes to this file
-    std::string direct; // the program that explores; empty: none
-    // In that program (explore.h): which cases.
+    std::string host; // the executable that contains the student's code
+    // The host executable for every second node of a simulated cluster. If
+    // empty, all nodes use `host`.
+    std::string peers;
+    std::vector<std::string> wrap; // command prefix for hosts (a sandbox)
+    // command; addresses are appended to it
+    std::vector<std::string> symbolizer;
+    std::string lab;     // path of lab.toml
+    std::string results; // JSON Lines output file, if not empty
+    std::string steps = "build/failures"; // directory for failure files
+    std::string source; // the value of SRC= in printed commands
+    std::string trace;  // with --case, the file to write the trace to
+    std::string direct; // the explorer executable, if not empty
+    // Set if this process is an explorer (explore.h), which starts at case
+    // number `first`.
     bool explore = false;
     uint64_t first = 0;
     std::string
-        nemesis; // a script that worlds follow (fault_script.h); empty: none
-    uint64_t cases = 0; // elsewhere: instead of the number that a test has
+        // The fault script for simulated clusters (fault_script.h), if not
+        // empty.
+        nemesis;
+    uint64_t cases = 0; // if nonzero, overrides the test's number of cases
     uint64_t seed = 0;
     bool seed_given = false;
-    // The secret seed of races. It comes in a file, as other users can read the arguments of
-    // a process.
+    // The secret seed for GRADED_RACE tests. It is passed in a file because
+    // other users can read a process's arguments.
     std::optional<uint64_t> race;
     std::optional<uint64_t> only_case;
-    // The first failure may be simplified for so long, the second for half of that, the third
-    // for a third, so that ten failures do not take ten times as long.
+    // The time limit for shrinking the first failure, in seconds. The nth
+    // failure gets 1/n of this limit, so that ten failures do not take ten
+    // times as long.
     uint64_t shrink_s = 20;
-    uint64_t jobs = 0; // workers that run tests; 0: the judge runs them itself
-    bool changes = false; // print only what went otherwise than last time
+    // The number of worker processes. If 0, the tests run in the main process.
+    uint64_t jobs = 0;
+    bool changes = false; // print only results that differ from the last run
     bool quiet = false;
 };
 
 const Options &TheOptions();
 
-// "42" or "0x2a"; nothing if the text is no such number.
+// Parses a number such as "42" or "0x2a". Returns nullopt if `text` is not a
+// valid number.
 std::optional<uint64_t> ReadNumber(const std::string &text);
 
-// Takes our flags out of argv, as GoogleTest does with its own. On a wrong one
-// prints a sentence and exits with status 3.
+// Parses the judge's options and removes them from argv, as GoogleTest does
+// with its own. If an option is invalid, prints an error and exits with status
+// 3.
 void ParseOptions(int *argc, char **argv);
 
 } // namespace judge

@@ -7,7 +7,8 @@ namespace judge
 namespace
 {
 
-// The length of the well-formed UTF-8 character at `at`, or 0.
+// Returns the length of the well-formed multi-byte UTF-8 character at offset
+// `at`, or 0 if there is none.
 size_t Utf8Length(const std::string &text, size_t at)
 {
     const auto byte = [&](size_t i) {
@@ -18,7 +19,7 @@ size_t Utf8Length(const std::string &text, size_t at)
 
     if (first >= 0xc2 && first <= 0xdf && follows(at + 1))
         return 2;
-    // C1 controls, overlong forms and surrogates are refused.
+    // Reject overlong encodings and surrogates.
     if (first >= 0xe0 && first <= 0xef && follows(at + 1) && follows(at + 2) &&
         !(first == 0xe0 && second < 0xa0) && !(first == 0xed && second > 0x9f))
         return 3;
@@ -71,7 +72,7 @@ std::string Tail(const std::string &text, int lines)
         size_t cut = tail.size() - 4000;
 
         while ((static_cast<unsigned char>(tail[cut]) & 0xc0) == 0x80)
-            cut++; // not in the middle of a character
+            cut++; // do not split a UTF-8 character
         tail = "(earlier text left out) " + tail.substr(cut);
     }
     if (!tail.empty() && tail.back() != '\n')

@@ -1,4 +1,4 @@
-// regex.h: what a regular expression finds in a text.
+// regex.h: a small wrapper around POSIX regular expressions.
 #pragma once
 
 #include <string>
@@ -7,9 +7,12 @@
 namespace judge
 {
 
-// What the first match of a POSIX extended regular expression is in a text, and then
-// its groups, those that took no part as ""; nothing if there is no match.
-// std::regex would cost a compiler three seconds in every file that has one.
+// Searches `text` for a POSIX extended regular expression. Returns the first
+// match followed by its capture groups, with "" for unmatched groups, or an
+// empty vector if there is no match.
+//
+// std::regex is avoided because it adds three seconds of compile time to every
+// file that uses it.
 std::vector<std::string> Match(const std::string &text, const char *expression);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// show_list.h: lists in the steps of a failure.
+// show_list.h: formats lists for failure reports.
 #pragma once
 
 #include <string>
@@ -7,7 +7,8 @@
 namespace judge
 {
 
-// "[4, 0, 2]"; of many more than `most` items the first ones, and how many there are.
+// Formats a list as "[4, 0, 2]". If it is much longer than `max_items`, shows
+// only the first `max_items` items and the total count.
 template <class T, class F>
 std::string ShowList(const std::vector<T> &items, size_t most, F show)
 {
@@ -21,7 +22,7 @@ std::string ShowList(const std::vector<T> &items, size_t most, F show)
     return text + "]";
 }
 
-// Of plain numbers.
+// Formats a list of numbers.
 template <class T>
 std::string ShowList(const std::vector<T> &items, size_t most = 40)
 {

@@ -12,7 +12,7 @@ namespace judge
 {
 
 enum class ViolationKind {
-    Expectation, // a check of the test itself failed
+    Expectation, // one of the test's own assertions failed
     Crash,
     Sanitizer,
     Leak,
@@ -20,7 +20,7 @@ enum class ViolationKind {
     Exit,
     Flood,     // too much output
     Memory,    // too much memory
-    Channel,   // interference with the channel between host and judge
+    Channel,   // interference with the channel between the host and the judge
     Forbidden, // a forbidden system call
     Nondeterminism,
 };

@@ -1,6 +1,6 @@
-// case_sequence.h: the cases that a test runs, one after the other: random ones, each from
-// a seed of its own, or the schedules of an odometer. A case has a number, by
-// which it is run again (CASE=).
+// case_sequence.h: iterates over the cases of a test. The cases are either
+// random, each with its own seed, or produced by a schedule enumerator. Each
+// case has a number, which CASE= uses to rerun it.
 #pragma once
 
 #include "harness/cases/schedule_enumerator.h"
@@ -14,18 +14,21 @@ namespace judge
 class Cases
 {
   public:
-    // Of random ones: `count` from `first` on.
+    // Returns `count` random cases, numbered from `first`.
     static Cases Random(uint64_t seed, uint64_t first, uint64_t count);
-    // The schedules with `turns` turns at most, as far as `count` runs go.
+    // Returns up to `count` schedules that have at most `turns` turns each
+    // (schedule_enumerator.h).
     static Cases Schedules(size_t turns, uint64_t count);
 
-    // The choices of one case by itself.
+    // Returns the choices of a single case, given its number.
     static Choices One(bool schedules, uint64_t seed, uint64_t number);
 
-    // Goes to the next case; the first call to the first. False: no more.
+    // Advances to the next case, or returns false if there are no more. Must
+    // also be called before the first case.
     bool Next();
     uint64_t Number() const;
-    // To be used for one run, before the next Next.
+    // Returns the choices of the current case. They are valid for one run,
+    // until Next is called again.
     Choices TheChoices();
 
   private:

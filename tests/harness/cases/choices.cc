@@ -34,7 +34,7 @@ uint64_t Choices::Choose(uint64_t bound)
 
     switch (source_) {
     case Source::Seed:
-        answer = random_() % bound; // the bias is of no concern to a test
+        answer = random_() % bound; // modulo bias does not matter in tests
         break;
     case Source::List:
         if (taken_.size() < script_.size())

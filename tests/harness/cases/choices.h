@@ -1,11 +1,13 @@
-// choices.h: one source of all that is not determined.
+// choices.h: the single source of nondeterminism in a test.
 //
-// A test asks choose(n) for a number below n and builds its inputs from the
-// answers. The answers come from a seed, from a recorded list, from a fuzzer's
-// bytes or from an odometer that tries them all (schedule_enumerator.h). Beyond the end of
-// a list they are 0. So a list can be cut and zeroed, and what comes out is still
-// an input, only a simpler one: that is how a failing case shrinks (shrink.h).
-// Make choice 0 the simplest one.
+// A test calls Choose(n) to get a number below n, and builds its inputs from
+// the results. The numbers come from a seed, a recorded list, a fuzzer's input,
+// or an exhaustive enumeration (schedule_enumerator.h).
+//
+// Once a recorded list is exhausted, every choice is 0. Truncating a list or
+// zeroing its entries therefore always yields a valid, simpler input, which is
+// how failing cases are shrunk (shrink.h). Write tests so that 0 selects the
+// simplest alternative.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +17,8 @@
 namespace judge
 {
 
-// Is notified of each call of Choices::Turn beyond the end of a recorded list.
+// Receives a callback for each Choices::Turn call that is made after the
+// recorded list is exhausted.
 class TurnObserver
 {
   public:
@@ -33,16 +36,19 @@ class Choices
     explicit Choices(std::vector<uint64_t> recorded);
     // `observer` may be null, and must outlive this object.
     Choices(std::vector<uint64_t> recorded, TurnObserver *observer);
-    // As few bytes a choice as its bound needs, the lowest first.
+    // Takes choices from a fuzzer's input. Each choice consumes as few bytes as
+    // its bound requires, in little-endian order.
     static Choices OfBytes(const uint8_t *bytes, size_t size);
 
-    uint64_t Choose(uint64_t bound); // [0, bound); bound >= 1
+    uint64_t Choose(uint64_t bound); // result is in [0, bound); bound >= 1
 
-    // A choice of which an odometer tries every answer; other sources treat it like Choose.
-    // Equal states mean that the same can follow. Throws DuplicateState.
+    // Makes a scheduling choice. A schedule enumerator tries every value of
+    // such a choice, while other sources treat it like Choose. `state` is a
+    // hash of the run's state, and runs with equal states must have the same
+    // possible continuations. May throw DuplicateState.
     uint64_t Turn(uint64_t bound, uint64_t state);
 
-    // All answers so far, to be played again.
+    // Returns all choices made so far, which can be used to replay the run.
     const std::vector<uint64_t> &Taken() const
     {
         return taken_;
@@ -59,7 +65,7 @@ class Choices
     TurnObserver *observer_ = nullptr;
 };
 
-// Mixes numbers into a seed that differs whenever one of them does.
+// Combines two numbers into a seed that changes if either number changes.
 uint64_t MixSeed(uint64_t a, uint64_t b);
 
 } // namespace judge

@@ -1,18 +1,23 @@
-// schedule_enumerator.h: every schedule within a bound, one after the other.
+// schedule_enumerator.h: enumerates all event schedules up to a bound.
 //
-//     Odometer odometer(2);
-//     while (odometer.Next())
-//         try { run(odometer.TheChoices()); } catch (const DuplicateState &) {}
+//       Odometer enumerator(2);
+//       while (enumerator.Next()) {
+//           try {
+//               run(enumerator.TheChoices());
+//           } catch (const DuplicateState &) {
+//           }
+//       }
 //
-// A schedule is told by its turns: the choices of what comes next that are not
-// 0, the dull answer. Those with fewer turns come first, so what fails first is
-// about as simple as it can be. All choices that are not turns are 0.
+// In the default schedule, every choice is 0. A "turn" is a deviation from the
+// default, that is, a scheduling choice with a nonzero value. A schedule is
+// identified by its turns. Schedules with fewer turns are run first, so the
+// first failure is close to minimal.
 //
-// Schedules that differ only in the order of events that cannot notice one
-// another, like two deliveries at two nodes, are not all run. A run says at each
-// turn what state it is in (Choices::Turn). DuplicateState ends it when an earlier run came
-// through an equal state with as many turns left or more: all that could follow here
-// followed there.
+// The enumerator prunes schedules that differ only in the order of independent
+// events, such as two deliveries to different nodes. A run reports its state at
+// each scheduling choice (Choices::Turn). If an earlier run reached the same
+// state with at least as many turns remaining, its continuations are already
+// covered, and the current run is aborted with DuplicateState.
 #pragma once
 
 #include "harness/cases/choices.h"
@@ -26,53 +31,58 @@
 namespace judge
 {
 
-// Thrown out of a run that would continue as another one did. No error.
+// Thrown to abort a run that has reached an already visited state. This is not
+// an error.
 struct DuplicateState {
 };
 
-// The choice number `at` is `to`.
+// A single turn: the choice at index `at` has the value `to`.
 struct Turned {
     size_t at = 0;
     uint64_t to = 0;
 };
 
-// A list of choices that are all 0 but for these, in order.
+// Expands `turns` into a list of choices in which all other entries are 0.
 std::vector<uint64_t> ChoicesOf(const std::vector<Turned> &turns);
 
-// Turns as one number, by which a schedule is run again, and back. A schedule has
-// kTurnsMost of them at the most; later choices, and higher answers, than these
-// are never turns.
+// NumberOf packs a schedule's turns into a case number, and TurnsOf unpacks
+// them. The encoding limits the number of turns, and the index and value of
+// each turn. The enumerator skips turns that exceed these limits.
 constexpr size_t kTurnsMost = 3;
 constexpr size_t kTurnAtMost = 4095;
 constexpr uint64_t kTurnToMost = 255;
 uint64_t NumberOf(const std::vector<Turned> &turns);
-std::vector<Turned> TurnsOf(uint64_t number); // any number gives some
+std::vector<Turned> TurnsOf(uint64_t number); // accepts any number
 
 class Odometer final : public TurnObserver
 {
   public:
-    // All schedules of at most so many turns; kTurnsMost at most.
+    // Enumerates all schedules with at most `max_turns` turns. `max_turns` must
+    // not exceed kTurnsMost.
     explicit Odometer(size_t turns_most);
 
-    // Goes to the next schedule; the first call to the first. False: there is
-    // no more.
+    // Advances to the next schedule, or returns false if there are no more.
+    // Must also be called before the first schedule.
     bool Next();
     const std::vector<Turned> &Turns() const;
-    // To be used for one run, while the odometer lives.
+    // Returns the choices for one run of the current schedule. They must not
+    // outlive the enumerator.
     Choices TheChoices();
 
-    // Runs so far, and those of them that were broken off.
+    // Return the number of runs so far, and the number of runs that were
+    // aborted as duplicates.
     uint64_t Runs() const;
     uint64_t Repeated() const;
 
-    // Of Choices: the run has come to a turn. Throws DuplicateState.
+    // Called by Choices at each new scheduling choice. Queues the alternative
+    // schedules, or throws DuplicateState if `state` was already visited.
     void AtTurn(size_t at, uint64_t bound, uint64_t state) override;
 
   private:
     const size_t turns_most_;
     std::deque<std::vector<Turned>> waiting_;
     std::vector<Turned> turns_;
-    std::unordered_set<uint64_t> states_; // that a run has come through
+    std::unordered_set<uint64_t> states_; // all states visited so far
     uint64_t runs_ = 0, repeated_ = 0;
 };
 

@@ -1,4 +1,5 @@
-// seen_end_states.h: the ends of runs, of which an explorer looks closer at a few of each kind.
+// seen_end_states.h: counts the final states of runs, so that an explorer
+// performs its final reads only for the first few runs that reach each state.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,8 @@ namespace judge
 class KnownEnds
 {
   public:
-    // Whether kLooks runs have ended in this state before.
+    // Records that a run ended in `state`. Returns true if at least kMaxChecks
+    // earlier runs ended in the same state.
     bool IsKnown(uint64_t state)
     {
         return ++times_[state] > kLooks;

@@ -41,7 +41,8 @@ class Shrinker
         return a.size() != b.size() ? a.size() < b.size() : a < b;
     }
 
-    // Takes the candidate if it fails and what it really used is simpler.
+    // Accepts `candidate` as the new best case if it still fails and the
+    // choices that the run consumed are simpler.
     bool Try(std::vector<uint64_t> candidate)
     {
         while (!candidate.empty() && candidate.back() == 0)
@@ -71,7 +72,8 @@ class Shrinker
         return better;
     }
 
-    // Takes out runs of choices, long ones first, from the back.
+    // Deletes blocks of consecutive choices, starting with the longest blocks
+    // and working backwards from the end.
     bool Drop()
     {
         bool better = false;
@@ -108,7 +110,8 @@ class Shrinker
         return better;
     }
 
-    // Brings single numbers down, by big steps and then by small ones.
+    // Reduces individual values, halving the step size each time a reduction is
+    // rejected.
     bool Lower()
     {
         bool better = false;
@@ -126,8 +129,8 @@ class Shrinker
         return better;
     }
 
-    // A choice that says how many things follow goes down by one, and the
-    // choices of one thing go with it.
+    // Decrements a choice that may be an item count, and at the same time
+    // deletes a later block of choices that may describe one item.
     bool LowerAndDrop()
     {
         for (size_t i = 0; i < best_.size(); i++)

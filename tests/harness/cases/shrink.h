@@ -1,4 +1,4 @@
-// shrink.h: makes a failing case simpler before anybody sees it.
+// shrink.h: minimises a failing case before it is reported.
 #pragma once
 
 #include <cstdint>
@@ -8,9 +8,13 @@
 namespace judge
 {
 
-// Looks for the simplest list of choices that `fails`: shorter first, then
-// smaller. Stops when nothing can be taken away, or after `attempts` tries.
-// Returns the list, and how many simplifications led to it in *steps.
+// Returns the simplest list of choices found for which `fails` returns true.
+// Shorter lists are simpler, and lists of equal length are compared
+// lexicographically. `fails` may replace its argument with the choices that the
+// run consumed.
+//
+// Stops when no further reduction succeeds, or after `attempts` calls to
+// `fails`. Stores the number of successful reductions in *steps.
 std::vector<uint64_t>
 Shrink(std::vector<uint64_t> choices, int attempts, int *steps,
        const std::function<bool(std::vector<uint64_t> &)> &fails);

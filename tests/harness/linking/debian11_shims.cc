@@ -1,5 +1,6 @@
-// debian11_shims.cc: what compiled tests use and the libraries of 2020 (Debian 11) lack.
-// Students link these tests with their nodes, against the libraries that they have.
+// debian11_shims.cc: defines symbols that the precompiled tests need but that
+// Debian 11's libraries lack. Students link the precompiled tests with their
+// own code, against the libraries installed on their machines.
 #include <cstdarg>
 #include <exception>
 #include <fcntl.h>
@@ -9,15 +10,16 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-// ---- For tests that were compiled on Debian 12 or later ----
+// ---- For tests compiled on Debian 12 or later ----
 
-// Not from its header, which says that it throws nothing: then it could not be weak.
+// <sys/stat.h> is not included, because it declares stat as non-throwing, which
+// would prevent this weak definition.
 extern "C" __attribute__((weak)) int stat(const char *path, struct stat *status)
 {
     return static_cast<int>(syscall(SYS_newfstatat, AT_FDCWD, path, status, 0));
 }
 
-// 0 is always right, and a little slower.
+// A value of 0 is always safe, although slightly slower.
 __attribute__((weak)) char __libc_single_threaded = 0;
 
 namespace std
@@ -30,10 +32,11 @@ __attribute__((weak)) void __throw_bad_array_new_length()
 
 } // namespace std
 
-// ---- For tests that were compiled on Debian 13 or later ----
+// ---- For tests compiled on Debian 13 or later ----
 
-// The newer C++ library opens std::cout by itself, and has this function to show that it
-// does. With an older one, the object below opens it before other constructors run.
+// Newer versions of libstdc++ initialise std::cout themselves, and export this
+// function as a marker. With older versions, the object below initialises the
+// streams before other constructors run.
 namespace std
 {
 
@@ -52,8 +55,9 @@ __attribute__((weak, noreturn)) void __cxa_call_terminate(void *) noexcept
     std::terminate();
 }
 
-// The functions of C23 also read numbers that begin with 0b. The headers give their names
-// to the older functions, so these are declared by their symbols.
+// The C23 versions of these functions differ only in that they accept a 0b
+// prefix. The headers redirect the standard names to the C23 versions, so the
+// older functions are declared by their symbol names.
 long older_strtol(const char *, char **, int) __asm__("strtol");
 long long older_strtoll(const char *, char **, int) __asm__("strtoll");
 unsigned long older_strtoul(const char *, char **, int) __asm__("strtoul");

@@ -1,5 +1,6 @@
-// no_network.cc: replaces the C library's name lookups, which do not work in a statically linked
-// program. GoogleTest, libuv, hiredis and libedit refer to them, but we never need their results.
+// no_network.cc: stubs out the C library's name lookups, which do not work in a
+// statically linked program. GoogleTest, libuv, hiredis and libedit reference
+// these functions, but the judge never needs their results.
 #include <cerrno>
 #include <grp.h>
 #include <netdb.h>

@@ -1,5 +1,6 @@
-// precompiled.h: library headers that most files of a judge include. The Makefile compiles
-// them once, which saves a second or two per file. Files still include what they use.
+// precompiled.h: library headers that most of the judge's files include. The
+// Makefile precompiles them, which saves a second or two per file. Each file
+// must still include the headers that it uses.
 #include <algorithm>
 #include <chrono>
 #include <cmath>
@@ -15,7 +16,8 @@
 #include <string>
 #include <vector>
 
-// Most optimised files use JSON. Tests are not optimised, and it would only slow them down.
+// Most files that are built with optimisation use JSON. Tests are built without
+// optimisation, and this header would only slow down their compilation.
 #ifdef __OPTIMIZE__
 #include <nlohmann/json.hpp>
 #endif

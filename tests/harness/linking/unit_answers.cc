@@ -1,4 +1,5 @@
-// unit_answers.cc: what the harness knows of answers and traces, compiled as one.
+// unit_answers.cc: unity build of the code for host replies, trace parsing and
+// verdict output.
 #include "harness/api/placement_model.cc"
 #include "harness/api/stored_hints.cc"
 #include "harness/base/bytes.cc"

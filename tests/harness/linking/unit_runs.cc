@@ -1,4 +1,5 @@
-// unit_runs.cc: cases, hosts, and what is told of a run, compiled as one.
+// unit_runs.cc: unity build of the code for test cases, host processes, scripts
+// and timelines.
 #include "harness/base/child_reaper.cc"
 #include "harness/base/columns.cc"
 #include "harness/base/lab_file.cc"

@@ -1,4 +1,4 @@
-// unit_trials.cc: what runs tests, compiled as one.
+// unit_trials.cc: unity build of the test API, the runner and failure reports.
 #include "harness/api/contract_checks.cc"
 #include "harness/api/graded_test.cc"
 #include "harness/api/null_calls.cc"

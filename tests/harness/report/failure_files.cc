@@ -24,15 +24,16 @@ void MakeFolders(const std::string &path)
             mkdir(path.substr(0, at).c_str(), 0777);
 }
 
-// The choices that were taken before the run, as lines of a script.
+// Formats the choices that were made before the run began as "drawn" lines of a
+// fault script.
 std::string DrawnLines(const std::string &test, const Outcome &outcome)
 {
-    constexpr size_t kNumbers = 20; // in a line
+    constexpr size_t kNumbers = 20; // numbers per line
     size_t drawn = outcome.drawn;
     std::string text;
 
     while (drawn > 0 && outcome.taken[drawn - 1] == 0)
-        drawn--; // choices beyond the end are 0
+        drawn--; // trailing zeros are implicit
     for (size_t at = 0; at == 0 || at < drawn; at += kNumbers) {
         text += "drawn " + test;
         for (size_t k = at; k < std::min(at + kNumbers, drawn); k++)
@@ -66,7 +67,8 @@ void FailureFiles::Remove(const char *ending) const
 {
     const auto script = TheNemesis();
 
-    // The script that is being followed may be one that a failure left.
+    // Keep the fault script that is in use, which may have been saved by an
+    // earlier failure.
     if (!TheOptions().steps.empty() &&
         (script == nullptr || script->file != Path(ending)))
         std::remove(Path(ending).c_str());
@@ -103,7 +105,7 @@ bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,
 {
     const std::string path = Path(".nemesis");
 
-    // The script that is being followed stays as it is.
+    // Do not overwrite the fault script that is in use.
     if (TheOptions().steps.empty() ||
         (TheNemesis() != nullptr && TheNemesis()->file == path))
         return false;
@@ -118,7 +120,7 @@ bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,
                 "it; without the drawn lines\n# SEED and CASE draw it:\n" +
                 DrawnLines(test_, outcome) + outcome.faults);
     } catch (const InfraError &) {
-        return false; // the text promises no file that does not exist
+        return false; // the report must not mention a missing file
     }
     return true;
 }

@@ -1,10 +1,12 @@
-// failure_files.h: what a failed test leaves beside its text, in files named after it:
+// failure_files.h: the files that are saved for a failed test, named after the
+// test:
 //
-//     Suite.Test.jsonl, .html   the trace of a cluster's run, and its page
-//     Suite.Test.nemesis        what befell the cluster, as a script
-//     Suite.Test.steps, .gdb    the calls, for the host alone under gdb
+//       Suite.Test.jsonl, .html   the trace of a cluster run, and its HTML page
+//       Suite.Test.nemesis        the injected faults, as a fault script
+//       Suite.Test.steps, .gdb    the calls, for replaying in a host under gdb
 //
-// They lie in the folder --steps. Without that folder none is written.
+// The files are written to the --steps directory. If that option is empty, no
+// files are written.
 #pragma once
 
 #include "harness/report/outcome.h"
@@ -21,27 +23,30 @@ class FailureFiles
 
     std::string Path(const char *ending) const;
 
-    // Removes what an earlier failure left; not the script that is being followed.
+    // Remove files saved by an earlier failure, except for the fault script
+    // that is in use.
     void Remove(const char *ending) const;
     void RemoveAll() const;
 
-    // The trace and its page. Returns the line that names the page.
+    // Saves the trace and its HTML page. Returns the report line that links to
+    // the page.
     std::string SaveTrace(const std::string &trace) const;
 
-    // A script that repeats the faults of `outcome`. `origin`: the run it is of, in
-    // words; `again`: the command that follows the script. Returns whether there is one
-    // now.
+    // Saves a script that reproduces the faults of `outcome`. `origin`
+    // describes the run, and `command` is the command that replays the script.
+    // Returns true if the file was written.
     bool SaveFaults(const struct Outcome &outcome, const std::string &origin,
                     const std::string &again) const;
 
-    // The calls, and where gdb stops in them. Returns whether there are any.
+    // Saves the session's calls, and a gdb script that stops at the last call.
+    // Returns true if the files were written.
     bool SaveCalls(const Session &session) const;
 
   private:
     std::string test_;
 };
 
-// Throws InfraError.
+// Throws InfraError if the file cannot be written.
 void WriteFile(const std::string &path, const std::string &text);
 
 } // namespace judge

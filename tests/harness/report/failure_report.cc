@@ -22,7 +22,8 @@ namespace
 
 constexpr size_t kSummaryIndent = 6;
 
-// The rule that was broken when it is not the one that the test is about.
+// Returns the general coding rule that a violation of this kind breaks, or ""
+// if the test's own rule applies.
 std::string GeneralRule(ViolationKind kind)
 {
     if (kind == ViolationKind::Nondeterminism)
@@ -48,7 +49,8 @@ std::string GeneralRule(ViolationKind kind)
     return "";
 }
 
-// One is a sentence, the other its words.
+// Returns true if `rule` equals `phrase`, apart from a capital first letter and
+// a final full stop.
 bool SaysTheSame(const std::string &rule, const std::string &words)
 {
     return rule.size() == words.size() + 1 && !words.empty() &&
@@ -56,7 +58,8 @@ bool SaysTheSame(const std::string &rule, const std::string &words)
            rule.compare(1, words.size() - 1, words, 1) == 0;
 }
 
-// Students read the handout as a page.
+// Returns the path of the HTML version of the handout, which is the version
+// that students read.
 std::string HandoutPage()
 {
     std::string path = TheLab().handout;
@@ -80,10 +83,11 @@ std::string Indented(const std::string &text)
     return out + "\n";
 }
 
-// A call or an answer; its lines stand below each other.
+// Formats a step's call or result, truncating long lines and indenting
+// continuation lines.
 std::string Below(const std::string &words)
 {
-    constexpr size_t kMost = 400; // of a line
+    constexpr size_t kMost = 400; // characters per line
     std::istringstream in(Printable(words));
     std::string text;
 
@@ -97,8 +101,8 @@ std::string Below(const std::string &words)
 
 std::string StepsInWords(const std::vector<Step> &steps)
 {
-    // All of a short story; of a long one the beginning and the end, if that
-    // leaves out more than it takes to say so.
+    // For a long list, show only the first and last steps, provided that this
+    // omits more than kMinOmitted steps.
     constexpr size_t kHead = 14, kTail = 14, kFew = 10;
     std::string text;
 
@@ -140,7 +144,8 @@ std::string Shifted(const std::string &lines, size_t columns = 4)
     return text;
 }
 
-// Each sentence begins a line. What stands in quotes is no sentence.
+// Wraps `text` so that each sentence starts on a new line. Full stops inside
+// double quotes do not end a sentence.
 std::string InSentences(const std::string &first, const std::string &text)
 {
     std::string out, sentence;
@@ -253,11 +258,11 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int simplified,
     return {text + Commands(number, outcome), Shifted(finding, kSummaryIndent)};
 }
 
-// First what is wrong, then how it came to that.
+// Describes the violation first, followed by the timeline that led to it.
 FailureText FailureReport::TextOfRun(uint64_t number, int simplified,
                                      const Outcome &outcome) const
 {
-    // Nothing that happened explains a leak, so a few lines will do.
+    // The timeline rarely explains a leak, so keep it short in that case.
     constexpr size_t kLines = 38, kLinesOfALeak = 12;
     const Violation &violation = *outcome.violation;
     const RunStory story = StoryOfRun(
@@ -272,7 +277,8 @@ FailureText FailureReport::TextOfRun(uint64_t number, int simplified,
         finding += Paragraph("  Broken    ", violation.expected);
     else if (!story.broken_rule && !violation.expected.empty())
         finding += Paragraph("  Expected  ", violation.expected);
-    // Messages that are not the judge's own have a layout of their own.
+    // Other kinds of violation, such as sanitizer reports, are already
+    // formatted.
     finding += violation.kind == ViolationKind::Expectation
                    ? InSentences("  Seen      ", violation.seen)
                    : "  Seen      " + Indented(violation.seen);
@@ -308,7 +314,7 @@ std::string FailureReport::Place(const Violation &violation) const
            ")\n";
 }
 
-// Where the handout explains this test's part.
+// Returns the anchor of the handout section for this test's part.
 std::string FailureReport::Anchor() const
 {
     if (info_.hunt != nullptr)
@@ -332,7 +338,9 @@ std::string FailureReport::Found(uint64_t number, int simplified) const
            (simplified == 1 ? " time" : " times");
 }
 
-// What befell the cluster, if it is short, and the command that repeats it.
+// Saves the injected faults as a script, and returns the report's "Faults"
+// field. The field lists the faults if there are only a few, and gives the
+// command that replays them.
 std::string FailureReport::Faults(uint64_t number, int simplified,
                                   const Outcome &outcome) const
 {
@@ -374,7 +382,7 @@ std::string FailureReport::Commands(uint64_t number,
                 : "");
 }
 
-// The command that does the same again.
+// Returns the make command that reruns case `number`.
 std::string FailureReport::Command(const std::string &target,
                                    uint64_t number) const
 {

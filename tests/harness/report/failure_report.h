@@ -1,5 +1,6 @@
-// failure_report.h: what a student reads of a failed test. The files beside it are
-// failure_files.h's, and what happened in a cluster is failure_timeline.h's.
+// failure_report.h: builds the report that a student sees for a failed test.
+// See failure_files.h for the accompanying files, and failure_timeline.h for
+// the timeline of a cluster run.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -23,16 +24,18 @@ class FailureReport
   public:
     FailureReport(const TrialInfo &info, uint64_t seed);
 
-    // The whole text of a case that failed. Saves its files, too. `simplified`: how
-    // many times the case was made simpler.
+    // Builds the full report for a failed case, and saves its files.
+    // `simplified` is the number of times that the case was shrunk.
     FailureText Text(uint64_t number, int simplified,
                      const Outcome &outcome) const;
-    // Only what was seen, where there may be no time for more.
+    // Builds a minimal report with only the "Seen" field, as a fallback in case
+    // the full report cannot be generated.
     static FailureText Brief(const Violation &violation);
-    // The text of a hunt that has found nothing in so many runs.
+    // Builds the report for a search that found nothing in `runs` runs.
     FailureText NothingFound(uint64_t runs) const;
 
-    // How a trace of this test begins.
+    // Returns the JSON members that identify this test and case in a trace's
+    // header (Trial::Trace).
     std::string TraceHead(uint64_t number) const;
 
   private:
@@ -40,7 +43,7 @@ class FailureReport
                             const Outcome &outcome) const;
     FailureText TextOfRun(uint64_t number, int simplified,
                           const Outcome &outcome) const;
-    // The rule that was broken, and where the handout has it.
+    // Return the violated rule, and the line that links to its handout section.
     std::string Rule(const Violation &violation) const;
     std::string Place(const Violation &violation) const;
     std::string Anchor() const;

@@ -1,4 +1,4 @@
-// outcome.h: what became of one run of a graded test.
+// outcome.h: the result of a single run of a graded test.
 #pragma once
 
 #include "harness/base/metric.h"
@@ -16,13 +16,15 @@ namespace judge
 
 struct Outcome {
     std::optional<Violation> violation;
-    std::vector<uint64_t> taken;      // the choices, as numbers
-    std::shared_ptr<Session> session; // as the run left it
-    std::string trace;                // of a world, if one was asked for
-    uint64_t events = 0;              // that worlds went through
-    bool hit = false;                 // what a hunt searches for
-    // Of a test that draws faults: those of its cluster (fault_script.h), how many choices
-    // were taken before them, and why a script was not followed.
+    std::vector<uint64_t> taken;      // the choices that the run made
+    std::shared_ptr<Session> session; // its state at the end of the run
+    std::string trace;                // empty unless tracing was enabled
+    uint64_t events = 0;              // number of simulated events
+    bool hit = false;                 // the run is a match for a search
+    // For a test that injects random faults, `faults` lists them as a script
+    // (fault_script.h), and `drawn` is the number of choices made before the
+    // run began. `refusal` explains why the user's script was ignored, if it
+    // was.
     bool draws_faults = false;
     std::string faults, refusal;
     size_t drawn = 0;

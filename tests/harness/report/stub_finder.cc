@@ -14,19 +14,21 @@ namespace judge
 namespace
 {
 
-// Longer lines are no code that a person wrote.
+// Longer lines are assumed not to be handwritten code, and are skipped.
 constexpr size_t kLineMost = 1000;
 
 struct Function {
     Place place;
     bool is_static = false, is_stub = false;
-    // In the order of the text, those in the C library too.
+    // The functions that it calls, in source order, including C library
+    // functions.
     std::vector<std::string> calls;
 };
 
 struct Code {
     std::vector<Function> functions;
-    std::map<std::string, Place> opens; // of each program, by its name
+    // each program's open function, keyed by program name
+    std::map<std::string, Place> opens;
 };
 
 // Opens a file that build-host.sh wrote to the directory of the host.
@@ -37,7 +39,7 @@ std::ifstream NextToHost(const char *name)
     return std::ifstream(host.substr(0, host.rfind('/') + 1) + name);
 }
 
-// Each name that is followed by "(".
+// Appends each identifier in `line` that is followed by "(" to `calls`.
 void AddCalls(const std::string &line, std::vector<std::string> *calls)
 {
     std::string name;
@@ -53,7 +55,7 @@ void AddCalls(const std::string &line, std::vector<std::string> *calls)
     }
 }
 
-// The word after ".member = " in an initialiser, without quotes.
+// Returns the word after ".member = " in an initialiser, without quotes.
 std::string Assigned(const std::string &line, const std::string &member)
 {
     const auto word = Match(line, ("[.]" + member + R"( = "?(\w+))").c_str());
@@ -61,9 +63,10 @@ std::string Assigned(const std::string &line, const std::string &member)
     return word.empty() ? "" : word[1];
 }
 
-// The functions in the files that the host was built from, which build-host.sh lists. A stub
-// returns DYN_ETODO somewhere. Labels, declarations and comments are not told apart from code
-// with certainty: at worst, a student is sent to another unwritten function.
+// Scans the host's source files, which build-host.sh lists, for functions. A
+// stub is any function that contains `return DYN_ETODO`. The scan is a
+// heuristic and may mistake labels, declarations or comments for code. At
+// worst, the student is directed to a different unimplemented function.
 Code ReadCode()
 {
     std::ifstream sources = NextToHost("sources");
@@ -76,7 +79,8 @@ Code ReadCode()
         std::string program;
 
         functions.push_back(
-            {{"", file}, false, false, {}}); // whatever comes before the first
+            // placeholder for the text before the first function
+            {{"", file}, false, false, {}});
         for (std::string line; std::getline(source, line);) {
             if (line.size() > kLineMost)
                 continue;
@@ -101,7 +105,7 @@ Code ReadCode()
     return code;
 }
 
-// Read once: many tests can wait for a function.
+// The result is cached, because many tests may depend on the same stub.
 const Code &TheCode()
 {
     static const Code code = ReadCode();
@@ -109,8 +113,9 @@ const Code &TheCode()
     return code;
 }
 
-// The declarations and definitions of a name. Several files may each have a static function
-// of that name, so those in the place's file hide the others.
+// Returns the declarations and definitions of a function. Several files may
+// define a static function with the same name, so a static function in
+// `place.file` hides all the others.
 std::vector<const Function *> Named(const Place &place)
 {
     std::vector<const Function *> all, here;
@@ -125,7 +130,8 @@ std::vector<const Function *> Named(const Place &place)
     return here.empty() ? all : here;
 }
 
-// Depth first, so that it is the stub which the student's code meets first.
+// Searches the call graph depth first, in order to find the stub that the
+// student's code would reach first.
 const Function *FindStub(const Place &place, std::set<const Function *> *seen)
 {
     for (const Function *function : Named(place)) {
@@ -141,8 +147,9 @@ const Function *FindStub(const Place &place, std::set<const Function *> *seen)
     return nullptr;
 }
 
-// The student's file that defines a function of the contract. The host was linked as
-// `names` says (labs/host/compile/object-rules.awk).
+// Returns the student's file that defines the public function `function`. The
+// file `names` records which symbols each object file exports
+// (labs/host/compile/object-rules.awk).
 std::string FileOf(const std::string &function)
 {
     std::ifstream names = NextToHost("names");

@@ -1,4 +1,5 @@
-// todo_list.h: the functions that a student has not written yet, and what to do next.
+// todo_list.h: lists the functions that a student has not implemented yet, and
+// suggests what to do next.
 #pragma once
 
 #include "harness/base/lab_file.h"
@@ -14,30 +15,33 @@ namespace judge
 class Unwritten
 {
   public:
-    // Counts a test that did not pass: it met such a function, or it failed. Only functions
-    // of which a test is `shown` are listed.
+    // Records a test that failed or reached a stub. A function is listed only
+    // if `shown` is true for at least one of its tests.
     void Add(const Verdict &verdict, const GradedTest &test, bool shown);
 
-    // "  todo  ring_open (ring.c): 12 tests", or the name of the only test; a line each, in
-    // the order of work.
+    // Returns one line per function, in the suggested order of work, such as "
+    // todo  ring_open (ring.c): 12 tests". If only one test depends on the
+    // function, the line names that test.
     std::string List() const;
 
-    // "Next: ring_open in ring.c; 12 tests wait for it": the first of them, after a failure
-    // that comes before it. Nothing if everything is written.
+    // Returns a line such as "Next: ring_open in ring.c; 12 tests depend on
+    // it". A failed test that comes earlier in the order of work is named
+    // first. Returns "" if no test reached a stub.
     std::string Next() const;
 
   private:
     struct Function {
-        std::string name, file;          // the file is empty if it is not known
-        std::string test;                // the first that met it
-        std::pair<size_t, size_t> place; // of its first test in lab.toml
+        std::string name, file; // `file` is empty if unknown
+        std::string test;       // the first test that reached the stub
+        // position of its first test in lab.toml
+        std::pair<size_t, size_t> place;
         int tests = 0;
         bool shown = false;
     };
 
     std::vector<Function> InOrder() const;
 
-    std::map<std::string, Function> functions_; // by name and file
+    std::map<std::string, Function> functions_; // keyed by name and file
     std::string failure_;                       // the first test that failed
     std::pair<size_t, size_t> failure_place_;
 };

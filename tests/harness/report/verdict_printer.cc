@@ -18,14 +18,17 @@ namespace
 {
 
 std::FILE *results = nullptr;
-std::map<std::string, std::pair<double, double>> points; // part: got, of
+// Points earned and points available, keyed by part.
+std::map<std::string, std::pair<double, double>> points;
 int passed = 0, failed = 0, broken = 0, hunts = 0;
-int todos = 0; // of those that failed: not written yet
+int todos = 0; // failed tests that reached a stub
 Unwritten unwritten;
-int stories = 0;            // told so far
-constexpr int kStories = 5; // told in full
+int stories = 0; // failure reports so far
+constexpr int kStories = 5;
 std::map<std::string, std::string>
-    memory_errors; // place: the test that told it
+    // Maps the location of each sanitizer error to the first test that reported
+    // it.
+    memory_errors;
 
 bool Colour()
 {
@@ -34,12 +37,14 @@ bool Colour()
     return terminal;
 }
 
-// Only the first few failures are printed; one command shows each of the others.
+// Prints the full report for the first few failures, and a summary for the
+// rest.
 void PrintStory(const Verdict &v)
 {
     const std::string &place = v.site;
 
-    // It can fail every test, and is told once.
+    // A single memory error can fail every test, so report each location only
+    // once.
     if (!place.empty() && !memory_errors.emplace(place, v.test).second)
         std::printf("        the same as in %s: in %s\n",
                     memory_errors[place].c_str(), place.c_str());
@@ -68,7 +73,7 @@ bool PrintLine(const Verdict &v, const GradedTest &test)
     PrintStory(v);
     if (std::fflush(stdout) == 0)
         return true;
-    if (errno != EPIPE) // else whoever read this has seen enough
+    if (errno != EPIPE) // EPIPE just means that the reader has exited
         std::fprintf(stderr, "judge: its output cannot be written: %s\n",
                      std::strerror(errno));
     return false;
@@ -117,7 +122,7 @@ void PrintPoints()
     std::printf("\n");
     for (const Part &part : TheLab().parts) {
         if (!points.count(part.id))
-            continue; // was not asked for
+            continue; // none of this part's tests ran
         hidden += part.hidden_points;
         std::printf("  Part %s  %-44s %4g of %g points\n", part.id.c_str(),
                     part.title.c_str(), points[part.id].first,
@@ -181,7 +186,7 @@ bool Record(const Verdict &v, bool shown)
         part.first += test.points;
     if (results != nullptr && !WriteResult(v))
         return false;
-    // Those that wait for a function are listed together at the end.
+    // Tests that reached a stub are listed together at the end.
     if (TheOptions().quiet || !shown)
         return true;
     if (!todo)

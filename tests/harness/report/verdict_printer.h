@@ -1,4 +1,5 @@
-// verdict_printer.h: verdicts: on the terminal, and as JSON Lines for the grader.
+// verdict_printer.h: prints verdicts to the terminal, and writes them as JSON
+// Lines for the grader.
 #pragma once
 
 #include "harness/report/verdict.h"
@@ -11,8 +12,8 @@ namespace judge
 // Opens the file named by --results, if any. Throws std::runtime_error.
 void OpenReport();
 
-// Counts a verdict, appends it to the results, and prints it if `shown` is true.
-// Returns false if the output or the results cannot be written.
+// Counts a verdict, appends it to the results, and prints it if `shown` is
+// true. Returns false if the output or the results cannot be written.
 [[nodiscard]] bool Record(const Verdict &verdict, bool shown);
 
 // Prints the table of parts and points. Returns the judge's exit status.

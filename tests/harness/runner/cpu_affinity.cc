@@ -12,7 +12,8 @@ namespace judge
 namespace
 {
 
-// Whether the name is ours now. The socket stays open as long as we live.
+// Tries to claim `name` by binding an abstract socket to it. On success, the
+// socket stays open until the process exits.
 bool Take(const std::string &name)
 {
     sockaddr_un address = {};

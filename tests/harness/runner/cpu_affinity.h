@@ -1,8 +1,9 @@
-// cpu_affinity.h: the judge and its hosts on one core.
+// cpu_affinity.h: pins the judge and its hosts to a single core.
 //
-// A judge and a node take turns and never work at once. On two cores each turn has to
-// wake a core that went idle meanwhile, which costs about as much as all else. So
-// they stay together; what runs beside them (other judges, builds) has the others.
+// The judge and its hosts alternate and never run at the same time. On separate
+// cores, every switch has to wake an idle core, which costs about as much as
+// all the other work. Sharing one core avoids that cost, and leaves the other
+// cores free for builds and other judges.
 #pragma once
 
 #include <string>
@@ -10,10 +11,10 @@
 namespace judge
 {
 
-// Keeps this process, and what it starts from now on, on a core that no other judge
-// stays on: each takes the name of its core, an abstract socket's that begins with
-// `name`; it is free again when the process ends. With no core left, or where the
-// system refuses, nothing is changed.
+// Pins this process and its future children to a core that no other judge has
+// claimed. A core is claimed by binding an abstract socket whose name starts
+// with `name`, so the claim is released when the process exits. Does nothing if
+// all cores are claimed or if a system call fails.
 void StayOnOneCore(const std::string &name = "dynamo-judge");
 
 } // namespace judge

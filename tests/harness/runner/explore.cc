@@ -23,10 +23,12 @@ namespace judge
 namespace
 {
 
-constexpr int kReport = 3;            // the child's descriptor
-constexpr int kHangMs = 20 * 1000;    // without a line, see Patience
-constexpr int kHangCpuMs = 15 * 1000; // of the processor's time
-constexpr size_t kLineMost = 4 << 20; // bytes
+// the explorer writes its reports to this descriptor
+constexpr int kReport = 3;
+// wall time without output; see HangDetector
+constexpr int kHangMs = 20 * 1000;
+constexpr int kHangCpuMs = 15 * 1000; // CPU time without output
+constexpr size_t kLineMost = 4 << 20;
 constexpr int kShrinkAttempts = 4000;
 constexpr int kShrinkSeconds = 15;
 
@@ -45,7 +47,8 @@ void Say(const std::string &line)
     }
 }
 
-// One run: what was violated, if anything, and the choices that were taken.
+// Runs one case and returns its violation, if any. Stores the choices that were
+// made in *taken.
 std::optional<Violation> RunOnce(TrialBody body, Choices choices,
                                  KnownEnds *ends, std::vector<uint64_t> *taken,
                                  uint64_t *events)
@@ -59,7 +62,7 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
     } catch (const Violation &broken) {
         violation = broken;
     } catch (const DuplicateState &) {
-        // Another run goes on as this one would.
+        // Another run already covers the rest of this schedule.
     }
     *taken = trial.TheChoices().Taken();
     *events += trial.Events();
@@ -82,8 +85,8 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
     _exit(125);
 }
 
-// Whether a child that says nothing will never say anything. On a busy machine a long
-// case may take minutes; only the processor's time tells.
+// Decides whether a silent explorer has hung. A long case may take minutes on a
+// busy machine, so the decision is based on CPU time rather than wall time.
 class Patience
 {
   public:
@@ -94,7 +97,8 @@ class Patience
     {
         heard_ms_ = last_ms_ = CpuMs();
     }
-    // Asked after kHangMs of silence.
+    // Called after every kHangMs without output. Returns true if the explorer
+    // is blocked or has used too much CPU time.
     bool IsOver()
     {
         const double before_ms = last_ms_;
@@ -111,7 +115,7 @@ class Patience
 
         if (clock_getcpuclockid(pid_, &clock) != 0 ||
             clock_gettime(clock, &time) != 0)
-            return last_ms_; // it is over
+            return last_ms_; // the process has exited
         return static_cast<double>(time.tv_sec) * 1e3 +
                static_cast<double>(time.tv_nsec) / 1e6;
     }
@@ -120,7 +124,8 @@ class Patience
     double heard_ms_ = 0, last_ms_ = 0;
 };
 
-// Tells a person at a terminal how far the child is, once there is something to wait for.
+// Shows the explorer's progress if stderr is a terminal and the search takes
+// more than a second.
 class Progress
 {
   public:
@@ -135,7 +140,8 @@ class Progress
         if (told_)
             std::fprintf(stderr, "\r%*s\r", kColumns, "");
     }
-    // The child begins a run of case `number`, perhaps not the first one of it.
+    // Called when the explorer starts a run of case `number`. A repeated number
+    // means that the case is being shrunk.
     void At(uint64_t number)
     {
         const auto now = Clock::now();
@@ -165,7 +171,7 @@ class Progress
     Clock::time_point next_ = Clock::now() + std::chrono::seconds(1);
 };
 
-// "found NUMBER SIMPLIFIED CHOICE ..."
+// Parses a line of the form "found NUMBER SHRINK_STEPS CHOICE ...".
 std::optional<Found> ReadFound(const std::string &line)
 {
     std::istringstream in(line);
@@ -225,7 +231,7 @@ std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
         if (ready == 0 && !patience.IsOver())
             continue;
         if (ready <= 0)
-            break; // it hangs, in the case that it named last
+            break; // the explorer hung in the last case that it reported
         patience.Heard();
         const ssize_t got = read(ends[0], buffer, sizeof buffer);
         if (got <= 0 || text.size() > kLineMost)
@@ -251,7 +257,8 @@ std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
         while (waitpid(pid, nullptr, 0) < 0 && errno == EINTR)
             continue;
     }
-    // It died or hung: in isolation we shall see why.
+    // If the explorer crashed or hung, return its last case. Rerunning that
+    // case in isolated hosts will reveal the cause.
     if (!found && !done && at)
         found = Found{*at, {}, 0};
     return found;
@@ -265,7 +272,7 @@ std::string TraceHere(TrialBody body, Choices choices, const std::string &head)
     try {
         body(trial);
     } catch (const Violation &) {
-        // It stands on the trace.
+        // The violation is already recorded in the trace.
     }
     return trial.TheTrace();
 }

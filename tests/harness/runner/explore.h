@@ -1,6 +1,7 @@
-// explore.h: many runs of a test in a child process that holds the student's
-// code and the simulator together: several times faster than isolated nodes,
-// and not to be believed: what it finds is run again by the judge.
+// explore.h: runs many cases of a test in an explorer, which is a child process
+// that links the student's code directly with the simulator. This is several
+// times faster than isolated nodes, but the results are untrusted, so the judge
+// reruns any failure that the explorer finds.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -15,21 +16,24 @@ namespace judge
 {
 
 struct Found {
-    uint64_t number = 0; // of the case
-    // Made as simple as could be; empty if the child died in that case.
+    uint64_t number = 0; // the case number
+    // The shrunk choices. Empty if the explorer crashed or hung in this case.
     std::vector<uint64_t> choices;
-    int simplified = 0; // so many times
+    int simplified = 0; // number of successful shrinking steps
 };
 
-// Has the child (--direct=PROGRAM) run the cases of a test from `first` on.
-// Nothing, too, if there is no such program or it does not do its work.
+// Starts the explorer (--direct=PROGRAM) on `cases` cases of a test, numbered
+// from `first`. Returns nullopt if no case failed, or if the explorer is
+// missing or could not run.
 std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
                                      uint64_t cases);
 
-// In the child: runs one case after the other, and reports on descriptor 3.
+// Runs `cases` in the explorer process, and reports to the judge on descriptor
+// 3.
 void ExploreHere(TrialBody body, Cases *cases);
 
-// Also there: runs one case, and returns its trace, which begins with `head`.
+// Runs one case in the explorer process and returns its trace. `head` is passed
+// to Trial::Trace.
 std::string TraceHere(TrialBody body, Choices choices, const std::string &head);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// gtest_registration.cc: graded tests as GoogleTest knows them.
+// gtest_registration.cc: registers graded tests with GoogleTest.
 #include "harness/api/graded_test.h"
 #include "harness/base/options.h"
 #include "harness/runner/runner.h"

@@ -1,4 +1,5 @@
-// main.cc: the judge's program: GoogleTest with our report in place of its own.
+// main.cc: the judge's entry point. Runs GoogleTest with its default output
+// replaced by the judge's reports.
 #include "harness/api/graded_test.h"
 #include "harness/base/lab_file.h"
 #include "harness/base/options.h"
@@ -18,11 +19,13 @@
 
 namespace judge
 {
-// cluster/hosted_node.h. Explorers link this file without the code for real clusters.
+// Declared in cluster/hosted_node.h. The symbol is weak because explorers are
+// linked without the code for real clusters.
 [[gnu::weak]] void RunIfHostedNode(int argc, char **argv);
 } // namespace judge
 
-// A lab's hidden tests are a program of their own.
+// Returns a suffix for the title line if this executable contains the hidden
+// tests, which are linked separately from the public tests.
 static const char *WhichTests()
 {
     const testing::TestSuite *suite =
@@ -38,8 +41,8 @@ static const char *WhichTests()
                : "";
 }
 
-// A course may have some of a lab's parts: then the tests of the others do not run, unless
-// they are asked for.
+// Filters out the tests that lab.toml does not list, for courses that use only
+// some parts of a lab.
 static void LeaveOutWhatIsNotGraded()
 {
     const testing::UnitTest &all = *testing::UnitTest::GetInstance();
@@ -68,14 +71,15 @@ int main(int argc, char **argv)
     testing::InitGoogleTest(&argc, argv);
     judge::ParseOptions(&argc, argv);
     std::signal(SIGPIPE, SIG_IGN);
-    // What a killed sandbox leaves comes to us to be reaped.
+    // Become the parent of a killed sandbox's orphans, so that they can be
+    // reaped.
     prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
     if (testing::GTEST_FLAG(list_tests))
         return RUN_ALL_TESTS();
     delete testing::UnitTest::GetInstance()->listeners().Release(
         testing::UnitTest::GetInstance()->listeners().default_result_printer());
     const judge::Options &options = judge::TheOptions();
-    // What is traced is one run.
+    // Explorers and traced runs do not use worker processes.
     const bool alone =
         options.jobs == 0 || options.explore || !options.trace.empty();
     if (alone)
@@ -106,6 +110,6 @@ int main(int argc, char **argv)
         return 3;
     }
     const int status = judge::CloseReport();
-    // A failure that is not one of a graded test is a broken judge.
+    // A failure outside any graded test indicates a bug in the judge.
     return status == 0 && ran != 0 ? 3 : status;
 }

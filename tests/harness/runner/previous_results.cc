@@ -74,7 +74,8 @@ bool LastRun::Note(const Verdict &verdict)
                     : verdict.unimplemented          ? Result::Todo
                                                      : Result::Failed;
     ending.ms = verdict.ms;
-    // Whoever cannot write it only waits longer the next time.
+    // Write errors are ignored, because losing this file only makes the next
+    // run less convenient.
     std::ofstream file(Path());
     for (const auto &[test, last] : Endings())
         file << test << " " << kResultNames[static_cast<int>(last.result)]

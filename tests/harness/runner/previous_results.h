@@ -1,5 +1,5 @@
-// previous_results.h: how tests ended when they ran last, and how long they took: a file of the
-// folder --steps.
+// previous_results.h: the result and duration of each test's most recent run,
+// stored in a file in the --steps directory.
 #pragma once
 
 #include "harness/report/verdict.h"
@@ -12,14 +12,16 @@ namespace judge
 class LastRun
 {
   public:
-    // Without those that are not written yet: they fail for no reason that anybody
-    // waits to see again.
+    // Returns true if the test failed last time. Tests that reached a stub do
+    // not count, because there is no benefit in rerunning them first.
     static bool Failed(const std::string &test);
 
-    // Milliseconds; 0 if it has not run yet.
+    // Returns the test's last duration in milliseconds, or 0 if it has never
+    // run.
     static long Ms(const std::string &test);
 
-    // Remembers a verdict. Returns whether the test ended otherwise last time.
+    // Saves a verdict. Returns true if the result differs from the previous
+    // one.
     static bool Note(const Verdict &verdict);
 };
 

@@ -1,4 +1,5 @@
-// Runs a graded test's cases, and turns what became of them into a verdict.
+// runner.cc: runs the cases of a graded test and turns their outcomes into a
+// verdict.
 #include "harness/runner/runner.h"
 
 #include "harness/base/options.h"
@@ -27,7 +28,7 @@ namespace
 
 using Clock = std::chrono::steady_clock;
 
-// FNV-1a: the test's name is part of its seed.
+// Hashes a test's name with FNV-1a. The hash is mixed into the test's seed.
 uint64_t HashName(const std::string &name)
 {
     uint64_t hash = 0xcbf29ce484222325u;
@@ -37,7 +38,7 @@ uint64_t HashName(const std::string &name)
     return hash;
 }
 
-int explained = 0; // failures
+int explained = 0; // number of failures shrunk so far
 
 class Runner
 {
@@ -50,7 +51,8 @@ class Runner
     {
     }
 
-    // The same in each run, unless another is asked for.
+    // Returns the seed for a GRADED_RACE test, which is fixed unless an option
+    // overrides it.
     static uint64_t SeedOfRace()
     {
         return TheOptions().race         ? *TheOptions().race
@@ -66,7 +68,8 @@ class Runner
         verdict.test = name_;
         verdict.seed = seed_;
         try {
-            // The choices that a script has of this test are one case.
+            // If the fault script records choices for this test, they define
+            // its only case.
             const auto only = DrawnInScript(name_) != nullptr
                                   ? std::optional<uint64_t>{0}
                                   : TheOptions().only_case;
@@ -111,7 +114,7 @@ class Runner
         return Timed(std::move(verdict), start);
     }
 
-    // The choices of one case.
+    // Returns the choices for case `number`.
     Choices OfCase(uint64_t number) const
     {
         if (DrawnInScript(name_) != nullptr)
@@ -120,7 +123,7 @@ class Runner
                           number);
     }
 
-    // The cases that an explorer runs, from --first on.
+    // Returns the cases for an explorer to run, starting at --first.
     Cases CasesToExplore() const
     {
         const Options &options = TheOptions();
@@ -137,7 +140,7 @@ class Runner
     }
 
   private:
-    // The cases that this judge runs.
+    // Returns the cases to run in this process.
     Cases CasesHere() const
     {
         const uint64_t count = info_.cases == 0         ? 1
@@ -149,7 +152,7 @@ class Runner
         return Cases::Random(MixSeed(seed_, HashName(name_)), 0, count);
     }
 
-    // How many runs were made, if nothing was found.
+    // Returns the total number of runs in a search that found nothing.
     uint64_t Runs() const
     {
         const Options &options = TheOptions();
@@ -161,7 +164,7 @@ class Runner
                                         : here + uint64_t(info_.explored);
     }
 
-    // A hunt in which nothing was broken has found nothing.
+    // Adjusts the verdict of a search, which fails if no run violated the rule.
     void JudgeHunt(Verdict *verdict) const
     {
         verdict->hunt = true;
@@ -186,7 +189,9 @@ class Runner
         }
     }
 
-    // Says that a test does not follow the script, which otherwise would seem harmless.
+    // Returns a warning if the test ignored the fault script. Without the
+    // warning, a passing test would suggest that the script's faults are
+    // harmless.
     std::string RemarkOnScript(const Outcome &outcome) const
     {
         const auto script = TheNemesis();
@@ -208,8 +213,8 @@ class Runner
         return verdict;
     }
 
-    // The lines of a trace, without what may be an address: what nodes printed,
-    // and what they gave their timers.
+    // Splits a trace into lines, and removes the data that may contain
+    // addresses: the nodes' printed output and their timer arguments.
     static std::vector<std::string> Told(const std::string &trace)
     {
         std::istringstream in(trace);
@@ -227,8 +232,9 @@ class Runner
         return lines;
     }
 
-    // The same choices in other processes, in which addresses and the contents
-    // of fresh memory differ, must make the same run.
+    // Checks for nondeterminism by running case `i` twice, in processes that
+    // differ in their addresses and in the contents of uninitialised memory.
+    // The two traces must match.
     void RunTwice(uint64_t i, Verdict *verdict)
     {
         const unsigned fill = FillOfHosts();
@@ -268,7 +274,8 @@ class Runner
         SetText(report_.Text(i, 0, second), verdict);
     }
 
-    // Has an explorer run many cases. True: one of them failed, and failed again here.
+    // Runs many cases in an explorer. Returns true if one of them failed and
+    // the failure was reproduced in this process.
     bool Explored(Verdict *verdict)
     {
         const auto only = TheOptions().only_case;
@@ -292,8 +299,7 @@ class Runner
         return true;
     }
 
-    // Runs the body once: in the host that the last run left in good order, or
-    // in a fresh one.
+    // Runs the test body once, in either an idle host or a fresh host.
     Outcome Attempt(Choices choices, HostChoice host_choice)
     {
         const std::shared_ptr<Session> host = TakeHost(host_choice);
@@ -307,11 +313,12 @@ class Runner
             try {
                 body_(trial);
             } catch (const DuplicateState &) {
-                // the rest of the run is known
+                // Another run already covers the rest of this schedule.
             }
             trial.Finish();
         } catch (const Violation &violation) {
-            // The student's bytes may be in it.
+            // These strings may contain arbitrary bytes from the student's
+            // code.
             outcome.violation = violation;
             outcome.violation->expected = Printable(violation.expected);
             outcome.violation->seen = Printable(violation.seen);
@@ -326,7 +333,8 @@ class Runner
         outcome.faults = trial.TheFaults();
         outcome.refusal = trial.Refusal();
         outcome.drawn = trial.DrawnBeforeRun();
-        // A host in which a rule was broken may be in any state.
+        // After a violation, the host's state is unknown, so it cannot be
+        // reused.
         if (!outcome.violation)
             KeepHost(outcome.session);
         else
@@ -349,13 +357,13 @@ class Runner
             verdict->unimplemented = StubBehind(*violation.unimplemented);
     }
 
-    // Makes the failure small, sure and readable.
+    // Shrinks a failure, reproduces it in a fresh host, and builds its report.
     void Explain(uint64_t number, Outcome first, Verdict *verdict)
     {
         const ViolationKind kind = first.violation->kind;
         int simplified = simplified_;
 
-        // Until there is a better text.
+        // Set a minimal report now, in case one of the following steps throws.
         Classify(*first.violation, verdict);
         SetText(FailureReport::Brief(*first.violation), verdict);
         Outcome shown = std::move(first);
@@ -364,7 +372,8 @@ class Runner
         if (kind != ViolationKind::Hang && !info_.real)
             shown = Confirmed(number, std::move(shown), &simplified);
         tracing_ = true;
-        // Where a batch of calls got no answer, find out which call it was.
+        // If the host died during a batch of calls, rerun them one at a time to
+        // find the call that was responsible.
         if (shown.violation->kind != ViolationKind::Expectation &&
             !info_.real && !shown.session->Steps().empty() &&
             shown.session->Steps().back().answer.empty() &&
@@ -381,11 +390,12 @@ class Runner
             verdict->status = Status::Found;
     }
 
-    // The failure as it happens in a host that saw nothing else, made simpler where
-    // that can be done.
+    // Shrinks a failure if possible, and reproduces it in a fresh host. Returns
+    // the original failure, with a note, if it cannot be reproduced.
     Outcome Confirmed(uint64_t number, Outcome failure, int *simplified)
     {
-        // A script that says what its clients do is shown as it is.
+        // A case that is defined by a fault script is reported without
+        // shrinking.
         const bool shrinks = info_.cases > 0 && DrawnInScript(name_) == nullptr;
         const std::vector<uint64_t> choices =
             shrinks ? Simplest(failure, simplified) : failure.taken;
@@ -405,11 +415,14 @@ class Runner
         return failure;
     }
 
-    // The simplest choices found that fail in the same way.
+    // Returns the simplest choices found that fail in the same way as
+    // `failure`.
     std::vector<uint64_t> Simplest(const Outcome &failure, int *simplified)
     {
         const ViolationKind kind = failure.violation->kind;
-        // Each attempt that ends a host costs a new process, and some kinds a wait.
+        // Allow fewer attempts for expensive failures. Each attempt that kills
+        // a host needs a new process, and some kinds of failure also involve a
+        // wait.
         const int attempts = kind == ViolationKind::Expectation ? 400
                              : kind == ViolationKind::Sanitizer ||
                                      kind == ViolationKind::Crash ||
@@ -448,7 +461,7 @@ class Runner
     const FailureReport report_;
     bool stepwise_ = false, tracing_ = false;
     std::string trace_head_;
-    int simplified_ = 0; // times, when it was found
+    int simplified_ = 0; // shrinking steps already made by the explorer
 };
 
 } // namespace

@@ -1,4 +1,4 @@
-// runner.h: one graded test and its verdict.
+// runner.h: runs a single graded test and produces its verdict.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -12,8 +12,8 @@ Verdict Judged(const TrialInfo &info, TrialBody body);
 // Runs the test's cases in this process, which must be an explorer (explore.h).
 void RunAsExplorer(const TrialInfo &info, TrialBody body);
 
-// Records a verdict (verdict_printer.h). If the verdict cannot be written, kills
-// all child processes and exits with status 3.
+// Records a verdict (verdict_printer.h). If the verdict cannot be written,
+// kills all child processes and exits with status 3.
 void RecordOrExit(const Verdict &verdict, bool shown = true);
 
 } // namespace judge

@@ -16,7 +16,8 @@ namespace
 
 using Clock = std::chrono::steady_clock;
 
-// In a child process: every `step`th seed. Exits with 1 after the first that fails.
+// Runs every `step`th seed in a child process. Exits with status 1 at the first
+// failure.
 [[noreturn]] void RunSome(TrialBody body, uint64_t first, uint64_t end,
                           uint64_t step, int out)
 {

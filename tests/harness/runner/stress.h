@@ -1,4 +1,4 @@
-// stress.h: one world, run with many seeds (make stress-LAB).
+// stress.h: runs one simulated cluster with many seeds (make stress-LAB).
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -8,13 +8,15 @@
 namespace judge
 {
 
-// Runs `body`, a whole world, with --cases seeds (10,000) from --seed (1) on, on all cores.
-// Each run is a trial without a host, for nodes that live in this process. Prints the
-// progress, the first failure of each core with its seed, and the speed, in a line that
-// begins with `what`. Returns whether all runs passed.
+// Runs `body` on all cores with --cases seeds (default 10,000), starting at
+// --seed (default 1). The trials have no host, so the nodes must be linked into
+// this process.
+//
+// Prints the progress, the first failing seed on each core, and a summary line
+// that starts with `what`. Returns true if all runs passed.
 bool RunSeeds(const std::string &what, TrialBody body);
 
-// "rule; what was seen instead".
+// Formats a violation as "expected; seen".
 std::string TextOf(const Violation &violation);
 
 } // namespace judge

@@ -54,9 +54,9 @@ struct Planned {
 
 struct Worker {
     pid_t pid;
-    int verdicts; // a pipe
+    int verdicts; // read end of the worker's pipe
     std::string text = {};
-    std::optional<size_t> at = {}; // the test that it runs
+    std::optional<size_t> at = {}; // index of the test that is running
 };
 
 bool planning = false;
@@ -114,16 +114,19 @@ void Say(int to, const std::string &line)
         if (put > 0)
             sent += static_cast<size_t>(put);
         else if (errno != EINTR)
-            _exit(3); // the judge is gone
+            _exit(3); // the main process has exited
     }
 }
 
-// Which tests a worker has taken, in memory that all share.
+// A flag in shared memory that is set when a worker claims a test.
 using Taken = std::atomic<bool>;
 
-// Quick tests come first, in their order, since they find most mistakes. Slow ones follow
-// from the shortest on. One worker begins with the longest, so that none is left to the end.
-// The first `urgent` tests stay before all others.
+// Returns the order in which a worker tries to claim tests. The first `urgent`
+// tests precede all others. Fast tests come next, in their original order,
+// because they catch most bugs. Slow tests follow, shortest first.
+//
+// One worker uses `longest_first` to reverse the slow tests, so that the
+// longest test does not start last.
 std::vector<size_t> Order(bool longest_first, size_t urgent)
 {
     std::vector<size_t> order(plan.size());
@@ -177,8 +180,9 @@ Worker Start(Taken *taken, const std::vector<size_t> &order)
     return {pid, ends[0]};
 }
 
-// Prints verdicts in the order of tests, but those of the first `urgent` tests as they come.
-// The first failure does not wait for slow tests.
+// Prints verdicts in test order, with two exceptions. The first `urgent` tests
+// are printed as soon as they finish, and the first failure is printed without
+// waiting for slow tests.
 class Printer
 {
   public:
@@ -204,8 +208,9 @@ class Printer
         std::fflush(stdout);
     }
 
-    // How many failed as they did last time, and were not printed. The end says which
-    // functions are not written yet.
+    // Returns the number of failures that were not printed because they are
+    // unchanged since the last run. Tests that reached a stub are not counted,
+    // because the summary covers them.
     int Left() const
     {
         return left_;
@@ -257,7 +262,8 @@ class Printer
     std::map<size_t, Ended> ended_;
 };
 
-// Reads what a worker has said. False: it is over.
+// Reads and processes a worker's output. Returns false once the worker has
+// closed its pipe.
 bool Hear(Worker *worker, Printer *printer)
 {
     char buffer[65536];
@@ -281,7 +287,8 @@ bool Hear(Worker *worker, Printer *printer)
     return true;
 }
 
-// The exit status of a worker that is over, whose last test gets a verdict too.
+// Reaps a worker and returns its wait status. If the worker died during a test,
+// reports an infrastructure error for that test.
 int End(Worker *worker, Printer *printer)
 {
     int status = 0;
@@ -315,7 +322,7 @@ int RunInWorkers(size_t count)
     planning = true;
     int worst = RUN_ALL_TESTS();
     planning = false;
-    // The order of work, which lab.toml has.
+    // Sort the tests into the suggested order of work from lab.toml.
     std::stable_sort(
         plan.begin(), plan.end(), [](const Planned &a, const Planned &b) {
             return GradedAs(a.Name()).place < GradedAs(b.Name()).place;
@@ -324,7 +331,7 @@ int RunInWorkers(size_t count)
         std::stable_partition(plan.begin(), plan.end(), [](const Planned &p) {
             return LastRun::Failed(p.Name());
         });
-    // It makes no difference where there are no others.
+    // If every test failed last time, none of them needs priority.
     const size_t urgent =
         others == plan.end() ? 0 : static_cast<size_t>(others - plan.begin());
     void *shared =
@@ -332,10 +339,11 @@ int RunInWorkers(size_t count)
              MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED)
         Infra("no memory can be had");
-    Taken *taken = static_cast<Taken *>(shared); // all false, as memory is new
+    // zero-filled, so all flags are false
+    Taken *taken = static_cast<Taken *>(shared);
     Printer printer(urgent);
     std::vector<Worker> workers;
-    size_t restarts = plan.size(); // each of them takes a test
+    size_t restarts = plan.size(); // a worker crash uses up one test
 
     std::fflush(stdout);
     for (size_t i = 0; i < std::min(count, plan.size()); i++)

@@ -1,9 +1,12 @@
-// workers.h: tests shared out to processes, one for each core.
+// workers.h: distributes tests across worker processes, one per core.
 //
-// GoogleTest only says which tests are to run. Then each worker takes the next one that
-// none has taken, and its verdict comes to the judge, which prints them in order. Tests
-// that failed last time run first, and their verdicts are printed at once. Tests that were
-// slow last time run last, and the first failure is printed without waiting for them.
+// GoogleTest is used only to select the tests. Each worker repeatedly claims
+// the next unclaimed test and sends its verdict to the main process, which
+// prints the verdicts in order.
+//
+// Tests that failed last time run first, and their verdicts are printed
+// immediately. Tests that were slow last time run last, and the first failure
+// is printed without waiting for them.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -11,10 +14,13 @@
 namespace judge
 {
 
-// Whether GoogleTest is only asked which tests there are: then `body` is kept for later.
+// If RunInWorkers is currently collecting tests, queues this test and returns
+// true. The caller must then not run the test.
 bool IsPlanned(const TrialInfo &info, TrialBody body);
 
-// In place of RUN_ALL_TESTS, whose result it returns: all tests in so many processes.
+// Replaces RUN_ALL_TESTS, running the tests in `count` worker processes.
+// Returns nonzero if a worker failed, or if GoogleTest reported a failure
+// outside a graded test.
 int RunInWorkers(size_t count);
 
 } // namespace judge

@@ -1,4 +1,5 @@
-// choices_test.cc: a failing case must come back the same, and come out small.
+// choices_test.cc: tests that cases can be replayed exactly and shrunk to a
+// minimum.
 #include "harness/cases/choices.h"
 #include "harness/cases/shrink.h"
 
@@ -45,7 +46,8 @@ TEST(Choices, FollowTheRecordAndAreZeroBeyondIt)
     Choices choices(List{4, 9, 2});
 
     EXPECT_EQ(choices.Choose(10), 4u);
-    EXPECT_EQ(choices.Choose(5), 4u); // 9 does not fit below 5: 9 mod 5
+    // 9 is out of range, so it is reduced mod 5
+    EXPECT_EQ(choices.Choose(5), 4u);
     EXPECT_EQ(choices.Choose(10), 2u);
     EXPECT_EQ(choices.Choose(10), 0u);
     EXPECT_EQ(choices.Choose(UINT64_MAX), 0u);
@@ -103,7 +105,7 @@ uint64_t Times(const List &list, uint64_t value)
     return static_cast<uint64_t>(std::count(list.begin(), list.end(), value));
 }
 
-// Of the first place where x stands, whether y stands somewhere behind it.
+// Returns true if y appears after the first occurrence of x.
 bool Before(const List &list, uint64_t x, uint64_t y)
 {
     const auto first = std::find(list.begin(), list.end(), x);
@@ -136,7 +138,8 @@ TEST(Shrink, FindsTheSmallestSumOverAThreshold)
     }
 }
 
-// Where no number suffices alone, nothing may be left that can be taken away.
+// If no single value causes the failure, the result must still be minimal:
+// removing any element makes it pass.
 TEST(Shrink, LeavesNothingThatCanBeTakenAway)
 {
     for (uint64_t seed = 0; seed < 20; seed++) {
@@ -178,7 +181,7 @@ TEST(Shrink, FindsAnOrderedPair)
 
 TEST(Shrink, FindsTheShortestLength)
 {
-    // Zeros at the end are no choices, so one number that is none must stay.
+    // Trailing zeros are dropped, so the last element must stay nonzero.
     const auto fails = [](const List &list) { return list.size() >= 5; };
 
     EXPECT_EQ(Shrunken(Draw(Choices(5), 60, 9), fails).list,
@@ -194,7 +197,7 @@ TEST(Shrink, FindsTheEmptyListWhereAllFail)
     EXPECT_GE(shrunk.steps, 1);
 }
 
-// A number of 64 bits must not be brought down by ones: the attempts run out.
+// Decrementing a 64-bit number one at a time would exhaust the attempts.
 TEST(Shrink, ComesDownFromLargeNumbersInFewAttempts)
 {
     for (const uint64_t least :
@@ -251,19 +254,21 @@ TEST(Shrink, IsDetermined)
     EXPECT_EQ(one.steps, two.steps);
 }
 
-// The judge writes into the candidate what the body really used.
+// The judge replaces the candidate with the choices that the test body
+// consumed.
 TEST(Shrink, TakesWhatTheBodyUsedOfACandidate)
 {
     int steps = 0;
     const List found = Shrink({9, 9, 9, 9, 9, 9}, 1000, &steps, [](List &list) {
-        list.resize(2); // the body asks twice
+        list.resize(2); // the body makes two choices
         return list[0] >= 4;
     });
 
     EXPECT_EQ(found, List{4});
 }
 
-// A body that asks for more than it was given must not make the case grow.
+// A body that consumes more choices than it was given must not make the case
+// longer.
 TEST(Shrink, NeverGrows)
 {
     int steps = 0;

@@ -1,4 +1,5 @@
-// cpu_affinity_test.cc: judges that run at once stay on cores of their own.
+// cpu_affinity_test.cc: tests that concurrent judges are pinned to different
+// cores.
 #include "harness/runner/cpu_affinity.h"
 
 #include <csignal>
@@ -12,13 +13,14 @@
 namespace
 {
 
-// A process that stays on a core, and lives until it is told to end.
+// A child process that has called StayOnOneCore and runs until it is killed.
 struct Staying {
     pid_t pid;
     cpu_set_t cores;
 };
 
-// Names that no judge takes that runs beside.
+// Uses a unique socket name, to avoid conflicts with judges that are running at
+// the same time.
 Staying Stay()
 {
     static const std::string name = "test-" + std::to_string(getpid());
@@ -63,11 +65,11 @@ TEST(OneCore, IsAnotherForEachThatStays)
         EXPECT_EQ(0, CPU_COUNT(&both));
         CPU_OR(&taken, &taken, &each.back().cores);
     }
-    // A judge that finds no free core may run on all.
+    // A judge that finds no free core may run on any core.
     const Staying late = Stay();
     EXPECT_TRUE(CPU_EQUAL(&all, &late.cores));
     End(late);
-    // A core is free again when the judge on it has ended.
+    // A core becomes free again when the judge that claimed it exits.
     End(each.back());
     const Staying next = Stay();
     EXPECT_TRUE(CPU_EQUAL(&each.back().cores, &next.cores));

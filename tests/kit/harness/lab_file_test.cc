@@ -1,5 +1,5 @@
-// lab_file_test.cc: points live in lab.toml alone, so a slip there must be
-// named, not graded with.
+// lab_file_test.cc: tests the lab.toml parser. Points are defined only in that
+// file, so any mistake in it must be reported before grading starts.
 #include "harness/base/lab_file.h"
 
 #include <cstdio>
@@ -33,7 +33,8 @@ class LabFileTest : public testing::Test
         return LoadLab(path_);
     }
 
-    // The sentence that refuses the text; it must name the file.
+    // Returns the error message for an invalid file, and checks that the
+    // message names the file.
     std::string Refusal(const std::string &text)
     {
         try {

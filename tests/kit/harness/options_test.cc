@@ -1,5 +1,6 @@
-// options_test.cc: a wrong flag ends the judge with one sentence, status 3.
-// Options are kept for the whole process, so each test reads them in a child.
+// options_test.cc: tests the judge's option parser, which exits with status 3
+// on an invalid option. The options are global, so each test parses them in a
+// child process.
 #include "harness/base/options.h"
 
 #include <cstdlib>
@@ -11,7 +12,8 @@ namespace judge
 namespace
 {
 
-// Parses, and exits with 0 if `holds` says so, with 1 if not.
+// Parses the arguments, then exits with status 0 if `check` returns true and
+// with status 1 otherwise.
 void ParseAndExit(std::vector<std::string> words,
                   const std::function<bool(int, char **)> &holds)
 {

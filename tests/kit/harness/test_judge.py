@@ -1,4 +1,4 @@
-"""The judge itself: what it passes on, what it leaves behind, how it fails."""
+"""Tests the judge's error handling, process cleanup and result output."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ MISDEEDS = {
 
 @pytest.fixture(scope="session")
 def starter(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A host whose functions are all but one as the starter's."""
+    """A host built from the starter file, with only one function modified."""
     folder = tmp_path_factory.mktemp("starter")
     built = bad_ring.compile_host(folder, bad_ring.source(MISDEEDS), rules=False)
     assert built.returncode == 0, built.stderr
@@ -39,12 +39,12 @@ def starter(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> Path
 
 @pytest.fixture
 def looping(starter: Path, tmp_path: Path) -> Path:
-    """A host whose ring_leave does not return."""
+    """A host whose ring_leave never returns."""
     return bad_ring.committing(starter.read_bytes(), 1, tmp_path / "looping-host")
 
 
 def check_infra(run: bad_ring.Run, *words: str) -> None:
-    """Our own fault: it must never count against a student."""
+    """Checks for an infrastructure error, which must never count against a student."""
     assert run.status not in (0, 1)
     assert run.result["verdict"] == "infra-error"
     assert run.kind == "infra"
@@ -53,7 +53,7 @@ def check_infra(run: bad_ring.Run, *words: str) -> None:
 
 
 def check_refusal(run: bad_ring.Run, *words: str) -> None:
-    """Nothing was judged, for one reason, said in one line."""
+    """Checks that the judge exited with status 3 and a one-line error message."""
     assert run.status == 3
     assert run.stderr.startswith("judge: ")
     assert run.stderr.count("\n") == 1
@@ -61,7 +61,7 @@ def check_refusal(run: bad_ring.Run, *words: str) -> None:
         assert word in run.stderr
 
 
-# ---- The judge cannot work ----
+# ---- Infrastructure errors ----
 
 
 def test_a_missing_host_is_our_fault(judge_built: None, results: Path) -> None:
@@ -185,7 +185,7 @@ def test_the_end_tells_of_the_parts_that_were_asked_for(
     assert end[3] == "Next: ring_join_at in ring.c; 1 test waits for it"
 
 
-# ---- What to do next ----
+# ---- The todo list and the "Next:" line ----
 
 JOIN = "RingJoin.RefusesBadWeightsAndMembers"
 MEMBERS = "RingMembers.AreListedInAscendingOrder"
@@ -194,13 +194,13 @@ DECODE = "Table.DecodesToTheRingThatWasEncoded"
 
 
 def todos(run: bad_ring.Run) -> dict[str, int]:
-    """How many tests wait for each function, in the order in which they are listed."""
+    """Returns the number of tests that depend on each stub, in the order listed."""
     line = r"(?m)^  todo  (\w+) \(ring\.c\): (?:(\d+) tests|\w+\.\w+)$"
     return {name: int(count or 1) for name, count in re.findall(line, run.stdout)}
 
 
 def in_order(path: Path, *tests: str) -> Path:
-    """lab.toml with these tests before the others."""
+    """Writes a copy of lab.toml in which `tests` come before all other tests."""
     head, *entries = LAB.read_text().split("[[test]]\n")
     entries.sort(key=lambda entry: [f'"{test}"' not in entry for test in tests])
     path.write_text("[[test]]\n".join([head, *entries]))
@@ -230,7 +230,7 @@ def test_a_result_names_the_unimplemented_function(
 def test_the_next_function_is_the_first_in_the_order_of_work(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
-    """That of the parts, wherever their tests stand in the file."""
+    """The order of the parts takes precedence over the order of the tests."""
     lab = in_order(tmp_path / "lab.toml", DECODE)
     head, a, b, *rest = lab.read_text().split("[[part]]\n")
     ends = []
@@ -246,7 +246,8 @@ def test_the_next_function_is_the_first_in_the_order_of_work(
 def test_a_helper_that_is_not_written_comes_before_what_calls_it(
     judge_built: None, tmp_path: Path, results: Path
 ) -> None:
-    text = bad_ring.source(MISDEEDS) + f"// {'x' * 200_000}\n"  # reading it is no risk
+    # The very long line must not break the scan for stubs.
+    text = bad_ring.source(MISDEEDS) + f"// {'x' * 200_000}\n"
     head, ring_join, rest = text.partition("int ring_join(")
     rest = rest.replace("return DYN_ETODO;", "return change(node);", 1)
     change = """static int change(node_id node)
@@ -294,7 +295,7 @@ def test_the_host_is_asked_for(judge_built: None, results: Path) -> None:
     check_refusal(bad_ring.judge("", results=results), "--host")
 
 
-# ---- What a host is given ----
+# ---- The environment of a host ----
 
 LOOK = """
 import json, os, stat, sys
@@ -316,7 +317,7 @@ os.execv(sys.argv[2], sys.argv[2:])
 def test_a_nursery_inherits_four_descriptors(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
-    """Whatever the judge itself was given or has opened."""
+    """No other descriptor leaks, whether the judge inherited it or opened it."""
     seen = tmp_path / "seen.json"
     words = [PYTHON, "-I", "-c", LOOK, str(seen)]
     extra = os.open("/etc/passwd", os.O_RDONLY)
@@ -352,7 +353,7 @@ def test_the_sanitizers_do_not_listen_to_our_environment(
     assert list(log.iterdir()) == []
 
 
-# ---- What stays behind ----
+# ---- Process cleanup ----
 
 
 def test_a_grandchild_that_holds_the_pipes_keeps_nobody(
@@ -379,7 +380,7 @@ def test_a_grandchild_that_holds_the_pipes_keeps_nobody(
 def test_a_host_that_dies_beside_a_grandchild_is_told_at_once(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
-    """The channel, too, is held open by what the sandbox left running."""
+    """The sandbox's background process also keeps the channel open."""
     script = tmp_path / "wrap.sh"
     script.write_text(
         f'#!/bin/sh\nsleep 300 &\necho $! >>"{tmp_path}/pids"\n' "kill -SEGV $$\n"
@@ -401,12 +402,12 @@ def test_no_process_is_left(starter: Path, results: Path) -> None:
 
 
 def test_ended_hosts_do_not_pile_up(starter: Path, tmp_path: Path) -> None:
-    """A failure costs a host or two; none may stay as a zombie."""
+    """Each failure kills one or two hosts, and none may remain as a zombie."""
     command = [str(JUDGE), f"--host={starter}", f"--lab={LAB}", "--quiet"]
     command += ["--gtest_filter=-Real*"]  # test_graded_clusters.py covers their nodes
     with subprocess.Popen(command + [f"--steps={tmp_path}/failures"]) as judge:
         most = peak_children(judge)
-    # Two hosts where a test has two processes, and a symbolizer.
+    # A test uses at most two hosts, and the symbolizer is another child.
     assert 1 <= most <= 4
 
 
@@ -424,8 +425,8 @@ except ChildProcessError:
 
 
 def test_orphans_of_sandboxes_are_reaped(starter: Path, tmp_path: Path) -> None:
-    """A sandbox that is killed leaves a process to init, and in a container
-    init may not reap: zombies would fill the table of processes."""
+    """A killed sandbox leaves an orphan behind. In a container, init may never reap
+    orphans, so zombies would fill the process table."""
     command = [PYTHON, "-c", INIT, str(JUDGE), f"--host={starter}", f"--lab={LAB}"]
     for word in ("sh", "-c", 'sleep 0.02 & exec "$@"', "sh"):
         command.append(f"--wrap={word}")
@@ -460,7 +461,7 @@ def test_a_host_does_not_outlive_its_judge(
 def test_results_are_appended_as_each_test_ends(
     looping: Path, tmp_path: Path, results: Path
 ) -> None:
-    """So that a judge that is killed has told all that it knew."""
+    """If the judge is killed, the results of finished tests must not be lost."""
     lab = bad_ring.copy_lab(tmp_path / "lab.toml", hang_s=20)
     results.write_text('{"earlier": 1}\n')
     command = [str(JUDGE), f"--host={looping}", f"--lab={lab}", "--quiet"]
@@ -491,7 +492,7 @@ def test_the_same_seed_gives_the_same_message(starter: Path, results: Path) -> N
 
 
 def test_every_failure_is_repeated_by_its_command(starter: Path, results: Path) -> None:
-    """What 'Again' prints brings back exactly what it stands under."""
+    """The command on the "Again" line reproduces exactly the same report."""
     run = bad_ring.judge(starter, "RingPosition.*", results=results, seed=None)
     words = dict(
         word.split("=") for word in run.message.split("Again")[1].split() if "=" in word
@@ -512,7 +513,7 @@ def test_every_failure_is_repeated_by_its_command(starter: Path, results: Path) 
 def test_one_memory_error_is_told_once(
     starter: Path, results: Path, tmp_path: Path
 ) -> None:
-    """Where several tests stop at one line, the others name the first."""
+    """If several tests fail at the same line, the later ones refer to the first."""
     host = bad_ring.committing(starter.read_bytes(), 2, tmp_path / "host")
     run = bad_ring.judge(host, "*", results=results)
     told = [str(r["test"]) for r in run.results if "after-free" in str(r["message"])]
@@ -526,7 +527,7 @@ def test_a_drawn_seed_is_printed(starter: Path, results: Path) -> None:
     assert f"seed {run.result['seed']}" in run.stdout
 
 
-# ---- The kit's rules, told while building ----
+# ---- Coding rules that are enforced at build time ----
 
 BROKEN_RULES = r"""
 int members_everywhere;

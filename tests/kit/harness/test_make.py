@@ -1,4 +1,4 @@
-"""What `make` builds anew when a student's file has changed."""
+"""Tests what `make` rebuilds after a student's file changes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.kit.harness.bad_ring import ROOT
 
 
 def test_a_file_that_is_copied_back_is_built(judge_built: None, tmp_path: Path) -> None:
-    """`mv ring.keep ring.c` brings a file that is older than the host."""
+    """`mv ring.keep ring.c` restores a file that is older than the host."""
     host = ROOT / "build/hosts" / str(tmp_path).replace("/", "_") / "lab1/host"
     file = tmp_path / "ring.c"
     starter = (ROOT / "starter" / "ring.c").read_text()
@@ -40,7 +40,7 @@ def test_a_file_that_is_copied_back_is_built(judge_built: None, tmp_path: Path) 
 def test_no_lab_takes_the_object_of_another_file(
     judge_built: None, tmp_path: Path
 ) -> None:
-    """Lab 2 is built with the reference's ring.c before the folder has its own."""
+    """Lab 2 is first built with the reference ring.c, before the student adds one."""
     hosts = ROOT / "build/hosts" / str(tmp_path).replace("/", "_")
 
     def ring_of(lab: str) -> bytes:

@@ -1,4 +1,4 @@
-"""The runner of `make test` reports skipped tests and leaves no processes behind."""
+"""Tests that tests/prove.py reports skipped tests and leaves no processes behind."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ import pytest
 
 from tests.kit.harness.bad_ring import ROOT, processes_of
 
-# A step that waits for a process of its own, which says when it is there.
+# Runs a step that waits for its own child process. The child signals through a FIFO
+# that it has started.
 PROGRAM = """
 import sys
 from pathlib import Path
@@ -40,7 +41,7 @@ def test_a_signal_ends_every_step(number: signal.Signals, tmp_path: Path) -> Non
         assert said == f"Ended by {number.name}\n"
         assert proving.returncode == 128 + number
         hang = time.monotonic() + 60
-        while processes_of(str(tmp_path)):  # the last moments of what was killed
+        while processes_of(str(tmp_path)):  # killed processes take a moment to exit
             assert time.monotonic() < hang
             time.sleep(0.01)
     finally:
@@ -76,7 +77,7 @@ TEST(Sample, Skips) { GTEST_SKIP() << "needs a feature"; }
 
 
 def report_of(step: str, logs: Path) -> list[str]:
-    """The output of a run of one step, without the step's own line."""
+    """Runs a single step and returns the output, without the step's status line."""
     output = subprocess.check_output(
         ["/usr/bin/python3", "-B", "-c", REPORTER.format(step=step), str(logs)],
         cwd=ROOT,

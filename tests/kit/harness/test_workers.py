@@ -1,4 +1,4 @@
-"""A judge that shares its tests out to several processes."""
+"""Tests a judge that distributes its tests across several worker processes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ MISDEEDS = {
         continue;""",
 }
 WRITTEN = "RingLeave.*:LoadEfficiency.*"
-# It comes after these in the order of work, and fails.
+# This test fails, and follows the tests above in the suggested order of work.
 IMBALANCE = "LoadImbalance.IsTheFractionOfNodesOffTheMean"
 
 
@@ -47,7 +47,7 @@ def run(program: bytes, tmp_path: Path, results: Path):
 
 
 def lines(run: bad_ring.Run) -> list[str]:
-    """The tests that were printed, with their marks."""
+    """Returns the status and name of each test that was printed."""
     found = re.findall(r"(?m)^  (ok|FAIL|todo) .* (\w+\.\w+)", run.stdout)
     return [f"{mark} {test}" for mark, test in found]
 
@@ -65,7 +65,7 @@ def test_several_processes_say_what_one_says(run) -> None:
 
 
 def test_they_run_in_the_order_of_work(run) -> None:
-    """That of lab.toml, where a part's tests of bad input come last."""
+    """The order comes from lab.toml, which lists each part's bad-input tests last."""
     order = re.findall(r'(?m)^name = "(.*)"$', bad_ring.LAB.read_text())
     tests = [str(result["test"]) for result in run("none", "*", "--jobs=2").results]
     assert tests == [name for name in order if name in tests] and len(tests) > 30
@@ -83,7 +83,7 @@ def test_what_failed_runs_first_next_time(run, jobs: str) -> None:
 
 
 def write_last_run(folder: Path, how: str) -> None:
-    """Two slow tests, and a quick one after them."""
+    """Writes a last-run file with two slow tests followed by a fast one."""
     (folder / "failures").mkdir()
     times = {LEAVE: 5000, EFFICIENCY: 5000, IMBALANCE: 1}
     text = "".join(f"{test} {how} {ms}\n" for test, ms in times.items())
@@ -94,7 +94,7 @@ def write_last_run(folder: Path, how: str) -> None:
 def test_the_first_failure_waits_for_no_slow_test(
     last_time: str, program: bytes, tmp_path: Path
 ) -> None:
-    """The two slow tests hang, and would occupy both workers."""
+    """The two slow tests hang, and would occupy both workers if they ran first."""
     write_last_run(tmp_path, last_time)
     host = bad_ring.committing(program, 3, tmp_path / "host")
     command = [str(JUDGE), f"--host={host}", f"--lab={bad_ring.LAB}", "--jobs=2"]
@@ -140,7 +140,8 @@ def test_the_tests_of_a_dead_worker_are_not_lost(
     command += [f"--steps={tmp_path}/failures", "--jobs=2", "--seed=1"]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL) as judge:
         workers: list[int] = []
-        while len(workers) < 2 or not all(map(children, workers)):  # hosts
+        # until both have started a host
+        while len(workers) < 2 or not all(map(children, workers)):
             time.sleep(0.01)
             workers = children(judge.pid)
         for worker in workers:
