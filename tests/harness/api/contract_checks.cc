@@ -21,63 +21,65 @@ void ExpectUntouched(Trial &t, int code, bool untouched,
                      const std::string &function)
 {
     if (code == DYN_OK)
-        t.Expect(!untouched, "a call that succeeds stores its result",
-                 function + " returned DYN_OK but has not set its result");
+        t.Expect(!untouched, "a successful call sets its output argument",
+                 function +
+                     " returned DYN_OK but did not set its output argument");
     else
-        t.Expect(untouched, "a call that fails writes nothing to its results",
+        t.Expect(untouched,
+                 "a failed call does not modify its output arguments",
                  function + " returned " + CodeText(code) +
-                     " but had written to them");
+                     " but modified its output arguments");
 }
 
 void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
                          const std::string &function)
 {
     t.Expect(untouched == (code == DYN_OK ? 0 : 2),
-             function + " stores its results if it succeeds, and only then",
-             CodeText(code) + (code != DYN_OK ? ", and it has written to them"
-                                              : ", and one is not stored"));
+             function + " sets its output arguments if and only if it succeeds",
+             CodeText(code) + (code != DYN_OK
+                                   ? ", but an output argument was modified"
+                                   : ", but an output argument was not set"));
 }
 
-int OneThing(Trial &t, const nlohmann::json &answer,
-             const std::string &function, const std::string &result,
-             bool *only_results)
+int OneThing(Trial &t, const nlohmann::json &reply, const std::string &function,
+             const std::string &result, bool *only_results)
 {
-    const int code = AnswerCode(answer, 0);
-    const bool made = AnswerBool(answer, 1);
+    const int code = AnswerCode(reply, 0);
+    const bool created = AnswerBool(reply, 1);
 
     if (only_results != nullptr)
-        *only_results = AnswerBool(answer, 2);
+        *only_results = AnswerBool(reply, 2);
     t.Host().Answered(CodeText(code));
-    t.Expect(
-        made == (code == DYN_OK),
-        result + " is set when " + function + " returns DYN_OK, and only then",
-        CodeText(code) + ", " + result + (made ? " is set" : " is not set"));
+    t.Expect(created == (code == DYN_OK),
+             result + " is set if and only if " + function + " returns DYN_OK",
+             CodeText(code) + ", but " + result +
+                 (created ? " was set" : " was not set"));
     return code;
 }
 
-int OneNumber(Trial &t, const json &answer, const std::string &function,
+int OneNumber(Trial &t, const json &reply, const std::string &function,
               uint64_t *number, const Unit &unit)
 {
-    const int code = AnswerCode(answer, 0);
+    const int code = AnswerCode(reply, 0);
 
-    *number = AnswerUint(answer, 1);
+    *number = AnswerUint(reply, 1);
     t.Host().Answered(code == DYN_OK
                           ? unit.before + std::to_string(*number) + unit.after
                           : CodeText(code));
-    ExpectUntouched(t, code, AnswerBool(answer, 2), function);
+    ExpectUntouched(t, code, AnswerBool(reply, 2), function);
     return code;
 }
 
-std::optional<uint64_t> OneNumberIfAny(Trial &t, const json &answer,
+std::optional<uint64_t> OneNumberIfAny(Trial &t, const json &reply,
                                        const std::string &function,
                                        const Unit &unit)
 {
     uint64_t number;
-    const int code = OneNumber(t, answer, function, &number, unit);
+    const int code = OneNumber(t, reply, function, &number, unit);
 
     if (code == DYN_OK)
         return number;
-    t.ExpectCode(DYN_ENOENT, code, function + ", if it does not succeed");
+    t.ExpectCode(DYN_ENOENT, code, function + " either succeeds or");
     return std::nullopt;
 }
 
@@ -90,9 +92,9 @@ void ExpectBytes(Trial &t, const std::string &seen, const std::string &expected,
                         seen.begin();
 
     t.Expect(seen == expected, what + ": " + ShowBytes(expected),
-             ShowBytes(seen) + "\nThe first byte that differs is number " +
-                 std::to_string(same) + ", from 0: expected from there " +
-                 ShowBytes(expected.substr(same, 8)) + ", seen " +
+             ShowBytes(seen) + "\nFirst difference at offset " +
+                 std::to_string(same) + ": expected " +
+                 ShowBytes(expected.substr(same, 8)) + ", got " +
                  ShowBytes(seen.substr(same, 8)));
 }
 
@@ -103,15 +105,14 @@ void ExpectDamageRefused(Trial &t, const std::string &bytes,
     std::vector<Damage> cases = damaged;
 
     for (size_t size = 0; size < bytes.size(); size++)
-        cases.push_back({"of which only the first " + std::to_string(size) +
-                             " of " + std::to_string(bytes.size()) +
-                             " are there",
+        cases.push_back({"truncated to " + std::to_string(size) + " of " +
+                             std::to_string(bytes.size()) + " bytes",
                          bytes.substr(0, size)});
     cases.push_back(
-        {"that another byte follows", bytes + std::string(1, '\0')});
-    cases.push_back({"that are there twice", bytes + bytes});
+        {"with one extra byte at the end", bytes + std::string(1, '\0')});
+    cases.push_back({"that contains the encoding twice", bytes + bytes});
     for (const auto &[what, bad] : cases)
-        t.ExpectCode(DYN_ECORRUPT, decode(t, bad), "decoding bytes " + what);
+        t.ExpectCode(DYN_ECORRUPT, decode(t, bad), "decoding input " + what);
 }
 
 std::string Altered(Trial &t, std::string bytes, size_t head, size_t each)
@@ -152,23 +153,24 @@ void FailEach(Trial &t, const std::string &what,
               const std::function<int()> &call,
               const std::function<void()> &unchanged)
 {
-    constexpr uint64_t kMost = 5000;
+    constexpr uint64_t kMaxAllocations = 5000;
 
     // Try each of the first 256 allocations, then skip more and more of them,
     // because each attempt may use up one of the host's object slots.
-    for (uint64_t nth = 1; nth <= kMost; nth += 1 + nth / 256) {
+    for (uint64_t nth = 1; nth <= kMaxAllocations; nth += 1 + nth / 256) {
         t.FailAllocation(nth);
         const int code = call();
         t.FailAllocation(0);
         if (code == DYN_OK)
             return;
         t.ExpectCode(DYN_ENOMEM, code,
-                     what + ", whose allocation number " + std::to_string(nth) +
-                         " fails");
+                     what + ", when allocation number " + std::to_string(nth) +
+                         " fails,");
         unchanged();
     }
-    t.Fail(what + " succeeds when it gets memory",
-           "it has asked for memory " + std::to_string(kMost) + " times");
+    t.Fail(what + " succeeds if enough memory is available",
+           "it made more than " + std::to_string(kMaxAllocations) +
+               " allocations");
 }
 
 void FailEachOfQuestion(Trial &t, const std::string &what,
@@ -179,11 +181,11 @@ void FailEachOfQuestion(Trial &t, const std::string &what,
     FailEach(t, what, call, unchanged);
     const std::string seen = result();
     t.ExpectCode(DYN_OK, call(), what);
-    const std::string due = result();
-    t.Expect(seen == due,
-             "DYN_ENOMEM, or what " + what +
-                 " gives with enough memory: " + due,
-             "DYN_OK, and " + seen);
+    const std::string expected = result();
+    t.Expect(seen == expected,
+             "DYN_ENOMEM, or the result that " + what +
+                 " produces with enough memory: " + expected,
+             "DYN_OK with a different result: " + seen);
 }
 
 } // namespace judge

@@ -29,21 +29,23 @@ void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
 // Parses the host's reply [code, created, only_results] for a function that
 // creates an object, and returns the code. `result` names the output argument,
 // such as "*ring".
-int OneThing(Trial &t, const nlohmann::json &answer,
-             const std::string &function, const std::string &result,
-             bool *only_results);
+int OneThing(Trial &t, const nlohmann::json &reply, const std::string &function,
+             const std::string &result, bool *only_results);
 
-// The text to print before and after a number, such as {"node ", ""} or {"", "
-// us"}.
+// The text to print before and after a number, such as {"node ", ""}.
 struct Unit {
     std::string before, after;
 };
-int OneNumber(Trial &t, const nlohmann::json &answer,
+
+// Parses the host's reply [code, number, untouched] for a function with one
+// numeric result, records the result with its `unit`, and returns the code.
+// *number is 0 if the function did not set its result.
+int OneNumber(Trial &t, const nlohmann::json &reply,
               const std::string &function, uint64_t *number,
               const Unit &unit = {});
 // Like OneNumber, for a function whose result may not exist. Returns nullopt
 // for DYN_ENOENT. Any other error fails the test.
-std::optional<uint64_t> OneNumberIfAny(Trial &t, const nlohmann::json &answer,
+std::optional<uint64_t> OneNumberIfAny(Trial &t, const nlohmann::json &reply,
                                        const std::string &function,
                                        const Unit &unit = {});
 

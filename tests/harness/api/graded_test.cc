@@ -31,8 +31,8 @@ void Trial::OtherHost(unsigned fill)
 {
     first_session_ = session_;
     session_ = SecondHost(fill);
-    session_->Remark("(in another process, with other addresses and other "
-                     "bytes in new memory)");
+    session_->Remark("(in a second process, with different addresses and "
+                     "different bytes in uninitialised memory)");
 }
 
 void Trial::FirstHost()
@@ -45,7 +45,7 @@ void Trial::FailAllocation(uint64_t nth)
 {
     if (nth > 0)
         session_->Remark("(from now on, allocation number " +
-                         std::to_string(nth) + " gets no memory)");
+                         std::to_string(nth) + " will fail)");
     session_->Quiet("heap_fail_at", json::array({nth}));
 }
 
@@ -72,7 +72,7 @@ void Trial::ExpectCode(int expected, int seen, const std::string &of)
     if (seen == DYN_ETODO && expected != DYN_ETODO)
         SawUnimplemented(
             {session_ != nullptr ? session_->LastUnimplemented() : ""});
-    Expect(seen == expected, of + " gives " + CodeName(expected),
+    Expect(seen == expected, of + " returns " + CodeName(expected),
            CodeName(seen));
 }
 
@@ -91,8 +91,9 @@ void Trial::CheckHeap()
             {refused.at(0).get<uint64_t>(), refused.at(1).get<uint64_t>()});
     } catch (const json::exception &) {
         throw Violation{ViolationKind::Channel, "",
-                        "the answer on the host's channel is not an answer. "
-                        "Only the host writes to descriptor 3.\n"};
+                        "the host sent a malformed reply. Your code must not "
+                        "write to file descriptor 4, which is reserved for "
+                        "the host.\n"};
     }
 }
 
@@ -100,32 +101,36 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
                const HeapBlock &refused)
 {
     if (refused.size != 0) {
-        const auto places = Symbolize({Hex(refused.site)});
+        const auto locations = Symbolize({Hex(refused.site)});
 
-        throw Violation{
-            ViolationKind::Memory, "",
-            "the code asked for " + std::to_string(refused.size) +
-                " bytes more than it may hold (" +
-                std::to_string(TheLab().limits.heap_mb) + " MB in all)" +
-                (places.empty() || places[0].empty() ? ""
-                                                     : ", in " + places[0]) +
-                "\n"};
+        throw Violation{ViolationKind::Memory, "",
+                        "your code requested another " +
+                            std::to_string(refused.size) +
+                            " bytes, which exceeds the memory limit of " +
+                            std::to_string(TheLab().limits.heap_mb) + " MB" +
+                            (locations.empty() || locations[0].empty()
+                                 ? ""
+                                 : ", in " + locations[0]) +
+                            "\n"};
     }
     if (held == 0)
         return;
-    std::string seen = "when all was closed, " + std::to_string(held) +
-                       " allocated block(s) had not been freed" +
-                       (held > 8 ? "; the first 8 of them" : "") + ":\n";
+    std::string seen = std::to_string(held) +
+                       (held == 1 ? " allocated block" : " allocated blocks") +
+                       " had not been freed after everything was closed" +
+                       (held > 8 ? " (showing the first 8)" : "") + ":\n";
     std::vector<std::string> sites;
     for (const HeapBlock &block : blocks)
         sites.push_back(Hex(block.site));
-    const auto places = Symbolize(sites);
+    const auto locations = Symbolize(sites);
     std::map<std::string, int> lines; // counts identical lines
     for (size_t i = 0; i < blocks.size() && i < 8; i++)
         lines[std::to_string(blocks[i].size) + " bytes, allocated in " +
-              (i < places.size() && !places[i].empty() ? places[i] : "?")]++;
-    for (const auto &[line, times] : lines)
-        seen += "  " + (times > 1 ? std::to_string(times) + " times " : "") +
+              (i < locations.size() && !locations[i].empty() ? locations[i]
+                                                             : "?")]++;
+    for (const auto &[line, count] : lines)
+        seen += "  " +
+                (count > 1 ? std::to_string(count) + " blocks of " : "") +
                 line + "\n";
     throw Violation{ViolationKind::Leak, "", seen};
 }

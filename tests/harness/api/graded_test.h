@@ -1,11 +1,11 @@
 // graded_test.h: the API for writing graded tests.
 //
-//       GRADED_TEST(RingLeave, RejectsANonMember,
-//                   "A node that is not a member cannot leave.")
-//       {
-//           StudentRing ring(t, {RING_TOKENS, 4, 0, 1});
-//           t.ExpectCode(DYN_ENOENT, ring.Leave(7), "ring_leave");
-//       }
+//     GRADED_TEST(RingLeave, RejectsANonMember,
+//                 "A node that is not a member cannot leave.")
+//     {
+//         StudentRing ring(t, {RING_TOKENS, 4, 0, 1});
+//         t.ExpectCode(DYN_ENOENT, ring.Leave(7), "ring_leave");
+//     }
 //
 // The string states the rule under test, and is shown to students. In the body,
 // `t` is the Trial. The other macros are variants of GRADED_TEST:
@@ -62,9 +62,9 @@ class Trial
         return choices_.Turn(bound, state);
     }
     // Returns a number from `min` to `max`, inclusive.
-    uint64_t Between(uint64_t least, uint64_t most)
+    uint64_t Between(uint64_t min, uint64_t max)
     {
-        return least + choices_.Choose(most - least + 1);
+        return min + choices_.Choose(max - min + 1);
     }
     const Choices &TheChoices() const
     {
@@ -74,8 +74,8 @@ class Trial
     // Fails the test by throwing a Violation.
     [[noreturn]] void Fail(const std::string &expected, const std::string &seen)
     {
-        broken_ = ViolationOf(expected, seen);
-        throw *broken_;
+        violation_ = ViolationOf(expected, seen);
+        throw *violation_;
     }
     // Builds the violation for a failed expectation. The failure is attributed
     // to a stub if the last call returned DYN_ETODO, or if SawUnimplemented was
@@ -91,7 +91,7 @@ class Trial
     // Returns the violation that Fail threw, or NULL if Fail was not called.
     const Violation *Broken() const
     {
-        return broken_ ? &*broken_ : nullptr;
+        return violation_ ? &*violation_ : nullptr;
     }
     void Expect(bool holds, const std::string &expected,
                 const std::string &seen)
@@ -125,13 +125,13 @@ class Trial
 
     // Reports a metric. Call this before checking the rule, so that students
     // see the value even if the test fails. Only students who pass are ranked.
-    void Measured(const Metric &measure)
+    void Measured(const Metric &metric)
     {
-        measures_.push_back(measure);
+        metrics_.push_back(metric);
     }
     const std::vector<Metric> &Measures() const
     {
-        return measures_;
+        return metrics_;
     }
 
     // Returns a handle for a new object in the host, such as a ring. Handles
@@ -241,7 +241,7 @@ class Trial
     std::shared_ptr<Session> session_, first_session_;
     Choices choices_;
     int handles_ = 0;
-    std::optional<Violation> broken_;
+    std::optional<Violation> violation_;
     std::optional<Unimplemented> unimplemented_;
     bool tracing_ = false, hit_ = false, drew_faults_ = false;
     std::string trace_head_, trace_, faults_, refusal_;
@@ -249,7 +249,7 @@ class Trial
     size_t drawn_ = 0;
     uint64_t events_ = 0, moment_ = 0, kept_moment_ = 0;
     std::vector<std::function<void()>> at_end_;
-    std::vector<Metric> measures_;
+    std::vector<Metric> metrics_;
 
     void CheckHeap();
 };
@@ -269,7 +269,7 @@ struct TrialInfo {
     size_t turns = 0, turns_explored = 0;
     // For a search, the anchor of the handout section that describes it. NULL
     // for other tests.
-    const char *hunt = nullptr;
+    const char *search_anchor = nullptr;
     // If true, the test has a single case with fixed random inputs, so that its
     // metrics are comparable between runs. An explicit seed, as used in
     // grading, overrides the fixed one.
@@ -283,8 +283,8 @@ struct TrialInfo {
 // Registers a graded test with GoogleTest (gtest_registration.cc). Avoiding the
 // TEST macro lets the labs' models and suites compile without GoogleTest's
 // headers, which is faster.
-bool TellGoogleTest(const TrialInfo &info, TrialBody body, const char *file,
-                    int line);
+bool RegisterGradedTest(const TrialInfo &info, TrialBody body, const char *file,
+                        int line);
 
 // An allocation by student code, whether granted or denied. `site` is the
 // offset of the call in the host executable.
@@ -303,9 +303,10 @@ std::string CodeName(int code);
 
 #define TRIAL_OF(suite, name, ...)                                             \
     static void suite##_##name##_Body(::judge::Trial &t);                      \
-    [[maybe_unused]] static const bool suite##_##name##_Known =                \
-        ::judge::TellGoogleTest({#suite, #name, __VA_ARGS__},                  \
-                                suite##_##name##_Body, __FILE__, __LINE__);    \
+    [[maybe_unused]] static const bool suite##_##name##_Registered =           \
+        ::judge::RegisterGradedTest({#suite, #name, __VA_ARGS__},              \
+                                    suite##_##name##_Body, __FILE__,           \
+                                    __LINE__);                                 \
     static void suite##_##name##_Body([[maybe_unused]] ::judge::Trial &t)
 
 #define GRADED_SCHEDULES(suite, name, turns, cases, turns_explored, explored,  \

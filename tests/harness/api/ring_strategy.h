@@ -15,7 +15,8 @@ inline uint32_t StrategyOf(const ring_config &config)
 {
     uint32_t number = 0;
 
-    static_assert(sizeof number == sizeof config.strategy, "an enum is an int");
+    static_assert(sizeof number == sizeof config.strategy,
+                  "the enum must be 32 bits wide");
     std::memcpy(&number, &config.strategy, sizeof number);
     return number;
 }

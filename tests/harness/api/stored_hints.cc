@@ -18,8 +18,8 @@ size_t HintsIn(const std::map<std::string, std::string, std::less<>> &stored)
 {
     size_t count = 0;
 
-    for (const auto &[place, set] : stored)
-        count += place[0] == static_cast<char>(HINT_PREFIX);
+    for (const auto &[store_key, set] : stored)
+        count += store_key[0] == static_cast<char>(HINT_PREFIX);
     return count;
 }
 

@@ -18,19 +18,20 @@ StudentThing::StudentThing(Trial &t, const char *noun, const char *prefix)
 int StudentThing::Make(const std::string &text, const std::string &function,
                        const json &arguments)
 {
-    const json &answer = t_->Host().Call(text, function, arguments);
-    const int code = AnswerCode(answer, 0);
-    const bool made = AnswerBool(answer, 1);
+    const json &reply = t_->Host().Call(text, function, arguments);
+    const int code = AnswerCode(reply, 0);
+    const bool created = AnswerBool(reply, 1);
 
     t_->Host().Answered(code == DYN_OK ? Name() : CodeText(code));
-    t_->Expect(made == (code == DYN_OK),
-               function + " stores its result if it succeeds, and only then",
-               CodeText(code) +
-                   (made ? ", and the result is set" : ", and it is not set"));
+    t_->Expect(
+        created == (code == DYN_OK),
+        function + " sets its output argument if and only if it succeeds",
+        CodeText(code) + (created ? ", but the output argument was set"
+                                  : ", but the output argument was not set"));
     if (code != DYN_OK)
         return code;
     *open_ = true;
-    t_->AtEnd([thing = *this]() mutable { thing.Close(); });
+    t_->AtEnd([object = *this]() mutable { object.Close(); });
     return code;
 }
 
@@ -75,15 +76,15 @@ Encoded StudentThing::EncodeInto(std::optional<uint64_t> capacity) const
     const std::string function = prefix_ + "_encode";
 
     if (!capacity) {
-        const Encoded asked = EncodeInto(0);
+        const Encoded probe = EncodeInto(0);
 
-        t_->ExpectCode(DYN_ERANGE, asked.code,
-                       function + " without room for anything");
-        t_->Expect(asked.length >= 4 && asked.length < 64 << 20,
-                   "the length of the encoding, also where there is no room "
-                   "for it",
-                   std::to_string(asked.length));
-        return EncodeInto(asked.length);
+        t_->ExpectCode(DYN_ERANGE, probe.code,
+                       function + " with a capacity of 0");
+        t_->Expect(probe.length >= 4 && probe.length < 64 << 20,
+                   "*length is set to the length of the encoding, even if "
+                   "the buffer is too small",
+                   std::to_string(probe.length));
+        return EncodeInto(probe.length);
     }
     return EncodeBy(function, Name(), json::array({handle_}), *capacity);
 }
@@ -94,32 +95,32 @@ Encoded StudentThing::EncodeBy(const std::string &function,
 {
     arguments.push_back(capacity);
     arguments.push_back(0);
-    const json &answer = t_->Host().Call(function + "(" + text + ", capacity " +
-                                             std::to_string(capacity) + ")",
-                                         function, arguments);
+    const json &reply = t_->Host().Call(function + "(" + text + ", capacity " +
+                                            std::to_string(capacity) + ")",
+                                        function, arguments);
     Encoded encoded;
 
-    encoded.code = AnswerCode(answer, 0);
-    encoded.length = AnswerUint(answer, 1);
-    encoded.bytes = AnswerText(answer, 2);
+    encoded.code = AnswerCode(reply, 0);
+    encoded.length = AnswerUint(reply, 1);
+    encoded.bytes = AnswerText(reply, 2);
     t_->Host().Answered(encoded.code == DYN_OK
                             ? ShowBytes(encoded.bytes)
                             : CodeText(encoded.code) + ", length " +
                                   std::to_string(encoded.length));
     t_->Expect(encoded.code != DYN_OK || encoded.length <= capacity,
-               "a length that is no more than the capacity",
+               "a length that does not exceed the capacity",
                std::to_string(encoded.length));
-    t_->Expect(AnswerBool(answer, 3),
+    t_->Expect(AnswerBool(reply, 3),
                encoded.code == DYN_OK
-                   ? "nothing is written after the encoding"
-                   : "a call that fails writes nothing to bytes[]",
-               function + " has written there");
+                   ? "the buffer is not modified past the end of the encoding"
+                   : "a failed call does not modify bytes[]",
+               function + " modified those bytes");
     return encoded;
 }
 
 void ExpectNeedsRoom(Trial &t, const std::string &function, uint64_t length,
                      const std::function<Encoded(uint64_t capacity)> &encode,
-                     const std::string &right)
+                     const std::string &expected)
 {
     for (const uint64_t capacity :
          {uint64_t{0}, length - 1, length, length + 7}) {
@@ -127,12 +128,13 @@ void ExpectNeedsRoom(Trial &t, const std::string &function, uint64_t length,
 
         t.ExpectCode(capacity < length ? DYN_ERANGE : DYN_OK, encoded.code,
                      function + " of " + std::to_string(length) +
-                         " bytes into " + std::to_string(capacity));
+                         " bytes into a buffer of size " +
+                         std::to_string(capacity));
         t.Expect(encoded.length == length,
-                 "the length " + std::to_string(length),
+                 "a length of " + std::to_string(length),
                  std::to_string(encoded.length));
-        if (capacity >= length && !right.empty())
-            ExpectBytes(t, encoded.bytes, right, "the bytes");
+        if (capacity >= length && !expected.empty())
+            ExpectBytes(t, encoded.bytes, expected, "the encoding");
     }
 }
 

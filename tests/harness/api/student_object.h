@@ -73,6 +73,6 @@ class StudentThing
 // `expected` is empty.
 void ExpectNeedsRoom(Trial &t, const std::string &function, uint64_t length,
                      const std::function<Encoded(uint64_t capacity)> &encode,
-                     const std::string &right = "");
+                     const std::string &expected = "");
 
 } // namespace judge

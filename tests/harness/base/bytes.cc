@@ -12,19 +12,19 @@
 namespace judge
 {
 
-constexpr size_t kShownMost = 64;
+constexpr size_t kMaxShownBytes = 64;
 
 std::string ShowBytes(const std::string &bytes)
 {
     std::string text = std::to_string(bytes.size()) + " bytes";
     char hex[4];
 
-    for (size_t i = 0; i < bytes.size() && i < kShownMost; i++) {
+    for (size_t i = 0; i < bytes.size() && i < kMaxShownBytes; i++) {
         std::snprintf(hex, sizeof hex, "%02x",
                       static_cast<unsigned char>(bytes[i]));
         text += (i % 4 == 0 ? " " : "") + std::string(hex);
     }
-    return text + (bytes.size() > kShownMost ? " ..." : "");
+    return text + (bytes.size() > kMaxShownBytes ? " ..." : "");
 }
 
 std::string ShowExactly(const std::string &bytes)
@@ -32,9 +32,9 @@ std::string ShowExactly(const std::string &bytes)
     const Digest digest = Md5(bytes);
 
     return ShowBytes(bytes) +
-           (bytes.size() > kShownMost
-                ? ", whose MD5 is the " +
-                      ShowBytes({digest.begin(), digest.end()})
+           (bytes.size() > kMaxShownBytes
+                ? " with MD5 " +
+                      HexDigits(std::string(digest.begin(), digest.end()))
                 : "");
 }
 

@@ -26,7 +26,7 @@ std::string BigEndian(uint64_t number, int size);
 // Decodes a big-endian number of up to 8 bytes.
 uint64_t FromBigEndian(std::string_view bytes);
 
-// compares like a 128-bit big-endian number
+// Digests compare like 128-bit big-endian numbers.
 using Digest = std::array<unsigned char, 16>;
 
 Digest Md5(const std::string &bytes);

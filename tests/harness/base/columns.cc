@@ -10,15 +10,15 @@ namespace
 // Returns the offset at which to break `text` so that the first line fits in
 // `max_width` columns. Breaks after the last space in the second half of the
 // line, or at the end of the line if there is no such space.
-size_t BreakAt(const std::string &text, size_t room)
+size_t BreakAt(const std::string &text, size_t max_width)
 {
     size_t at = 0, columns = 0, space = 0;
 
     for (; at < text.size(); at++) {
         if ((static_cast<unsigned char>(text[at]) & 0xc0) != 0x80 &&
-            columns++ == room)
+            columns++ == max_width)
             break;
-        if (text[at] == ' ' && columns > room / 2)
+        if (text[at] == ' ' && columns > max_width / 2)
             space = at + 1;
     }
     return at == text.size() || space == 0 ? at : space;
@@ -48,11 +48,11 @@ std::string Paragraph(const std::string &first, std::string text,
                       size_t columns)
 {
     const size_t indent = Width(first);
-    const size_t room = columns - std::min(indent, columns - 20);
+    const size_t max_width = columns - std::min(indent, columns - 20);
     std::string out = first;
 
-    while (Width(text) > room) {
-        const size_t at = BreakAt(text, room);
+    while (Width(text) > max_width) {
+        const size_t at = BreakAt(text, max_width);
         std::string line = text.substr(0, at);
 
         line.erase(line.find_last_not_of(' ') + 1);

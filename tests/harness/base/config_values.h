@@ -10,7 +10,7 @@ namespace judge
 // Each field defaults to the same value as the corresponding dynamo-node
 // option.
 struct ConfigValues {
-#define CONFIG_VALUE(name, least, most, usual, text) uint32_t name = usual;
+#define CONFIG_VALUE(name, min, max, initial, help) uint32_t name = initial;
 #include "dynamo/config.def"
 };
 

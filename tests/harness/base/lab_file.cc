@@ -14,14 +14,14 @@ namespace
 
 LabFile the_lab;
 
-std::string Text(const toml::table &table, const char *key,
-                 const std::string &path)
+std::string RequiredString(const toml::table &table, const char *key,
+                           const std::string &path)
 {
     const auto value = table[key].value<std::string>();
 
     if (!value)
-        throw std::runtime_error(path + ": an entry lacks '" + key +
-                                 "'; add it as a string");
+        throw std::runtime_error(path + ": the key '" + key +
+                                 "' is missing or is not a string");
     return *value;
 }
 
@@ -31,8 +31,9 @@ double Points(const toml::table &test, const std::string &name,
     const auto points = test["points"].value<double>();
 
     if (!points || !std::isfinite(*points) || *points < 0)
-        throw std::runtime_error(path + ": the test " + name +
-                                 " needs 'points', a number of at least 0");
+        throw std::runtime_error(path + ": test " + name +
+                                 " needs a 'points' value that is a "
+                                 "non-negative number");
     return *points;
 }
 
@@ -48,19 +49,19 @@ LabFile LoadLab(const std::string &path)
     } catch (const toml::parse_error &error) {
         throw std::runtime_error(
             path + ", line " + std::to_string(error.source().begin.line) +
-            ": " + std::string(error.description()) + "; correct the file");
+            ": " + std::string(error.description()) + "; fix the TOML file");
     }
-    lab.id = Text(root, "id", path);
-    lab.title = Text(root, "title", path);
-    lab.handout = Text(root, "handout", path);
-    lab.chosen = root.contains("track");
+    lab.id = RequiredString(root, "id", path);
+    lab.title = RequiredString(root, "title", path);
+    lab.handout = RequiredString(root, "handout", path);
+    lab.is_subset = root.contains("track");
     const auto limit = [&](const char *key, int *into) {
         if (!root["limits"][key])
             return;
         const auto value = root["limits"][key].value<int64_t>();
         if (!value || *value < 1 || *value > 1 << 20)
             throw std::runtime_error(path + ": the limit '" + key +
-                                     "' must be a whole number of at least 1");
+                                     "' must be an integer from 1 to 1048576");
         *into = static_cast<int>(*value);
     };
     limit("hang_s", &lab.limits.hang_s);
@@ -69,43 +70,46 @@ LabFile LoadLab(const std::string &path)
     for (const char *key : {"part", "test"})
         if (root.contains(key) && !root[key].is_array_of_tables())
             throw std::runtime_error(path + ": '" + key +
-                                     "' is no list of tables; write [[" + key +
-                                     "]]");
+                                     "' must be an array of tables; use [[" +
+                                     key + "]]");
     if (root.contains("limits") && !root["limits"].is_table())
         throw std::runtime_error(path +
-                                 ": 'limits' is no table; write [limits]");
+                                 ": 'limits' must be a table; use [limits]");
     if (const toml::array *parts = root["part"].as_array())
         for (const toml::node &node : *parts) {
             const toml::table &part = *node.as_table();
 
-            lab.parts.push_back({Text(part, "id", path),
-                                 Text(part, "title", path),
-                                 Text(part, "anchor", path),
+            lab.parts.push_back({RequiredString(part, "id", path),
+                                 RequiredString(part, "title", path),
+                                 RequiredString(part, "anchor", path),
                                  part["hidden_points"].value_or(0.0)});
         }
     if (const toml::array *tests = root["test"].as_array())
         for (const toml::node &node : *tests) {
             const toml::table &test = *node.as_table();
-            const std::string name = Text(test, "name", path);
-            GradedTest entry = {Text(test, "part", path),
-                                Text(test, "suite", path),
+            const std::string name = RequiredString(test, "name", path);
+            GradedTest entry = {RequiredString(test, "part", path),
+                                RequiredString(test, "suite", path),
                                 Points(test, name, path),
                                 {0, lab.tests.size()}};
 
             if (entry.suite != "public" && entry.suite != "hidden")
-                throw std::runtime_error(path + ": the suite of " + name +
-                                         " must be public or hidden, not '" +
+                throw std::runtime_error(path + ": the suite of test " + name +
+                                         " must be 'public' or 'hidden', "
+                                         "not '" +
                                          entry.suite + "'");
             while (entry.place.first < lab.parts.size() &&
                    lab.parts[entry.place.first].id != entry.part)
                 entry.place.first++;
             if (entry.place.first == lab.parts.size())
-                throw std::runtime_error(path + ": the test " + name +
+                throw std::runtime_error(path + ": test " + name +
                                          " belongs to part " + entry.part +
-                                         ", which no [[part]] describes");
+                                         ", but there is no [[part]] with "
+                                         "that id");
             if (!lab.tests.emplace(name, entry).second)
-                throw std::runtime_error(path + ": the test " + name +
-                                         " is listed twice; list it once");
+                throw std::runtime_error(path + ": test " + name +
+                                         " is listed twice; remove one of "
+                                         "the entries");
         }
     return lab;
 }

@@ -31,7 +31,7 @@ struct LabFile {
     std::vector<Part> parts;
     std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
     // True if a course has selected only some of the lab's tests.
-    bool chosen = false;
+    bool is_subset = false;
 };
 
 // Parses the file at `path`. On error, throws std::runtime_error with a message

@@ -14,29 +14,32 @@ namespace
 
 Options options;
 
-[[noreturn]] void Refuse(const std::string &sentence)
+[[noreturn]] void ExitWithUsageError(const std::string &message)
 {
-    std::fprintf(stderr, "judge: %s\n", sentence.c_str());
+    std::fprintf(stderr, "judge: %s\n", message.c_str());
     std::exit(3);
 }
 
-uint64_t Number(const std::string &flag, const std::string &text)
+uint64_t NumberFromOption(const std::string &flag, const std::string &text)
 {
     const auto value = ReadNumber(text);
 
     if (!value)
-        Refuse(flag + " takes a number such as 42 or 0x2a, not '" + text + "'");
+        ExitWithUsageError(
+            flag + " expects a number such as 42 or 0x2a, not '" + text + "'");
     return *value;
 }
 
-uint64_t NumberIn(const std::string &flag, const std::string &path)
+uint64_t NumberFromFile(const std::string &flag, const std::string &path)
 {
     std::ifstream file(path);
     std::string text;
 
     if (!(file >> text))
-        Refuse(flag + " takes a file with a number in it, not '" + path + "'");
-    return Number(flag, text);
+        ExitWithUsageError(
+            flag + " expects a readable file that contains a number, not '" +
+            path + "'");
+    return NumberFromOption(flag, text);
 }
 
 } // namespace
@@ -84,12 +87,12 @@ void ParseOptions(int *argc, char **argv)
         else if (flag == "--source")
             options.source = value;
         else if (flag == "--seed") {
-            options.seed = Number(flag, value);
+            options.seed = NumberFromOption(flag, value);
             options.seed_given = true;
         } else if (flag == "--race")
-            options.race = NumberIn(flag, value);
+            options.race = NumberFromFile(flag, value);
         else if (flag == "--case")
-            options.only_case = Number(flag, value);
+            options.only_case = NumberFromOption(flag, value);
         else if (flag == "--direct")
             options.direct = value;
         else if (flag == "--peers")
@@ -101,13 +104,13 @@ void ParseOptions(int *argc, char **argv)
         else if (flag == "--explore")
             options.explore = true;
         else if (flag == "--first")
-            options.first = Number(flag, value);
+            options.first = NumberFromOption(flag, value);
         else if (flag == "--cases")
-            options.cases = Number(flag, value);
+            options.cases = NumberFromOption(flag, value);
         else if (flag == "--shrink-s")
-            options.shrink_s = Number(flag, value);
+            options.shrink_s = NumberFromOption(flag, value);
         else if (flag == "--jobs")
-            options.jobs = Number(flag, value);
+            options.jobs = NumberFromOption(flag, value);
         else if (flag == "--changes")
             options.changes = true;
         else if (flag == "--quiet")
@@ -117,7 +120,7 @@ void ParseOptions(int *argc, char **argv)
     }
     for (int i = 1; i < kept; i++)
         if (std::strncmp(argv[i], "--gtest_", 8) != 0)
-            Refuse(std::string("no flag '") + argv[i] + "' is known");
+            ExitWithUsageError(std::string("unknown option '") + argv[i] + "'");
     *argc = kept;
     argv[kept] = nullptr;
     if (!options.seed_given) {

@@ -14,18 +14,21 @@ size_t Utf8Length(const std::string &text, size_t at)
     const auto byte = [&](size_t i) {
         return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u;
     };
-    const auto follows = [&](size_t i) { return (byte(i) & 0xc0) == 0x80; };
+    const auto is_continuation = [&](size_t i) {
+        return (byte(i) & 0xc0) == 0x80;
+    };
     const unsigned first = byte(at), second = byte(at + 1);
 
-    if (first >= 0xc2 && first <= 0xdf && follows(at + 1))
+    if (first >= 0xc2 && first <= 0xdf && is_continuation(at + 1))
         return 2;
     // Reject overlong encodings and surrogates.
-    if (first >= 0xe0 && first <= 0xef && follows(at + 1) && follows(at + 2) &&
-        !(first == 0xe0 && second < 0xa0) && !(first == 0xed && second > 0x9f))
+    if (first >= 0xe0 && first <= 0xef && is_continuation(at + 1) &&
+        is_continuation(at + 2) && !(first == 0xe0 && second < 0xa0) &&
+        !(first == 0xed && second > 0x9f))
         return 3;
-    if (first >= 0xf0 && first <= 0xf4 && follows(at + 1) && follows(at + 2) &&
-        follows(at + 3) && !(first == 0xf0 && second < 0x90) &&
-        !(first == 0xf4 && second > 0x8f))
+    if (first >= 0xf0 && first <= 0xf4 && is_continuation(at + 1) &&
+        is_continuation(at + 2) && is_continuation(at + 3) &&
+        !(first == 0xf0 && second < 0x90) && !(first == 0xf4 && second > 0x8f))
         return 4;
     return 0;
 }
@@ -67,13 +70,13 @@ std::string Tail(const std::string &text, int lines)
         at = at == 0 ? std::string::npos : text.rfind('\n', at - 1);
     std::string tail = at == std::string::npos
                            ? text
-                           : "(earlier lines left out)" + text.substr(at);
+                           : "(earlier lines omitted)" + text.substr(at);
     if (tail.size() > 4000) {
         size_t cut = tail.size() - 4000;
 
         while ((static_cast<unsigned char>(tail[cut]) & 0xc0) == 0x80)
             cut++; // do not split a UTF-8 character
-        tail = "(earlier text left out) " + tail.substr(cut);
+        tail = "(earlier text omitted) " + tail.substr(cut);
     }
     if (!tail.empty() && tail.back() != '\n')
         tail += '\n';

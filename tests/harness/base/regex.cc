@@ -12,7 +12,8 @@ std::vector<std::string> Match(const std::string &text, const char *expression)
     regex_t compiled;
 
     if (regcomp(&compiled, expression, REG_EXTENDED) != 0)
-        throw std::logic_error(std::string("no expression: ") + expression);
+        throw std::logic_error(std::string("invalid regular expression: ") +
+                               expression);
     std::vector<regmatch_t> groups(compiled.re_nsub + 1);
     std::vector<std::string> found;
 

@@ -10,13 +10,14 @@ namespace judge
 // Formats a list as "[4, 0, 2]". If it is much longer than `max_items`, shows
 // only the first `max_items` items and the total count.
 template <class T, class F>
-std::string ShowList(const std::vector<T> &items, size_t most, F show)
+std::string ShowList(const std::vector<T> &items, size_t max_items, F show)
 {
     std::string text = "[";
 
     for (size_t i = 0; i < items.size(); i++) {
-        if (i == most && items.size() > most + 4)
-            return text + ", ... " + std::to_string(items.size()) + " in all]";
+        if (i == max_items && items.size() > max_items + 4)
+            return text + ", ... " + std::to_string(items.size()) +
+                   " in total]";
         text += (i > 0 ? ", " : "") + show(items[i]);
     }
     return text + "]";
@@ -24,9 +25,10 @@ std::string ShowList(const std::vector<T> &items, size_t most, F show)
 
 // Formats a list of numbers.
 template <class T>
-std::string ShowList(const std::vector<T> &items, size_t most = 40)
+std::string ShowList(const std::vector<T> &items, size_t max_items = 40)
 {
-    return ShowList(items, most, [](T item) { return std::to_string(item); });
+    return ShowList(items, max_items,
+                    [](T item) { return std::to_string(item); });
 }
 
 } // namespace judge

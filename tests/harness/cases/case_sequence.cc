@@ -12,7 +12,7 @@ Cases Cases::Schedules(size_t turns, uint64_t count)
 {
     Cases cases(0, 0, count);
 
-    cases.odometer_.emplace(turns);
+    cases.enumerator_.emplace(turns);
     return cases;
 }
 
@@ -26,7 +26,7 @@ bool Cases::Next()
 {
     if (runs_ >= count_)
         return false;
-    if (odometer_ && !odometer_->Next())
+    if (enumerator_ && !enumerator_->Next())
         return false;
     runs_++;
     return true;
@@ -34,12 +34,13 @@ bool Cases::Next()
 
 uint64_t Cases::Number() const
 {
-    return odometer_ ? NumberOf(odometer_->Turns()) : first_ + runs_ - 1;
+    return enumerator_ ? NumberOf(enumerator_->Turns()) : first_ + runs_ - 1;
 }
 
 Choices Cases::TheChoices()
 {
-    return odometer_ ? odometer_->TheChoices() : One(false, seed_, Number());
+    return enumerator_ ? enumerator_->TheChoices()
+                       : One(false, seed_, Number());
 }
 
 } // namespace judge

@@ -30,26 +30,26 @@ Choices Choices::OfBytes(const uint8_t *bytes, size_t size)
 
 uint64_t Choices::Choose(uint64_t bound)
 {
-    uint64_t answer = 0;
+    uint64_t value = 0;
 
     switch (source_) {
     case Source::Seed:
-        answer = random_() % bound; // modulo bias does not matter in tests
+        value = random_() % bound; // modulo bias does not matter in tests
         break;
     case Source::List:
         if (taken_.size() < script_.size())
-            answer = script_[taken_.size()] % bound;
+            value = script_[taken_.size()] % bound;
         break;
     case Source::Bytes:
         for (unsigned shift = 0; shift < 64 && (bound - 1) >> shift != 0 &&
                                  bytes_read_ < bytes_.size();
              shift += 8)
-            answer |= uint64_t{bytes_[bytes_read_++]} << shift;
-        answer %= bound;
+            value |= uint64_t{bytes_[bytes_read_++]} << shift;
+        value %= bound;
         break;
     }
-    taken_.push_back(answer);
-    return answer;
+    taken_.push_back(value);
+    return value;
 }
 
 uint64_t Choices::Turn(uint64_t bound, uint64_t state)

@@ -47,20 +47,20 @@ std::vector<Turned> TurnsOf(uint64_t number)
     return turns;
 }
 
-Odometer::Odometer(size_t turns_most) : turns_most_(turns_most)
+Odometer::Odometer(size_t max_turns) : max_turns_(max_turns)
 {
-    if (turns_most > kTurnsMost)
-        throw std::logic_error("an odometer takes " +
-                               std::to_string(kTurnsMost) + " turns at most");
-    waiting_.emplace_back();
+    if (max_turns > kTurnsMost)
+        throw std::logic_error("a schedule can have at most " +
+                               std::to_string(kTurnsMost) + " turns");
+    queue_.emplace_back();
 }
 
 bool Odometer::Next()
 {
-    if (waiting_.empty())
+    if (queue_.empty())
         return false;
-    turns_ = std::move(waiting_.front());
-    waiting_.pop_front();
+    turns_ = std::move(queue_.front());
+    queue_.pop_front();
     runs_++;
     return true;
 }
@@ -91,13 +91,13 @@ void Odometer::AtTurn(size_t at, uint64_t bound, uint64_t state)
         repeated_++;
         throw DuplicateState();
     }
-    if (turns_.size() == turns_most_ || at > kTurnAtMost)
+    if (turns_.size() == max_turns_ || at > kTurnAtMost)
         return;
     for (uint64_t to = 1; to < bound && to <= kTurnToMost; to++) {
         std::vector<Turned> turns = turns_;
 
         turns.push_back({at, to});
-        waiting_.push_back(std::move(turns));
+        queue_.push_back(std::move(turns));
     }
 }
 

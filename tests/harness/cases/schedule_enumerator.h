@@ -1,12 +1,12 @@
 // schedule_enumerator.h: enumerates all event schedules up to a bound.
 //
-//       Odometer enumerator(2);
-//       while (enumerator.Next()) {
-//           try {
-//               run(enumerator.TheChoices());
-//           } catch (const DuplicateState &) {
-//           }
-//       }
+//     Odometer enumerator(2);
+//     while (enumerator.Next()) {
+//         try {
+//             run(enumerator.TheChoices());
+//         } catch (const DuplicateState &) {
+//         }
+//     }
 //
 // In the default schedule, every choice is 0. A "turn" is a deviation from the
 // default, that is, a scheduling choice with a nonzero value. A schedule is
@@ -59,7 +59,7 @@ class Odometer final : public TurnObserver
   public:
     // Enumerates all schedules with at most `max_turns` turns. `max_turns` must
     // not exceed kTurnsMost.
-    explicit Odometer(size_t turns_most);
+    explicit Odometer(size_t max_turns);
 
     // Advances to the next schedule, or returns false if there are no more.
     // Must also be called before the first schedule.
@@ -79,8 +79,8 @@ class Odometer final : public TurnObserver
     void AtTurn(size_t at, uint64_t bound, uint64_t state) override;
 
   private:
-    const size_t turns_most_;
-    std::deque<std::vector<Turned>> waiting_;
+    const size_t max_turns_;
+    std::deque<std::vector<Turned>> queue_;
     std::vector<Turned> turns_;
     std::unordered_set<uint64_t> states_; // all states visited so far
     uint64_t runs_ = 0, repeated_ = 0;

@@ -15,12 +15,12 @@ class KnownEnds
     // earlier runs ended in the same state.
     bool IsKnown(uint64_t state)
     {
-        return ++times_[state] > kLooks;
+        return ++counts_[state] > kMaxChecks;
     }
 
   private:
-    static constexpr int kLooks = 3;
-    std::unordered_map<uint64_t, int> times_;
+    static constexpr int kMaxChecks = 3;
+    std::unordered_map<uint64_t, int> counts_;
 };
 
 } // namespace judge

@@ -20,15 +20,15 @@ class Shrinker
 
     std::vector<uint64_t> Run(int *steps)
     {
-        bool better = true;
+        bool improved = true;
 
-        while (better && attempts_ > 0) {
-            better = false;
-            better |= Cut();
-            better |= Drop();
-            better |= Zero();
-            better |= Lower();
-            better = better || LowerAndDrop();
+        while (improved && attempts_ > 0) {
+            improved = false;
+            improved |= Truncate();
+            improved |= Drop();
+            improved |= Zero();
+            improved |= Lower();
+            improved = improved || LowerAndDrop();
         }
         *steps = steps_;
         return best_;
@@ -61,22 +61,22 @@ class Shrinker
         return true;
     }
 
-    bool Cut()
+    bool Truncate()
     {
-        bool better = false;
+        bool improved = false;
 
         for (size_t keep = 0; keep < best_.size() && attempts_ > 0;
              keep = keep * 2 + 1)
-            better |=
+            improved |=
                 Try({best_.begin(), best_.begin() + static_cast<long>(keep)});
-        return better;
+        return improved;
     }
 
     // Deletes blocks of consecutive choices, starting with the longest blocks
     // and working backwards from the end.
     bool Drop()
     {
-        bool better = false;
+        bool improved = false;
 
         for (size_t size = 16; size >= 1; size /= 2)
             for (size_t end = best_.size(); end >= size && attempts_ > 0;) {
@@ -86,18 +86,18 @@ class Shrinker
 
                 candidate.erase(first, first + static_cast<long>(size));
                 if (Try(candidate)) {
-                    better = true;
+                    improved = true;
                     end = std::min(end, best_.size());
                 } else {
                     end--;
                 }
             }
-        return better;
+        return improved;
     }
 
     bool Zero()
     {
-        bool better = false;
+        bool improved = false;
 
         for (size_t i = 0; i < best_.size() && attempts_ > 0; i++) {
             std::vector<uint64_t> candidate = best_;
@@ -105,16 +105,16 @@ class Shrinker
             if (candidate[i] == 0)
                 continue;
             candidate[i] = 0;
-            better |= Try(candidate);
+            improved |= Try(candidate);
         }
-        return better;
+        return improved;
     }
 
     // Reduces individual values, halving the step size each time a reduction is
     // rejected.
     bool Lower()
     {
-        bool better = false;
+        bool improved = false;
 
         for (size_t i = 0; i < best_.size() && attempts_ > 0; i++)
             for (uint64_t step = best_[i]; step > 0; step /= 2)
@@ -124,9 +124,9 @@ class Shrinker
                     candidate[i] -= step;
                     if (!Try(candidate))
                         break;
-                    better = true;
+                    improved = true;
                 }
-        return better;
+        return improved;
     }
 
     // Decrements a choice that may be an item count, and at the same time

@@ -93,11 +93,11 @@ __attribute__((weak)) unsigned long long __isoc23_strtoull(const char *text,
 __attribute__((weak)) int __isoc23_sscanf(const char *text, const char *format,
                                           ...)
 {
-    va_list places;
+    va_list arguments;
 
-    va_start(places, format);
-    const int count = older_vsscanf(text, format, places);
-    va_end(places);
+    va_start(arguments, format);
+    const int count = older_vsscanf(text, format, arguments);
+    va_end(arguments);
     return count;
 }
 

@@ -17,7 +17,7 @@ namespace judge
 namespace
 {
 
-void MakeFolders(const std::string &path)
+void CreateParentDirectories(const std::string &path)
 {
     for (size_t at = 1; at < path.size(); at++)
         if (path[at] == '/')
@@ -28,15 +28,15 @@ void MakeFolders(const std::string &path)
 // fault script.
 std::string DrawnLines(const std::string &test, const Outcome &outcome)
 {
-    constexpr size_t kNumbers = 20; // numbers per line
+    constexpr size_t kPerLine = 20; // numbers per line
     size_t drawn = outcome.drawn;
     std::string text;
 
     while (drawn > 0 && outcome.taken[drawn - 1] == 0)
         drawn--; // trailing zeros are implicit
-    for (size_t at = 0; at == 0 || at < drawn; at += kNumbers) {
+    for (size_t at = 0; at == 0 || at < drawn; at += kPerLine) {
         text += "drawn " + test;
-        for (size_t k = at; k < std::min(at + kNumbers, drawn); k++)
+        for (size_t k = at; k < std::min(at + kPerLine, drawn); k++)
             text += " " + std::to_string(outcome.taken[k]);
         text += "\n";
     }
@@ -58,26 +58,27 @@ FailureFiles::FailureFiles(const std::string &test) : test_(test)
 {
 }
 
-std::string FailureFiles::Path(const char *ending) const
+std::string FailureFiles::Path(const char *extension) const
 {
-    return TheOptions().steps + "/" + test_ + ending;
+    return TheOptions().steps + "/" + test_ + extension;
 }
 
-void FailureFiles::Remove(const char *ending) const
+void FailureFiles::Remove(const char *extension) const
 {
     const auto script = TheNemesis();
 
     // Keep the fault script that is in use, which may have been saved by an
     // earlier failure.
     if (!TheOptions().steps.empty() &&
-        (script == nullptr || script->file != Path(ending)))
-        std::remove(Path(ending).c_str());
+        (script == nullptr || script->file != Path(extension)))
+        std::remove(Path(extension).c_str());
 }
 
 void FailureFiles::RemoveAll() const
 {
-    for (const char *ending : {".gdb", ".steps", ".jsonl", ".html", ".nemesis"})
-        Remove(ending);
+    for (const char *extension :
+         {".gdb", ".steps", ".jsonl", ".html", ".nemesis"})
+        Remove(extension);
 }
 
 std::string FailureFiles::SaveTrace(const std::string &trace) const
@@ -86,22 +87,22 @@ std::string FailureFiles::SaveTrace(const std::string &trace) const
 
     if (TheOptions().steps.empty())
         return "";
-    MakeFolders(page);
+    CreateParentDirectories(page);
     try {
         WriteFile(Path(".jsonl"), trace);
         WriteFile(page, TracePage(trace));
     } catch (const std::runtime_error &error) {
-        return std::string("  Picture   cannot be made: ") + error.what() +
-               "\n";
+        return std::string("  Picture   could not be generated: ") +
+               error.what() + "\n";
     }
-    char *whole = realpath(page.c_str(), nullptr);
-    const std::string path = whole != nullptr ? whole : page;
-    std::free(whole);
+    char *resolved = realpath(page.c_str(), nullptr);
+    const std::string path = resolved != nullptr ? resolved : page;
+    std::free(resolved);
     return "  Picture   file://" + path + "\n";
 }
 
 bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,
-                              const std::string &again) const
+                              const std::string &command) const
 {
     const std::string path = Path(".nemesis");
 
@@ -109,15 +110,15 @@ bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,
     if (TheOptions().steps.empty() ||
         (TheNemesis() != nullptr && TheNemesis()->file == path))
         return false;
-    MakeFolders(path);
+    CreateParentDirectories(path);
     try {
         WriteFile(
             path,
-            "# The faults of the cluster in a run of " + test_ +
-                " that broke its rule\n# (" + origin + "). Again:\n#     " +
-                again +
-                "\n# What the test drew before that, its clients among "
-                "it; without the drawn lines\n# SEED and CASE draw it:\n" +
+            "# The faults injected in a failing run of " + test_ + "\n# (" +
+                origin + "). To replay them, run:\n#     " + command +
+                "\n# The \"drawn\" lines record the random choices that set "
+                "up the test, including its\n# clients. If you delete those "
+                "lines, SEED and CASE determine the choices.\n" +
                 DrawnLines(test_, outcome) + outcome.faults);
     } catch (const InfraError &) {
         return false; // the report must not mention a missing file
@@ -135,7 +136,7 @@ bool FailureFiles::SaveCalls(const Session &session) const
     for (const Step &step : session.Steps())
         if (!step.function.empty())
             function = step.function;
-    MakeFolders(Path(".steps"));
+    CreateParentDirectories(Path(".steps"));
     std::ofstream(Path(".steps"), std::ios::binary)
         .write(reinterpret_cast<const char *>(script.data()),
                static_cast<std::streamsize>(script.size()));

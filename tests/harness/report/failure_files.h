@@ -1,9 +1,9 @@
 // failure_files.h: the files that are saved for a failed test, named after the
 // test:
 //
-//       Suite.Test.jsonl, .html   the trace of a cluster run, and its HTML page
-//       Suite.Test.nemesis        the injected faults, as a fault script
-//       Suite.Test.steps, .gdb    the calls, for replaying in a host under gdb
+//     Suite.Test.jsonl, .html   the trace of a cluster run, and its HTML page
+//     Suite.Test.nemesis        the injected faults, as a fault script
+//     Suite.Test.steps, .gdb    the calls, for replaying in a host under gdb
 //
 // The files are written to the --steps directory. If that option is empty, no
 // files are written.
@@ -21,11 +21,11 @@ class FailureFiles
   public:
     explicit FailureFiles(const std::string &test);
 
-    std::string Path(const char *ending) const;
+    std::string Path(const char *extension) const;
 
     // Remove files saved by an earlier failure, except for the fault script
     // that is in use.
-    void Remove(const char *ending) const;
+    void Remove(const char *extension) const;
     void RemoveAll() const;
 
     // Saves the trace and its HTML page. Returns the report line that links to
@@ -36,7 +36,7 @@ class FailureFiles
     // describes the run, and `command` is the command that replays the script.
     // Returns true if the file was written.
     bool SaveFaults(const struct Outcome &outcome, const std::string &origin,
-                    const std::string &again) const;
+                    const std::string &command) const;
 
     // Saves the session's calls, and a gdb script that stops at the last call.
     // Returns true if the files were written.

@@ -27,35 +27,36 @@ constexpr size_t kSummaryIndent = 6;
 std::string GeneralRule(ViolationKind kind)
 {
     if (kind == ViolationKind::Nondeterminism)
-        return "A node depends only on its messages, clock and random numbers: "
-               "the same input gives the same run.";
+        return "A node's behaviour depends only on its messages, clock and "
+               "random numbers, so the same inputs produce the same run.";
     if (kind == ViolationKind::Leak)
-        return "All allocated memory is freed, at the latest when everything "
-               "is closed.";
+        return "All allocated memory is freed by the time everything is "
+               "closed.";
     if (kind == ViolationKind::Sanitizer)
-        return "Code uses only its own memory, and does nothing that C leaves "
-               "undefined.";
+        return "Your code makes no invalid memory accesses and has no "
+               "undefined behaviour.";
     if (kind == ViolationKind::Hang)
-        return "Every call returns.";
+        return "Every call into your code returns.";
     if (kind == ViolationKind::Exit || kind == ViolationKind::Crash)
-        return "Every call returns, with any arguments that the contract "
-               "allows.";
+        return "Every call into your code returns, for any arguments that the "
+               "header allows.";
     if (kind == ViolationKind::Flood || kind == ViolationKind::Channel ||
         kind == ViolationKind::Forbidden)
-        return "Student code does no I/O, except a few lines of printf while "
-               "you debug.";
+        return "Your code performs no I/O, apart from a small amount of "
+               "debugging output.";
     if (kind == ViolationKind::Memory)
-        return "The memory in use is in proportion to the data that is kept.";
+        return "Your code's memory usage is proportional to the amount of data "
+               "that it stores.";
     return "";
 }
 
 // Returns true if `rule` equals `phrase`, apart from a capital first letter and
 // a final full stop.
-bool SaysTheSame(const std::string &rule, const std::string &words)
+bool IsSameRule(const std::string &rule, const std::string &phrase)
 {
-    return rule.size() == words.size() + 1 && !words.empty() &&
-           std::tolower(static_cast<unsigned char>(rule[0])) == words[0] &&
-           rule.compare(1, words.size() - 1, words, 1) == 0;
+    return rule.size() == phrase.size() + 1 && !phrase.empty() &&
+           std::tolower(static_cast<unsigned char>(rule[0])) == phrase[0] &&
+           rule.compare(1, phrase.size() - 1, phrase, 1) == 0;
 }
 
 // Returns the path of the HTML version of the handout, which is the version
@@ -85,32 +86,32 @@ std::string Indented(const std::string &text)
 
 // Formats a step's call or result, truncating long lines and indenting
 // continuation lines.
-std::string Below(const std::string &words)
+std::string FormatStepText(const std::string &words)
 {
-    constexpr size_t kMost = 400; // characters per line
+    constexpr size_t kMaxLength = 400; // characters per line
     std::istringstream in(Printable(words));
     std::string text;
 
     for (std::string line; std::getline(in, line);) {
-        if (line.size() > kMost)
-            line = line.substr(0, kMost - 3) + "...";
+        if (line.size() > kMaxLength)
+            line = line.substr(0, kMaxLength - 3) + "...";
         text += (text.empty() ? "" : "\n" + std::string(13, ' ')) + line;
     }
     return text;
 }
 
-std::string StepsInWords(const std::vector<Step> &steps)
+std::string FormatSteps(const std::vector<Step> &steps)
 {
     // For a long list, show only the first and last steps, provided that this
     // omits more than kMinOmitted steps.
-    constexpr size_t kHead = 14, kTail = 14, kFew = 10;
+    constexpr size_t kHead = 14, kTail = 14, kMinOmitted = 10;
     std::string text;
 
     for (size_t i = 0; i < steps.size(); i++) {
         const Step &step = steps[i];
         char number[32];
 
-        if (steps.size() > kHead + kTail + kFew && i == kHead) {
+        if (steps.size() > kHead + kTail + kMinOmitted && i == kHead) {
             text += "            ... " +
                     std::to_string(steps.size() - kHead - kTail) +
                     " more steps ...\n";
@@ -118,8 +119,8 @@ std::string StepsInWords(const std::vector<Step> &steps)
             continue;
         }
         std::snprintf(number, sizeof number, "%7zu  ", i + 1);
-        const std::string answer = Below(step.answer);
-        text += "  " + std::string(number) + Below(step.call);
+        const std::string answer = FormatStepText(step.answer);
+        text += "  " + std::string(number) + FormatStepText(step.call);
         if (answer != " ")
             text += answer.empty() ? "  -> no answer" : "  -> " + answer;
         text += "\n";
@@ -146,7 +147,8 @@ std::string Shifted(const std::string &lines, size_t columns = 4)
 
 // Wraps `text` so that each sentence starts on a new line. Full stops inside
 // double quotes do not end a sentence.
-std::string InSentences(const std::string &first, const std::string &text)
+std::string OneSentencePerLine(const std::string &first,
+                               const std::string &text)
 {
     std::string out, sentence;
     bool quoted = false;
@@ -195,11 +197,11 @@ FailureReport::FailureReport(const TrialInfo &info, uint64_t seed)
 {
 }
 
-FailureText FailureReport::Text(uint64_t number, int simplified,
+FailureText FailureReport::Text(uint64_t number, int shrink_steps,
                                 const Outcome &outcome) const
 {
-    return outcome.trace.empty() ? TextOfCalls(number, simplified, outcome)
-                                 : TextOfRun(number, simplified, outcome);
+    return outcome.trace.empty() ? TextOfCalls(number, shrink_steps, outcome)
+                                 : TextOfRun(number, shrink_steps, outcome);
 }
 
 FailureText FailureReport::Brief(const Violation &violation)
@@ -211,11 +213,11 @@ FailureText FailureReport::Brief(const Violation &violation)
 
 FailureText FailureReport::NothingFound(uint64_t runs) const
 {
-    const std::string seen = InSentences(
+    const std::string seen = OneSentencePerLine(
         "  Seen      ", "none of the " + std::to_string(runs) +
-                            " runs broke it. Another SEED makes others. The "
-                            "handout says whether a right program can break "
-                            "it");
+                            " runs violated this rule. Try another SEED to "
+                            "search different runs. The handout explains "
+                            "whether a correct program can violate the rule");
 
     return {Paragraph("  Rule      ", info_.rule) + "            (" +
                 HandoutPage() + "#" + Anchor() + ")\n" + seen + "  Again     " +
@@ -237,7 +239,7 @@ std::string FailureReport::TraceHead(uint64_t number) const
     return "," + text.substr(1, text.size() - 2);
 }
 
-FailureText FailureReport::TextOfCalls(uint64_t number, int simplified,
+FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
                                        const Outcome &outcome) const
 {
     const Violation &violation = *outcome.violation;
@@ -246,56 +248,56 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int simplified,
         "  Rule      " + Indented(Rule(violation)) + Place(violation);
 
     if (!steps.empty())
-        text += "  Steps\n" + StepsInWords(steps);
+        text += "  Steps\n" + FormatSteps(steps);
     std::string finding;
     if (!violation.expected.empty())
         finding += "  Expected  " + Indented(violation.expected);
     finding += "  Seen      " + Indented(violation.seen);
     text += finding + Printed(outcome);
-    if (simplified > 0)
-        text += "  Found     " + Found(number, simplified) +
-                "; these steps are what is left.\n";
+    if (shrink_steps > 0)
+        text += "  Found     " + Found(number, shrink_steps) +
+                " to the steps above.\n";
     return {text + Commands(number, outcome), Shifted(finding, kSummaryIndent)};
 }
 
 // Describes the violation first, followed by the timeline that led to it.
-FailureText FailureReport::TextOfRun(uint64_t number, int simplified,
+FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
                                      const Outcome &outcome) const
 {
     // The timeline rarely explains a leak, so keep it short in that case.
-    constexpr size_t kLines = 38, kLinesOfALeak = 12;
+    constexpr size_t kLines = 38, kLinesForLeak = 12;
     const Violation &violation = *outcome.violation;
-    const RunStory story = StoryOfRun(
+    const RunStory timeline = StoryOfRun(
         outcome.trace, violation.expected,
-        violation.kind == ViolationKind::Leak ? kLinesOfALeak : kLines,
+        violation.kind == ViolationKind::Leak ? kLinesForLeak : kLines,
         kColumns - 4);
     std::string text =
         Paragraph("  Rule      ", Rule(violation)) + Place(violation);
     std::string finding;
 
-    if (story.broken_rule && !SaysTheSame(info_.rule, violation.expected))
+    if (timeline.broken_rule && !IsSameRule(info_.rule, violation.expected))
         finding += Paragraph("  Broken    ", violation.expected);
-    else if (!story.broken_rule && !violation.expected.empty())
+    else if (!timeline.broken_rule && !violation.expected.empty())
         finding += Paragraph("  Expected  ", violation.expected);
     // Other kinds of violation, such as sanitizer reports, are already
     // formatted.
     finding += violation.kind == ViolationKind::Expectation
-                   ? InSentences("  Seen      ", violation.seen)
+                   ? OneSentencePerLine("  Seen      ", violation.seen)
                    : "  Seen      " + Indented(violation.seen);
     text += finding + Printed(outcome);
-    if (!story.operations.empty())
-        text += "\n" + Shifted(story.operations) + "\n";
-    text += "  What happened\n" + Shifted(story.run) +
-            Paragraph("    ", story.left_out);
-    if (simplified > 0)
+    if (!timeline.operations.empty())
+        text += "\n" + Shifted(timeline.operations) + "\n";
+    text += "  What happened\n" + Shifted(timeline.run) +
+            Paragraph("    ", timeline.left_out);
+    if (shrink_steps > 0)
         text += Paragraph("  Found     ",
-                          Found(number, simplified) + ". " + story.length);
-    text += Faults(number, simplified, outcome) + Commands(number, outcome);
+                          Found(number, shrink_steps) + ". " + timeline.length);
+    text += Faults(number, shrink_steps, outcome) + Commands(number, outcome);
     const std::string picture = files_.SaveTrace(outcome.trace);
     std::string summary = Shifted(finding, kSummaryIndent);
-    if (!story.missed_quorum.empty())
+    if (!timeline.missed_quorum.empty())
         summary += Paragraph(std::string(kSummaryIndent + 12, ' '),
-                             story.missed_quorum);
+                             timeline.missed_quorum);
     return {text + picture, summary + Shifted(picture, kSummaryIndent)};
 }
 
@@ -317,8 +319,8 @@ std::string FailureReport::Place(const Violation &violation) const
 // Returns the anchor of the handout section for this test's part.
 std::string FailureReport::Anchor() const
 {
-    if (info_.hunt != nullptr)
-        return info_.hunt;
+    if (info_.search_anchor != nullptr)
+        return info_.search_anchor;
     const auto test = TheLab().tests.find(name_);
 
     if (test != TheLab().tests.end())
@@ -328,20 +330,20 @@ std::string FailureReport::Anchor() const
     return "";
 }
 
-std::string FailureReport::Found(uint64_t number, int simplified) const
+std::string FailureReport::Found(uint64_t number, int shrink_steps) const
 {
-    return (DrawnInScript(name_) != nullptr ? "by the script"
-            : info_.turns > 0 ? "by trying possible orders of events, the "
-                                "simplest first"
+    return (DrawnInScript(name_) != nullptr ? "by running the fault script"
+            : info_.turns > 0 ? "by enumerating event orderings, simplest first"
                               : "in random case " + std::to_string(number)) +
-           std::string(", then made simpler ") + std::to_string(simplified) +
-           (simplified == 1 ? " time" : " times");
+           std::string(", then shrunk ") +
+           (shrink_steps == 1 ? "once"
+                              : std::to_string(shrink_steps) + " times");
 }
 
 // Saves the injected faults as a script, and returns the report's "Faults"
 // field. The field lists the faults if there are only a few, and gives the
 // command that replays them.
-std::string FailureReport::Faults(uint64_t number, int simplified,
+std::string FailureReport::Faults(uint64_t number, int shrink_steps,
                                   const Outcome &outcome) const
 {
     constexpr std::ptrdiff_t kLines = 8;
@@ -365,12 +367,13 @@ std::string FailureReport::Faults(uint64_t number, int simplified,
     const std::string origin =
         "SEED=" + Hex(seed_) + " CASE=" + std::to_string(number) +
         (TheNemesis() != nullptr ? " NEMESIS=" + TheNemesis()->file : "") +
-        (simplified > 0 ? ", made simpler" : "");
+        (shrink_steps > 0 ? ", after shrinking" : "");
     if (!files_.SaveFaults(outcome, origin, again))
         return text;
     if (text.empty())
         text = "  Faults    " + std::to_string(lines) + " lines\n";
-    return text + margin + "(" + again + "\n" + margin + " does them again)\n";
+    return text + margin + "(" + again + "\n" + margin +
+           " replays these faults)\n";
 }
 
 std::string FailureReport::Commands(uint64_t number,
@@ -388,8 +391,9 @@ std::string FailureReport::Command(const std::string &target,
 {
     std::string text =
         "make " +
-        (info_.hunt != nullptr && target == "test" ? "search" : target) + "-" +
-        TheLab().id + " T=" + name_;
+        (info_.search_anchor != nullptr && target == "test" ? "search"
+                                                            : target) +
+        "-" + TheLab().id + " T=" + name_;
 
     if (info_.cases > 0 && DrawnInScript(name_) == nullptr)
         text += " SEED=" + Hex(seed_) + " CASE=" + std::to_string(number);

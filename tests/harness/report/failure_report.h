@@ -25,8 +25,8 @@ class FailureReport
     FailureReport(const TrialInfo &info, uint64_t seed);
 
     // Builds the full report for a failed case, and saves its files.
-    // `simplified` is the number of times that the case was shrunk.
-    FailureText Text(uint64_t number, int simplified,
+    // `shrink_steps` is the number of times that the case was shrunk.
+    FailureText Text(uint64_t number, int shrink_steps,
                      const Outcome &outcome) const;
     // Builds a minimal report with only the "Seen" field, as a fallback in case
     // the full report cannot be generated.
@@ -39,16 +39,16 @@ class FailureReport
     std::string TraceHead(uint64_t number) const;
 
   private:
-    FailureText TextOfCalls(uint64_t number, int simplified,
+    FailureText TextOfCalls(uint64_t number, int shrink_steps,
                             const Outcome &outcome) const;
-    FailureText TextOfRun(uint64_t number, int simplified,
+    FailureText TextOfRun(uint64_t number, int shrink_steps,
                           const Outcome &outcome) const;
     // Return the violated rule, and the line that links to its handout section.
     std::string Rule(const Violation &violation) const;
     std::string Place(const Violation &violation) const;
     std::string Anchor() const;
-    std::string Found(uint64_t number, int simplified) const;
-    std::string Faults(uint64_t number, int simplified,
+    std::string Found(uint64_t number, int shrink_steps) const;
+    std::string Faults(uint64_t number, int shrink_steps,
                        const Outcome &outcome) const;
     std::string Commands(uint64_t number, const Outcome &outcome) const;
     std::string Command(const std::string &target, uint64_t number) const;

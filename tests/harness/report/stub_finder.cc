@@ -15,7 +15,7 @@ namespace
 {
 
 // Longer lines are assumed not to be handwritten code, and are skipped.
-constexpr size_t kLineMost = 1000;
+constexpr size_t kMaxSourceLineLength = 1000;
 
 struct Function {
     Place place;
@@ -27,7 +27,7 @@ struct Function {
 
 struct Code {
     std::vector<Function> functions;
-    // each program's open function, keyed by program name
+    // Each program's open function, keyed by program name.
     std::map<std::string, Place> opens;
 };
 
@@ -56,7 +56,7 @@ void AddCalls(const std::string &line, std::vector<std::string> *calls)
 }
 
 // Returns the word after ".member = " in an initialiser, without quotes.
-std::string Assigned(const std::string &line, const std::string &member)
+std::string AssignedWord(const std::string &line, const std::string &member)
 {
     const auto word = Match(line, ("[.]" + member + R"( = "?(\w+))").c_str());
 
@@ -78,11 +78,10 @@ Code ReadCode()
         const std::string file = path.substr(path.rfind('/') + 1);
         std::string program;
 
-        functions.push_back(
-            // placeholder for the text before the first function
-            {{"", file}, false, false, {}});
+        // Add a placeholder for the text before the first function.
+        functions.push_back({{"", file}, false, false, {}});
         for (std::string line; std::getline(source, line);) {
-            if (line.size() > kLineMost)
+            if (line.size() > kMaxSourceLineLength)
                 continue;
             const auto head = Match(line, R"(^[A-Za-z_].*[ *](\w+)\()");
 
@@ -93,9 +92,9 @@ Code ReadCode()
                 continue;
             }
             if (line.find(".name = ") != std::string::npos)
-                program = Assigned(line, "name");
+                program = AssignedWord(line, "name");
             if (line.find(".open = ") != std::string::npos)
-                code.opens[program] = {Assigned(line, "open"), file};
+                code.opens[program] = {AssignedWord(line, "open"), file};
             Function &function = functions.back();
             function.is_stub |=
                 line.find(" return DYN_ETODO;") != std::string::npos;
@@ -116,7 +115,7 @@ const Code &TheCode()
 // Returns the declarations and definitions of a function. Several files may
 // define a static function with the same name, so a static function in
 // `place.file` hides all the others.
-std::vector<const Function *> Named(const Place &place)
+std::vector<const Function *> FunctionsNamed(const Place &place)
 {
     std::vector<const Function *> all, here;
 
@@ -134,7 +133,7 @@ std::vector<const Function *> Named(const Place &place)
 // student's code would reach first.
 const Function *FindStub(const Place &place, std::set<const Function *> *seen)
 {
-    for (const Function *function : Named(place)) {
+    for (const Function *function : FunctionsNamed(place)) {
         if (!seen->insert(function).second)
             continue;
         if (function->is_stub)

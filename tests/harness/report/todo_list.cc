@@ -5,10 +5,10 @@
 namespace judge
 {
 
-void Unwritten::Add(const Verdict &verdict, const GradedTest &test, bool shown)
+void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
 {
     if (!verdict.unimplemented) {
-        if (verdict.status == Status::Failed && !verdict.hunt &&
+        if (verdict.status == Status::Failed && !verdict.search &&
             (failure_.empty() || test.place < failure_place_)) {
             failure_ = verdict.test;
             failure_place_ = test.place;
@@ -26,7 +26,7 @@ void Unwritten::Add(const Verdict &verdict, const GradedTest &test, bool shown)
     function.shown |= shown;
 }
 
-std::vector<Unwritten::Function> Unwritten::InOrder() const
+std::vector<TodoList::Function> TodoList::InOrder() const
 {
     std::vector<Function> order;
 
@@ -38,7 +38,7 @@ std::vector<Unwritten::Function> Unwritten::InOrder() const
     return order;
 }
 
-std::string Unwritten::List() const
+std::string TodoList::List() const
 {
     std::string text;
 
@@ -54,7 +54,7 @@ std::string Unwritten::List() const
     return text;
 }
 
-std::string Unwritten::Next() const
+std::string TodoList::Next() const
 {
     if (functions_.empty())
         return "";
@@ -64,7 +64,8 @@ std::string Unwritten::Next() const
     return "Next: " + (fails ? failure_ + ", which fails\n      then " : "") +
            first.name + (first.file.empty() ? "" : " in " + first.file) + "; " +
            std::to_string(first.tests) +
-           (first.tests == 1 ? " test waits for it\n" : " tests wait for it\n");
+           (first.tests == 1 ? " test depends on it\n"
+                             : " tests depend on it\n");
 }
 
 } // namespace judge

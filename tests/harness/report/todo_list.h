@@ -12,7 +12,7 @@
 namespace judge
 {
 
-class Unwritten
+class TodoList
 {
   public:
     // Records a test that failed or reached a stub. A function is listed only

@@ -52,7 +52,7 @@ struct Verdict {
     long ms = 0;
     uint64_t events = 0; // simulated events, summed over all runs
     std::string remark;  // an extra line for the terminal
-    bool hunt = false;   // the test is a search, which is worth no points
+    bool search = false; // the test is a search, which is worth no points
     std::vector<Metric> measures;
 
     bool Succeeded() const

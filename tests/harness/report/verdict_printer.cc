@@ -20,11 +20,11 @@ namespace
 std::FILE *results = nullptr;
 // Points earned and points available, keyed by part.
 std::map<std::string, std::pair<double, double>> points;
-int passed = 0, failed = 0, broken = 0, hunts = 0;
+int passed = 0, failed = 0, infra_errors = 0, searches = 0;
 int todos = 0; // failed tests that reached a stub
-Unwritten unwritten;
-int stories = 0; // failure reports so far
-constexpr int kStories = 5;
+TodoList todo_list;
+int reports = 0; // failure reports so far
+constexpr int kMaxFullReports = 5;
 std::map<std::string, std::string>
     // Maps the location of each sanitizer error to the first test that reported
     // it.
@@ -39,16 +39,16 @@ bool Colour()
 
 // Prints the full report for the first few failures, and a summary for the
 // rest.
-void PrintStory(const Verdict &v)
+void PrintReport(const Verdict &v)
 {
-    const std::string &place = v.site;
+    const std::string &site = v.site;
 
     // A single memory error can fail every test, so report each location only
     // once.
-    if (!place.empty() && !memory_errors.emplace(place, v.test).second)
-        std::printf("        the same as in %s: in %s\n",
-                    memory_errors[place].c_str(), place.c_str());
-    else if (!v.message.empty() && stories++ < kStories)
+    if (!site.empty() && !memory_errors.emplace(site, v.test).second)
+        std::printf("        same error as %s, in %s\n",
+                    memory_errors[site].c_str(), site.c_str());
+    else if (!v.message.empty() && reports++ < kMaxFullReports)
         std::printf("\n%s\n", v.message.c_str());
     else
         std::fputs(v.summary.c_str(), stdout);
@@ -62,7 +62,7 @@ bool PrintLine(const Verdict &v, const GradedTest &test)
 
     std::printf("  %s%-4s%s  ", Colour() ? colour : "", mark,
                 Colour() ? "\033[0m" : "");
-    if (!v.hunt)
+    if (!v.search)
         std::printf("%s  %4g p  ", test.part.c_str(), test.points);
     std::printf("%s\n", v.test.c_str());
     if (!v.remark.empty())
@@ -70,11 +70,11 @@ bool PrintLine(const Verdict &v, const GradedTest &test)
     for (const Metric &m : v.measures)
         std::printf("        %s: %g %s\n", m.name.c_str(), m.value,
                     m.unit.c_str());
-    PrintStory(v);
+    PrintReport(v);
     if (std::fflush(stdout) == 0)
         return true;
     if (errno != EPIPE) // EPIPE just means that the reader has exited
-        std::fprintf(stderr, "judge: its output cannot be written: %s\n",
+        std::fprintf(stderr, "judge: cannot write to standard output: %s\n",
                      std::strerror(errno));
     return false;
 }
@@ -108,7 +108,7 @@ bool WriteResult(const Verdict &v)
 
     if (std::fwrite(text.data(), 1, text.size(), results) != text.size() ||
         std::fflush(results) != 0) {
-        std::fprintf(stderr, "judge: %s cannot be written; is the disk full?\n",
+        std::fprintf(stderr, "judge: cannot write to %s; is the disk full?\n",
                      TheOptions().results.c_str());
         return false;
     }
@@ -129,31 +129,31 @@ void PrintPoints()
                     points[part.id].second);
     }
     if (hidden > 0)
-        std::printf("  Tests that are not handed out will count for %g more "
-                    "point%s.\n",
-                    hidden, hidden == 1 ? "" : "s");
+        std::printf("  Hidden tests are worth %g more point%s.\n", hidden,
+                    hidden == 1 ? "" : "s");
 }
 
 void PrintCounts()
 {
-    std::printf(hunts > 0 ? "\n%d found, %d not found" : "%d passed, %d failed",
-                passed, failed + broken - todos);
+    std::printf(searches > 0 ? "\n%d found, %d not found"
+                             : "%d passed, %d failed",
+                passed, failed + infra_errors - todos);
     if (todos > 0)
         std::printf(", %d not written yet", todos);
     std::printf("\n");
 }
 
-void PrintEnd()
+void PrintSummary()
 {
-    std::fputs(unwritten.List().c_str(), stdout);
-    if (stories > kStories)
-        std::printf("\n  Only the first %d failures are printed in full. For "
-                    "another: make test-%s T=Suite.Test\n",
-                    kStories, TheLab().id.c_str());
-    if (hunts == 0)
+    std::fputs(todo_list.List().c_str(), stdout);
+    if (reports > kMaxFullReports)
+        std::printf("\n  Only the first %d failures are shown in full. To see "
+                    "another one, run: make test-%s T=Suite.Test\n",
+                    kMaxFullReports, TheLab().id.c_str());
+    if (searches == 0)
         PrintPoints();
     PrintCounts();
-    std::fputs(unwritten.Next().c_str(), stdout);
+    std::fputs(todo_list.Next().c_str(), stdout);
 }
 
 } // namespace
@@ -163,8 +163,8 @@ void OpenReport()
     if (!TheOptions().results.empty()) {
         results = std::fopen(TheOptions().results.c_str(), "ae");
         if (results == nullptr)
-            throw std::runtime_error(TheOptions().results +
-                                     " cannot be opened for writing");
+            throw std::runtime_error("cannot open " + TheOptions().results +
+                                     " for writing");
     }
 }
 
@@ -173,13 +173,13 @@ bool Record(const Verdict &v, bool shown)
     const GradedTest &test = GradedAs(v.test);
 
     (v.Succeeded()                    ? passed
-     : v.status == Status::InfraError ? broken
+     : v.status == Status::InfraError ? infra_errors
                                       : failed)++;
-    hunts += v.hunt;
+    searches += v.search;
     const bool todo = v.unimplemented.has_value();
     todos += todo;
     if (!v.Succeeded() && !TheOptions().quiet)
-        unwritten.Add(v, test, shown);
+        todo_list.Add(v, test, shown);
     auto &part = points[test.part];
     part.second += test.points;
     if (v.status == Status::Passed)
@@ -199,10 +199,10 @@ bool Record(const Verdict &v, bool shown)
 int CloseReport()
 {
     if (!TheOptions().quiet)
-        PrintEnd();
+        PrintSummary();
     if (results != nullptr)
         std::fclose(results);
-    return broken > 0 ? 2 : failed > 0 ? 1 : 0;
+    return infra_errors > 0 ? 2 : failed > 0 ? 1 : 0;
 }
 
 } // namespace judge

@@ -14,7 +14,7 @@ namespace
 
 // Tries to claim `name` by binding an abstract socket to it. On success, the
 // socket stays open until the process exits.
-bool Take(const std::string &name)
+bool ClaimSocketName(const std::string &name)
 {
     sockaddr_un address = {};
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -33,16 +33,16 @@ bool Take(const std::string &name)
 
 void StayOnOneCore(const std::string &name)
 {
-    cpu_set_t ours, core;
-    const int here = sched_getcpu();
+    cpu_set_t allowed, core;
+    const int current = sched_getcpu();
 
-    if (here < 0 || sched_getaffinity(0, sizeof ours, &ours) != 0)
+    if (current < 0 || sched_getaffinity(0, sizeof allowed, &allowed) != 0)
         return;
     for (int i = 0; i < CPU_SETSIZE; i++) {
-        const int next = (here + i) % CPU_SETSIZE;
+        const int next = (current + i) % CPU_SETSIZE;
 
-        if (!CPU_ISSET(next, &ours) ||
-            !Take(name + "-core-" + std::to_string(next)))
+        if (!CPU_ISSET(next, &allowed) ||
+            !ClaimSocketName(name + "-core-" + std::to_string(next)))
             continue;
         CPU_ZERO(&core);
         CPU_SET(next, &core);

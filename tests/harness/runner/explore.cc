@@ -23,25 +23,25 @@ namespace judge
 namespace
 {
 
-// the explorer writes its reports to this descriptor
-constexpr int kReport = 3;
+// The explorer writes its reports to this descriptor.
+constexpr int kExplorerReportFd = 3;
 // wall time without output; see HangDetector
 constexpr int kHangMs = 20 * 1000;
 constexpr int kHangCpuMs = 15 * 1000; // CPU time without output
-constexpr size_t kLineMost = 4 << 20;
+constexpr size_t kMaxReportBytes = 4 << 20;
 constexpr int kShrinkAttempts = 4000;
 constexpr int kShrinkSeconds = 15;
 
-void Say(const std::string &line)
+void ReportToJudge(const std::string &line)
 {
     size_t sent = 0;
 
     while (sent < line.size()) {
-        const ssize_t put =
-            write(kReport, line.data() + sent, line.size() - sent);
+        const ssize_t written =
+            write(kExplorerReportFd, line.data() + sent, line.size() - sent);
 
-        if (put > 0)
-            sent += static_cast<size_t>(put);
+        if (written > 0)
+            sent += static_cast<size_t>(written);
         else if (errno != EINTR)
             _exit(1);
     }
@@ -59,8 +59,8 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
     trial.SkipKnownEnds(ends);
     try {
         body(trial);
-    } catch (const Violation &broken) {
-        violation = broken;
+    } catch (const Violation &failure) {
+        violation = failure;
     } catch (const DuplicateState &) {
         // Another run already covers the rest of this schedule.
     }
@@ -69,8 +69,8 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
     return violation;
 }
 
-[[noreturn]] void BecomeChild(pid_t judge, std::vector<char *> &argv,
-                              int report)
+[[noreturn]] void ExecExplorer(pid_t judge, std::vector<char *> &argv,
+                               int report)
 {
     const int null = open("/dev/null", O_RDWR);
     const int lifted = fcntl(report, F_DUPFD, 10);
@@ -78,7 +78,7 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() == judge && null >= 0 && lifted >= 0 && dup2(null, 0) == 0 &&
         dup2(null, 1) == 1 && dup2(null, 2) == 2 &&
-        dup2(lifted, kReport) == kReport) {
+        dup2(lifted, kExplorerReportFd) == kExplorerReportFd) {
         syscall(SYS_close_range, 4u, ~0u, 0u);
         execv(argv[0], argv.data());
     }
@@ -87,24 +87,24 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
 
 // Decides whether a silent explorer has hung. A long case may take minutes on a
 // busy machine, so the decision is based on CPU time rather than wall time.
-class Patience
+class HangDetector
 {
   public:
-    explicit Patience(pid_t pid) : pid_(pid)
+    explicit HangDetector(pid_t pid) : pid_(pid)
     {
     }
-    void Heard()
+    void OutputReceived()
     {
-        heard_ms_ = last_ms_ = CpuMs();
+        output_ms_ = last_ms_ = CpuMs();
     }
     // Called after every kHangMs without output. Returns true if the explorer
     // is blocked or has used too much CPU time.
-    bool IsOver()
+    bool HasHung()
     {
         const double before_ms = last_ms_;
 
         last_ms_ = CpuMs();
-        return last_ms_ - before_ms < 1 || last_ms_ - heard_ms_ > kHangCpuMs;
+        return last_ms_ - before_ms < 1 || last_ms_ - output_ms_ > kHangCpuMs;
     }
 
   private:
@@ -121,7 +121,7 @@ class Patience
     }
 
     const pid_t pid_;
-    double heard_ms_ = 0, last_ms_ = 0;
+    double output_ms_ = 0, last_ms_ = 0;
 };
 
 // Shows the explorer's progress if stderr is a terminal and the search takes
@@ -130,14 +130,14 @@ class Progress
 {
   public:
     explicit Progress(uint64_t cases)
-        : cases_(cases), on_(cases > 1 && isatty(STDERR_FILENO) != 0)
+        : cases_(cases), enabled_(cases > 1 && isatty(STDERR_FILENO) != 0)
     {
     }
     Progress(const Progress &) = delete;
     Progress &operator=(const Progress &) = delete;
     ~Progress()
     {
-        if (told_)
+        if (shown_)
             std::fprintf(stderr, "\r%*s\r", kColumns, "");
     }
     // Called when the explorer starts a run of case `number`. A repeated number
@@ -148,15 +148,15 @@ class Progress
         const bool again = number == number_;
 
         number_ = number;
-        if (!on_ || now < next_)
+        if (!enabled_ || now < next_)
             return;
-        const std::string text = again ? "run " + std::to_string(number) +
-                                             " is one: making it simpler ..."
-                                       : "run " + std::to_string(number) +
-                                             " of at most " +
-                                             std::to_string(cases_) + " ...";
+        const std::string text =
+            again
+                ? "run " + std::to_string(number) + " failed; shrinking it ..."
+                : "run " + std::to_string(number) + " of at most " +
+                      std::to_string(cases_) + " ...";
         std::fprintf(stderr, "\r  %-*s", kColumns - 2, text.c_str());
-        told_ = true;
+        shown_ = true;
         next_ = now + std::chrono::milliseconds(200);
     }
 
@@ -165,21 +165,21 @@ class Progress
     static constexpr int kColumns = 60;
 
     const uint64_t cases_;
-    const bool on_;
-    bool told_ = false;
+    const bool enabled_;
+    bool shown_ = false;
     uint64_t number_ = UINT64_MAX;
     Clock::time_point next_ = Clock::now() + std::chrono::seconds(1);
 };
 
 // Parses a line of the form "found NUMBER SHRINK_STEPS CHOICE ...".
-std::optional<Found> ReadFound(const std::string &line)
+std::optional<ExplorerFailure> ReadFound(const std::string &line)
 {
     std::istringstream in(line);
     std::string word;
-    Found found;
+    ExplorerFailure found;
     uint64_t choice;
 
-    in >> word >> found.number >> found.simplified;
+    in >> word >> found.number >> found.shrink_steps;
     if (word != "found" || !in)
         return std::nullopt;
     while (in >> choice)
@@ -189,21 +189,22 @@ std::optional<Found> ReadFound(const std::string &line)
 
 } // namespace
 
-std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
-                                     uint64_t cases)
+std::optional<ExplorerFailure> RunExplorer(const std::string &test,
+                                           uint64_t first, uint64_t cases)
 {
     const Options &options = TheOptions();
-    std::vector<std::string> words = {options.direct,
-                                      "--explore",
-                                      "--gtest_filter=" + test,
-                                      "--lab=" + options.lab,
-                                      "--seed=" + std::to_string(options.seed),
-                                      "--first=" + std::to_string(first),
-                                      "--cases=" + std::to_string(cases),
-                                      "--nemesis=" + options.nemesis,
-                                      "--host=none"};
+    std::vector<std::string> arguments = {options.direct,
+                                          "--explore",
+                                          "--gtest_filter=" + test,
+                                          "--lab=" + options.lab,
+                                          "--seed=" +
+                                              std::to_string(options.seed),
+                                          "--first=" + std::to_string(first),
+                                          "--cases=" + std::to_string(cases),
+                                          "--nemesis=" + options.nemesis,
+                                          "--host=none"};
     std::vector<char *> argv;
-    std::optional<Found> found;
+    std::optional<ExplorerFailure> found;
     std::optional<uint64_t> at;
     std::string text;
     int ends[2];
@@ -211,15 +212,15 @@ std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
 
     if (options.direct.empty() || pipe2(ends, O_CLOEXEC) != 0)
         return std::nullopt;
-    for (std::string &word : words)
+    for (std::string &word : arguments)
         argv.push_back(word.data());
     argv.push_back(nullptr);
     const pid_t judge = getpid();
     const pid_t pid = fork();
     if (pid == 0)
-        BecomeChild(judge, argv, ends[1]);
+        ExecExplorer(judge, argv, ends[1]);
     close(ends[1]);
-    Patience patience(pid);
+    HangDetector hang_detector(pid);
     Progress progress(cases);
     while (pid > 0) {
         pollfd waiting = {ends[0], POLLIN, 0};
@@ -228,13 +229,13 @@ std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
         const int ready = poll(&waiting, 1, kHangMs);
         if (ready < 0 && errno == EINTR)
             continue;
-        if (ready == 0 && !patience.IsOver())
+        if (ready == 0 && !hang_detector.HasHung())
             continue;
         if (ready <= 0)
             break; // the explorer hung in the last case that it reported
-        patience.Heard();
+        hang_detector.OutputReceived();
         const ssize_t got = read(ends[0], buffer, sizeof buffer);
-        if (got <= 0 || text.size() > kLineMost)
+        if (got <= 0 || text.size() > kMaxReportBytes)
             break;
         text.append(buffer, static_cast<size_t>(got));
         for (size_t end; (end = text.find('\n')) != std::string::npos;) {
@@ -260,11 +261,12 @@ std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
     // If the explorer crashed or hung, return its last case. Rerunning that
     // case in isolated hosts will reveal the cause.
     if (!found && !done && at)
-        found = Found{*at, {}, 0};
+        found = ExplorerFailure{*at, {}, 0};
     return found;
 }
 
-std::string TraceHere(TrialBody body, Choices choices, const std::string &head)
+std::string TraceInProcess(TrialBody body, Choices choices,
+                           const std::string &head)
 {
     Trial trial(nullptr, std::move(choices));
 
@@ -277,41 +279,41 @@ std::string TraceHere(TrialBody body, Choices choices, const std::string &head)
     return trial.TheTrace();
 }
 
-void ExploreHere(TrialBody body, Cases *cases)
+void ExploreInProcess(TrialBody body, Cases *cases)
 {
     std::vector<uint64_t> taken;
     uint64_t events = 0;
     KnownEnds ends;
 
     while (cases->Next()) {
-        Say("at " + std::to_string(cases->Number()) + "\n");
-        const auto broken =
+        ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
+        const auto failure =
             RunOnce(body, cases->TheChoices(), &ends, &taken, &events);
-        if (!broken)
+        if (!failure)
             continue;
         int steps = 0;
-        const auto patience = std::chrono::steady_clock::now() +
+        const auto deadline = std::chrono::steady_clock::now() +
                               std::chrono::seconds(kShrinkSeconds);
-        const std::vector<uint64_t> best =
-            Shrink(taken, kShrinkAttempts, &steps,
-                   [&](std::vector<uint64_t> &candidate) {
-                       if (std::chrono::steady_clock::now() > patience)
-                           return false;
-                       Say("at " + std::to_string(cases->Number()) + "\n");
-                       const auto again = RunOnce(body, Choices(candidate),
-                                                  nullptr, &candidate, &events);
+        const std::vector<uint64_t> best = Shrink(
+            taken, kShrinkAttempts, &steps,
+            [&](std::vector<uint64_t> &candidate) {
+                if (std::chrono::steady_clock::now() > deadline)
+                    return false;
+                ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
+                const auto again = RunOnce(body, Choices(candidate), nullptr,
+                                           &candidate, &events);
 
-                       return again && again->kind == broken->kind &&
-                              again->expected == broken->expected;
-                   });
+                return again && again->kind == failure->kind &&
+                       again->expected == failure->expected;
+            });
         std::string line = "found " + std::to_string(cases->Number()) + " " +
                            std::to_string(steps);
         for (const uint64_t choice : best)
             line += " " + std::to_string(choice);
-        Say(line + "\n");
+        ReportToJudge(line + "\n");
         return;
     }
-    Say("none " + std::to_string(events) + "\n");
+    ReportToJudge("none " + std::to_string(events) + "\n");
 }
 
 } // namespace judge

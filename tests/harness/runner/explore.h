@@ -15,25 +15,26 @@
 namespace judge
 {
 
-struct Found {
+struct ExplorerFailure {
     uint64_t number = 0; // the case number
     // The shrunk choices. Empty if the explorer crashed or hung in this case.
     std::vector<uint64_t> choices;
-    int simplified = 0; // number of successful shrinking steps
+    int shrink_steps = 0; // number of successful shrinking steps
 };
 
 // Starts the explorer (--direct=PROGRAM) on `cases` cases of a test, numbered
 // from `first`. Returns nullopt if no case failed, or if the explorer is
 // missing or could not run.
-std::optional<Found> ExploreDirectly(const std::string &test, uint64_t first,
-                                     uint64_t cases);
+std::optional<ExplorerFailure> RunExplorer(const std::string &test,
+                                           uint64_t first, uint64_t cases);
 
 // Runs `cases` in the explorer process, and reports to the judge on descriptor
 // 3.
-void ExploreHere(TrialBody body, Cases *cases);
+void ExploreInProcess(TrialBody body, Cases *cases);
 
 // Runs one case in the explorer process and returns its trace. `head` is passed
 // to Trial::Trace.
-std::string TraceHere(TrialBody body, Choices choices, const std::string &head);
+std::string TraceInProcess(TrialBody body, Choices choices,
+                           const std::string &head);
 
 } // namespace judge

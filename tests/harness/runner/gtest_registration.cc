@@ -11,15 +11,15 @@ namespace judge
 namespace
 {
 
-void RunGraded(const TrialInfo &info, TrialBody body)
+void RunAndRecord(const TrialInfo &info, TrialBody body)
 {
-    if (IsPlanned(info, body))
+    if (DeferToWorkers(info, body))
         return;
     if (TheOptions().explore) {
         RunAsExplorer(info, body);
         return;
     }
-    const Verdict verdict = Judged(info, body);
+    const Verdict verdict = RunGradedTest(info, body);
 
     RecordOrExit(verdict);
     // The report is already printed, so GoogleTest only needs the outcome.
@@ -37,7 +37,7 @@ class GoogleTest : public testing::Test
   private:
     void TestBody() override
     {
-        RunGraded(info_, body_);
+        RunAndRecord(info_, body_);
     }
 
     TrialInfo info_;
@@ -46,8 +46,8 @@ class GoogleTest : public testing::Test
 
 } // namespace
 
-bool TellGoogleTest(const TrialInfo &info, TrialBody body, const char *file,
-                    int line)
+bool RegisterGradedTest(const TrialInfo &info, TrialBody body, const char *file,
+                        int line)
 {
     testing::RegisterTest(
         info.suite, info.name, nullptr, nullptr, file, line,

@@ -26,7 +26,7 @@ namespace judge
 
 // Returns a suffix for the title line if this executable contains the hidden
 // tests, which are linked separately from the public tests.
-static const char *WhichTests()
+static const char *TitleSuffix()
 {
     const testing::TestSuite *suite =
         testing::UnitTest::GetInstance()->GetTestSuite(0);
@@ -43,11 +43,11 @@ static const char *WhichTests()
 
 // Filters out the tests that lab.toml does not list, for courses that use only
 // some parts of a lab.
-static void LeaveOutWhatIsNotGraded()
+static void ExcludeUngradedTests()
 {
     const testing::UnitTest &all = *testing::UnitTest::GetInstance();
     std::string &filter = testing::GTEST_FLAG(filter);
-    char before = '-';
+    char separator = '-';
 
     for (int i = 0; i < all.total_test_suite_count(); i++) {
         const testing::TestSuite &suite = *all.GetTestSuite(i);
@@ -57,8 +57,8 @@ static void LeaveOutWhatIsNotGraded()
                 std::string(suite.name()) + "." + suite.GetTestInfo(j)->name();
 
             if (judge::TheLab().tests.count(name) == 0) {
-                filter += before + name;
-                before = ':';
+                filter += separator + name;
+                separator = ':';
             }
         }
     }
@@ -80,20 +80,21 @@ int main(int argc, char **argv)
         testing::UnitTest::GetInstance()->listeners().default_result_printer());
     const judge::Options &options = judge::TheOptions();
     // Explorers and traced runs do not use worker processes.
-    const bool alone =
+    const bool single_process =
         options.jobs == 0 || options.explore || !options.trace.empty();
-    if (alone)
+    if (single_process)
         judge::StayOnOneCore();
     try {
         if (judge::TheOptions().host.empty())
-            throw std::runtime_error("--host=PATH is missing: which program "
-                                     "holds the code to be tested?");
+            throw std::runtime_error(
+                "--host=PATH is required; it names the executable that "
+                "contains the code under test");
         if (!judge::TheOptions().nemesis.empty())
             judge::LoadNemesis(judge::TheOptions().nemesis);
         judge::LoadTheLab();
         judge::OpenReport();
-        if (judge::TheLab().chosen && testing::GTEST_FLAG(filter) == "*")
-            LeaveOutWhatIsNotGraded();
+        if (judge::TheLab().is_subset && testing::GTEST_FLAG(filter) == "*")
+            ExcludeUngradedTests();
     } catch (const std::exception &error) {
         std::fprintf(stderr, "judge: %s\n", error.what());
         return 3;
@@ -101,8 +102,9 @@ int main(int argc, char **argv)
     if (!judge::TheOptions().quiet)
         std::printf("%s: %s%s, seed 0x%" PRIx64 "\n\n",
                     judge::TheLab().id.c_str(), judge::TheLab().title.c_str(),
-                    WhichTests(), judge::TheOptions().seed);
-    const int ran = alone ? RUN_ALL_TESTS() : judge::RunInWorkers(options.jobs);
+                    TitleSuffix(), judge::TheOptions().seed);
+    const int gtest_status =
+        single_process ? RUN_ALL_TESTS() : judge::RunInWorkers(options.jobs);
     judge::EndProcesses();
     if (testing::UnitTest::GetInstance()->test_to_run_count() == 0) {
         std::fprintf(stderr, "judge: no test matches --gtest_filter=%s\n",
@@ -111,5 +113,5 @@ int main(int argc, char **argv)
     }
     const int status = judge::CloseReport();
     // A failure outside any graded test indicates a bug in the judge.
-    return status == 0 && ran != 0 ? 3 : status;
+    return status == 0 && gtest_status != 0 ? 3 : status;
 }

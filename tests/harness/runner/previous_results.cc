@@ -24,21 +24,21 @@ Result ParseResult(const std::string &name)
     return Result::Passed;
 }
 
-struct Ending {
+struct LastResult {
     Result result = Result::Passed;
     long ms = 0;
 };
 
-std::string Path()
+std::string LastRunPath()
 {
     return TheOptions().steps + "/last-run";
 }
 
-std::map<std::string, Ending> &Endings()
+std::map<std::string, LastResult> &LastResults()
 {
-    static std::map<std::string, Ending> endings = [] {
-        std::ifstream file(Path());
-        std::map<std::string, Ending> read;
+    static std::map<std::string, LastResult> results = [] {
+        std::ifstream file(LastRunPath());
+        std::map<std::string, LastResult> read;
         long ms = 0;
 
         for (std::string test, result; file >> test >> result >> ms;)
@@ -46,41 +46,42 @@ std::map<std::string, Ending> &Endings()
         return read;
     }();
 
-    return endings;
+    return results;
 }
 
 } // namespace
 
 bool LastRun::Failed(const std::string &test)
 {
-    const auto found = Endings().find(test);
+    const auto found = LastResults().find(test);
 
-    return found != Endings().end() && found->second.result == Result::Failed;
+    return found != LastResults().end() &&
+           found->second.result == Result::Failed;
 }
 
 long LastRun::Ms(const std::string &test)
 {
-    const auto found = Endings().find(test);
+    const auto found = LastResults().find(test);
 
-    return found == Endings().end() ? 0 : found->second.ms;
+    return found == LastResults().end() ? 0 : found->second.ms;
 }
 
-bool LastRun::Note(const Verdict &verdict)
+bool LastRun::Update(const Verdict &verdict)
 {
-    Ending &ending = Endings()[verdict.test];
-    const Result before = ending.result;
+    LastResult &entry = LastResults()[verdict.test];
+    const Result before = entry.result;
 
-    ending.result = verdict.status == Status::Passed ? Result::Passed
-                    : verdict.unimplemented          ? Result::Todo
-                                                     : Result::Failed;
-    ending.ms = verdict.ms;
+    entry.result = verdict.status == Status::Passed ? Result::Passed
+                   : verdict.unimplemented          ? Result::Todo
+                                                    : Result::Failed;
+    entry.ms = verdict.ms;
     // Write errors are ignored, because losing this file only makes the next
     // run less convenient.
-    std::ofstream file(Path());
-    for (const auto &[test, last] : Endings())
+    std::ofstream file(LastRunPath());
+    for (const auto &[test, last] : LastResults())
         file << test << " " << kResultNames[static_cast<int>(last.result)]
              << " " << last.ms << "\n";
-    return ending.result != before;
+    return entry.result != before;
 }
 
 } // namespace judge

@@ -22,7 +22,7 @@ class LastRun
 
     // Saves a verdict. Returns true if the result differs from the previous
     // one.
-    static bool Note(const Verdict &verdict);
+    static bool Update(const Verdict &verdict);
 };
 
 } // namespace judge

@@ -38,7 +38,7 @@ uint64_t HashName(const std::string &name)
     return hash;
 }
 
-int explained = 0; // number of failures shrunk so far
+int failures_shrunk = 0; // number of failures shrunk so far
 
 class Runner
 {
@@ -46,14 +46,14 @@ class Runner
     Runner(const TrialInfo &info, TrialBody body)
         : info_(info), body_(body),
           name_(std::string(info.suite) + "." + info.name),
-          seed_(info.race ? SeedOfRace() : TheOptions().seed),
+          seed_(info.race ? RaceSeed() : TheOptions().seed),
           report_(info, seed_)
     {
     }
 
     // Returns the seed for a GRADED_RACE test, which is fixed unless an option
     // overrides it.
-    static uint64_t SeedOfRace()
+    static uint64_t RaceSeed()
     {
         return TheOptions().race         ? *TheOptions().race
                : TheOptions().seed_given ? TheOptions().seed
@@ -76,46 +76,48 @@ class Runner
 
             const bool explored = info_.explored > 0 &&
                                   DrawnInScript(name_) == nullptr &&
-                                  Explored(&verdict);
+                                  ExploreAndConfirm(&verdict);
             if (!TheOptions().trace.empty() || info_.real) {
                 tracing_ = true;
                 trace_head_ = report_.TraceHead(only.value_or(0));
             }
             if (only && !explored)
-                RunCase(*only, OfCase(*only), &verdict);
-            for (Cases cases = CasesHere(); !only && !explored &&
-                                            cases.Next() &&
-                                            verdict.status == Status::Passed;)
+                RunCase(*only, ChoicesForCase(*only), &verdict);
+            for (Cases cases = LocalCases(); !only && !explored &&
+                                             cases.Next() &&
+                                             verdict.status == Status::Passed;)
                 RunCase(cases.Number(), cases.TheChoices(), &verdict);
             if (info_.explored > 0 && verdict.status == Status::Passed)
-                RunTwice(only.value_or(0), &verdict);
+                CheckDeterminism(only.value_or(0), &verdict);
         } catch (const InfraError &error) {
             verdict.SetInfraError(
-                error.fault, std::string("The judge could not do its work: ") +
-                                 error.what() + "\n");
+                error.fault,
+                std::string("The judge could not run this test: ") +
+                    error.what() + "\n");
         } catch (const NemesisError &error) {
-            verdict.SetInfraError(
-                Fault::Kit, std::string("The script cannot be followed: ") +
-                                error.what() + "\n");
+            verdict.SetInfraError(Fault::Kit,
+                                  std::string("Cannot run the fault script: ") +
+                                      error.what() + "\n");
         } catch (const std::exception &error) {
             const std::string reason = error.what() + std::string("\n");
 
             // A violation still counts if its report cannot be generated.
             if (verdict.status == Status::Failed)
-                verdict.message += "  The run cannot be shown: " + reason;
+                verdict.message +=
+                    "  Cannot generate the full report: " + reason;
             else
                 verdict.SetInfraError(Fault::Kit,
-                                      "The test itself went wrong: " + reason);
+                                      "Internal error in the test: " + reason);
         }
-        if (info_.hunt != nullptr)
-            JudgeHunt(&verdict);
+        if (info_.search_anchor != nullptr)
+            FinishSearch(&verdict);
         if (verdict.status == Status::Passed)
             FailureFiles(name_).RemoveAll();
         return Timed(std::move(verdict), start);
     }
 
     // Returns the choices for case `number`.
-    Choices OfCase(uint64_t number) const
+    Choices ChoicesForCase(uint64_t number) const
     {
         if (DrawnInScript(name_) != nullptr)
             return Choices(*DrawnInScript(name_));
@@ -141,7 +143,7 @@ class Runner
 
   private:
     // Returns the cases to run in this process.
-    Cases CasesHere() const
+    Cases LocalCases() const
     {
         const uint64_t count = info_.cases == 0         ? 1
                                : TheOptions().cases > 0 ? TheOptions().cases
@@ -165,9 +167,9 @@ class Runner
     }
 
     // Adjusts the verdict of a search, which fails if no run violated the rule.
-    void JudgeHunt(Verdict *verdict) const
+    void FinishSearch(Verdict *verdict) const
     {
-        verdict->hunt = true;
+        verdict->search = true;
         if (verdict->status == Status::Passed) {
             verdict->status = Status::NotFound;
             SetText(report_.NothingFound(Runs()), verdict);
@@ -185,7 +187,7 @@ class Runner
         verdict->remark = RemarkOnScript(outcome);
         if (outcome.violation) {
             verdict->status = Status::Failed;
-            Explain(number, std::move(outcome), verdict);
+            ReportFailure(number, std::move(outcome), verdict);
         }
     }
 
@@ -201,8 +203,8 @@ class Runner
             return "";
         return name_ +
                (outcome.draws_faults ? " " + outcome.refusal
-                                     : std::string(" draws no faults")) +
-               ": it ran as ever, without " + script->file + ".";
+                                     : std::string(" does not inject faults")) +
+               ". The test ran normally and ignored " + script->file + ".";
     }
 
     static Verdict Timed(Verdict verdict, Clock::time_point start)
@@ -215,7 +217,7 @@ class Runner
 
     // Splits a trace into lines, and removes the data that may contain
     // addresses: the nodes' printed output and their timer arguments.
-    static std::vector<std::string> Told(const std::string &trace)
+    static std::vector<std::string> ComparableLines(const std::string &trace)
     {
         std::istringstream in(trace);
         std::vector<std::string> lines;
@@ -235,20 +237,21 @@ class Runner
     // Checks for nondeterminism by running case `i` twice, in processes that
     // differ in their addresses and in the contents of uninitialised memory.
     // The two traces must match.
-    void RunTwice(uint64_t i, Verdict *verdict)
+    void CheckDeterminism(uint64_t i, Verdict *verdict)
     {
         const unsigned fill = FillOfHosts();
 
         trace_head_ = report_.TraceHead(i);
         tracing_ = true;
-        const Outcome first = Attempt(OfCase(i), HostChoice::Reuse);
+        const Outcome first = Attempt(ChoicesForCase(i), HostChoice::Reuse);
         EndHosts();
         FillHostsWith(fill ^ 0xff);
-        Outcome second = Attempt(OfCase(i), HostChoice::Reuse);
+        Outcome second = Attempt(ChoicesForCase(i), HostChoice::Reuse);
         EndHosts();
         FillHostsWith(fill);
         tracing_ = !TheOptions().trace.empty();
-        const auto before = Told(first.trace), after = Told(second.trace);
+        const auto before = ComparableLines(first.trace),
+                   after = ComparableLines(second.trace);
         size_t at = 0;
         while (at < before.size() && at < after.size() &&
                before[at] == after[at])
@@ -256,19 +259,20 @@ class Runner
         if (at == before.size() && at == after.size())
             return;
         const auto line = [at](const std::vector<std::string> &lines) {
-            return at < lines.size() ? lines[at] : "(nothing more)";
+            return at < lines.size() ? lines[at] : "(end of trace)";
         };
         second.violation = Violation{
             ViolationKind::Nondeterminism,
-            "with the same events, clocks and random numbers a node does the "
-            "same",
+            "a node behaves identically when given the same events, clock "
+            "readings and random numbers",
             "case " + std::to_string(i) +
                 " was run twice, in processes with different addresses and "
-                "different bytes in new memory, and the runs differ. The first "
-                "difference (lines of the traces):\n  once:  " +
-                line(before) + "\n  again: " + line(after) +
-                "\nLook for memory that is read before it is written, and for "
-                "an order or a hash made of addresses.\n"};
+                "different bytes in uninitialised memory, and the results "
+                "differed. The first difference between the traces is:\n  "
+                "run 1: " +
+                line(before) + "\n  run 2: " + line(after) +
+                "\nLook for reads of uninitialised memory, and for code that "
+                "sorts or hashes by address.\n"};
         verdict->status = Status::Failed;
         verdict->kind = ViolationKind::Nondeterminism;
         SetText(report_.Text(i, 0, second), verdict);
@@ -276,26 +280,26 @@ class Runner
 
     // Runs many cases in an explorer. Returns true if one of them failed and
     // the failure was reproduced in this process.
-    bool Explored(Verdict *verdict)
+    bool ExploreAndConfirm(Verdict *verdict)
     {
         const auto only = TheOptions().only_case;
         if (!TheOptions().trace.empty() || (only && info_.turns > 0))
             return false;
-        const auto found = ExploreDirectly(name_, only.value_or(0),
-                                           only ? 1 : uint64_t(info_.explored));
+        const auto found = RunExplorer(name_, only.value_or(0),
+                                       only ? 1 : uint64_t(info_.explored));
 
         if (!found)
             return false;
         Outcome outcome =
-            Attempt(found->choices.empty() ? OfCase(found->number)
+            Attempt(found->choices.empty() ? ChoicesForCase(found->number)
                                            : Choices(found->choices),
                     HostChoice::Reuse);
         if (!outcome.violation)
             return false;
         verdict->status = Status::Failed;
         verdict->remark = RemarkOnScript(outcome);
-        simplified_ = found->simplified;
-        Explain(found->number, std::move(outcome), verdict);
+        explorer_shrink_steps_ = found->shrink_steps;
+        ReportFailure(found->number, std::move(outcome), verdict);
         return true;
     }
 
@@ -358,10 +362,10 @@ class Runner
     }
 
     // Shrinks a failure, reproduces it in a fresh host, and builds its report.
-    void Explain(uint64_t number, Outcome first, Verdict *verdict)
+    void ReportFailure(uint64_t number, Outcome first, Verdict *verdict)
     {
         const ViolationKind kind = first.violation->kind;
-        int simplified = simplified_;
+        int shrink_steps = explorer_shrink_steps_;
 
         // Set a minimal report now, in case one of the following steps throws.
         Classify(*first.violation, verdict);
@@ -370,7 +374,7 @@ class Runner
 
         trace_head_ = report_.TraceHead(number);
         if (kind != ViolationKind::Hang && !info_.real)
-            shown = Confirmed(number, std::move(shown), &simplified);
+            shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
         tracing_ = true;
         // If the host died during a batch of calls, rerun them one at a time to
         // find the call that was responsible.
@@ -385,39 +389,41 @@ class Runner
                 shown = std::move(again);
         }
         Classify(*shown.violation, verdict);
-        SetText(report_.Text(number, simplified, shown), verdict);
+        SetText(report_.Text(number, shrink_steps, shown), verdict);
         if (shown.hit && verdict->kind == ViolationKind::Expectation)
             verdict->status = Status::Found;
     }
 
     // Shrinks a failure if possible, and reproduces it in a fresh host. Returns
     // the original failure, with a note, if it cannot be reproduced.
-    Outcome Confirmed(uint64_t number, Outcome failure, int *simplified)
+    Outcome ShrinkAndConfirm(uint64_t number, Outcome failure,
+                             int *shrink_steps)
     {
         // A case that is defined by a fault script is reported without
         // shrinking.
         const bool shrinks = info_.cases > 0 && DrawnInScript(name_) == nullptr;
         const std::vector<uint64_t> choices =
-            shrinks ? Simplest(failure, simplified) : failure.taken;
+            shrinks ? ShrinkChoices(failure, shrink_steps) : failure.taken;
 
         tracing_ = true;
         Outcome again = Attempt(Choices(choices), HostChoice::Fresh);
         if (!again.violation && shrinks) {
-            *simplified = 0;
-            again = Attempt(OfCase(number), HostChoice::Fresh);
+            *shrink_steps = 0;
+            again = Attempt(ChoicesForCase(number), HostChoice::Fresh);
         }
         if (again.violation)
             return again;
         failure.violation->seen +=
-            "\nThe same calls in a new process succeeded: the code depends on "
-            "something that is not its input (memory that was never written? "
-            "an address?).\n";
+            "\nThe same calls succeeded in a new process, so your code "
+            "depends on something other than its input, such as "
+            "uninitialised memory or an address.\n";
         return failure;
     }
 
     // Returns the simplest choices found that fail in the same way as
     // `failure`.
-    std::vector<uint64_t> Simplest(const Outcome &failure, int *simplified)
+    std::vector<uint64_t> ShrinkChoices(const Outcome &failure,
+                                        int *shrink_steps)
     {
         const ViolationKind kind = failure.violation->kind;
         // Allow fewer attempts for expensive failures. Each attempt that kills
@@ -430,16 +436,16 @@ class Runner
                                      kind == ViolationKind::Exit
                                  ? 24
                                  : 6;
-        const auto began = Clock::now();
-        const auto patience = std::chrono::duration<double>(
-            double(TheOptions().shrink_s) / ++explained);
+        const auto start = Clock::now();
+        const auto time_limit = std::chrono::duration<double>(
+            double(TheOptions().shrink_s) / ++failures_shrunk);
         int more = 0;
 
         EnableSymbolizer(false);
         const std::vector<uint64_t> best =
             Shrink(failure.taken, attempts, &more,
                    [&](std::vector<uint64_t> &candidate) {
-                       if (Clock::now() - began > patience)
+                       if (Clock::now() - start > time_limit)
                            return false;
                        Outcome outcome =
                            Attempt(Choices(candidate), HostChoice::Reuse);
@@ -450,7 +456,7 @@ class Runner
                               outcome.hit == failure.hit;
                    });
         EnableSymbolizer(true);
-        *simplified += more;
+        *shrink_steps += more;
         return best;
     }
 
@@ -461,12 +467,13 @@ class Runner
     const FailureReport report_;
     bool stepwise_ = false, tracing_ = false;
     std::string trace_head_;
-    int simplified_ = 0; // shrinking steps already made by the explorer
+    int explorer_shrink_steps_ =
+        0; // shrinking steps already made by the explorer
 };
 
 } // namespace
 
-Verdict Judged(const TrialInfo &info, TrialBody body)
+Verdict RunGradedTest(const TrialInfo &info, TrialBody body)
 {
     return Runner(info, body).Run();
 }
@@ -479,11 +486,12 @@ void RunAsExplorer(const TrialInfo &info, TrialBody body)
         const uint64_t i = TheOptions().only_case.value_or(0);
 
         WriteFile(TheOptions().trace,
-                  TraceHere(body, runner.OfCase(i), runner.TraceHead(i)));
+                  TraceInProcess(body, runner.ChoicesForCase(i),
+                                 runner.TraceHead(i)));
         return;
     }
     Cases cases = runner.CasesToExplore();
-    ExploreHere(body, &cases);
+    ExploreInProcess(body, &cases);
 }
 
 void RecordOrExit(const Verdict &verdict, bool shown)

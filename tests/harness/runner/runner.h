@@ -7,7 +7,7 @@
 namespace judge
 {
 
-Verdict Judged(const TrialInfo &info, TrialBody body);
+Verdict RunGradedTest(const TrialInfo &info, TrialBody body);
 
 // Runs the test's cases in this process, which must be an explorer (explore.h).
 void RunAsExplorer(const TrialInfo &info, TrialBody body);

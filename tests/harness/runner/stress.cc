@@ -18,8 +18,8 @@ using Clock = std::chrono::steady_clock;
 
 // Runs every `step`th seed in a child process. Exits with status 1 at the first
 // failure.
-[[noreturn]] void RunSome(TrialBody body, uint64_t first, uint64_t end,
-                          uint64_t step, int out)
+[[noreturn]] void RunSeedsInChild(TrialBody body, uint64_t first, uint64_t end,
+                                  uint64_t step, int out)
 {
     for (uint64_t seed = first; seed < end; seed += step) {
         Trial t(nullptr, Choices(seed));
@@ -53,21 +53,21 @@ bool RunSeeds(const std::string &what, TrialBody body)
     const uint64_t first = options.seed_given ? options.seed : 1,
                    count = options.cases > 0 ? options.cases : 10000,
                    jobs = std::max(1u, std::thread::hardware_concurrency());
-    const auto begun = Clock::now();
-    uint64_t done = 0, events = 0, one = 0;
+    const auto start = Clock::now();
+    uint64_t done = 0, events = 0, run_events = 0;
     int ends[2], status = 0;
-    bool good = true;
+    bool passed = true;
 
     if (pipe(ends) != 0)
         return false;
     for (uint64_t job = 0; job < jobs; job++)
         if (fork() == 0) {
             close(ends[0]);
-            RunSome(body, first + job, first + count, jobs, ends[1]);
+            RunSeedsInChild(body, first + job, first + count, jobs, ends[1]);
         }
     close(ends[1]);
-    while (read(ends[0], &one, sizeof one) == sizeof one) {
-        events += one;
+    while (read(ends[0], &run_events, sizeof run_events) == sizeof run_events) {
+        events += run_events;
         if (++done % std::max<uint64_t>(1, count / 10) == 0) {
             std::printf("  %llu seeds\n",
                         static_cast<unsigned long long>(done));
@@ -76,18 +76,18 @@ bool RunSeeds(const std::string &what, TrialBody body)
     }
     close(ends[0]);
     while (wait(&status) > 0)
-        good = good && WIFEXITED(status) && WEXITSTATUS(status) == 0;
+        passed = passed && WIFEXITED(status) && WEXITSTATUS(status) == 0;
     const double seconds =
-        std::chrono::duration<double>(Clock::now() - begun).count();
+        std::chrono::duration<double>(Clock::now() - start).count();
     std::printf("%s: %llu seeds, %llu events, %.0f s: %.1f seeds/s, %.0f "
                 "events/s on %llu cores; %s\n",
                 what.c_str(), static_cast<unsigned long long>(done),
                 static_cast<unsigned long long>(events), seconds,
                 double(done) / seconds, double(events) / seconds,
                 static_cast<unsigned long long>(jobs),
-                good && done == count ? "nothing was lost"
-                                      : "SOMETHING WENT WRONG, see above");
-    return good && done == count;
+                passed && done == count ? "all runs passed"
+                                        : "FAILED, see above");
+    return passed && done == count;
 }
 
 } // namespace judge

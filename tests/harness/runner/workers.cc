@@ -30,7 +30,7 @@ namespace judge
 namespace
 {
 
-constexpr long kQuickMs = 100;
+constexpr long kSlowTestMs = 100;
 
 struct Planned {
     TrialInfo info;
@@ -48,7 +48,7 @@ struct Planned {
 
     bool IsSlow() const
     {
-        return LastMs() > kQuickMs;
+        return LastMs() > kSlowTestMs;
     }
 };
 
@@ -63,13 +63,13 @@ bool planning = false;
 std::vector<Planned> plan;
 
 // Serializes a verdict as one line of JSON that starts with the test's index.
-std::string Packed(size_t at, const Verdict &v)
+std::string SerializeVerdict(size_t at, const Verdict &v)
 {
     nlohmann::json fields = {
         {"test", v.test},       {"status", v.status},   {"fault", v.fault},
         {"message", v.message}, {"summary", v.summary}, {"site", v.site},
         {"seed", v.seed},       {"ms", v.ms},           {"events", v.events},
-        {"remark", v.remark},   {"hunt", v.hunt}};
+        {"remark", v.remark},   {"search", v.search}};
 
     if (v.kind)
         fields["kind"] = *v.kind;
@@ -82,7 +82,7 @@ std::string Packed(size_t at, const Verdict &v)
            "\n";
 }
 
-Verdict Unpacked(const nlohmann::json &fields)
+Verdict DeserializeVerdict(const nlohmann::json &fields)
 {
     Verdict v;
 
@@ -96,7 +96,7 @@ Verdict Unpacked(const nlohmann::json &fields)
     v.ms = fields.at("ms");
     v.events = fields.at("events");
     v.remark = fields.at("remark");
-    v.hunt = fields.at("hunt");
+    v.search = fields.at("search");
     if (fields.contains("kind"))
         v.kind = fields.at("kind").get<ViolationKind>();
     if (fields.contains("stub"))
@@ -106,13 +106,14 @@ Verdict Unpacked(const nlohmann::json &fields)
     return v;
 }
 
-void Say(int to, const std::string &line)
+void SendToMainProcess(int to, const std::string &line)
 {
     for (size_t sent = 0; sent < line.size();) {
-        const ssize_t put = write(to, line.data() + sent, line.size() - sent);
+        const ssize_t written =
+            write(to, line.data() + sent, line.size() - sent);
 
-        if (put > 0)
-            sent += static_cast<size_t>(put);
+        if (written > 0)
+            sent += static_cast<size_t>(written);
         else if (errno != EINTR)
             _exit(3); // the main process has exited
     }
@@ -145,36 +146,38 @@ std::vector<size_t> Order(bool longest_first, size_t urgent)
     return order;
 }
 
-[[noreturn]] void Work(Taken *taken, const std::vector<size_t> &order,
-                       int verdicts)
+[[noreturn]] void RunWorker(Taken *taken, const std::vector<size_t> &order,
+                            int verdicts)
 {
     StayOnOneCore();
     for (const size_t at : order) {
         if (taken[at].exchange(true))
             continue;
-        Say(verdicts, "[" + std::to_string(at) + "]\n");
-        Say(verdicts, Packed(at, Judged(plan[at].info, plan[at].body)));
+        SendToMainProcess(verdicts, "[" + std::to_string(at) + "]\n");
+        SendToMainProcess(
+            verdicts,
+            SerializeVerdict(at, RunGradedTest(plan[at].info, plan[at].body)));
     }
     EndProcesses();
     _exit(testing::UnitTest::GetInstance()->ad_hoc_test_result().Failed() ? 3
                                                                           : 0);
 }
 
-Worker Start(Taken *taken, const std::vector<size_t> &order)
+Worker StartWorker(Taken *taken, const std::vector<size_t> &order)
 {
     const pid_t judge = getpid();
     int ends[2];
 
     if (pipe2(ends, O_CLOEXEC) != 0)
-        Infra("no pipe can be had");
+        Infra("cannot create a pipe");
     const pid_t pid = fork();
     if (pid < 0)
-        Infra("no process can be had");
+        Infra("cannot fork a worker");
     if (pid == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         if (getppid() != judge)
             _exit(3);
-        Work(taken, order, ends[1]);
+        RunWorker(taken, order, ends[1]);
     }
     close(ends[1]);
     return {pid, ends[0]};
@@ -188,22 +191,22 @@ class Printer
   public:
     explicit Printer(size_t urgent) : urgent_(urgent), next_(urgent)
     {
-        if (urgent > 0 && !shortly_)
-            std::printf("  First those that failed last time:\n");
+        if (urgent > 0 && !terse_)
+            std::printf("  Tests that failed last time:\n");
     }
 
     void Take(size_t at, const Verdict &verdict)
     {
-        const bool is_new = LastRun::Note(verdict);
+        const bool is_new = LastRun::Update(verdict);
 
         ended_.emplace(at, Ended{verdict, is_new});
         if (at < urgent_) {
             Print(at);
-            if (++told_ == urgent_ && next_ < plan.size() && !shortly_)
-                std::printf("%s  The others:\n",
+            if (++urgent_printed_ == urgent_ && next_ < plan.size() && !terse_)
+                std::printf("%s  Remaining tests:\n",
                             verdict.status == Status::Passed ? "\n" : "");
         }
-        if (told_ == urgent_)
+        if (urgent_printed_ == urgent_)
             PrintOthers();
         std::fflush(stdout);
     }
@@ -211,9 +214,9 @@ class Printer
     // Returns the number of failures that were not printed because they are
     // unchanged since the last run. Tests that reached a stub are not counted,
     // because the summary covers them.
-    int Left() const
+    int UnchangedFailures() const
     {
-        return left_;
+        return unchanged_failures_;
     }
 
   private:
@@ -244,7 +247,7 @@ class Printer
         if (std::exchange(printed, true))
             return;
         RecordOrExit(verdict, shown);
-        left_ += !shown && IsFailure(verdict);
+        unchanged_failures_ += !shown && IsFailure(verdict);
         failure_shown_ |= shown && IsFailure(verdict);
     }
 
@@ -254,17 +257,17 @@ class Printer
         bool printed = false;
     };
 
-    const bool shortly_ = TheOptions().quiet || TheOptions().changes;
+    const bool terse_ = TheOptions().quiet || TheOptions().changes;
     const size_t urgent_;
-    size_t next_, told_ = 0;
-    int left_ = 0;
+    size_t next_, urgent_printed_ = 0;
+    int unchanged_failures_ = 0;
     bool failure_shown_ = false;
     std::map<size_t, Ended> ended_;
 };
 
 // Reads and processes a worker's output. Returns false once the worker has
 // closed its pipe.
-bool Hear(Worker *worker, Printer *printer)
+bool ReadFromWorker(Worker *worker, Printer *printer)
 {
     char buffer[65536];
     const ssize_t got = read(worker->verdicts, buffer, sizeof buffer);
@@ -275,13 +278,13 @@ bool Hear(Worker *worker, Printer *printer)
         return false;
     worker->text.append(buffer, static_cast<size_t>(got));
     for (size_t end; (end = worker->text.find('\n')) != std::string::npos;) {
-        const auto table = nlohmann::json::parse(worker->text.substr(0, end));
+        const auto message = nlohmann::json::parse(worker->text.substr(0, end));
 
         worker->text.erase(0, end + 1);
-        worker->at = table[0].get<size_t>();
-        if (table.size() == 1)
+        worker->at = message[0].get<size_t>();
+        if (message.size() == 1)
             continue;
-        printer->Take(*worker->at, Unpacked(table[1]));
+        printer->Take(*worker->at, DeserializeVerdict(message[1]));
         worker->at.reset();
     }
     return true;
@@ -289,7 +292,7 @@ bool Hear(Worker *worker, Printer *printer)
 
 // Reaps a worker and returns its wait status. If the worker died during a test,
 // reports an infrastructure error for that test.
-int End(Worker *worker, Printer *printer)
+int ReapWorker(Worker *worker, Printer *printer)
 {
     int status = 0;
 
@@ -300,9 +303,9 @@ int End(Worker *worker, Printer *printer)
         Verdict verdict;
 
         verdict.test = plan[*worker->at].Name();
-        verdict.SetInfraError(
-            Fault::Kit, "The judge could not do its work: the process that ran "
-                        "this test ended.\n");
+        verdict.SetInfraError(Fault::Kit,
+                              "The judge could not run this test: its worker "
+                              "process exited unexpectedly.\n");
         printer->Take(*worker->at, verdict);
     }
     return status;
@@ -310,7 +313,7 @@ int End(Worker *worker, Printer *printer)
 
 } // namespace
 
-bool IsPlanned(const TrialInfo &info, TrialBody body)
+bool DeferToWorkers(const TrialInfo &info, TrialBody body)
 {
     if (planning)
         plan.push_back({info, body});
@@ -338,7 +341,7 @@ int RunInWorkers(size_t count)
         mmap(nullptr, plan.size() * sizeof(Taken) + 1, PROT_READ | PROT_WRITE,
              MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED)
-        Infra("no memory can be had");
+        Infra("cannot allocate shared memory");
     // zero-filled, so all flags are false
     Taken *taken = static_cast<Taken *>(shared);
     Printer printer(urgent);
@@ -347,7 +350,7 @@ int RunInWorkers(size_t count)
 
     std::fflush(stdout);
     for (size_t i = 0; i < std::min(count, plan.size()); i++)
-        workers.push_back(Start(taken, Order(i == 1, urgent)));
+        workers.push_back(StartWorker(taken, Order(i == 1, urgent)));
     while (!workers.empty()) {
         std::vector<pollfd> waiting;
 
@@ -355,17 +358,18 @@ int RunInWorkers(size_t count)
             waiting.push_back({worker.verdicts, POLLIN, 0});
         poll(waiting.data(), waiting.size(), -1);
         for (size_t i = workers.size(); i-- > 0;)
-            if (waiting[i].revents != 0 && !Hear(&workers[i], &printer)) {
-                const int status = End(&workers[i], &printer);
+            if (waiting[i].revents != 0 &&
+                !ReadFromWorker(&workers[i], &printer)) {
+                const int status = ReapWorker(&workers[i], &printer);
 
                 worst = std::max(worst, status);
                 workers.erase(workers.begin() + static_cast<long>(i));
                 if (WIFSIGNALED(status) && restarts-- > 0)
-                    workers.push_back(Start(taken, Order(false, urgent)));
+                    workers.push_back(StartWorker(taken, Order(false, urgent)));
             }
     }
-    if (printer.Left() > 0 && !TheOptions().quiet)
-        std::printf("  %d fail as before.\n", printer.Left());
+    if (printer.UnchangedFailures() > 0 && !TheOptions().quiet)
+        std::printf("  %d still failing.\n", printer.UnchangedFailures());
     return worst;
 }
 

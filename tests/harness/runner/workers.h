@@ -16,7 +16,7 @@ namespace judge
 
 // If RunInWorkers is currently collecting tests, queues this test and returns
 // true. The caller must then not run the test.
-bool IsPlanned(const TrialInfo &info, TrialBody body);
+bool DeferToWorkers(const TrialInfo &info, TrialBody body);
 
 // Replaces RUN_ALL_TESTS, running the tests in `count` worker processes.
 // Returns nonzero if a worker failed, or if GoogleTest reported a failure

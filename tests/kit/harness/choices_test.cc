@@ -54,7 +54,7 @@ TEST(Choices, FollowTheRecordAndAreZeroBeyondIt)
     EXPECT_EQ(choices.Taken(), (List{4, 4, 2, 0, 0}));
 }
 
-TEST(Choices, CanBePlayedAgainFromWhatWasTaken)
+TEST(Choices, CanBeReplayed)
 {
     Choices first(99);
 
@@ -79,14 +79,15 @@ TEST(MixSeed, DiffersWheneverOneOfItsNumbersDoes)
 
 // ---- Shrinking ----
 
-struct Shrunk {
+struct ShrinkResult {
     List list;
     int steps = 0, tries = 0;
 };
 
-Shrunk Shrunken(const List &from, const Predicate &fails, int attempts = 100000)
+ShrinkResult RunShrink(const List &from, const Predicate &fails,
+                       int attempts = 100000)
 {
-    Shrunk shrunk;
+    ShrinkResult shrunk;
 
     shrunk.list = Shrink(from, attempts, &shrunk.steps, [&](List &candidate) {
         shrunk.tries++;
@@ -100,7 +101,7 @@ uint64_t Sum(const List &list)
     return std::accumulate(list.begin(), list.end(), uint64_t{0});
 }
 
-uint64_t Times(const List &list, uint64_t value)
+uint64_t CountOf(const List &list, uint64_t value)
 {
     return static_cast<uint64_t>(std::count(list.begin(), list.end(), value));
 }
@@ -122,7 +123,7 @@ TEST(Shrink, FindsTheOneNumberThatMatters)
                                [](uint64_t n) { return n >= 100; });
         };
 
-        EXPECT_EQ(Shrunken(from, fails).list, List{100});
+        EXPECT_EQ(RunShrink(from, fails).list, List{100});
     }
 }
 
@@ -133,18 +134,18 @@ TEST(Shrink, FindsTheSmallestSumOverAThreshold)
 
         from[0] = 2000;
         EXPECT_EQ(
-            Shrunken(from, [](const List &l) { return Sum(l) >= 300; }).list,
+            RunShrink(from, [](const List &l) { return Sum(l) >= 300; }).list,
             List{300});
     }
 }
 
 // If no single value causes the failure, the result must still be minimal:
 // removing any element makes it pass.
-TEST(Shrink, LeavesNothingThatCanBeTakenAway)
+TEST(Shrink, LeavesNoRemovableElement)
 {
     for (uint64_t seed = 0; seed < 20; seed++) {
         const auto fails = [](const List &list) { return Sum(list) >= 300; };
-        const List list = Shrunken(Draw(Choices(seed), 40, 50), fails).list;
+        const List list = RunShrink(Draw(Choices(seed), 40, 50), fails).list;
 
         EXPECT_EQ(Sum(list), 300u);
         for (size_t i = 0; i < list.size(); i++) {
@@ -162,9 +163,10 @@ TEST(Shrink, FindsTwoGivenValues)
 
     from[11] = 31;
     from[60] = 57;
-    const List found = Shrunken(from, [](const List &list) {
-                           return Times(list, 31) > 0 && Times(list, 57) > 0;
-                       }).list;
+    const List found =
+        RunShrink(from, [](const List &list) {
+            return CountOf(list, 31) > 0 && CountOf(list, 57) > 0;
+        }).list;
     EXPECT_EQ(found, (List{31, 57}));
 }
 
@@ -175,7 +177,7 @@ TEST(Shrink, FindsAnOrderedPair)
     from[20] = 57;
     from[21] = 31;
     EXPECT_EQ(
-        Shrunken(from, [](const List &l) { return Before(l, 57, 31); }).list,
+        RunShrink(from, [](const List &l) { return Before(l, 57, 31); }).list,
         (List{57, 31}));
 }
 
@@ -184,34 +186,34 @@ TEST(Shrink, FindsTheShortestLength)
     // Trailing zeros are dropped, so the last element must stay nonzero.
     const auto fails = [](const List &list) { return list.size() >= 5; };
 
-    EXPECT_EQ(Shrunken(Draw(Choices(5), 60, 9), fails).list,
+    EXPECT_EQ(RunShrink(Draw(Choices(5), 60, 9), fails).list,
               (List{0, 0, 0, 0, 1}));
 }
 
-TEST(Shrink, FindsTheEmptyListWhereAllFail)
+TEST(Shrink, FindsTheEmptyListIfEverythingFails)
 {
-    const Shrunk shrunk =
-        Shrunken(Draw(Choices(6), 60, 9), [](const List &) { return true; });
+    const ShrinkResult shrunk =
+        RunShrink(Draw(Choices(6), 60, 9), [](const List &) { return true; });
 
     EXPECT_EQ(shrunk.list, List{});
     EXPECT_GE(shrunk.steps, 1);
 }
 
 // Decrementing a 64-bit number one at a time would exhaust the attempts.
-TEST(Shrink, ComesDownFromLargeNumbersInFewAttempts)
+TEST(Shrink, ReducesLargeNumbersInFewAttempts)
 {
-    for (const uint64_t least :
+    for (const uint64_t threshold :
          {uint64_t{1000}, uint64_t{1} << 40, (uint64_t{1} << 62) + 12345}) {
-        const auto fails = [least](const List &list) {
-            return !list.empty() && list[0] >= least;
+        const auto fails = [threshold](const List &list) {
+            return !list.empty() && list[0] >= threshold;
         };
 
-        EXPECT_EQ(Shrunken({least * 2 - 1, 3, 3, 3}, fails, 400).list,
-                  List{least});
+        EXPECT_EQ(RunShrink({threshold * 2 - 1, 3, 3, 3}, fails, 400).list,
+                  List{threshold});
     }
 }
 
-TEST(Shrink, ReturnsOnlyWhatFails)
+TEST(Shrink, AlwaysReturnsAFailingList)
 {
     for (uint64_t seed = 0; seed < 50; seed++) {
         const auto fails = [](const List &list) {
@@ -222,7 +224,7 @@ TEST(Shrink, ReturnsOnlyWhatFails)
         while (!fails(from))
             from[0]++;
         for (const int attempts : {0, 1, 5, 50, 5000}) {
-            const Shrunk shrunk = Shrunken(from, fails, attempts);
+            const ShrinkResult shrunk = RunShrink(from, fails, attempts);
 
             EXPECT_TRUE(fails(shrunk.list));
             EXPECT_LE(shrunk.tries, attempts);
@@ -231,24 +233,25 @@ TEST(Shrink, ReturnsOnlyWhatFails)
     }
 }
 
-TEST(Shrink, KeepsAListThatCannotBeMadeSimpler)
+TEST(Shrink, KeepsAListThatIsAlreadyMinimal)
 {
     const List from = {3, 1, 4, 1, 5};
-    const Shrunk shrunk =
-        Shrunken(from, [&](const List &list) { return list == from; });
+    const ShrinkResult shrunk =
+        RunShrink(from, [&](const List &list) { return list == from; });
 
     EXPECT_EQ(shrunk.list, from);
     EXPECT_EQ(shrunk.steps, 0);
 }
 
-TEST(Shrink, IsDetermined)
+TEST(Shrink, IsDeterministic)
 {
     const auto fails = [](const List &list) { return Sum(list) % 11 == 5; };
     List from = Draw(Choices(8), 50, 1000);
 
     while (!fails(from))
         from[0]++;
-    const Shrunk one = Shrunken(from, fails), two = Shrunken(from, fails);
+    const ShrinkResult one = RunShrink(from, fails),
+                       two = RunShrink(from, fails);
     EXPECT_EQ(one.list, two.list);
     EXPECT_EQ(one.tries, two.tries);
     EXPECT_EQ(one.steps, two.steps);
@@ -256,7 +259,7 @@ TEST(Shrink, IsDetermined)
 
 // The judge replaces the candidate with the choices that the test body
 // consumed.
-TEST(Shrink, TakesWhatTheBodyUsedOfACandidate)
+TEST(Shrink, KeepsOnlyTheConsumedChoices)
 {
     int steps = 0;
     const List found = Shrink({9, 9, 9, 9, 9, 9}, 1000, &steps, [](List &list) {

@@ -14,68 +14,68 @@ namespace
 {
 
 // A child process that has called StayOnOneCore and runs until it is killed.
-struct Staying {
+struct PinnedChild {
     pid_t pid;
     cpu_set_t cores;
 };
 
 // Uses a unique socket name, to avoid conflicts with judges that are running at
 // the same time.
-Staying Stay()
+PinnedChild StartPinnedChild()
 {
     static const std::string name = "test-" + std::to_string(getpid());
-    int told[2];
-    Staying it = {};
+    int fds[2];
+    PinnedChild child = {};
 
-    EXPECT_EQ(0, pipe(told));
-    it.pid = fork();
-    if (it.pid == 0) {
+    EXPECT_EQ(0, pipe(fds));
+    child.pid = fork();
+    if (child.pid == 0) {
         judge::StayOnOneCore(name);
-        close(told[0]);
+        close(fds[0]);
         cpu_set_t cores;
         sched_getaffinity(0, sizeof cores, &cores);
-        if (write(told[1], &cores, sizeof cores) == sizeof cores)
+        if (write(fds[1], &cores, sizeof cores) == sizeof cores)
             pause();
         _exit(1);
     }
-    close(told[1]);
-    EXPECT_EQ(ssize_t{sizeof it.cores},
-              read(told[0], &it.cores, sizeof it.cores));
-    close(told[0]);
-    return it;
+    close(fds[1]);
+    EXPECT_EQ(ssize_t{sizeof child.cores},
+              read(fds[0], &child.cores, sizeof child.cores));
+    close(fds[0]);
+    return child;
 }
 
-void End(const Staying &it)
+void KillPinnedChild(const PinnedChild &child)
 {
-    kill(it.pid, SIGKILL);
-    waitpid(it.pid, nullptr, 0);
+    kill(child.pid, SIGKILL);
+    waitpid(child.pid, nullptr, 0);
 }
 
-TEST(OneCore, IsAnotherForEachThatStays)
+TEST(OneCore, IsDifferentForEachProcess)
 {
     cpu_set_t all, taken, both;
-    std::vector<Staying> each;
+    std::vector<PinnedChild> children;
 
     CPU_ZERO(&taken);
     ASSERT_EQ(0, sched_getaffinity(0, sizeof all, &all));
     for (int i = 0; i < CPU_COUNT(&all); i++) {
-        each.push_back(Stay());
-        EXPECT_EQ(1, CPU_COUNT(&each.back().cores));
-        CPU_AND(&both, &taken, &each.back().cores);
+        children.push_back(StartPinnedChild());
+        EXPECT_EQ(1, CPU_COUNT(&children.back().cores));
+        CPU_AND(&both, &taken, &children.back().cores);
         EXPECT_EQ(0, CPU_COUNT(&both));
-        CPU_OR(&taken, &taken, &each.back().cores);
+        CPU_OR(&taken, &taken, &children.back().cores);
     }
     // A judge that finds no free core may run on any core.
-    const Staying late = Stay();
+    const PinnedChild late = StartPinnedChild();
     EXPECT_TRUE(CPU_EQUAL(&all, &late.cores));
-    End(late);
+    KillPinnedChild(late);
     // A core becomes free again when the judge that claimed it exits.
-    End(each.back());
-    const Staying next = Stay();
-    EXPECT_TRUE(CPU_EQUAL(&each.back().cores, &next.cores));
-    each.back() = next;
-    for (const Staying &it : each)
-        End(it);
+    KillPinnedChild(children.back());
+    const PinnedChild next = StartPinnedChild();
+    EXPECT_TRUE(CPU_EQUAL(&children.back().cores, &next.cores));
+    children.back() = next;
+    for (const PinnedChild &child : children)
+        KillPinnedChild(child);
 }
 
 } // namespace

@@ -35,7 +35,7 @@ class LabFileTest : public testing::Test
 
     // Returns the error message for an invalid file, and checks that the
     // message names the file.
-    std::string Refusal(const std::string &text)
+    std::string ErrorFor(const std::string &text)
     {
         try {
             Load(text);
@@ -44,23 +44,23 @@ class LabFileTest : public testing::Test
                 << error.what();
             return error.what();
         }
-        ADD_FAILURE() << "taken without a word:\n" << text;
+        ADD_FAILURE() << "invalid file was accepted:\n" << text;
         return "";
     }
 
-    void Refused(const std::string &text, const std::string &about)
+    void ExpectRejected(const std::string &text, const std::string &fragment)
     {
-        const std::string refusal = Refusal(text);
+        const std::string message = ErrorFor(text);
 
-        EXPECT_NE(refusal.find(about), std::string::npos)
-            << "'" << refusal << "' does not say '" << about << "'";
+        EXPECT_NE(message.find(fragment), std::string::npos)
+            << "'" << message << "' does not contain '" << fragment << "'";
     }
 
     const std::string path_ =
         testing::TempDir() + "lab-" + std::to_string(getpid()) + ".toml";
 };
 
-TEST_F(LabFileTest, IsRead)
+TEST_F(LabFileTest, IsParsed)
 {
     const LabFile lab =
         Load(std::string(kHead) + "[limits]\nhang_s = 3\nheap_mb = 64\n" +
@@ -82,7 +82,7 @@ TEST_F(LabFileTest, IsRead)
     EXPECT_EQ(lab.tests.at("S.Two").suite, "hidden");
 }
 
-TEST_F(LabFileTest, OfAHandoutTellsOnlyTheSumOfHiddenPoints)
+TEST_F(LabFileTest, MayListOnlyTheTotalOfHiddenPoints)
 {
     const LabFile lab =
         Load(std::string(kHead) + kPart + "hidden_points = 14\n");
@@ -90,75 +90,79 @@ TEST_F(LabFileTest, OfAHandoutTellsOnlyTheSumOfHiddenPoints)
     EXPECT_EQ(lab.parts.at(0).hidden_points, 14);
 }
 
-TEST_F(LabFileTest, IsRefusedWhenItIsMissingOrNoToml)
+TEST_F(LabFileTest, IsRejectedIfMissingOrNotToml)
 {
     try {
         LoadLab("/nonexistent/lab.toml");
-        ADD_FAILURE() << "a missing file was taken";
+        ADD_FAILURE() << "a missing file was accepted";
     } catch (const std::runtime_error &error) {
         EXPECT_NE(std::string(error.what()).find("/nonexistent/lab.toml"),
                   std::string::npos);
     }
-    Refused("id = ", "line 1");
-    Refused(std::string(kHead) + "\n\nx = = 1\n", "line 6");
-    Refused("\xff\xfe", "line 1");
+    ExpectRejected("id = ", "line 1");
+    ExpectRejected(std::string(kHead) + "\n\nx = = 1\n", "line 6");
+    ExpectRejected("\xff\xfe", "line 1");
 }
 
-TEST_F(LabFileTest, IsRefusedWhenAKeyIsMissingOrOfAnotherKind)
+TEST_F(LabFileTest, IsRejectedIfAKeyIsMissingOrHasTheWrongType)
 {
-    Refused("", "id");
-    Refused("id = \"lab1\"\ntitle = \"x\"\n", "handout");
-    Refused("id = 1\ntitle = \"x\"\nhandout = \"y\"\n", "id");
-    Refused(std::string(kHead) + "[[part]]\nid = \"A\"\ntitle = \"x\"\n",
-            "anchor");
-    Refused(std::string(kHead) + kPart + "[[test]]\npart = \"A\"\n", "name");
-    Refused(std::string(kHead) + kPart + "[[test]]\nname = \"S.One\"\n",
-            "part");
+    ExpectRejected("", "id");
+    ExpectRejected("id = \"lab1\"\ntitle = \"x\"\n", "handout");
+    ExpectRejected("id = 1\ntitle = \"x\"\nhandout = \"y\"\n", "id");
+    ExpectRejected(std::string(kHead) + "[[part]]\nid = \"A\"\ntitle = \"x\"\n",
+                   "anchor");
+    ExpectRejected(std::string(kHead) + kPart + "[[test]]\npart = \"A\"\n",
+                   "name");
+    ExpectRejected(std::string(kHead) + kPart + "[[test]]\nname = \"S.One\"\n",
+                   "part");
 }
 
-TEST_F(LabFileTest, IsRefusedWhenListsAreNotTables)
+TEST_F(LabFileTest, IsRejectedIfSectionsAreNotTables)
 {
-    Refused(std::string("part = [\"A\"]\n") + kHead, "part");
-    Refused(std::string("part = 7\n") + kHead, "part");
-    Refused(std::string("test = [1, 2]\n") + kHead + kPart, "test");
-    Refused(std::string("limits = 7\n") + kHead, "limits");
+    ExpectRejected(std::string("part = [\"A\"]\n") + kHead, "part");
+    ExpectRejected(std::string("part = 7\n") + kHead, "part");
+    ExpectRejected(std::string("test = [1, 2]\n") + kHead + kPart, "test");
+    ExpectRejected(std::string("limits = 7\n") + kHead, "limits");
 }
 
-TEST_F(LabFileTest, IsRefusedWhenATestIsListedTwice)
+TEST_F(LabFileTest, IsRejectedIfATestIsListedTwice)
 {
-    Refused(std::string(kHead) + kPart + kTest + kTest, "S.One");
+    ExpectRejected(std::string(kHead) + kPart + kTest + kTest, "S.One");
 }
 
-TEST_F(LabFileTest, IsRefusedWhenATestBelongsNowhere)
+TEST_F(LabFileTest, IsRejectedIfATestHasAnUnknownPartOrSuite)
 {
     const std::string test = "[[test]]\nname = \"S.One\"\npoints = 2\n";
 
-    Refused(std::string(kHead) + kPart + test +
-                "part = \"Z\"\nsuite = \"public\"\n",
-            "S.One");
-    Refused(std::string(kHead) + kPart + test +
-                "part = \"A\"\nsuite = \"publik\"\n",
-            "S.One");
+    ExpectRejected(std::string(kHead) + kPart + test +
+                       "part = \"Z\"\nsuite = \"public\"\n",
+                   "S.One");
+    ExpectRejected(std::string(kHead) + kPart + test +
+                       "part = \"A\"\nsuite = \"publik\"\n",
+                   "S.One");
 }
 
-TEST_F(LabFileTest, IsRefusedWhenPointsAreNoNumber)
+TEST_F(LabFileTest, IsRejectedIfPointsAreInvalid)
 {
     const std::string test =
         "[[test]]\nname = \"S.One\"\npart = \"A\"\nsuite = \"public\"\n";
 
-    Refused(std::string(kHead) + kPart + test, "points");
-    Refused(std::string(kHead) + kPart + test + "points = \"two\"\n", "points");
-    Refused(std::string(kHead) + kPart + test + "points = -1\n", "points");
-    Refused(std::string(kHead) + kPart + test + "points = nan\n", "points");
+    ExpectRejected(std::string(kHead) + kPart + test, "points");
+    ExpectRejected(std::string(kHead) + kPart + test + "points = \"two\"\n",
+                   "points");
+    ExpectRejected(std::string(kHead) + kPart + test + "points = -1\n",
+                   "points");
+    ExpectRejected(std::string(kHead) + kPart + test + "points = nan\n",
+                   "points");
 }
 
-TEST_F(LabFileTest, IsRefusedWhenALimitCannotBe)
+TEST_F(LabFileTest, IsRejectedIfALimitIsInvalid)
 {
     for (const char *key : {"hang_s", "heap_mb", "output_kb"})
         for (const char *value : {"0", "-1", "\"many\"", "1.5", "99999999999"})
-            Refused(std::string(kHead) + "[limits]\n" + key + " = " + value +
-                        "\n" + kPart,
-                    key);
+            ExpectRejected(std::string(kHead) + "[limits]\n" + key + " = " +
+                               value + "\n" + kPart,
+                           key);
 }
 
 } // namespace

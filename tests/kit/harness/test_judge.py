@@ -17,7 +17,7 @@ from tests.kit.leftovers import peak_children
 
 PYTHON = "/usr/bin/python3"
 
-MISDEEDS = {
+FAULTY_BODIES = {
     "loops": """
     for (volatile int i = 0;; i = 1)
         continue;""",
@@ -32,7 +32,7 @@ MISDEEDS = {
 def starter(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A host built from the starter file, with only one function modified."""
     folder = tmp_path_factory.mktemp("starter")
-    built = bad_ring.compile_host(folder, bad_ring.source(MISDEEDS), rules=False)
+    built = bad_ring.compile_host(folder, bad_ring.source(FAULTY_BODIES), rules=False)
     assert built.returncode == 0, built.stderr
     return folder / "out" / "host"
 
@@ -52,7 +52,7 @@ def check_infra(run: bad_ring.Run, *words: str) -> None:
         assert word in run.message
 
 
-def check_refusal(run: bad_ring.Run, *words: str) -> None:
+def check_fatal_error(run: bad_ring.Run, *words: str) -> None:
     """Checks that the judge exited with status 3 and a one-line error message."""
     assert run.status == 3
     assert run.stderr.startswith("judge: ")
@@ -64,11 +64,11 @@ def check_refusal(run: bad_ring.Run, *words: str) -> None:
 # ---- Infrastructure errors ----
 
 
-def test_a_missing_host_is_our_fault(judge_built: None, results: Path) -> None:
+def test_a_missing_host_is_an_infra_error(judge_built: None, results: Path) -> None:
     check_infra(bad_ring.judge("/nonexistent/host", results=results), "started")
 
 
-def test_a_host_that_is_no_program_is_our_fault(
+def test_a_non_executable_host_is_an_infra_error(
     judge_built: None, tmp_path: Path, results: Path
 ) -> None:
     host = tmp_path / "host"
@@ -85,7 +85,7 @@ def test_a_host_that_is_no_program_is_our_fault(
         ("echo 'confine: no such user' >&2; exit 125", "no such user"),
     ],
 )
-def test_a_sandbox_that_fails_is_our_fault(
+def test_a_failing_sandbox_is_an_infra_error(
     script: str | None, words: str, starter: Path, results: Path
 ) -> None:
     wrap = ["/nonexistent/sandbox"] if script is None else ["sh", "-c", script]
@@ -97,18 +97,18 @@ def test_a_sandbox_that_fails_is_our_fault(
 def test_results_that_cannot_be_written_stop_the_judge(starter: Path) -> None:
     missing = Path("/nonexistent/results.jsonl")
     run = bad_ring.judge(starter, "--steps=", results=missing)
-    check_refusal(run, str(missing))
+    check_fatal_error(run, str(missing))
 
 
 def test_a_full_disk_stops_the_judge(starter: Path, tmp_path: Path) -> None:
     full = tmp_path / "full.jsonl"
     full.symlink_to("/dev/full")
     run = bad_ring.judge(starter, EFFICIENCY, results=full)
-    check_refusal(run, str(full), "disk")
+    check_fatal_error(run, str(full), "disk")
     assert bad_ring.processes_of(str(starter)) == []
 
 
-def test_steps_that_cannot_be_saved_are_not_promised(
+def test_debug_command_is_omitted_if_steps_cannot_be_saved(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
     (tmp_path / "file").write_text("")
@@ -135,7 +135,7 @@ def test_a_broken_lab_file_stops_the_judge(
     if text is not None:
         lab.write_text(text)
     run = bad_ring.judge(starter, lab=lab, results=results)
-    check_refusal(run, *words)
+    check_fatal_error(run, *words)
     assert run.results == []
 
 
@@ -147,18 +147,18 @@ def test_a_broken_lab_file_stops_the_judge(
         (["--hots=x"], ["--hots"]),
     ],
 )
-def test_a_wrong_flag_stops_the_judge(
+def test_an_invalid_option_stops_the_judge(
     flags: list[str], words: list[str], starter: Path, results: Path
 ) -> None:
-    check_refusal(bad_ring.judge(starter, LEAVE, *flags, results=results), *words)
+    check_fatal_error(bad_ring.judge(starter, LEAVE, *flags, results=results), *words)
 
 
 def test_a_test_that_does_not_exist_does_not_pass(starter: Path, results: Path) -> None:
     run = bad_ring.judge(starter, "RingLeave.NoSuchTest", results=results)
-    check_refusal(run, "RingLeave.NoSuchTest")
+    check_fatal_error(run, "RingLeave.NoSuchTest")
 
 
-def test_the_end_tells_of_the_parts_that_were_asked_for(
+def test_the_summary_lists_only_the_selected_parts(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
     lab = tmp_path / "lab.toml"
@@ -178,11 +178,9 @@ def test_the_end_tells_of_the_parts_that_were_asked_for(
     end = run.stdout.splitlines()[-4:]
     assert end[0].startswith("  Part A  ")
     assert end[0].endswith(" 0 of 3 points")
-    assert end[1].strip() == (
-        "Tests that are not handed out will count for 11 more points."
-    )
+    assert end[1].strip() == ("Hidden tests are worth 11 more points.")
     assert end[2] == "0 passed, 0 failed, 1 not written yet"
-    assert end[3] == "Next: ring_join_at in ring.c; 1 test waits for it"
+    assert end[3] == "Next: ring_join_at in ring.c; 1 test depends on it"
 
 
 # ---- The todo list and the "Next:" line ----
@@ -207,16 +205,14 @@ def in_order(path: Path, *tests: str) -> Path:
     return path
 
 
-def test_functions_that_are_not_written_are_listed_once(
-    starter: Path, results: Path
-) -> None:
+def test_unimplemented_functions_are_listed_once(starter: Path, results: Path) -> None:
     run = bad_ring.judge(starter, "*", results=results)
-    waiting = [r for r in run.results if "DYN_ETODO" in str(r["message"])]
-    assert len(waiting) > 30 and run.stdout.count("  todo  ") < 10
-    assert sum(todos(run).values()) == len(waiting)
-    assert f", {len(waiting)} not written yet\n" in run.stdout
-    assert all(r["verdict"] == "failed" for r in waiting)
-    assert waiting == [r for r in run.results if "unimplemented" in r]
+    blocked = [r for r in run.results if "DYN_ETODO" in str(r["message"])]
+    assert len(blocked) > 30 and run.stdout.count("  todo  ") < 10
+    assert sum(todos(run).values()) == len(blocked)
+    assert f", {len(blocked)} not written yet\n" in run.stdout
+    assert all(r["verdict"] == "failed" for r in blocked)
+    assert blocked == [r for r in run.results if "unimplemented" in r]
 
 
 def test_a_result_names_the_unimplemented_function(
@@ -239,15 +235,15 @@ def test_the_next_function_is_the_first_in_the_order_of_work(
         run = bad_ring.judge(starter, f"{JOIN}:{DECODE}", lab=lab, results=results)
         function, count = next(iter(todos(run).items()))
         ends.append(run.stdout.splitlines()[-1])
-        assert ends[-1] == f"Next: {function} in ring.c; {count} test waits for it"
+        assert ends[-1] == f"Next: {function} in ring.c; {count} test depends on it"
     assert ends[0].startswith("Next: ring_join ") and ends[0] != ends[1]
 
 
-def test_a_helper_that_is_not_written_comes_before_what_calls_it(
+def test_an_unimplemented_helper_is_listed_instead_of_its_caller(
     judge_built: None, tmp_path: Path, results: Path
 ) -> None:
     # The very long line must not break the scan for stubs.
-    text = bad_ring.source(MISDEEDS) + f"// {'x' * 200_000}\n"
+    text = bad_ring.source(FAULTY_BODIES) + f"// {'x' * 200_000}\n"
     head, ring_join, rest = text.partition("int ring_join(")
     rest = rest.replace("return DYN_ETODO;", "return change(node);", 1)
     change = """static int change(node_id node)
@@ -273,17 +269,17 @@ def test_an_earlier_failure_comes_first(
     earlier = bad_ring.judge(starter, both, lab=lab, results=results)
     assert earlier.stdout.splitlines()[-2:] == [
         f"Next: {POSITION}, which fails",
-        "      then ring_join in ring.c; 1 test waits for it",
+        "      then ring_join in ring.c; 1 test depends on it",
     ]
     lab = in_order(tmp_path / "lab.toml", JOIN)
     later = bad_ring.judge(starter, both, lab=lab, results=results)
     assert (
         later.stdout.splitlines()[-1]
-        == "Next: ring_join in ring.c; 1 test waits for it"
+        == "Next: ring_join in ring.c; 1 test depends on it"
     )
 
 
-def test_nothing_is_next_where_everything_is_written(
+def test_next_line_is_omitted_if_no_test_reaches_a_stub(
     starter: Path, results: Path
 ) -> None:
     run = bad_ring.judge(starter, f"{POSITION}:{EFFICIENCY}", results=results)
@@ -291,13 +287,13 @@ def test_nothing_is_next_where_everything_is_written(
     assert "Next:" not in run.stdout
 
 
-def test_the_host_is_asked_for(judge_built: None, results: Path) -> None:
-    check_refusal(bad_ring.judge("", results=results), "--host")
+def test_the_host_option_is_required(judge_built: None, results: Path) -> None:
+    check_fatal_error(bad_ring.judge("", results=results), "--host")
 
 
 # ---- The environment of a host ----
 
-LOOK = """
+LIST_DESCRIPTORS = """
 import json, os, stat, sys
 def kind(fd):
     try:
@@ -314,12 +310,12 @@ os.execv(sys.argv[2], sys.argv[2:])
 """
 
 
-def test_a_nursery_inherits_four_descriptors(
+def test_a_fork_server_inherits_four_descriptors(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
     """No other descriptor leaks, whether the judge inherited it or opened it."""
     seen = tmp_path / "seen.json"
-    words = [PYTHON, "-I", "-c", LOOK, str(seen)]
+    words = [PYTHON, "-I", "-c", LIST_DESCRIPTORS, str(seen)]
     extra = os.open("/etc/passwd", os.O_RDONLY)
     try:
         done = subprocess.run(
@@ -339,7 +335,7 @@ def test_a_nursery_inherits_four_descriptors(
     )
 
 
-def test_the_sanitizers_do_not_listen_to_our_environment(
+def test_sanitizer_options_in_the_environment_are_ignored(
     starter: Path, tmp_path: Path, results: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     log = tmp_path / "log"
@@ -356,7 +352,7 @@ def test_the_sanitizers_do_not_listen_to_our_environment(
 # ---- Process cleanup ----
 
 
-def test_a_grandchild_that_holds_the_pipes_keeps_nobody(
+def test_a_grandchild_holding_the_pipes_does_not_block_the_judge(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
     script = tmp_path / "wrap.sh"
@@ -377,7 +373,7 @@ def test_a_grandchild_that_holds_the_pipes_keeps_nobody(
             os.kill(int(pid), signal.SIGKILL)
 
 
-def test_a_host_that_dies_beside_a_grandchild_is_told_at_once(
+def test_a_host_crash_is_reported_promptly_despite_a_grandchild(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
     """The sandbox's background process also keeps the channel open."""
@@ -401,14 +397,14 @@ def test_no_process_is_left(starter: Path, results: Path) -> None:
     assert bad_ring.processes_of(str(starter)) == []
 
 
-def test_ended_hosts_do_not_pile_up(starter: Path, tmp_path: Path) -> None:
+def test_dead_hosts_do_not_accumulate(starter: Path, tmp_path: Path) -> None:
     """Each failure kills one or two hosts, and none may remain as a zombie."""
     command = [str(JUDGE), f"--host={starter}", f"--lab={LAB}", "--quiet"]
     command += ["--gtest_filter=-Real*"]  # test_graded_clusters.py covers their nodes
     with subprocess.Popen(command + [f"--steps={tmp_path}/failures"]) as judge:
-        most = peak_children(judge)
+        peak = peak_children(judge)
     # A test uses at most two hosts, and the symbolizer is another child.
-    assert 1 <= most <= 4
+    assert 1 <= peak <= 4
 
 
 INIT = """
@@ -439,19 +435,19 @@ def test_orphans_of_sandboxes_are_reaped(starter: Path, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGTERM])
 def test_a_host_does_not_outlive_its_judge(
-    how: signal.Signals, looping: Path, tmp_path: Path
+    signal_number: signal.Signals, looping: Path, tmp_path: Path
 ) -> None:
     command = [str(JUDGE), f"--host={looping}", f"--lab={LAB}", "--quiet"]
     command += [f"--gtest_filter={LEAVE}", f"--steps={tmp_path}/failures"]
     with subprocess.Popen(command) as judge:
         deadline = time.monotonic() + 60
         while len(bad_ring.processes_of(str(looping))) < 2:
-            assert time.monotonic() < deadline, "the host does not start"
+            assert time.monotonic() < deadline, "the host did not start"
             time.sleep(0.02)
-        judge.send_signal(how)
+        judge.send_signal(signal_number)
         judge.wait(timeout=60)
     while bad_ring.processes_of(str(looping)):
-        assert time.monotonic() < deadline, "the host goes on alone"
+        assert time.monotonic() < deadline, "the host outlived the judge"
         time.sleep(0.02)
 
 
@@ -491,7 +487,7 @@ def test_the_same_seed_gives_the_same_message(starter: Path, results: Path) -> N
     assert messages[0] == messages[1]
 
 
-def test_every_failure_is_repeated_by_its_command(starter: Path, results: Path) -> None:
+def test_the_again_command_reproduces_a_failure(starter: Path, results: Path) -> None:
     """The command on the "Again" line reproduces exactly the same report."""
     run = bad_ring.judge(starter, "RingPosition.*", results=results, seed=None)
     words = dict(
@@ -510,19 +506,21 @@ def test_every_failure_is_repeated_by_its_command(starter: Path, results: Path) 
     assert again.message == run.message
 
 
-def test_one_memory_error_is_told_once(
+def test_a_memory_error_is_reported_once(
     starter: Path, results: Path, tmp_path: Path
 ) -> None:
     """If several tests fail at the same line, the later ones refer to the first."""
     host = bad_ring.committing(starter.read_bytes(), 2, tmp_path / "host")
     run = bad_ring.judge(host, "*", results=results)
-    told = [str(r["test"]) for r in run.results if "after-free" in str(r["message"])]
-    assert len(told) > 1
+    reported = [
+        str(r["test"]) for r in run.results if "after-free" in str(r["message"])
+    ]
+    assert len(reported) > 1
     assert run.stdout.count("after-free") == 1
-    assert run.stdout.count(f"the same as in {told[0]}: in ") == len(told) - 1
+    assert run.stdout.count(f"same error as {reported[0]}, in ") == len(reported) - 1
 
 
-def test_a_drawn_seed_is_printed(starter: Path, results: Path) -> None:
+def test_a_random_seed_is_printed(starter: Path, results: Path) -> None:
     run = bad_ring.judge(starter, EFFICIENCY, results=results, seed=None)
     assert f"seed {run.result['seed']}" in run.stdout
 
@@ -545,7 +543,9 @@ const char *__asan_default_options(void)
 """
 
 
-def test_broken_rules_are_all_named_at_once(judge_built: None, tmp_path: Path) -> None:
+def test_all_rule_violations_are_reported_together(
+    judge_built: None, tmp_path: Path
+) -> None:
     built = bad_ring.compile_host(
         tmp_path, bad_ring.starter_without() + "struct ring { int x; };" + BROKEN_RULES
     )
@@ -578,7 +578,7 @@ def test_broken_rules_are_all_named_at_once(judge_built: None, tmp_path: Path) -
         ),
     ],
 )
-def test_a_file_that_cannot_be_a_host_is_refused(
+def test_an_invalid_source_file_is_rejected(
     text: str, status: tuple[int, ...], word: str, judge_built: None, tmp_path: Path
 ) -> None:
     built = bad_ring.compile_host(

@@ -12,7 +12,7 @@ from labs.course.merged_source import whole
 from tests.kit.harness.bad_ring import ROOT
 
 
-def test_a_file_that_is_copied_back_is_built(judge_built: None, tmp_path: Path) -> None:
+def test_a_restored_older_file_is_rebuilt(judge_built: None, tmp_path: Path) -> None:
     """`mv ring.keep ring.c` restores a file that is older than the host."""
     host = ROOT / "build/hosts" / str(tmp_path).replace("/", "_") / "lab1/host"
     file = tmp_path / "ring.c"
@@ -32,12 +32,12 @@ def test_a_file_that_is_copied_back_is_built(judge_built: None, tmp_path: Path) 
         first = built_from(starter)
         second = built_from(whole("ring.c"))
         assert second > first
-        assert built_from(whole("ring.c")) == second, "nothing had changed"
+        assert built_from(whole("ring.c")) == second, "rebuilt without a change"
     finally:
         shutil.rmtree(host.parent.parent, ignore_errors=True)
 
 
-def test_no_lab_takes_the_object_of_another_file(
+def test_no_lab_reuses_an_object_built_from_another_source(
     judge_built: None, tmp_path: Path
 ) -> None:
     """Lab 2 is first built with the reference ring.c, before the student adds one."""

@@ -26,9 +26,9 @@ prove.run_all([prove.Step("sleeper", command, prove.by_status)], jobs=1)
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-def test_a_signal_ends_every_step(number: signal.Signals, tmp_path: Path) -> None:
+def test_a_signal_terminates_every_step(number: signal.Signals, tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "ready")
-    proving = subprocess.Popen(
+    runner = subprocess.Popen(
         ["/usr/bin/python3", "-B", "-c", PROGRAM, str(tmp_path)],
         cwd=ROOT,
         stdout=subprocess.PIPE,
@@ -36,18 +36,18 @@ def test_a_signal_ends_every_step(number: signal.Signals, tmp_path: Path) -> Non
     )
     try:
         assert (tmp_path / "ready").read_text() == "\n"
-        proving.send_signal(number)
-        said, _ = proving.communicate(timeout=60)
-        assert said == f"Ended by {number.name}\n"
-        assert proving.returncode == 128 + number
-        hang = time.monotonic() + 60
+        runner.send_signal(number)
+        output, _ = runner.communicate(timeout=60)
+        assert output == f"Ended by {number.name}\n"
+        assert runner.returncode == 128 + number
+        deadline = time.monotonic() + 60
         while processes_of(str(tmp_path)):  # killed processes take a moment to exit
-            assert time.monotonic() < hang
+            assert time.monotonic() < deadline
             time.sleep(0.01)
     finally:
-        for left in processes_of(str(tmp_path)):
+        for pid in processes_of(str(tmp_path)):
             with contextlib.suppress(ProcessLookupError):
-                os.kill(left, signal.SIGKILL)
+                os.kill(pid, signal.SIGKILL)
 
 
 REPORTER = """

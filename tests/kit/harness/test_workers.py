@@ -14,7 +14,7 @@ import pytest
 from tests.kit.harness import bad_ring
 from tests.kit.harness.bad_ring import EFFICIENCY, JUDGE, LEAVE
 
-MISDEEDS = {
+FAULTY_BODIES = {
     "none": "",
     "refuses": """
     return DYN_EINVAL;""",
@@ -22,7 +22,7 @@ MISDEEDS = {
     for (volatile int i = 0;; i = 1)
         continue;""",
 }
-WRITTEN = "RingLeave.*:LoadEfficiency.*"
+IMPLEMENTED = "RingLeave.*:LoadEfficiency.*"
 # This test fails, and follows the tests above in the suggested order of work.
 IMBALANCE = "LoadImbalance.IsTheFractionOfNodesOffTheMean"
 
@@ -30,15 +30,15 @@ IMBALANCE = "LoadImbalance.IsTheFractionOfNodesOffTheMean"
 @pytest.fixture(scope="session")
 def program(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> bytes:
     folder = tmp_path_factory.mktemp("workers")
-    built = bad_ring.compile_host(folder, bad_ring.source(MISDEEDS), rules=False)
+    built = bad_ring.compile_host(folder, bad_ring.source(FAULTY_BODIES), rules=False)
     assert built.returncode == 0, built.stderr
     return (folder / "out" / "host").read_bytes()
 
 
 @pytest.fixture
 def run(program: bytes, tmp_path: Path, results: Path):
-    def judged(misdeed: str, tests: str = "*", *flags: str) -> bad_ring.Run:
-        number = list(MISDEEDS).index(misdeed) + 1
+    def judged(fault: str, tests: str = "*", *flags: str) -> bad_ring.Run:
+        number = list(FAULTY_BODIES).index(fault) + 1
         host = bad_ring.committing(program, number, tmp_path / "host")
         results.unlink(missing_ok=True)
         return bad_ring.judge(host, tests, *flags, results=results)
@@ -52,19 +52,19 @@ def lines(run: bad_ring.Run) -> list[str]:
     return [f"{mark} {test}" for mark, test in found]
 
 
-def test_several_processes_say_what_one_says(run) -> None:
+def test_parallel_results_match_serial_results(run) -> None:
     alone, shared = run("none"), run("none", "*", "--jobs=3")
-    said = []
+    outcomes = []
     for each in (alone, shared):
         for result in each.results:
             result.pop("ms")
-        said.append(sorted(each.results, key=lambda result: str(result["test"])))
-    assert said[0] == said[1] and len(said[0]) > 30
+        outcomes.append(sorted(each.results, key=lambda result: str(result["test"])))
+    assert outcomes[0] == outcomes[1] and len(outcomes[0]) > 30
     assert sorted(shared.stdout.split("\n")) == sorted(alone.stdout.split("\n"))
     assert shared.status == alone.status == 1
 
 
-def test_they_run_in_the_order_of_work(run) -> None:
+def test_tests_run_in_the_suggested_order(run) -> None:
     """The order comes from lab.toml, which lists each part's bad-input tests last."""
     order = re.findall(r'(?m)^name = "(.*)"$', bad_ring.LAB.read_text())
     tests = [str(result["test"]) for result in run("none", "*", "--jobs=2").results]
@@ -72,26 +72,30 @@ def test_they_run_in_the_order_of_work(run) -> None:
 
 
 @pytest.mark.parametrize("jobs", ["--jobs=1", "--jobs=2"])
-def test_what_failed_runs_first_next_time(run, jobs: str) -> None:
-    first = lines(run("refuses", WRITTEN, jobs))
+def test_previous_failures_run_first(run, jobs: str) -> None:
+    first = lines(run("refuses", IMPLEMENTED, jobs))
     assert len(first) == 2 and f"FAIL {LEAVE}" in first
     second = run("refuses", "*", jobs)
     assert lines(second)[0] == f"FAIL {LEAVE}"
-    told = second.stdout
-    assert told.index("failed last time") < told.index(LEAVE) < told.index("The others")
+    output = second.stdout
+    assert (
+        output.index("failed last time")
+        < output.index(LEAVE)
+        < output.index("Remaining")
+    )
     assert sorted(lines(second)) == sorted(lines(run("refuses")))
 
 
-def write_last_run(folder: Path, how: str) -> None:
+def write_last_run(folder: Path, result: str) -> None:
     """Writes a last-run file with two slow tests followed by a fast one."""
     (folder / "failures").mkdir()
     times = {LEAVE: 5000, EFFICIENCY: 5000, IMBALANCE: 1}
-    text = "".join(f"{test} {how} {ms}\n" for test, ms in times.items())
+    text = "".join(f"{test} {result} {ms}\n" for test, ms in times.items())
     (folder / "failures/last-run").write_text(text)
 
 
 @pytest.mark.parametrize("last_time", ["passed", "failed"])
-def test_the_first_failure_waits_for_no_slow_test(
+def test_the_first_failure_does_not_wait_for_slow_tests(
     last_time: str, program: bytes, tmp_path: Path
 ) -> None:
     """The two slow tests hang, and would occupy both workers if they ran first."""
@@ -99,7 +103,7 @@ def test_the_first_failure_waits_for_no_slow_test(
     host = bad_ring.committing(program, 3, tmp_path / "host")
     command = [str(JUDGE), f"--host={host}", f"--lab={bad_ring.LAB}", "--jobs=2"]
     command += [f"--steps={tmp_path}/failures"]
-    command += [f"--gtest_filter={WRITTEN}:{IMBALANCE}:MovedKeys.*"]
+    command += [f"--gtest_filter={IMPLEMENTED}:{IMBALANCE}:MovedKeys.*"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as judge:
         first = next(line for line in judge.stdout if line.startswith("  FAIL"))
         judge.kill()
@@ -108,7 +112,7 @@ def test_the_first_failure_waits_for_no_slow_test(
 
 def test_a_failure_that_is_printed_early_counts_once(run, tmp_path: Path) -> None:
     write_last_run(tmp_path, "passed")
-    judged = run("none", f"{WRITTEN}:{IMBALANCE}", "--jobs=2")
+    judged = run("none", f"{IMPLEMENTED}:{IMBALANCE}", "--jobs=2")
     expected = [f"FAIL {IMBALANCE}", f"ok {EFFICIENCY}", f"todo {LEAVE}"]
     assert sorted(lines(judged)) == expected
     assert "1 passed, 1 failed, 1 not written yet" in judged.stdout
@@ -121,7 +125,7 @@ def test_only_changes_are_shown(run, jobs: str) -> None:
     assert f"FAIL {LEAVE}" in lines(broken) and "  Expected" in broken.stdout
     assert not any(line.startswith("ok") for line in lines(broken))
     again = run("refuses", "*", jobs, "--changes")
-    assert lines(again) == [] and "fail as before" in again.stdout
+    assert lines(again) == [] and "still failing" in again.stdout
     assert "  todo  " not in again.stdout and "\nNext: " in again.stdout
     assert again.stdout.splitlines()[-1] == broken.stdout.splitlines()[-1]
 
@@ -140,7 +144,7 @@ def test_the_tests_of_a_dead_worker_are_not_lost(
     command += [f"--steps={tmp_path}/failures", "--jobs=2", "--seed=1"]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL) as judge:
         workers: list[int] = []
-        # until both have started a host
+        # Wait until both workers have started a host.
         while len(workers) < 2 or not all(map(children, workers)):
             time.sleep(0.01)
             workers = children(judge.pid)
