@@ -15,7 +15,7 @@ struct Options {
     // empty, all nodes use `host`.
     std::string peers;
     std::vector<std::string> wrap; // command prefix for hosts (a sandbox)
-    // command; addresses are appended to it
+    // The symbolizer command, to which addresses are appended.
     std::vector<std::string> symbolizer;
     std::string lab;     // path of lab.toml
     std::string results; // JSON Lines output file, if not empty
@@ -27,10 +27,8 @@ struct Options {
     // number `first`.
     bool explore = false;
     uint64_t first = 0;
-    std::string
-        // The fault script for simulated clusters (fault_script.h), if not
-        // empty.
-        nemesis;
+    // The fault script for simulated clusters (fault_script.h), if not empty.
+    std::string nemesis;
     uint64_t cases = 0; // if nonzero, overrides the test's number of cases
     uint64_t seed = 0;
     bool seed_given = false;

@@ -6,7 +6,8 @@
 namespace judge
 {
 
-// Escapes control characters and invalid UTF-8 as \xNN. Newlines and tabs are kept.
+// Escapes control characters and invalid UTF-8 as \xNN. Newlines and tabs are
+// kept.
 std::string Printable(const std::string &text);
 
 // Returns the last `lines` lines, with a marker if earlier text was omitted.

@@ -25,10 +25,8 @@ int todos = 0; // failed tests that reached a stub
 TodoList todo_list;
 int reports = 0; // failure reports so far
 constexpr int kMaxFullReports = 5;
-std::map<std::string, std::string>
-    // Maps the location of each sanitizer error to the first test that reported
-    // it.
-    memory_errors;
+// Maps the location of each sanitizer error to the first test that reported it.
+std::map<std::string, std::string> memory_errors;
 
 bool Colour()
 {

@@ -25,9 +25,9 @@ namespace
 
 // The explorer writes its reports to this descriptor.
 constexpr int kExplorerReportFd = 3;
-// wall time without output; see HangDetector
+// Limits on the wall time and CPU time without output. See HangDetector.
 constexpr int kHangMs = 20 * 1000;
-constexpr int kHangCpuMs = 15 * 1000; // CPU time without output
+constexpr int kHangCpuMs = 15 * 1000;
 constexpr size_t kMaxReportBytes = 4 << 20;
 constexpr int kShrinkAttempts = 4000;
 constexpr int kShrinkSeconds = 15;
