@@ -433,7 +433,7 @@ def test_orphans_of_sandboxes_are_reaped(starter: Path, tmp_path: Path) -> None:
     assert int(done.stdout) <= 5
 
 
-@pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGTERM])
+@pytest.mark.parametrize("signal_number", [signal.SIGKILL, signal.SIGTERM])
 def test_a_host_does_not_outlive_its_judge(
     signal_number: signal.Signals, looping: Path, tmp_path: Path
 ) -> None:
