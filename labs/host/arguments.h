@@ -100,7 +100,7 @@ static inline void write_nodes(struct writer *out, const node_id *nodes,
 }
 
 /* Returns true if the items from index `count` up to `capacity` have not been
- * overwritten. The array must come from marked_room. */
+ * overwritten. The array must have been allocated with marked_room. */
 static inline bool nothing_after(const void *items, size_t count,
                                  size_t capacity, size_t size)
 {
@@ -130,8 +130,8 @@ static inline struct room read_room(struct reader *in)
 }
 
 /* Writes the reply [code, length, bytes, untouched] and frees the buffer.
- * `untouched` is true if the function wrote nothing beyond the length, or,
- * after an error, nothing at all. */
+ * `untouched` is true if the encode function wrote nothing past the reported
+ * length. If the function failed, it must have written nothing at all. */
 static inline void answer_room(struct writer *out, struct room room, int code)
 {
     size_t written = 0;

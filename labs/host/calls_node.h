@@ -1,9 +1,9 @@
-/* calls_node.h: the calls with which the simulation runs a node in a host. Each
- * call delivers an event and returns the effects that the handler recorded.
+/* calls_node.h: the calls that the simulation uses to run a node in a host.
  *
- * A host runs at most one node. The node's store is kept in memory and is lost
- * when the process exits. The simulation keeps the durable data and passes it
- * to the next node_open call. */
+ * Each call delivers an event and returns the effects that the handler
+ * recorded. A host runs at most one node. The node's store is kept in memory
+ * and is lost when the process exits. The simulation keeps the durable data and
+ * passes it to the next node_open call. */
 #ifndef HOST_CALLS_NODE_H
 #define HOST_CALLS_NODE_H
 

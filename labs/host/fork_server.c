@@ -57,8 +57,8 @@ static void reject_shared_memory(void)
         while ((end = strchr(line, '\n')) != NULL) {
             const char *permissions = strchr(line, ' ');
 
-            /* Reject it regardless of its permissions, which mprotect can
-             * change. */
+            /* Reject a shared mapping regardless of its permissions, because
+             * mprotect can change them. */
             if (permissions != NULL && permissions + 4 < end &&
                 permissions[4] == 's')
                 host_fail(
@@ -136,8 +136,8 @@ static void install_descriptors(const int *fds)
                                           STDOUT_FILENO, STDERR_FILENO};
     int temporary[HOST_FDS];
 
-    /* Duplicate the descriptors to higher numbers first, because one of them
-     * may occupy the target number of another. */
+    /* Duplicate the descriptors to higher numbers first, so that moving one
+     * descriptor into place cannot overwrite another. */
     for (int i = 0; i < HOST_FDS; i++)
         temporary[i] = fcntl(fds[i], F_DUPFD, FIRST_TEMP_FD);
     for (int i = 0; i < HOST_FDS; i++)

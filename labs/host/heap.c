@@ -17,8 +17,9 @@ struct entry {
     UT_hash_handle hh;
 };
 
-/* The approximate bookkeeping overhead per block, in bytes. It counts towards
- * the limit, so that a huge number of tiny blocks also exceeds it. */
+/* The approximate bookkeeping overhead per block, in bytes. The overhead counts
+ * towards the heap limit, so that a huge number of tiny blocks also exceeds the
+ * limit. */
 enum { BLOCK_COST = 64 };
 
 static struct {

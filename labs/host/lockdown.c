@@ -52,7 +52,7 @@ enum {
     PID_PLACEHOLDER = 0x6d00fade /* placeholder for the host's PID */
 };
 
-/* The fork server prepares this once, because building a filter takes longer
+/* The fork server prepares the filter once, because building it takes longer
  * than the rest of a host's startup. */
 static struct {
     struct sock_filter code[MAX_INSTRUCTIONS];

@@ -1,5 +1,6 @@
 /* markers.h: prefixes of the lines that a host writes to standard error when it
- * may not live to send a reply. The judge matches them to diagnose a crash. */
+ * might exit before sending a reply. The judge looks for these prefixes to
+ * diagnose a crash. */
 #ifndef HOST_MARKERS_H
 #define HOST_MARKERS_H
 

@@ -93,7 +93,7 @@ static inline void answer_one(struct writer *out, int code,
     write_bool(out, untouched);
 }
 
-/* Writes the reply for a function that reports which request is due: [code,
+/* Writes the reply for a function that returns the next due request: [code,
  * request number, node or connection, number of untouched parameters]. */
 static inline void answer_due(struct writer *out, int code,
                               struct result number, struct result target)

@@ -76,8 +76,8 @@ function unlinked_definer(name,    files, n, i, text, found) {
 }
 
 # Returns the object that supplies `name` to the files split from `family`. This is the
-# first object of that family that defines the name, or else the only object that does.
-# Returns "" if there is no such object.
+# first object in the family that defines the name. Failing that, it is the only object
+# that defines the name. Returns "" if there is no such object.
 function definer_of(name, family,    i, object, found, others) {
     for (i = 1; i <= count; i++) {
         object = list[i]

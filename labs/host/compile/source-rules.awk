@@ -217,7 +217,8 @@ $0 == "# end" {
             "use standard C instead")
 }
 
-# Reject only specific pragmas, because the compiler ignores unknown ones.
+# Only specific pragmas need to be rejected, because the compiler ignores unknown
+# pragmas.
 /^[ \t]*#[ \t]*pragma/ {
     text = strip_literals($0)
     sub(/^[ \t]*#[ \t]*pragma[ \t]*/, "", text)

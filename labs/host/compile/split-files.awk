@@ -43,8 +43,8 @@ function is_copy(object,    names, n, i) {
     return 0
 }
 
-# Returns the best object to supply `name` to `family`. Objects that are not copies are
-# preferred, and after that, objects of the same family.
+# Returns the best object to supply `name` to `family`. Prefers objects that are not
+# leftover copies, and breaks ties in favour of the same family.
 function definer_of(name, family,    i, rank, best, found, second) {
     best = 4
     for (i = 1; i <= parts; i++) {

@@ -124,7 +124,8 @@ void AddErrorStack(const std::vector<std::string> &lines, size_t from,
     const std::vector<std::string> frames = StudentFrames(lines, from);
 
     violation->seen += FormatFrames(frames, "in");
-    // An inline function in a header does not identify the bug.
+    // Ignore frames in headers, because the location of an inline function does
+    // not identify the bug.
     if (!frames.empty() && frames[0].find(".c:") != std::string::npos)
         violation->site = frames[0];
 }
@@ -253,9 +254,9 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
 
 const char *SyscallHint(int number)
 {
-    // These are the calls that an ordinary C program might make by accident.
-    // System call numbers vary by architecture, and some calls do not exist on
-    // all of them.
+    // These are the system calls that an ordinary C program might make by
+    // accident. Their numbers vary by architecture, and some calls exist only
+    // on certain architectures.
     switch (number) {
 #ifdef SYS_open
     case SYS_open:
@@ -424,8 +425,8 @@ bool FailedToStart(int status, const std::string &err)
 {
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
 
-    // If the executable exists but cannot be run, the cause is the way that it
-    // was linked, not a failure of the sandbox.
+    // If the executable exists but cannot be run, it was linked incorrectly.
+    // This is not a sandbox failure.
     if (err.find(kSandboxCannotRun) != std::string::npos)
         return false;
     return (code >= 125 && code <= 127) || err.rfind("bwrap: ", 0) == 0 ||

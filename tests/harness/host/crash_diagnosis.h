@@ -23,18 +23,17 @@ constexpr char kSandboxMemoryLimit[] = "confine: stopped at more than ";
 Violation DiagnoseExit(int status, const std::string &out,
                        const std::string &err);
 
-// Describes the signal that killed a process if student code could not have
-// raised it, which means that it came from another process or from the OOM
-// killer. Returns an empty string otherwise.
+// Describes the signal that killed a process, if the signal must have come from
+// another process or the OOM killer. Returns an empty string if student code
+// could have raised the signal.
 std::string ExternalSignal(int status);
 
 // Throws an InfraError with Fault::External. The grader retries such a test,
 // and blames the student's code only if the error keeps recurring.
 [[noreturn]] void ThrowKilledExternally(const std::string &how);
 
-// Returns true if a process that exited before sending anything did so because
-// the host or its sandbox could not be started. Such a failure is not the
-// student's fault.
+// Returns true if a process exited without sending anything because the host or
+// its sandbox could not be started. Such a failure is not the student's fault.
 bool FailedToStart(int status, const std::string &err);
 
 // Converts offsets in the host executable to locations such as "ring_join at

@@ -142,10 +142,10 @@ int MillisecondsUntil(ForkServer::Clock::time_point until)
     return static_cast<int>(std::max<long long>(0, left.count()));
 }
 
-// Throws the error for a host that the fork server failed to fork, despite
-// retrying. The server's errno is untrusted, so the judge tries a fork of its
-// own. If that succeeds, either the server is lying or its user has reached the
-// process limit.
+// Throws the appropriate error after the fork server has repeatedly failed to
+// fork a host. The server's errno is untrusted, so the judge also tries to
+// fork. If that succeeds, either the server's report is false or the server's
+// user has reached the process limit.
 [[noreturn]] void ThrowForkFailure()
 {
     const pid_t pid = fork();
@@ -356,9 +356,9 @@ ForkServer::Usage ForkServer::UsageOf(size_t host)
     size_t deepest = 0;
 
     DrainStderr();
-    // The fork server reports the host's PID in its own namespace, so search
-    // for the matching process. If there is none, count the server and all its
-    // descendants instead.
+    // The fork server reports the host's PID in the server's namespace, so
+    // search for the matching process. If none matches, measure the usage of
+    // the server and all its descendants instead.
     for (const auto &[pid, process] : processes) {
         if (pid_ <= 0 || pid == pid_ || !Descends(processes, pid, pid_))
             continue;

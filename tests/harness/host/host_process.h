@@ -14,8 +14,8 @@ namespace judge
 {
 
 // All data from the host is untrusted. Reply sizes and response times are
-// bounded, and every way in which the host can exit becomes a Violation that
-// describes it.
+// bounded, and any unexpected exit of the host is reported as a Violation that
+// describes the cause.
 class HostProcess
 {
   public:

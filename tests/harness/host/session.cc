@@ -206,7 +206,7 @@ std::vector<json> Session::CallAll(const std::vector<std::string> &texts,
 
         for (size_t i = 0; i < arguments.size(); i++) {
             replies.push_back(Call(texts[i], function, arguments[i]));
-            Answered("(answered)"); // the caller replaces this later
+            Answered("(answered)"); // placeholder that the caller replaces
         }
         return replies;
     }

@@ -50,7 +50,7 @@ class Session
     void AnsweredBefore(size_t back, const std::string &text);
 
     // Discards the last `back` calls, so that the failure report and the
-    // debugger both stop at the call before them.
+    // debugger both stop at the last remaining call.
     void EndStory(size_t back);
 
     // Makes an internal call for the harness, without recording a step.

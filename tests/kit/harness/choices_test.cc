@@ -139,8 +139,8 @@ TEST(Shrink, FindsTheSmallestSumOverAThreshold)
     }
 }
 
-// If no single value causes the failure, the result must still be minimal:
-// removing any element makes it pass.
+// Even if no single value causes the failure, the shrunk list must be minimal:
+// removing any element must make the case pass.
 TEST(Shrink, LeavesNoRemovableElement)
 {
     for (uint64_t seed = 0; seed < 20; seed++) {
@@ -270,8 +270,8 @@ TEST(Shrink, KeepsOnlyTheConsumedChoices)
     EXPECT_EQ(found, List{4});
 }
 
-// A body that consumes more choices than it was given must not make the case
-// longer.
+// If the test body consumes more choices than it was given, shrinking must not
+// make the case longer.
 TEST(Shrink, NeverGrows)
 {
     int steps = 0;

@@ -1,4 +1,4 @@
-"""Tests that every way in which student code can fail yields a useful diagnosis."""
+"""Tests that every kind of failure in student code yields a useful diagnosis."""
 
 from __future__ import annotations
 
@@ -382,7 +382,7 @@ def test_each_behaviour_is_diagnosed(behaviour: str, run: Judge) -> None:
 
 
 def test_the_scaffolding_does_not_crash(run: Judge) -> None:
-    """The scaffolding around the behaviours works, so an ordinary check fails."""
+    """With a harmless behaviour, the test fails an ordinary check without crashing."""
     judged = run("leak")
     assert judged.kind == "expectation"
     assert "ring_leave(ring 0, node 1)  -> DYN_ENOENT" in judged.message
@@ -410,7 +410,7 @@ def test_an_infinite_loop_is_stopped(run: Judge) -> None:
     check_report(judged, LEAVE)
     assert judged.kind == "hang"
     assert "2 second" in judged.message
-    # The judge must not wait for the hang again when it shrinks or reports it.
+    # The judge must not rerun a hanging call to shrink or report the failure.
     assert int(str(judged.result["ms"])) < 15000
 
 

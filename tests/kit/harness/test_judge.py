@@ -313,7 +313,7 @@ os.execv(sys.argv[2], sys.argv[2:])
 def test_a_fork_server_inherits_four_descriptors(
     starter: Path, tmp_path: Path, results: Path
 ) -> None:
-    """No other descriptor leaks, whether the judge inherited it or opened it."""
+    """No other descriptor leaks, including those that the judge inherited."""
     seen = tmp_path / "seen.json"
     words = [PYTHON, "-I", "-c", LIST_DESCRIPTORS, str(seen)]
     extra = os.open("/etc/passwd", os.O_RDONLY)
@@ -398,7 +398,7 @@ def test_no_process_is_left(starter: Path, results: Path) -> None:
 
 
 def test_dead_hosts_do_not_accumulate(starter: Path, tmp_path: Path) -> None:
-    """Each failure kills one or two hosts, and none may remain as a zombie."""
+    """Each failure kills one or two hosts, which must not be left as zombies."""
     command = [str(JUDGE), f"--host={starter}", f"--lab={LAB}", "--quiet"]
     command += ["--gtest_filter=-Real*"]  # test_graded_clusters.py covers their nodes
     with subprocess.Popen(command + [f"--steps={tmp_path}/failures"]) as judge:

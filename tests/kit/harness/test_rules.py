@@ -58,7 +58,7 @@ FORBIDDEN = [
     ('HAS(symver("c10@V")) int c10(void) { return 1; }', ATTRIBUTE.format("symver")),
     ("HAS(naked) void c11(void) {}", ATTRIBUTE.format("naked")),
     ('HAS(target_clones("avx2", "default")) int c12(int a) { return a; }', "clones"),
-    # Pragmas with the same effects.
+    # Pragmas that have the same effects as the forbidden attributes.
     ("#pragma redefine_extname d1 getenv", PRAGMA.format("redefine_extname")),
     ("PRAGMA(weak d2 = d3)", PRAGMA.format("weak")),
     ('%:pragma GCC optimize("wrapv")', PRAGMA.format("GCC optimize")),
@@ -230,7 +230,7 @@ def test_a_misspelled_header_is_a_compile_error(tmp_path: Path) -> None:
 
 
 def test_headers_in_other_folders_are_rejected(tmp_path: Path) -> None:
-    """Such a file could have different contents for the rules and the compiler."""
+    """Such a file could show different text to the rule checker and the compiler."""
     place = tmp_path / "elsewhere"
     place.mkdir()
     (place / "helper.h").write_text("#define HELPER 1\n")
@@ -240,7 +240,7 @@ def test_headers_in_other_folders_are_rejected(tmp_path: Path) -> None:
 
 
 def test_has_include_is_always_false(tmp_path: Path) -> None:
-    """The compiler and the rules must see the same text, whichever files exist."""
+    """The compiler and the rule checker see the same text, whatever files exist."""
     probe = '#if __has_include("ring.c") || __has_include(<stdio.h>)\n'
     built = bad_ring.compile_host(tmp_path, probe + "#error a file was found\n#endif\n")
     assert "a file was found" not in built.stderr

@@ -41,7 +41,7 @@ class Workspace:
         self.files = ["ring.c"]
 
     def write(self, **files: str) -> None:
-        """Writes files. The keyword ring_x means ring_x.c, and ring_x_h ring_x.h."""
+        """Writes one file per keyword: ring_x is ring_x.c, and ring_x_h is ring_x.h."""
         for name, text in files.items():
             file = name[:-2] + ".h" if name.endswith("_h") else name + ".c"
             (self.folder / file).write_text(text)

@@ -23,7 +23,7 @@ FAULTY_BODIES = {
         continue;""",
 }
 IMPLEMENTED = "RingLeave.*:LoadEfficiency.*"
-# This test fails, and follows the tests above in the suggested order of work.
+# This test fails. In the suggested order of work, it comes after the tests above.
 IMBALANCE = "LoadImbalance.IsTheFractionOfNodesOffTheMean"
 
 
