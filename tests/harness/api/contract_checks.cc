@@ -155,8 +155,9 @@ void FailEach(Trial &t, const std::string &what,
 {
     constexpr uint64_t kMaxAllocations = 5000;
 
-    // Try each of the first 256 allocations, then skip more and more of them,
-    // because each attempt may use up one of the host's object slots.
+    // Fail each of the first 256 allocations in turn, then use increasingly
+    // large steps, because each attempt may use up one of the host's object
+    // slots.
     for (uint64_t nth = 1; nth <= kMaxAllocations; nth += 1 + nth / 256) {
         t.FailAllocation(nth);
         const int code = call();

@@ -74,8 +74,8 @@ std::string Altered(Trial &t, std::string bytes, size_t head, size_t each);
 std::string Overwritten(Trial &t, std::string bytes);
 
 // Runs `call` repeatedly, making its first allocation fail, then its second,
-// and so on until it succeeds. Each failed call must return DYN_ENOMEM, after
-// which `unchanged` is called to verify the state.
+// and so on until the call succeeds. Each failed call must return DYN_ENOMEM.
+// `unchanged` is called after each failure to verify the state.
 void FailEach(Trial &t, const std::string &what,
               const std::function<int()> &call,
               const std::function<void()> &unchanged);
@@ -83,9 +83,9 @@ void FailEach(Trial &t, const std::string &what,
 // Like FailEach, for a read-only call. `result` formats the result of the most
 // recent call.
 //
-// The call may succeed despite a failed allocation. Its result is then compared
-// with the result of the same call with enough memory, rather than with a
-// model, so that unrelated bugs do not cost points in this test.
+// The call may succeed despite a failed allocation. In that case, its result
+// must match what the same call returns with enough memory. No model is used
+// for the comparison, so that unrelated bugs do not cost points in this test.
 void FailEachOfQuestion(Trial &t, const std::string &what,
                         const std::function<int()> &call,
                         const std::function<void()> &unchanged,

@@ -68,7 +68,8 @@ Violation Trial::ViolationOf(const std::string &expected,
 
 void Trial::ExpectCode(int expected, int seen, const std::string &of)
 {
-    // The test may have made other calls since it received the code.
+    // DYN_ETODO may have come from an earlier call than the most recent one, so
+    // ask the session which function last returned it.
     if (seen == DYN_ETODO && expected != DYN_ETODO)
         SawUnimplemented(
             {session_ != nullptr ? session_->LastUnimplemented() : ""});

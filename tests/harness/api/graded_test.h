@@ -82,7 +82,8 @@ class Trial
     // called.
     Violation ViolationOf(const std::string &expected,
                           const std::string &seen) const;
-    // Records that student code returned DYN_ETODO. Only the first call counts.
+    // Records that student code returned DYN_ETODO. Only the first occurrence
+    // is kept.
     void SawUnimplemented(const Unimplemented &where = {})
     {
         if (!unimplemented_)
@@ -116,8 +117,8 @@ class Trial
     void OtherHost(unsigned fill);
     void FirstHost();
 
-    // Makes the student code's nth allocation from now fail. Pass 0 to disable
-    // this.
+    // Makes the nth subsequent allocation by student code fail. Pass 0 to
+    // disable fault injection.
     void FailAllocation(uint64_t nth);
     // Returns the number of bytes that the student's code currently has
     // allocated.
@@ -259,13 +260,14 @@ using TrialBody = void (*)(Trial &);
 struct TrialInfo {
     const char *suite, *name, *rule;
     int cases; // 0 if the test has no random inputs
-    // The number of cases to try first in an explorer, if one is available
-    // (explore.h). Only valid if the body does nothing but run a simulated
-    // cluster.
+    // The number of cases to run first in an explorer, if an explorer is
+    // available (explore.h). Set this only if the test body does nothing but
+    // run a simulated cluster.
     int explored = 0;
-    // If nonzero, the judge and the explorer, respectively, enumerate schedules
-    // with at most this many turns instead of running random cases. `cases` and
-    // `explored` then limit the number of runs.
+    // If nonzero, schedules with at most this many turns are enumerated instead
+    // of running random cases. `turns` applies to the judge and
+    // `turns_explored` to the explorer. `cases` and `explored` then limit the
+    // number of runs.
     size_t turns = 0, turns_explored = 0;
     // For a search, the anchor of the handout section that describes it. NULL
     // for other tests.

@@ -11,8 +11,8 @@
 namespace judge
 {
 
-// ReapOrphans does not reap a registered child. The code that started the child
-// must wait for it.
+// Registers a child so that ReapOrphans skips it. The code that started the
+// child must wait for it.
 void RegisterChild(pid_t pid);
 void UnregisterChild(pid_t pid);
 

@@ -11,8 +11,8 @@ struct HostLimits {
     int hang_s = 20;      // maximum wall time to reply to one frame
     int heap_mb = 512;    // maximum heap usage of student code
     int output_kb = 64;   // maximum output of student code
-    unsigned fill = 0xa5; // the byte that newly allocated memory is filled with
-    unsigned place = 0;   // selects the fork server, one per distinct value
+    unsigned fill = 0xa5; // fill byte for newly allocated memory
+    unsigned place = 0;   // each distinct value gets its own fork server
 };
 
 } // namespace judge

@@ -14,14 +14,16 @@ namespace judge
 
 struct Part {
     std::string id, title, anchor;
-    double hidden_points = 0; // student packages list only the total
+    // Total points for hidden tests, which student packages do not list
+    // individually.
+    double hidden_points = 0;
 };
 
 struct GradedTest {
     std::string part, suite;
     double points = 0;
-    // The indexes of the test's part and of the test in lab.toml. Sorting by
-    // this pair gives the suggested order of work.
+    // The position in lab.toml of the test's part, and the position of the
+    // test. Sorting by this pair gives the suggested order of work.
     std::pair<size_t, size_t> place;
 };
 

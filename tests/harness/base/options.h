@@ -23,8 +23,8 @@ struct Options {
     std::string source; // the value of SRC= in printed commands
     std::string trace;  // with --case, the file to write the trace to
     std::string direct; // the explorer executable, if not empty
-    // Set if this process is an explorer (explore.h), which starts at case
-    // number `first`.
+    // Set if this process is an explorer (explore.h). An explorer starts at
+    // case number `first`.
     bool explore = false;
     uint64_t first = 0;
     // The fault script for simulated clusters (fault_script.h), if not empty.
@@ -37,8 +37,8 @@ struct Options {
     std::optional<uint64_t> race;
     std::optional<uint64_t> only_case;
     // The time limit for shrinking the first failure, in seconds. The nth
-    // failure gets 1/n of this limit, so that ten failures do not take ten
-    // times as long.
+    // failure gets 1/n of this limit, so that shrinking ten failures does not
+    // take ten times as long.
     uint64_t shrink_s = 20;
     // The number of worker processes. If 0, the tests run in the main process.
     uint64_t jobs = 0;

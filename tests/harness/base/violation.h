@@ -40,7 +40,8 @@ inline const char *KindName(ViolationKind kind)
 struct Unimplemented {
     std::string function = {}; // may be a caller of the actual stub
     std::string file = {};
-    std::string program = {}; // set if this program's open returned the code
+    // set if a program's open function returned DYN_ETODO
+    std::string program = {};
 };
 
 struct Violation {

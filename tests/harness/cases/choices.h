@@ -43,9 +43,9 @@ class Choices
     uint64_t Choose(uint64_t bound); // result is in [0, bound); bound >= 1
 
     // Makes a scheduling choice. A schedule enumerator tries every value of
-    // such a choice, while other sources treat it like Choose. `state` is a
-    // hash of the run's state, and runs with equal states must have the same
-    // possible continuations. May throw DuplicateState.
+    // such a choice. With any other source of choices, this is the same as
+    // Choose. `state` is a hash of the run's state. Runs with equal hashes must
+    // have the same possible continuations. May throw DuplicateState.
     uint64_t Turn(uint64_t bound, uint64_t state);
 
     // Returns all choices made so far, which can be used to replay the run.

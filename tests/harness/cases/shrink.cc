@@ -129,8 +129,9 @@ class Shrinker
         return improved;
     }
 
-    // Decrements a choice that may be an item count, and at the same time
-    // deletes a later block of choices that may describe one item.
+    // Tries to remove one item from a list by decrementing a choice (presumably
+    // the item count) and deleting a later block of choices (presumably the
+    // item).
     bool LowerAndDrop()
     {
         for (size_t i = 0; i < best_.size(); i++)

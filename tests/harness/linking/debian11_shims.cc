@@ -19,7 +19,8 @@ extern "C" __attribute__((weak)) int stat(const char *path, struct stat *status)
     return static_cast<int>(syscall(SYS_newfstatat, AT_FDCWD, path, status, 0));
 }
 
-// A value of 0 is always safe, although slightly slower.
+// Reporting the process as multithreaded (0) is always safe, although slightly
+// slower.
 __attribute__((weak)) char __libc_single_threaded = 0;
 
 namespace std

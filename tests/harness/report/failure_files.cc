@@ -67,8 +67,8 @@ void FailureFiles::Remove(const char *extension) const
 {
     const auto script = TheNemesis();
 
-    // Keep the fault script that is in use, which may have been saved by an
-    // earlier failure.
+    // Do not delete the fault script that is in use, even if an earlier failure
+    // created it.
     if (!TheOptions().steps.empty() &&
         (script == nullptr || script->file != Path(extension)))
         std::remove(Path(extension).c_str());

@@ -102,8 +102,8 @@ std::string FormatStepText(const std::string &words)
 
 std::string FormatSteps(const std::vector<Step> &steps)
 {
-    // For a long list, show only the first and last steps, provided that this
-    // omits more than kMinOmitted steps.
+    // For a long list, show only the first few and last few steps, provided
+    // that more than kMinOmitted steps would be omitted.
     constexpr size_t kHead = 14, kTail = 14, kMinOmitted = 10;
     std::string text;
 

@@ -20,8 +20,8 @@ constexpr size_t kMaxSourceLineLength = 1000;
 struct Function {
     Place place;
     bool is_static = false, is_stub = false;
-    // The functions that it calls, in source order, including C library
-    // functions.
+    // The functions called by this function, in source order, including C
+    // library functions.
     std::vector<std::string> calls;
 };
 
@@ -31,7 +31,7 @@ struct Code {
     std::map<std::string, Place> opens;
 };
 
-// Opens a file that build-host.sh wrote to the directory of the host.
+// Opens a file that build-host.sh wrote next to the host executable.
 std::ifstream NextToHost(const char *name)
 {
     const std::string &host = TheOptions().host;

@@ -14,7 +14,7 @@ namespace judge
 {
 
 struct Place {
-    std::string function, file; // each is empty if unknown
+    std::string function, file; // empty if unknown
 };
 
 // Returns the function that the student should implement next. This is the

@@ -25,8 +25,8 @@ class TodoList
     std::string List() const;
 
     // Returns a line such as "Next: ring_open in ring.c; 12 tests depend on
-    // it". A failed test that comes earlier in the order of work is named
-    // first. Returns "" if no test reached a stub.
+    // it". If a failed test comes before that function in the suggested order
+    // of work, the test is named first. Returns "" if no test reached a stub.
     std::string Next() const;
 
   private:

@@ -258,8 +258,8 @@ std::optional<ExplorerFailure> RunExplorer(const std::string &test,
         while (waitpid(pid, nullptr, 0) < 0 && errno == EINTR)
             continue;
     }
-    // If the explorer crashed or hung, return its last case. Rerunning that
-    // case in isolated hosts will reveal the cause.
+    // If the explorer crashed or hung, return the case that it was running.
+    // Rerunning that case in isolated hosts will reveal the cause.
     if (!found && !done && at)
         found = ExplorerFailure{*at, {}, 0};
     return found;

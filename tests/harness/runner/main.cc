@@ -71,8 +71,8 @@ int main(int argc, char **argv)
     testing::InitGoogleTest(&argc, argv);
     judge::ParseOptions(&argc, argv);
     std::signal(SIGPIPE, SIG_IGN);
-    // Become the parent of a killed sandbox's orphans, so that they can be
-    // reaped.
+    // Adopt the processes that are orphaned when a sandbox is killed, so that
+    // the judge can reap them.
     prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
     if (testing::GTEST_FLAG(list_tests))
         return RUN_ALL_TESTS();

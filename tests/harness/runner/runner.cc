@@ -68,8 +68,8 @@ class Runner
         verdict.test = name_;
         verdict.seed = seed_;
         try {
-            // If the fault script records choices for this test, they define
-            // its only case.
+            // If the fault script contains recorded choices for this test, run
+            // only the case that those choices define.
             const auto only = DrawnInScript(name_) != nullptr
                                   ? std::optional<uint64_t>{0}
                                   : TheOptions().only_case;
@@ -234,9 +234,9 @@ class Runner
         return lines;
     }
 
-    // Checks for nondeterminism by running case `i` twice, in processes that
-    // differ in their addresses and in the contents of uninitialised memory.
-    // The two traces must match.
+    // Checks for nondeterminism by running case `i` twice, in processes with
+    // different memory addresses and different contents in uninitialised
+    // memory. The two traces must match.
     void CheckDeterminism(uint64_t i, Verdict *verdict)
     {
         const unsigned fill = FillOfHosts();

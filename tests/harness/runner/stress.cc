@@ -16,8 +16,8 @@ namespace
 
 using Clock = std::chrono::steady_clock;
 
-// Runs every `step`th seed in a child process. Exits with status 1 at the first
-// failure.
+// Runs in a child process and tries one out of every `step` seeds. Exits with
+// status 1 at the first failure.
 [[noreturn]] void RunSeedsInChild(TrialBody body, uint64_t first, uint64_t end,
                                   uint64_t step, int out)
 {

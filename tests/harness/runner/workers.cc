@@ -126,8 +126,8 @@ using Taken = std::atomic<bool>;
 // tests precede all others. Fast tests come next, in their original order,
 // because they catch most bugs. Slow tests follow, shortest first.
 //
-// One worker uses `longest_first` to reverse the slow tests, so that the
-// longest test does not start last.
+// One worker sets `longest_first` to run the slow tests in reverse order, so
+// that the longest test does not start last.
 std::vector<size_t> Order(bool longest_first, size_t urgent)
 {
     std::vector<size_t> order(plan.size());
@@ -346,7 +346,8 @@ int RunInWorkers(size_t count)
     Taken *taken = static_cast<Taken *>(shared);
     Printer printer(urgent);
     std::vector<Worker> workers;
-    size_t restarts = plan.size(); // a worker crash uses up one test
+    // each worker crash consumes a test, which bounds the restarts
+    size_t restarts = plan.size();
 
     std::fflush(stdout);
     for (size_t i = 0; i < std::min(count, plan.size()); i++)

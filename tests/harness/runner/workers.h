@@ -15,7 +15,7 @@ namespace judge
 {
 
 // If RunInWorkers is currently collecting tests, queues this test and returns
-// true. The caller must then not run the test.
+// true. In that case, the caller must not run the test.
 bool DeferToWorkers(const TrialInfo &info, TrialBody body);
 
 // Replaces RUN_ALL_TESTS, running the tests in `count` worker processes.
