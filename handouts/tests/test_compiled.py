@@ -76,7 +76,7 @@ def test_a_student_needs_no_cpp_compiler(tmp_path: Path) -> None:
     model.write_text(model.read_text() + "// mine\n")
     status, output = make(home, "test")
     assert status != 0
-    assert "The tests are built first, as they were changed" in output
+    assert "Compiling the tests first, because they were modified" in output
     assert CALLED in output
 
 

@@ -128,7 +128,7 @@ def test_an_unknown_node_is_reported(tmp_path: Path) -> None:
     script.write_text("at 10 crash 6 for 5\n")
     done = run_judge("Store.LosesNothingWhileNodesCrash", script)
     assert done.returncode == 2
-    message = f"The script cannot be followed: {script}:1: node 6 does not exist"
+    message = f"Cannot run the fault script: {script}:1: node 6 does not exist"
     assert message in done.stdout, done.stdout
 
 
@@ -136,7 +136,7 @@ def test_an_unknown_node_is_reported(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("test", "why"),
     [
-        ("Store.LosesNothingWhenNothingFails", "draws no faults"),
+        ("Store.LosesNothingWhenNothingFails", "does not inject faults"),
         (
             "Store.LosesNothingWhileMessagesGoAstray",
             "does not support cuts, which {}:1 requires",
@@ -147,6 +147,6 @@ def test_an_ignored_script_is_reported(test: str, why: str, tmp_path: Path) -> N
     script = tmp_path / "cut.nemesis"
     script.write_text("at 10 cut 1 from others for 5\n")
     done = run_judge(test, script)
-    message = f"{test} {why.format(script)}: it ran as ever, without {script}."
+    message = f"{test} {why.format(script)}. The test ran normally and ignored {script}."
     assert done.returncode == 0, done.stdout
     assert message in done.stdout, done.stdout

@@ -106,7 +106,7 @@ TEST(Tail, ReportsOmittedLines)
     EXPECT_EQ(tail.find("one"), std::string::npos);
     EXPECT_EQ(tail.find("two"), std::string::npos);
     EXPECT_NE(tail.find("three\nfour\n"), std::string::npos);
-    EXPECT_NE(tail.find("left out"), std::string::npos);
+    EXPECT_NE(tail.find("omitted"), std::string::npos);
 }
 
 TEST(Tail, TruncatesAnOverlongLine)
@@ -114,7 +114,7 @@ TEST(Tail, TruncatesAnOverlongLine)
     const std::string tail = Tail(std::string(100000, 'x'), 3);
 
     EXPECT_LT(tail.size(), 5000u);
-    EXPECT_NE(tail.find("left out"), std::string::npos);
+    EXPECT_NE(tail.find("omitted"), std::string::npos);
 }
 
 TEST(Tail, NeverSplitsACharacter)

@@ -552,8 +552,8 @@ def test_all_rule_violations_are_reported_together(
     assert built.returncode == 2, built.stderr
     lines = [line for line in built.stderr.splitlines() if line.startswith("ring.c:")]
     for words in (
-        ("'members_everywhere'", "outlives"),
-        ("'seen_before'", "outlives"),
+        ("'members_everywhere'", "mutable global or static"),
+        ("'seen_before'", "mutable global or static"),
         ("constructor",),
         ("'getenv'", "may not"),
         ("'__asan_default_options'", "belongs to"),

@@ -106,7 +106,7 @@ def test_the_todo_list_names_functions_that_students_write(name: str) -> None:
         body = re.search(rf"(?ms)^\w[^\n]*[ *]{function}\([^;]*?^{{.*?^}}", given[file])
         assert body and "DYN_ETODO" in body[0], f"{file} has no stub {function}"
     function, file = todos[0]
-    assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? wait", output)
+    assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? depend", output)
 
     # The handout must start with the function that the judge suggests first. If the
     # starter code fails a test, the handout must show the first such failure instead.

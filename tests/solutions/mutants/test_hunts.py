@@ -119,4 +119,4 @@ def test_is_not_found_without_truncation(search: str, tmp_path: Path) -> None:
     assert code == 0, output
     result = run_search(search, tmp_path, "--seed=0x1", "--cases=40")
     assert (result.verdict, result.kind) == ("failed", "not found"), result.message
-    assert "none of the 40 runs broke it" in result.message
+    assert "none of the 40 runs violated this rule" in result.message
