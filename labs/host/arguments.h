@@ -30,7 +30,7 @@ struct place {
     uint64_t slot;
 };
 
-static inline struct place read_place(struct reader *in)
+static inline struct place read_destination(struct reader *in)
 {
     struct place place = {.nowhere = read_nil(in)};
 
@@ -62,7 +62,7 @@ static inline uint32_t *read_words(struct reader *in, size_t *count)
     if (read_nil(in))
         return NULL;
     *count = read_array(in);
-    words = marked_room(*count * sizeof *words);
+    words = alloc_marked(*count * sizeof *words);
     for (size_t i = 0; i < *count; i++)
         words[i] = (uint32_t)read_uint(in);
     return words;
@@ -79,7 +79,7 @@ static inline struct slice read_copy(struct reader *in)
     if (read_nil(in))
         return (struct slice){NULL, 1};
     bytes = read_bytes(in);
-    copy = marked_room(bytes.size);
+    copy = alloc_marked(bytes.size);
     if (bytes.size > 0)
         memcpy(copy, bytes.data, bytes.size);
     return (struct slice){copy, bytes.size};
@@ -100,30 +100,30 @@ static inline void write_nodes(struct writer *out, const node_id *nodes,
 }
 
 /* Returns true if the items from index `count` up to `capacity` have not been
- * overwritten. The array must have been allocated with marked_room. */
-static inline bool nothing_after(const void *items, size_t count,
-                                 size_t capacity, size_t size)
+ * overwritten. The array must have been allocated with alloc_marked. */
+static inline bool tail_is_untouched(const void *items, size_t count,
+                                     size_t capacity, size_t size)
 {
     return count == capacity ||
-           room_is_marked((const uint8_t *)items + count * size,
-                          (capacity - count) * size);
+           is_still_marked((const uint8_t *)items + count * size,
+                           (capacity - count) * size);
 }
 
 /* An output buffer for an encode function. `bytes` is NULL if the capacity
  * argument is nil or 0. */
-struct room {
+struct encode_buffer {
     uint8_t *bytes;
     size_t capacity, length;
     bool no_length; /* pass NULL as the length pointer */
 };
 
-static inline struct room read_room(struct reader *in)
+static inline struct encode_buffer read_encode_buffer(struct reader *in)
 {
-    struct room room = {NULL, 1, 0, false};
+    struct encode_buffer room = {NULL, 1, 0, false};
 
     if (!read_nil(in)) {
         room.capacity = read_uint(in);
-        room.bytes = room.capacity > 0 ? marked_room(room.capacity) : NULL;
+        room.bytes = room.capacity > 0 ? alloc_marked(room.capacity) : NULL;
     }
     room.no_length = read_uint(in) != 0;
     return room;
@@ -132,7 +132,8 @@ static inline struct room read_room(struct reader *in)
 /* Writes the reply [code, length, bytes, untouched] and frees the buffer.
  * `untouched` is true if the encode function wrote nothing past the reported
  * length. If the function failed, it must have written nothing at all. */
-static inline void answer_room(struct writer *out, struct room room, int code)
+static inline void answer_encoded(struct writer *out, struct encode_buffer room,
+                                  int code)
 {
     size_t written = 0;
 
@@ -143,8 +144,8 @@ static inline void answer_room(struct writer *out, struct room room, int code)
     write_uint(out, room.length);
     write_bytes(out, room.bytes, room.bytes != NULL ? written : 0);
     write_bool(out,
-               room.bytes == NULL || room_is_marked(room.bytes + written,
-                                                    room.capacity - written));
+               room.bytes == NULL || is_still_marked(room.bytes + written,
+                                                     room.capacity - written));
     free(room.bytes);
 }
 

@@ -8,7 +8,7 @@
 
 enum { MARK = 0xee };
 
-void *marked_room(size_t size)
+void *alloc_marked(size_t size)
 {
     void *block = malloc(size);
 
@@ -18,7 +18,7 @@ void *marked_room(size_t size)
     return block;
 }
 
-bool room_is_marked(const void *block, size_t size)
+bool is_still_marked(const void *block, size_t size)
 {
     const uint8_t *byte = block;
 

@@ -28,9 +28,9 @@ extern const struct call *const lab_calls[];
 
 /* Allocates an output buffer for a student's function. The buffer has exactly
  * the requested size, so that AddressSanitizer detects any overflow. It is
- * filled with a marker byte, so that room_is_marked can detect unexpected
+ * filled with a marker byte, so that is_still_marked can detect unexpected
  * writes. The caller must free it. */
-void *marked_room(size_t size);
-bool room_is_marked(const void *block, size_t size);
+void *alloc_marked(size_t size);
+bool is_still_marked(const void *block, size_t size);
 
 #endif

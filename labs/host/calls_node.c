@@ -44,7 +44,7 @@ static node_id *read_members(struct reader *in, size_t *count)
     node_id *members;
 
     *count = read_array(in);
-    members = marked_room(*count * sizeof *members);
+    members = alloc_marked(*count * sizeof *members);
     for (size_t i = 0; i < *count; i++)
         members[i] = read_uint32(in);
     return members;
@@ -108,7 +108,7 @@ static void close_hosted(void)
 static int open_program(const struct program *program, struct config config)
 {
     struct exact_copies copies = {.count = 0};
-    struct node **created = marked_room(sizeof(void *));
+    struct node **created = alloc_marked(sizeof(void *));
     int code;
 
     *created = NULL;

@@ -7,7 +7,7 @@
 
 static void *copy(struct exact_copies *copies, const void *data, size_t size)
 {
-    void *block = marked_room(size);
+    void *block = alloc_marked(size);
 
     if (copies->count == EXACT_COPIES_MAX)
         host_fail("a message has more fields than EXACT_COPIES_MAX allows");

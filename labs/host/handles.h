@@ -14,7 +14,7 @@
  * - read_TYPE, which reads a slot number and returns the object in that slot;
  * - answer_TYPE, which stores a new object and writes [code, created];
  * - the call TYPE_close(object) -> []. */
-#define THINGS(linkage, type)                                                  \
+#define DEFINE_HANDLES(linkage, type)                                          \
     static struct type *all_##type[SLOTS];                                     \
                                                                                \
     linkage struct type *read_##type(struct reader *in)                        \
@@ -34,7 +34,7 @@
                                                                                \
     static void call_##type##_close(struct reader *in, struct writer *out)     \
     {                                                                          \
-        struct place place = read_place(in);                                   \
+        struct place place = read_destination(in);                             \
                                                                                \
         type##_close(place.nowhere ? NULL : all_##type[place.slot]);           \
         if (!place.nowhere)                                                    \
@@ -43,10 +43,10 @@
     }
 
 /* Defines the call TYPE_open(object) -> [code, created]. */
-#define OPENED_THINGS(type)                                                    \
+#define DEFINE_OPEN_CALL(type)                                                 \
     static void call_##type##_open(struct reader *in, struct writer *out)      \
     {                                                                          \
-        struct place place = read_place(in);                                   \
+        struct place place = read_destination(in);                             \
         struct type *created = NULL;                                           \
         int code = type##_open(place.nowhere ? NULL : &created);               \
                                                                                \
@@ -54,22 +54,22 @@
     }
 
 /* Defines two calls:
- *   TYPE_encode(object, capacity or nil, length is NULL) -> see answer_room
+ *   TYPE_encode(object, capacity or nil, length is NULL) -> see answer_encoded
  *   TYPE_decode(object, bytes) -> [code, created] */
-#define ENCODED_THINGS(type)                                                   \
+#define DEFINE_CODEC_CALLS(type)                                               \
     static void call_##type##_encode(struct reader *in, struct writer *out)    \
     {                                                                          \
         const struct type *object = read_##type(in);                           \
-        struct room room = read_room(in);                                      \
+        struct encode_buffer room = read_encode_buffer(in);                    \
                                                                                \
-        answer_room(out, room,                                                 \
-                    type##_encode(object, room.bytes, room.capacity,           \
-                                  room.no_length ? NULL : &room.length));      \
+        answer_encoded(out, room,                                              \
+                       type##_encode(object, room.bytes, room.capacity,        \
+                                     room.no_length ? NULL : &room.length));   \
     }                                                                          \
                                                                                \
     static void call_##type##_decode(struct reader *in, struct writer *out)    \
     {                                                                          \
-        struct place place = read_place(in);                                   \
+        struct place place = read_destination(in);                             \
         struct slice bytes = read_copy(in);                                    \
         struct type *created = NULL;                                           \
         /* Pass empty input as NULL, which the API allows. */                  \

@@ -11,14 +11,14 @@
 
 /* The storage for one output parameter. */
 struct result {
-    void *room; /* allocated with marked_room */
+    void *room; /* allocated with alloc_marked */
     size_t size;
     bool null;
 };
 
 static inline struct result read_result(struct reader *in, size_t size)
 {
-    struct result result = {marked_room(size), size, read_nil(in)};
+    struct result result = {alloc_marked(size), size, read_nil(in)};
 
     if (!result.null)
         (void)read_uint(in);
@@ -33,7 +33,7 @@ static inline void *place_of(struct result result)
 /* Returns true if the function did not write to the parameter. */
 static inline bool is_untouched(struct result result)
 {
-    return room_is_marked(result.room, result.size);
+    return is_still_marked(result.room, result.size);
 }
 
 /* Each of the following functions appends the parameter's value to the reply,

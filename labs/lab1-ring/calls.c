@@ -43,7 +43,7 @@ static struct position *read_positions(struct reader *in, size_t *count)
     if (read_nil(in))
         return NULL;
     *count = read_array(in) / 2;
-    positions = marked_room(*count * sizeof *positions);
+    positions = alloc_marked(*count * sizeof *positions);
     for (size_t i = 0; i < *count; i++)
         positions[i] = read_position(in);
     return positions;
@@ -59,7 +59,7 @@ static void write_position(struct writer *out, struct position position)
 static void call_position(struct reader *in, struct writer *out)
 {
     struct slice key = read_bytes(in);
-    uint8_t *copy = marked_room(key.size);
+    uint8_t *copy = alloc_marked(key.size);
 
     if (key.size > 0)
         memcpy(copy, key.data, key.size);
@@ -160,7 +160,7 @@ static void call_join_at(struct reader *in, struct writer *out)
     uint64_t count = read_uint(in);
 
     if (count > given) {
-        struct position *all = marked_room(count * sizeof *all);
+        struct position *all = alloc_marked(count * sizeof *all);
 
         memcpy(all, tokens, given * sizeof *all);
         free(tokens);
@@ -188,14 +188,14 @@ static void call_members(struct reader *in, struct writer *out)
     struct ring *ring = read_ring(in);
     size_t capacity = read_uint(in), count, listed;
     node_id *nodes =
-        capacity == 0 ? NULL : marked_room(capacity * sizeof *nodes);
+        capacity == 0 ? NULL : alloc_marked(capacity * sizeof *nodes);
 
     count = ring_members(ring, nodes, capacity);
     listed = count < capacity ? count : capacity;
     write_array(out, 3);
     write_uint(out, count);
     write_nodes(out, nodes, listed);
-    write_bool(out, nothing_after(nodes, listed, capacity, sizeof *nodes));
+    write_bool(out, tail_is_untouched(nodes, listed, capacity, sizeof *nodes));
     free(nodes);
 }
 
@@ -203,13 +203,13 @@ static void call_members(struct reader *in, struct writer *out)
 static void call_lookup(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
-    node_id *node = marked_room(sizeof *node);
+    node_id *node = alloc_marked(sizeof *node);
     int code = ring_lookup(ring, read_position(in), node);
 
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, *node);
-    write_bool(out, room_is_marked(node, sizeof *node));
+    write_bool(out, is_still_marked(node, sizeof *node));
     free(node);
 }
 
@@ -222,13 +222,13 @@ static void call_preference_list(struct reader *in, struct writer *out)
     struct ring *ring = read_ring(in);
     struct position position = read_position(in);
     size_t n = read_uint(in), capacity = n < LIST_MAX ? n : LIST_MAX;
-    node_id *list = marked_room(capacity * sizeof *list);
+    node_id *list = alloc_marked(capacity * sizeof *list);
     int code = ring_preference_list(ring, position, n, list);
 
     write_array(out, 3);
     write_int(out, code);
     write_nodes(out, list, code == DYN_OK ? capacity : 0);
-    write_bool(out, room_is_marked(list, capacity * sizeof *list));
+    write_bool(out, is_still_marked(list, capacity * sizeof *list));
     free(list);
 }
 
@@ -239,8 +239,8 @@ static void call_successors(struct reader *in, struct writer *out)
     struct ring *ring = read_ring(in);
     struct position position = read_position(in);
     size_t skip = read_uint(in), capacity = read_uint(in);
-    size_t *count = marked_room(sizeof *count), listed;
-    node_id *list = marked_room(capacity * sizeof *list);
+    size_t *count = alloc_marked(sizeof *count), listed;
+    node_id *list = alloc_marked(capacity * sizeof *list);
     int code = ring_successors(ring, position, skip, capacity, list, count);
 
     listed = code != DYN_OK ? 0 : *count < capacity ? *count : capacity;
@@ -249,8 +249,8 @@ static void call_successors(struct reader *in, struct writer *out)
     write_uint(out, code == DYN_OK ? *count : 0);
     write_nodes(out, list, listed);
     write_bool(out,
-               nothing_after(list, listed, capacity, sizeof *list) &&
-                   (code == DYN_OK || room_is_marked(count, sizeof *count)));
+               tail_is_untouched(list, listed, capacity, sizeof *list) &&
+                   (code == DYN_OK || is_still_marked(count, sizeof *count)));
     free(list);
     free(count);
 }
@@ -259,13 +259,13 @@ static void call_successors(struct reader *in, struct writer *out)
 static void call_partition(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
-    uint32_t *partition = marked_room(sizeof *partition);
+    uint32_t *partition = alloc_marked(sizeof *partition);
     int code = ring_partition(ring, read_position(in), partition);
 
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, *partition);
-    write_bool(out, room_is_marked(partition, sizeof *partition));
+    write_bool(out, is_still_marked(partition, sizeof *partition));
     free(partition);
 }
 
@@ -273,13 +273,13 @@ static void call_partition(struct reader *in, struct writer *out)
 static void call_owner(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
-    node_id *node = marked_room(sizeof *node);
+    node_id *node = alloc_marked(sizeof *node);
     int code = ring_owner(ring, (uint32_t)read_uint(in), node);
 
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, *node);
-    write_bool(out, room_is_marked(node, sizeof *node));
+    write_bool(out, is_still_marked(node, sizeof *node));
     free(node);
 }
 
@@ -291,7 +291,7 @@ static void call_owners(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
     uint32_t count = (uint32_t)read_uint(in), p = 0;
-    node_id *nodes = marked_room(count * sizeof *nodes);
+    node_id *nodes = alloc_marked(count * sizeof *nodes);
     int code = DYN_OK;
 
     while (p < count && code == DYN_OK) {
@@ -311,8 +311,8 @@ static void call_owners(struct reader *in, struct writer *out)
 static void call_encode(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
-    size_t capacity = read_uint(in), *length = marked_room(sizeof *length);
-    uint8_t *bytes = capacity == 0 ? NULL : marked_room(capacity);
+    size_t capacity = read_uint(in), *length = alloc_marked(sizeof *length);
+    uint8_t *bytes = capacity == 0 ? NULL : alloc_marked(capacity);
     int code = ring_encode(ring, bytes, capacity, length);
     bool complete = code == DYN_OK && *length <= capacity;
 
@@ -320,10 +320,11 @@ static void call_encode(struct reader *in, struct writer *out)
     write_int(out, code);
     write_uint(out, *length);
     write_bytes(out, bytes, complete ? *length : 0);
-    write_bool(out, room_is_marked(bytes, capacity));
-    write_bool(out, nothing_after(bytes, complete ? *length : 0, capacity, 1) &&
-                        (code == DYN_OK || code == DYN_ERANGE ||
-                         room_is_marked(length, sizeof *length)));
+    write_bool(out, is_still_marked(bytes, capacity));
+    write_bool(out,
+               tail_is_untouched(bytes, complete ? *length : 0, capacity, 1) &&
+                   (code == DYN_OK || code == DYN_ERANGE ||
+                    is_still_marked(length, sizeof *length)));
     free(bytes);
     free(length);
 }
@@ -337,7 +338,7 @@ static void call_decode(struct reader *in, struct writer *out)
     struct ring **slot = null_output ? NULL : ring_slot(in),
                 *created = sentinel_ring();
     struct slice bytes = read_bytes(in);
-    uint8_t *copy = marked_room(bytes.size);
+    uint8_t *copy = alloc_marked(bytes.size);
     int code;
 
     if (bytes.size > 0)
@@ -354,7 +355,7 @@ static void call_shares(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
     size_t n = read_uint(in), capacity = read_uint(in), count;
-    double *shares = marked_room(capacity * sizeof *shares);
+    double *shares = alloc_marked(capacity * sizeof *shares);
     int code = ring_shares(ring, n, shares, capacity);
 
     count = code == DYN_OK ? ring_members(ring, NULL, 0) : 0;
@@ -365,8 +366,8 @@ static void call_shares(struct reader *in, struct writer *out)
     write_array(out, (uint32_t)count);
     for (size_t i = 0; i < count; i++)
         write_double(out, shares[i]);
-    write_bool(out, room_is_marked(shares, capacity * sizeof *shares));
-    write_bool(out, nothing_after(shares, count, capacity, sizeof *shares));
+    write_bool(out, is_still_marked(shares, capacity * sizeof *shares));
+    write_bool(out, tail_is_untouched(shares, count, capacity, sizeof *shares));
     free(shares);
 }
 
@@ -386,14 +387,14 @@ static void call_moved(struct reader *in, struct writer *out)
     struct ring *before = read_ring(in), *after = read_ring(in);
     size_t n = read_uint(in), count;
     struct position *keys = read_positions(in, &count);
-    struct ring_moved *moved = marked_room(sizeof *moved);
+    struct ring_moved *moved = alloc_marked(sizeof *moved);
     int code = ring_moved(before, after, n, keys, count, moved);
 
     write_array(out, 4);
     write_int(out, code);
     write_uint(out, moved->keys);
     write_uint(out, moved->copies);
-    write_bool(out, room_is_marked(moved, sizeof *moved));
+    write_bool(out, is_still_marked(moved, sizeof *moved));
     free(moved);
     free(keys);
 }
@@ -403,7 +404,7 @@ static double *read_loads(struct reader *in, size_t *count)
     double *loads;
 
     *count = read_array(in);
-    loads = marked_room(*count * sizeof *loads);
+    loads = alloc_marked(*count * sizeof *loads);
     for (size_t i = 0; i < *count; i++)
         loads[i] = read_double(in);
     return loads;

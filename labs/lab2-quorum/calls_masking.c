@@ -12,7 +12,7 @@ static struct register_reply *read_replies(struct reader *in, size_t *count)
     if (read_nil(in))
         return NULL;
     *count = read_array(in) / 4;
-    replies = marked_room(*count * sizeof *replies);
+    replies = alloc_marked(*count * sizeof *replies);
     for (size_t i = 0; i < *count; i++) {
         struct slice value;
         uint8_t *copy;
@@ -21,7 +21,7 @@ static struct register_reply *read_replies(struct reader *in, size_t *count)
         replies[i].version.counter = read_uint(in);
         replies[i].version.writer = (node_id)read_uint(in);
         value = read_bytes(in);
-        copy = value.size == 0 ? NULL : marked_room(value.size);
+        copy = value.size == 0 ? NULL : alloc_marked(value.size);
         if (value.size > 0)
             memcpy(copy, value.data, value.size);
         replies[i].value = (struct slice){copy, value.size};
@@ -41,7 +41,7 @@ static void free_replies(struct register_reply *replies, size_t count)
  * If the replies are nil, passes a NULL array with the given count. */
 static void call_choose(struct reader *in, struct writer *out)
 {
-    size_t given, *chosen = marked_room(sizeof *chosen);
+    size_t given, *chosen = alloc_marked(sizeof *chosen);
     struct register_reply *replies = read_replies(in, &given);
     size_t count = read_uint(in);
     uint32_t f = (uint32_t)read_uint(in);
@@ -51,7 +51,7 @@ static void call_choose(struct reader *in, struct writer *out)
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, *chosen);
-    write_bool(out, room_is_marked(chosen, sizeof *chosen));
+    write_bool(out, is_still_marked(chosen, sizeof *chosen));
     free_replies(replies, given);
     free(chosen);
 }
@@ -60,7 +60,7 @@ static void call_choose(struct reader *in, struct writer *out)
  *     -> [code, counter, untouched] */
 static void call_counter(struct reader *in, struct writer *out)
 {
-    uint64_t *counter = marked_room(sizeof *counter);
+    uint64_t *counter = alloc_marked(sizeof *counter);
     size_t given;
     struct register_reply *replies = read_replies(in, &given);
     size_t count = read_uint(in);
@@ -71,7 +71,7 @@ static void call_counter(struct reader *in, struct writer *out)
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, *counter);
-    write_bool(out, room_is_marked(counter, sizeof *counter));
+    write_bool(out, is_still_marked(counter, sizeof *counter));
     free_replies(replies, given);
     free(counter);
 }
@@ -79,7 +79,7 @@ static void call_counter(struct reader *in, struct writer *out)
 /* masking_size(n, f, null_output) -> [code, size, untouched] */
 static void call_size(struct reader *in, struct writer *out)
 {
-    uint32_t *size = marked_room(sizeof *size);
+    uint32_t *size = alloc_marked(sizeof *size);
     uint32_t n = (uint32_t)read_uint(in), f = (uint32_t)read_uint(in);
     bool null_output = read_uint(in) != 0;
     int code = masking_size(n, f, null_output ? NULL : size);
@@ -87,7 +87,7 @@ static void call_size(struct reader *in, struct writer *out)
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, *size);
-    write_bool(out, room_is_marked(size, sizeof *size));
+    write_bool(out, is_still_marked(size, sizeof *size));
     free(size);
 }
 

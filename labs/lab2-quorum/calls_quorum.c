@@ -32,7 +32,7 @@ static void call_open(struct reader *in, struct writer *out)
     if (!read_nil(in)) {
         uint32_t given = read_array(in);
 
-        nodes = marked_room(given * sizeof *nodes);
+        nodes = alloc_marked(given * sizeof *nodes);
         for (uint32_t i = 0; i < given; i++)
             nodes[i] = (node_id)read_uint(in);
     }
@@ -99,7 +99,7 @@ static void call_silent(struct reader *in, struct writer *out)
     size_t capacity = null_output ? 1 : read_uint(in), count, listed;
     node_id *nodes = null_output || capacity == 0
                          ? NULL
-                         : marked_room(capacity * sizeof *nodes);
+                         : alloc_marked(capacity * sizeof *nodes);
 
     count = quorum_silent(quorum, nodes, capacity);
     listed = nodes == NULL ? 0 : count < capacity ? count : capacity;
@@ -109,8 +109,8 @@ static void call_silent(struct reader *in, struct writer *out)
     for (size_t i = 0; i < listed; i++)
         write_uint(out, nodes[i]);
     write_bool(out, nodes == NULL ||
-                        room_is_marked(nodes + listed,
-                                       (capacity - listed) * sizeof *nodes));
+                        is_still_marked(nodes + listed,
+                                        (capacity - listed) * sizeof *nodes));
     free(nodes);
 }
 
@@ -130,7 +130,7 @@ static void write_flag(struct writer *out, const bool *flag)
  * A nil n passes NULL for the sizes. */
 static void call_facts(struct reader *in, struct writer *out)
 {
-    struct quorum_facts *facts = marked_room(sizeof *facts);
+    struct quorum_facts *facts = alloc_marked(sizeof *facts);
     struct quorum_sizes sizes = {0, 0, 0, 0};
     bool null_sizes = read_nil(in), null_output;
     int code;
@@ -152,7 +152,7 @@ static void call_facts(struct reader *in, struct writer *out)
     write_uint(out, facts->register_survives);
     write_flag(out, &facts->masking_safe);
     write_flag(out, &facts->masking_live);
-    write_bool(out, room_is_marked(facts, sizeof *facts));
+    write_bool(out, is_still_marked(facts, sizeof *facts));
     free(facts);
 }
 

@@ -32,11 +32,11 @@ static void write_outcomes(struct writer *out,
  *     -> [code, [put, get, fresh_after], untouched] */
 static void call_once(struct reader *in, struct writer *out)
 {
-    struct staleness_outcome *outcome = marked_room(sizeof *outcome);
+    struct staleness_outcome *outcome = alloc_marked(sizeof *outcome);
     struct quorum_sizes sizes = read_sizes(in);
     size_t count;
     uint32_t *numbers = read_words(in, &count);
-    struct staleness_delays *delays = marked_room(count / 4 * sizeof *delays);
+    struct staleness_delays *delays = alloc_marked(count / 4 * sizeof *delays);
     uint64_t null = read_uint(in);
     int code;
 
@@ -49,7 +49,7 @@ static void call_once(struct reader *in, struct writer *out)
     write_array(out, 3);
     write_int(out, code);
     write_outcomes(out, outcome, 1);
-    write_bool(out, room_is_marked(outcome, sizeof *outcome));
+    write_bool(out, is_still_marked(outcome, sizeof *outcome));
     free(delays);
     free(numbers);
     free(outcome);
@@ -83,11 +83,11 @@ static void call_many(struct reader *in, struct writer *out)
     generator = prng_seeded(read_uint(in));
     count = read_uint(in);
     null = read_uint(in);
-    outcomes = marked_room(count * sizeof *outcomes);
+    outcomes = alloc_marked(count * sizeof *outcomes);
     code = staleness_many(null == 1 ? NULL : &sizes, null == 2 ? NULL : &legs,
                           null == 3 ? NULL : &generator,
                           null == 4 ? NULL : outcomes, count);
-    marked = room_is_marked(outcomes, count * sizeof *outcomes);
+    marked = is_still_marked(outcomes, count * sizeof *outcomes);
     write_array(out, 4);
     write_int(out, code);
     write_outcomes(out, outcomes, code == DYN_OK && null != 4 ? count : 0);
@@ -108,7 +108,7 @@ static struct staleness_outcome *read_fresh(struct reader *in)
 
     if (numbers == NULL)
         return NULL;
-    outcomes = marked_room(given * sizeof *outcomes);
+    outcomes = alloc_marked(given * sizeof *outcomes);
     for (size_t i = 0; i < given; i++)
         outcomes[i].fresh_after_us = numbers[i];
     free(numbers);
@@ -130,7 +130,7 @@ static void call_fresh(struct reader *in, struct writer *out)
  *     -> [code, t, untouched] */
 static void call_wait(struct reader *in, struct writer *out)
 {
-    uint64_t *time = marked_room(sizeof *time);
+    uint64_t *time = alloc_marked(sizeof *time);
     struct staleness_outcome *outcomes = read_fresh(in);
     size_t count = read_uint(in);
     double share = read_double(in);
@@ -140,7 +140,7 @@ static void call_wait(struct reader *in, struct writer *out)
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, *time);
-    write_bool(out, room_is_marked(time, sizeof *time));
+    write_bool(out, is_still_marked(time, sizeof *time));
     free(outcomes);
     free(time);
 }
@@ -150,7 +150,7 @@ static void call_wait(struct reader *in, struct writer *out)
 static void call_available(struct reader *in, struct writer *out)
 {
     struct staleness_availability *availability =
-        marked_room(sizeof *availability);
+        alloc_marked(sizeof *availability);
     struct quorum_sizes sizes = read_sizes(in);
     double up = read_double(in);
     uint64_t null = read_uint(in);
@@ -162,7 +162,7 @@ static void call_available(struct reader *in, struct writer *out)
     write_double(out, availability->r_up);
     write_double(out, availability->w_up);
     write_double(out, availability->both_up);
-    write_bool(out, room_is_marked(availability, sizeof *availability));
+    write_bool(out, is_still_marked(availability, sizeof *availability));
     free(availability);
 }
 

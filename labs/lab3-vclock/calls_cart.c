@@ -2,9 +2,9 @@
 #include "dynamo/cart.h"
 #include "handles.h"
 
-THINGS(static, cart)
-OPENED_THINGS(cart)
-ENCODED_THINGS(cart)
+DEFINE_HANDLES(static, cart)
+DEFINE_OPEN_CALL(cart)
+DEFINE_CODEC_CALLS(cart)
 
 /* cart_add(cart, item, count) -> [code] */
 static void call_cart_add(struct reader *in, struct writer *out)
@@ -66,7 +66,7 @@ static void call_cart_merge(struct reader *in, struct writer *out)
  * A nil value list passes a NULL array with a count of 1. */
 static void call_cart_reconcile(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct slice *values = NULL;
     struct cart *created = NULL;
     uint32_t count = 1;
@@ -74,7 +74,7 @@ static void call_cart_reconcile(struct reader *in, struct writer *out)
 
     if (!read_nil(in)) {
         count = read_array(in);
-        values = count > 0 ? marked_room(count * sizeof *values) : NULL;
+        values = count > 0 ? alloc_marked(count * sizeof *values) : NULL;
         for (uint32_t i = 0; i < count; i++)
             values[i] = read_copy(in);
     }
@@ -95,7 +95,7 @@ static void call_cart_resurfacing(struct reader *in, struct writer *out)
 
     if (!read_nil(in)) {
         (void)read_uint(in);
-        history = marked_room(sizeof *history);
+        history = alloc_marked(sizeof *history);
     }
     code = cart_resurfacing(history);
     if (code == DYN_OK && history != NULL)
@@ -104,7 +104,7 @@ static void call_cart_resurfacing(struct reader *in, struct writer *out)
     write_array(out, 5);
     write_int(out, code);
     write_bool(out,
-               history == NULL || room_is_marked(history, sizeof *history));
+               history == NULL || is_still_marked(history, sizeof *history));
     write_uint(out, history != NULL ? history->count : 0);
     write_uint(out, history != NULL ? history->removal : 0);
     write_array(out, (uint32_t)(3 * listed));

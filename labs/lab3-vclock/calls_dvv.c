@@ -3,9 +3,9 @@
 #include "dynamo/dvv.h"
 #include "handles.h"
 
-THINGS(static, dvv)
-OPENED_THINGS(dvv)
-ENCODED_THINGS(dvv)
+DEFINE_HANDLES(static, dvv)
+DEFINE_OPEN_CALL(dvv)
+DEFINE_CODEC_CALLS(dvv)
 
 /* dvv_put(set, context, node, time, value) -> [code] */
 static void call_dvv_put(struct reader *in, struct writer *out)
@@ -61,7 +61,7 @@ static void call_dvv_at(struct reader *in, struct writer *out)
 static void call_dvv_context(struct reader *in, struct writer *out)
 {
     const struct dvv *set = read_dvv(in);
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct vclock *created = NULL;
     int code = dvv_context(set, place.nowhere ? NULL : &created);
 

@@ -3,9 +3,9 @@
 #include "dynamo/siblings.h"
 #include "handles.h"
 
-THINGS(static, siblings)
-OPENED_THINGS(siblings)
-ENCODED_THINGS(siblings)
+DEFINE_HANDLES(static, siblings)
+DEFINE_OPEN_CALL(siblings)
+DEFINE_CODEC_CALLS(siblings)
 
 /* siblings_add(set, clock, value) -> [code] */
 static void call_siblings_add(struct reader *in, struct writer *out)
@@ -57,7 +57,7 @@ static void call_siblings_at(struct reader *in, struct writer *out)
 static void call_siblings_context(struct reader *in, struct writer *out)
 {
     const struct siblings *set = read_siblings(in);
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct vclock *created = NULL;
     int code = siblings_context(set, place.nowhere ? NULL : &created);
 

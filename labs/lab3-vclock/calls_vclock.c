@@ -2,9 +2,9 @@
 #include "calls_vclock.h"
 #include "handles.h"
 
-THINGS(extern, vclock)
-OPENED_THINGS(vclock)
-ENCODED_THINGS(vclock)
+DEFINE_HANDLES(extern, vclock)
+DEFINE_OPEN_CALL(vclock)
+DEFINE_CODEC_CALLS(vclock)
 
 /* Writes clock entries as a flat array: [node, counter, time, ...]. */
 static void write_triples(struct writer *out, const struct vclock_pair *pairs,
@@ -26,7 +26,7 @@ void write_pairs(struct writer *out, const struct vclock *clock)
     if (count > 1 << 20)
         host_fail(
             "vclock_pairs returned an impossibly large number of entries");
-    pairs = marked_room(count * sizeof *pairs);
+    pairs = alloc_marked(count * sizeof *pairs);
     if (count > 0 && vclock_pairs(clock, pairs, count) != count)
         host_fail(
             "vclock_pairs returned two different counts for the same clock");
@@ -37,7 +37,7 @@ void write_pairs(struct writer *out, const struct vclock *clock)
 /* vclock_copy(copy, clock) -> [code, created] */
 static void call_clock_copy(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct vclock *created = NULL;
     int code = vclock_copy(place.nowhere ? NULL : &created, read_vclock(in));
 
@@ -86,7 +86,7 @@ static void call_clock_pairs(struct reader *in, struct writer *out)
     if (!read_nil(in)) {
         capacity = read_uint(in);
         if (capacity > 0)
-            pairs = marked_room(capacity * sizeof *pairs);
+            pairs = alloc_marked(capacity * sizeof *pairs);
     }
     count = vclock_pairs(clock, pairs, capacity);
     if (pairs != NULL)
@@ -95,8 +95,8 @@ static void call_clock_pairs(struct reader *in, struct writer *out)
     write_uint(out, count);
     write_triples(out, pairs, listed);
     write_bool(out, pairs == NULL ||
-                        room_is_marked(pairs + listed,
-                                       (capacity - listed) * sizeof *pairs));
+                        is_still_marked(pairs + listed,
+                                        (capacity - listed) * sizeof *pairs));
     free(pairs);
 }
 
@@ -137,7 +137,7 @@ static void answer_history(struct reader *in, struct writer *out,
 
     if (!read_nil(in)) {
         (void)read_uint(in);
-        history = marked_room(sizeof *history);
+        history = alloc_marked(sizeof *history);
     }
     code = build(history, read_uint(in));
     if (code == DYN_OK && history != NULL)
@@ -146,7 +146,7 @@ static void answer_history(struct reader *in, struct writer *out,
     write_array(out, 6);
     write_int(out, code);
     write_bool(out,
-               history == NULL || room_is_marked(history, sizeof *history));
+               history == NULL || is_still_marked(history, sizeof *history));
     write_uint(out, history != NULL ? history->count : 0);
     write_uint(out, history != NULL ? history->first : 0);
     write_uint(out, history != NULL ? history->second : 0);

@@ -2,13 +2,13 @@
 #include "dynamo/detector.h"
 #include "handles.h"
 
-THINGS(static, detector)
+DEFINE_HANDLES(static, detector)
 
 /* detector_open(detector, config: nil or 0, patience_ms, probe_ms,
  *               probe_most_ms) -> [code, created] */
 static void call_detector_open(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct detector_config config;
     struct detector *created = NULL;
     bool null_config = read_nil(in);
@@ -63,11 +63,11 @@ static void call_detector_due(struct reader *in, struct writer *out)
     uint64_t now = read_uint(in);
     size_t capacity = read_uint(in), listed = 0;
     uint64_t null = read_uint(in);
-    node_id *nodes = marked_room(capacity * sizeof *nodes);
-    size_t *count = marked_room(sizeof *count);
+    node_id *nodes = alloc_marked(capacity * sizeof *nodes);
+    size_t *count = alloc_marked(sizeof *count);
     int code = detector_due(detector, now, null == 1 ? NULL : nodes, capacity,
                             null == 2 ? NULL : count);
-    bool counted = !room_is_marked(count, sizeof *count);
+    bool counted = !is_still_marked(count, sizeof *count);
 
     if (code == DYN_OK && counted)
         listed = *count < capacity ? *count : capacity;
@@ -78,8 +78,8 @@ static void call_detector_due(struct reader *in, struct writer *out)
     for (size_t i = 0; i < listed; i++)
         write_uint(out, nodes[i]);
     write_bool(out, counted == (code == DYN_OK) &&
-                        room_is_marked(nodes + listed,
-                                       (capacity - listed) * sizeof *nodes));
+                        is_still_marked(nodes + listed,
+                                        (capacity - listed) * sizeof *nodes));
     free(count);
     free(nodes);
 }
@@ -88,14 +88,14 @@ static void call_detector_due(struct reader *in, struct writer *out)
 static void call_detector_next(struct reader *in, struct writer *out)
 {
     struct detector *detector = read_detector(in);
-    uint64_t *at_ms = marked_room(sizeof *at_ms);
+    uint64_t *at_ms = alloc_marked(sizeof *at_ms);
     bool null = read_nil(in), untouched;
     int code;
 
     if (!null)
         (void)read_uint(in);
     code = detector_next(detector, null ? NULL : at_ms);
-    untouched = room_is_marked(at_ms, sizeof *at_ms);
+    untouched = is_still_marked(at_ms, sizeof *at_ms);
     write_array(out, 3);
     write_int(out, code);
     write_uint(out, untouched ? 0 : *at_ms);

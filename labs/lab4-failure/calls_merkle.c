@@ -4,8 +4,8 @@
 
 #include <stdio.h>
 
-THINGS(static, merkle)
-OPENED_THINGS(merkle)
+DEFINE_HANDLES(static, merkle)
+DEFINE_OPEN_CALL(merkle)
 
 /* merkle_put(tree, key, stored) -> [code] */
 static void call_merkle_put(struct reader *in, struct writer *out)
@@ -91,7 +91,7 @@ static void call_merkle_hash(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
     struct merkle_node at, *node = read_merkle_node(in, &at);
-    struct digest *hash = marked_room(sizeof *hash);
+    struct digest *hash = alloc_marked(sizeof *hash);
     bool null = read_nil(in);
     int code;
 
@@ -101,21 +101,21 @@ static void call_merkle_hash(struct reader *in, struct writer *out)
     write_array(out, 3);
     write_int(out, code);
     write_bytes(out, hash->byte, sizeof hash->byte);
-    write_bool(out, room_is_marked(hash, sizeof *hash));
+    write_bool(out, is_still_marked(hash, sizeof *hash));
     free(hash);
 }
 
 /* merkle_describe(tree, depth, path, capacity or nil, null_length)
- *     -> see answer_room */
+ *     -> see answer_encoded */
 static void call_merkle_describe(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
     struct merkle_node at, *node = read_merkle_node(in, &at);
-    struct room room = read_room(in);
+    struct encode_buffer room = read_encode_buffer(in);
 
-    answer_room(out, room,
-                merkle_describe(tree, node, room.bytes, room.capacity,
-                                room.no_length ? NULL : &room.length));
+    answer_encoded(out, room,
+                   merkle_describe(tree, node, room.bytes, room.capacity,
+                                   room.no_length ? NULL : &room.length));
 }
 
 /* merkle_compare(tree, depth, path, bytes, difference: nil or 0)
@@ -125,7 +125,7 @@ static void call_merkle_compare(struct reader *in, struct writer *out)
     struct merkle *tree = read_merkle(in);
     struct merkle_node at, *node = read_merkle_node(in, &at);
     struct slice bytes = read_copy(in);
-    struct merkle_difference *difference = marked_room(sizeof *difference);
+    struct merkle_difference *difference = alloc_marked(sizeof *difference);
     size_t nodes = 0, keys = 0;
     bool null = read_nil(in), untouched;
     int code;
@@ -134,7 +134,7 @@ static void call_merkle_compare(struct reader *in, struct writer *out)
         (void)read_uint(in);
     code = merkle_compare(tree, node, bytes.data, bytes.size,
                           null ? NULL : difference);
-    untouched = room_is_marked(difference, sizeof *difference);
+    untouched = is_still_marked(difference, sizeof *difference);
     if (code == DYN_OK && !untouched) {
         nodes = difference->node_count < 16 ? difference->node_count : 16;
         keys = difference->key_count < 2 * MERKLE_LEAF_MAX

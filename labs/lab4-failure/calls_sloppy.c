@@ -10,8 +10,8 @@
 static void call_sloppy_targets(struct reader *in, struct writer *out)
 {
     uint32_t listed = read_array(in), flags, written = 0;
-    node_id *list = marked_room(listed * sizeof *list);
-    bool *suspected = marked_room(listed * sizeof *suspected);
+    node_id *list = alloc_marked(listed * sizeof *list);
+    bool *suspected = alloc_marked(listed * sizeof *suspected);
     struct target *targets;
     uint64_t count, n, null;
     int code;
@@ -28,7 +28,7 @@ static void call_sloppy_targets(struct reader *in, struct writer *out)
     null = read_uint(in);
     if (count > listed)
         host_fail("malformed call: count exceeds the number of nodes");
-    targets = marked_room((n <= count ? n : count) * sizeof *targets);
+    targets = alloc_marked((n <= count ? n : count) * sizeof *targets);
     code = sloppy_targets(null == 1 ? NULL : list, null == 2 ? NULL : suspected,
                           count, n, null == 3 ? NULL : targets);
     if (code == DYN_OK && null == 0 && n <= count)
@@ -40,9 +40,9 @@ static void call_sloppy_targets(struct reader *in, struct writer *out)
         write_uint(out, targets[i].node);
         write_uint(out, targets[i].owner);
     }
-    write_bool(out,
-               written > 0 || room_is_marked(targets, (n <= count ? n : count) *
-                                                          sizeof *targets));
+    write_bool(out, written > 0 ||
+                        is_still_marked(targets, (n <= count ? n : count) *
+                                                     sizeof *targets));
     free(list);
     free(suspected);
     free(targets);

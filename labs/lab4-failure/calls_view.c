@@ -3,9 +3,9 @@
 #include "handles.h"
 #include "heap.h"
 
-THINGS(static, view)
-OPENED_THINGS(view)
-ENCODED_THINGS(view)
+DEFINE_HANDLES(static, view)
+DEFINE_OPEN_CALL(view)
+DEFINE_CODEC_CALLS(view)
 
 /* view_join(view, by, node, weight) -> [code] */
 static void call_view_join(struct reader *in, struct writer *out)
@@ -41,7 +41,7 @@ static void *read_results(struct reader *in, size_t size, size_t *capacity)
     if (read_nil(in))
         return NULL;
     *capacity = read_uint(in);
-    return *capacity > 0 ? marked_room(*capacity * size) : NULL;
+    return *capacity > 0 ? alloc_marked(*capacity * size) : NULL;
 }
 
 /* view_changes(view, capacity)
@@ -66,8 +66,8 @@ static void call_view_changes(struct reader *in, struct writer *out)
         write_uint(out, changes[i].weight);
     }
     write_bool(out, changes == NULL ||
-                        room_is_marked(changes + listed,
-                                       (capacity - listed) * sizeof *changes));
+                        is_still_marked(changes + listed,
+                                        (capacity - listed) * sizeof *changes));
     free(changes);
 }
 
@@ -85,8 +85,8 @@ static void call_view_members(struct reader *in, struct writer *out)
     write_uint(out, count);
     write_nodes(out, members, listed);
     write_bool(out, members == NULL ||
-                        room_is_marked(members + listed,
-                                       (capacity - listed) * sizeof *members));
+                        is_still_marked(members + listed,
+                                        (capacity - listed) * sizeof *members));
     free(members);
 }
 
@@ -94,7 +94,7 @@ static void call_view_members(struct reader *in, struct writer *out)
 static void call_view_hash(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
-    struct digest *hash = marked_room(sizeof *hash);
+    struct digest *hash = alloc_marked(sizeof *hash);
     bool null = read_nil(in);
     int code;
 
@@ -104,7 +104,7 @@ static void call_view_hash(struct reader *in, struct writer *out)
     write_array(out, 3);
     write_int(out, code);
     write_bytes(out, hash->byte, sizeof hash->byte);
-    write_bool(out, room_is_marked(hash, sizeof *hash));
+    write_bool(out, is_still_marked(hash, sizeof *hash));
     free(hash);
 }
 
@@ -137,8 +137,8 @@ static struct ring_config *read_config(struct reader *in,
  * encoding fails). */
 static void write_ring(struct writer *out, struct ring *ring)
 {
-    node_id *members = marked_room(MEMBERS_LISTED * sizeof *members);
-    uint8_t *bytes = marked_room(ENCODING_SIZE_MAX);
+    node_id *members = alloc_marked(MEMBERS_LISTED * sizeof *members);
+    uint8_t *bytes = alloc_marked(ENCODING_SIZE_MAX);
     size_t count = 0, samples = 0, length = 0;
     node_id owners[SAMPLES];
 

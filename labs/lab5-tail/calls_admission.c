@@ -5,13 +5,13 @@
 
 #include <string.h>
 
-THINGS(static, admission)
+DEFINE_HANDLES(static, admission)
 
 /* admission_open(admission, *config, begin_us, period_us, window, per_million,
  *                threshold_us, most, patience) -> [code, created] */
 static void call_admission_open(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct admission_config config;
     struct admission *created = NULL;
     bool null_config = read_nil(in);

@@ -3,7 +3,7 @@
 #include "handles.h"
 #include "out_parameters.h"
 
-THINGS(static, buffer)
+DEFINE_HANDLES(static, buffer)
 
 /* The write in progress for each buffer, as returned by buffer_next. */
 static struct {
@@ -13,7 +13,7 @@ static struct {
 /* buffer_open(buffer, capacity) -> [code, created] */
 static void call_buffer_open(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct buffer *created = NULL;
     int code =
         buffer_open(place.nowhere ? NULL : &created, (uint32_t)read_uint(in));
@@ -51,7 +51,7 @@ static void call_buffer_get(struct reader *in, struct writer *out)
  *     -> [code, key, value, number of untouched outputs] */
 static void call_buffer_next(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct result key = read_result(in, sizeof(struct slice));
     struct result value = read_result(in, sizeof(struct slice));
     int code = buffer_next(place.nowhere ? NULL : all_buffer[place.slot],
@@ -82,7 +82,7 @@ static void call_buffer_next(struct reader *in, struct writer *out)
  * call, as a slow disk would. */
 static void call_buffer_written(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct slice key = {NULL, 0}, value = {NULL, 0};
 
     if (read_uint(in) != 0 && !place.nowhere) {

@@ -5,13 +5,13 @@
 
 #include <string.h>
 
-THINGS(static, client)
+DEFINE_HANDLES(static, client)
 
 /* client_open(client, *config, [seed, ...] or nil, r, poll_us, wait_us)
  *     -> [code, created] */
 static void call_client_open(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct client_config config;
     struct client *created = NULL;
     bool is_null = read_nil(in);
@@ -116,8 +116,9 @@ static void call_client_get(struct reader *in, struct writer *out)
     for (size_t i = 0; i < given; i++)
         write_uint(out, node[i]);
     write_uint(out, untouched);
-    write_bool(out, room_is_marked(node + given, (CLIENT_REPLICAS_MAX - given) *
-                                                     sizeof *node));
+    write_bool(out,
+               is_still_marked(node + given,
+                               (CLIENT_REPLICAS_MAX - given) * sizeof *node));
     free(nodes.room);
     free(count.room);
 }

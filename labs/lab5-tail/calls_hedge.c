@@ -6,13 +6,13 @@
 
 #include <string.h>
 
-THINGS(static, hedge)
+DEFINE_HANDLES(static, hedge)
 
 /* hedge_open(hedge, *config, per_million, first_us, budget) -> [code,
  * created] */
 static void call_hedge_open(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct hedge_config config;
     struct hedge *created = NULL;
     bool null_config = read_nil(in);

@@ -3,9 +3,9 @@
 #include "handles.h"
 #include "out_parameters.h"
 
-THINGS(extern, histogram)
-OPENED_THINGS(histogram)
-ENCODED_THINGS(histogram)
+DEFINE_HANDLES(extern, histogram)
+DEFINE_OPEN_CALL(histogram)
+DEFINE_CODEC_CALLS(histogram)
 
 void answer_times(struct writer *out, uint64_t slot,
                   const struct histogram *times)

@@ -6,13 +6,13 @@
 
 #include <string.h>
 
-THINGS(static, load)
+DEFINE_HANDLES(static, load)
 
 /* load_open(load, *config, begin_us, interval_us, requests, connections)
  *     -> [code, created] */
 static void call_load_open(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct load_config config;
     struct load *created = NULL;
     bool null_config = read_nil(in);

@@ -4,12 +4,12 @@
 
 #include <stdlib.h>
 
-THINGS(static, race)
+DEFINE_HANDLES(static, race)
 
 /* race_open(race, nodes) -> [code, created] */
 static void call_race_open(struct reader *in, struct writer *out)
 {
-    struct place place = read_place(in);
+    struct place place = read_destination(in);
     struct race *created = NULL;
     int code = race_open(&created, (uint32_t)read_uint(in));
 

@@ -104,11 +104,12 @@ std::optional<Finding> NewThenOld(const std::string &rule,
             continue;
         Finding finding = {Finding::Verdict::Broken,
                            rule,
-                           Told(before) + " returned " + Outcome(before) +
-                               " at " + At(before.returned) + ", and " +
-                               Told(get) + ", invoked later at " +
-                               At(get.invoked) + ", returned " + Outcome(get) +
-                               " at " + At(get.returned) + ". " + why,
+                           DescribeOperation(before) + " returned " +
+                               Outcome(before) + " at " + At(before.returned) +
+                               ", and " + DescribeOperation(get) +
+                               ", invoked later at " + At(get.invoked) +
+                               ", returned " + Outcome(get) + " at " +
+                               At(get.returned) + ". " + why,
                            {get.id, before.id},
                            get.returned,
                            "new then old"};

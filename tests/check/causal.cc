@@ -202,9 +202,10 @@ class CausalChecker
             const Operation &put = ancestry_.Put(*ancestry_.IndexOf(value));
             return Finding{Verdict::Broken,
                            kAtMostOnce,
-                           Told(get) + " returned " + Outcome(get) + " at " +
-                               At(get.returned) + ": " + Quoted(value) +
-                               " appears more than once, but " + Told(put) +
+                           DescribeOperation(get) + " returned " +
+                               Outcome(get) + " at " + At(get.returned) + ": " +
+                               Quoted(value) + " appears more than once, but " +
+                               DescribeOperation(put) +
                                " was the only put of that value",
                            {get.id, put.id},
                            get.returned,
@@ -225,8 +226,8 @@ class CausalChecker
                 return Finding{
                     Verdict::Broken,
                     kNoReplacedValues,
-                    Told(get) + " returned " + Outcome(get) + " at " +
-                        At(get.returned) + ", but " + Quoted(value) +
+                    DescribeOperation(get) + " returned " + Outcome(get) +
+                        " at " + At(get.returned) + ", but " + Quoted(value) +
                         " replaces " + Quoted(old) + ": " +
                         WhyReplaces(later, earlier),
                     {get.id, ancestry_.Put(later).id,
@@ -269,11 +270,12 @@ class CausalChecker
             Finding finding = {
                 Verdict::Broken,
                 kNoLostWrites,
-                Told(put) + " was acknowledged at " + At(put.returned) +
-                    ", and " + Told(get) + ", invoked later at " +
-                    At(get.invoked) + ", returned " + Outcome(get) + " at " +
-                    At(get.returned) + ". The result contains neither " +
-                    Quoted(put.value) + " nor a value that descends from it. " +
+                DescribeOperation(put) + " was acknowledged at " +
+                    At(put.returned) + ", and " + DescribeOperation(get) +
+                    ", invoked later at " + At(get.invoked) + ", returned " +
+                    Outcome(get) + " at " + At(get.returned) +
+                    ". The result contains neither " + Quoted(put.value) +
+                    " nor a value that descends from it. " +
                     ContextText(put, gets_),
                 {get.id, put.id},
                 get.returned,
@@ -358,7 +360,8 @@ Finding NothingIsLost(const History &history, const CausalRules &rules)
     return first;
 }
 
-std::set<std::string> StandingFor(const History &history, const Operation &put)
+std::set<std::string> DescendantValues(const History &history,
+                                       const Operation &put)
 {
     std::set<std::string> values = {put.value};
     std::map<int, const Operation *> gets;

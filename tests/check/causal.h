@@ -45,6 +45,7 @@ struct CausalRules {
 Finding NothingIsLost(const History &history, const CausalRules &rules);
 
 // Returns the value of `put` and the values of all puts that descend from it.
-std::set<std::string> StandingFor(const History &history, const Operation &put);
+std::set<std::string> DescendantValues(const History &history,
+                                       const Operation &put);
 
 } // namespace judge

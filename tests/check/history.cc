@@ -70,7 +70,7 @@ std::string Name(const Operation &operation)
            (operation.is_put ? " " + Quoted(operation.value) : "") + ")";
 }
 
-std::string Told(const Operation &operation)
+std::string DescribeOperation(const Operation &operation)
 {
     return Name(operation) +
            (operation.client < 0

@@ -85,7 +85,7 @@ std::string Numbered(const Operation &operation); // op 3
 std::string Name(const Operation &operation);     // op 3 (put x "b")
 // Formats an operation with its client and coordinator, as in: op 3 (put x "b")
 // by client 1 at n2
-std::string Told(const Operation &operation);
+std::string DescribeOperation(const Operation &operation);
 // Formats a get's result, such as "a" or: nothing (never written)
 std::string Outcome(const Operation &get);
 std::string Count(size_t number, const char *noun); // "1 get", "3 gets"

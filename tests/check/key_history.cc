@@ -111,7 +111,7 @@ std::optional<Finding> SeveralValues(const std::string &rule,
         return std::nullopt;
     return Finding{Finding::Verdict::Broken,
                    rule,
-                   Told(get) + " returned " +
+                   DescribeOperation(get) + " returned " +
                        Count(get.values.size(), "value") + " at " +
                        At(get.returned) + ": " + Outcome(get) +
                        ", but a register holds only one value",
@@ -124,15 +124,15 @@ std::optional<Finding> Invented(const std::string &rule, const KeyHistory &key,
                                 const Operation &get, const std::string &value)
 {
     const auto &puts = key.PutsOf(value);
-    std::string text =
-        Told(get) + " returned " + Quoted(value) + " at " + At(get.returned);
+    std::string text = DescribeOperation(get) + " returned " + Quoted(value) +
+                       " at " + At(get.returned);
 
     if (!puts.empty() && puts.front()->invoked < get.returned)
         return std::nullopt;
     if (!puts.empty())
         return Finding{Finding::Verdict::Broken,
                        rule,
-                       text + ", before " + Told(*puts.front()) +
+                       text + ", before " + DescribeOperation(*puts.front()) +
                            ", the first put of that value, was invoked at " +
                            At(puts.front()->invoked),
                        {get.id, puts.front()->id},
@@ -152,10 +152,11 @@ Finding Stale(const std::string &rule, const KeyHistory &key,
     Finding finding = {
         Finding::Verdict::Broken,
         rule,
-        Told(newer) + " was acknowledged at " + At(newer.returned) + ", and " +
-            Told(get) + ", invoked later at " + At(get.invoked) +
-            ", did not see it. " + Numbered(get) + " returned " + Outcome(get) +
-            " at " + At(get.returned) + WhyStale(key, get, newer),
+        DescribeOperation(newer) + " was acknowledged at " +
+            At(newer.returned) + ", and " + DescribeOperation(get) +
+            ", invoked later at " + At(get.invoked) + ", did not see it. " +
+            Numbered(get) + " returned " + Outcome(get) + " at " +
+            At(get.returned) + WhyStale(key, get, newer),
         {get.id, newer.id},
         get.returned,
         "stale read",

@@ -153,8 +153,8 @@ Finding ExplainConflict(const Register &all, const Operation &get,
             finding.operations.push_back(part.originals[i]->id);
     }
     finding.text =
-        "When " + Told(get) + " returned " + Outcome(get) + " at " +
-        At(get.returned) +
+        "When " + DescribeOperation(get) + " returned " + Outcome(get) +
+        " at " + At(get.returned) +
         ", the history stopped being linearizable. There is no valid order " +
         "even for these " + std::to_string(words.size()) +
         " operations: " + Listed(words, kListedMax);

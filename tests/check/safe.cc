@@ -48,7 +48,7 @@ Finding Failed(const Operation &get)
 {
     return {Finding::Verdict::Broken,
             "a get that does not overlap a put succeeds",
-            Told(get) + " was invoked at " + At(get.invoked) +
+            DescribeOperation(get) + " was invoked at " + At(get.invoked) +
                 " and failed with " + dyn_error_name(get.code) + " at " +
                 At(get.returned) +
                 ", although no put of that key was in progress",
@@ -59,12 +59,13 @@ Finding Failed(const Operation &get)
 
 std::optional<Finding> CheckSafeGet(const KeyHistory &key,
                                     const Overlaps &overlaps,
-                                    const Operation &get, Answering answering)
+                                    const Operation &get,
+                                    GetFailurePolicy answering)
 {
     const bool overlapped = overlaps.Has(get);
 
     if (!Succeeded(get)) {
-        if (answering == Answering::UnlessOverlapped && !overlapped)
+        if (answering == GetFailurePolicy::UnlessOverlapped && !overlapped)
             return Failed(get);
         return std::nullopt;
     }
@@ -81,7 +82,7 @@ std::optional<Finding> CheckSafeGet(const KeyHistory &key,
 
 } // namespace
 
-Finding Safe(const History &history, Answering answering)
+Finding Safe(const History &history, GetFailurePolicy answering)
 {
     Finding first = {Finding::Verdict::Holds, kSafe, "", {}, {}, ""};
 

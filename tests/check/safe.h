@@ -8,7 +8,7 @@
 namespace judge
 {
 
-enum class Answering {
+enum class GetFailurePolicy {
     MayFail, // any get may fail
     // A get may fail only if it overlaps a put. Use this for runs without
     // faults.
@@ -23,6 +23,7 @@ enum class Answering {
 // return any one of their values. A get that overlaps a put may fail, return no
 // value, or return the value of any put that was invoked before the get
 // returned.
-Finding Safe(const History &history, Answering answering = Answering::MayFail);
+Finding Safe(const History &history,
+             GetFailurePolicy answering = GetFailurePolicy::MayFail);
 
 } // namespace judge

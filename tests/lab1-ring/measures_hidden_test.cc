@@ -63,7 +63,7 @@ GRADED_TEST(
     const auto unchanged = [&] { twin.ring.ExpectMembers({1, 2, 3}); };
     const auto fail = [&](const std::string &what,
                           const std::function<int()> &call) {
-        FailEach(t, what, call, unchanged);
+        ExpectHandlesAllocationFailures(t, what, call, unchanged);
     };
     fail("ring_open", [&] { return StudentOpen(t, Tokens(2)); });
     FailEachAllocationInWalks(t, twin.ring, unchanged);
@@ -82,7 +82,7 @@ GRADED_TEST(
     Twin others(t, Tokens(2));
     for (const node_id member : {5, 6})
         others.Join(member, 1);
-    FailEachOfQuestion(
+    ExpectQueryHandlesAllocationFailures(
         t, "ring_moved",
         [&] { return twin.ring.Moved(others.ring, 2, {at}, &moved); },
         unchanged,

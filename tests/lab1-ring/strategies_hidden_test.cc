@@ -171,7 +171,7 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
                  "DYN_OK with owners " + Show(seen));
     };
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "ring_join", [&] { return table.Join(1, 1); },
         [&] { table.ExpectMembers({}); });
     expect_same_as_control(control.Join(1, 1), "ring_join");
@@ -185,11 +185,11 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
     };
     const auto fail = [&](const std::string &what,
                           const std::function<int()> &call) {
-        FailEach(t, what, call, unchanged);
+        ExpectHandlesAllocationFailures(t, what, call, unchanged);
     };
     fail("ring_open", [&] { return StudentOpen(t, Partitions(5)); });
     std::optional<StudentRing> decoded;
-    FailEachOfQuestion(
+    ExpectQueryHandlesAllocationFailures(
         t, "ring_decode",
         [&] { return StudentRing::Decode(t, bytes, &decoded); }, unchanged,
         [&] {
@@ -204,7 +204,7 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
     table.ExpectMembers({1, 2, 3, 4});
     expect_same_as_control(control.Join(4, 1), "ring_join");
     const std::string four = table.Encode();
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "ring_leave", [&] { return table.Leave(2); },
         [&] {
             t.Expect(table.Encode() == four, "the table is unchanged",

@@ -69,7 +69,7 @@ int DecodeIntoScratch(Trial &t, const std::string &bytes,
         "ring_decode(" + what + ": " + ShowDigits(bytes) + ")", "ring_decode",
         json::array({kScratchHandle, Binary(bytes)}));
 
-    return OneThing(t, answer, "ring_decode", "*ring", only_results);
+    return ParseCreateReply(t, answer, "ring_decode", "*ring", only_results);
 }
 
 } // namespace
@@ -330,11 +330,11 @@ std::vector<Nodes> StudentRing::PreferenceLists(const std::vector<Position> &at,
         const int code = AnswerCode(answers[i], 0);
 
         lists.push_back(AnswerNodes(answers[i], 1));
-        t_->Host().AnsweredBefore(answers.size() - 1 - i, code == DYN_OK
-                                                              ? Show(lists[i])
-                                                              : CodeText(code));
+        t_->Host().RecordEarlierResult(answers.size() - 1 - i,
+                                       code == DYN_OK ? Show(lists[i])
+                                                      : CodeText(code));
         if (code != DYN_OK || AnswerBool(answers[i], 2))
-            t_->Host().EndStory(answers.size() - 1 - i);
+            t_->Host().DropLastSteps(answers.size() - 1 - i);
         t_->ExpectCode(DYN_OK, code, "ring_preference_list");
         CheckStored(code, AnswerBool(answers[i], 2), "ring_preference_list");
     }
@@ -532,7 +532,8 @@ int StudentOpen(Trial &t, const ring_config &config, bool *only_results)
                           std::to_string(config.tokens) + ", Q " +
                           std::to_string(config.partitions) + ")",
                       "ring_open", OpenArguments(handle, config));
-    const int code = OneThing(t, answer, "ring_open", "*ring", only_results);
+    const int code =
+        ParseCreateReply(t, answer, "ring_open", "*ring", only_results);
 
     if (code == DYN_OK) {
         t.Host().Call("ring_close(" + name + ")", "ring_close",
@@ -566,14 +567,14 @@ void FailEachAllocationInWalks(Trial &t, StudentRing &ring,
         Nodes list;
         const auto listed = [&] { return Show(list); };
 
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "ring_lookup", [&] { return ring.Lookup(at, &node); }, unchanged,
             [&] { return "node " + std::to_string(node); });
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "ring_preference_list",
             [&] { return ring.PreferenceList(at, 3, &list); }, unchanged,
             listed);
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "ring_successors",
             [&] { return ring.Successors(at, 1, 3, &list); }, unchanged,
             listed);

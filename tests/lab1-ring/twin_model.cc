@@ -95,7 +95,7 @@ void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
         const Nodes expected = model.Walk(positions[i], n, owners);
 
         if (lists[i] != expected) {
-            t_.Host().EndStory(positions.size() - 1 - i);
+            t_.Host().DropLastSteps(positions.size() - 1 - i);
             t_.Fail(Show(expected) + " for position " + Show(positions[i]) +
                         ": " + model.ExplainWalk(positions[i], owners),
                     Show(lists[i]));

@@ -98,7 +98,7 @@ void MeasureSome(const Setup &setup, uint32_t wait_ms, uint64_t trials,
         for (const Operation *operation : of)
             if (operation->code != DYN_OK)
                 throw std::runtime_error(
-                    Told(*operation) + " returned " +
+                    DescribeOperation(*operation) + " returned " +
                     CodeName(operation->code) +
                     ", although all nodes are up and no messages are lost");
         const bool fresh = of.at(1)->values.size() == 1;

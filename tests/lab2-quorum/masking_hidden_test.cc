@@ -8,7 +8,9 @@ namespace judge
 namespace
 {
 
-const Lie kLies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate, Lie::Replay};
+const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
+                               ByzantineMode::Equivocate,
+                               ByzantineMode::Replay};
 
 // Catches an implementation that hard-codes f = 1, or that trusts a value
 // reported by only f replicas.
@@ -20,7 +22,7 @@ GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 16, 0,
     const uint32_t first = static_cast<uint32_t>(t.Choose(9));
     const uint32_t second = (first + 1 + uint32_t(t.Choose(8))) % 9;
     // Usually make both Byzantine nodes behave the same way.
-    const Lie lie = kLies[t.Choose(4)];
+    const ByzantineMode lie = kLies[t.Choose(4)];
 
     setup.liars = {{first, lie},
                    {second, t.Choose(4) < 3 ? lie : kLies[t.Choose(4)]}};
@@ -28,7 +30,7 @@ GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 16, 0,
     setup.faults.late = 150;
     setup.faults.jitter_us = 10000;
     setup.faults = DrawFaults(t, setup.faults);
-    setup.calm_must_finish = false;
+    setup.final_reads_must_succeed = false;
     World world(t, setup);
     AddClients(t, &world, Load{});
     world.Run();
@@ -47,9 +49,9 @@ GRADED_WORLD(
     const char *const rule =
         "a get that overlaps no put returns the value of the last put, or no "
         "value if the key was never written";
-    KeepEvents(t);
+    EnableTracing(t);
     for (const bool two : {false, true})
-        for (const Lie lie : kLies) {
+        for (const ByzantineMode lie : kLies) {
             Setup setup = two ? MaskingOf(9, 7, 2) : MaskingOf(5, 4, 1);
             // Corrupt the first replicas in the preference list, because a
             // coordinator is likely to contact them first.

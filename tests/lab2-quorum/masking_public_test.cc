@@ -2,7 +2,7 @@
 // Byzantine replicas.
 #include "check/quorum_sizes.h"
 #include "check/safe.h"
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab2-quorum/worlds_model.h"
 
 namespace judge
@@ -10,7 +10,9 @@ namespace judge
 namespace
 {
 
-const Lie kLies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate, Lie::Replay};
+const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
+                               ByzantineMode::Equivocate,
+                               ByzantineMode::Replay};
 
 // Catches an implementation that trusts a single replica, or that waits for the
 // Byzantine replica to reply.
@@ -27,7 +29,7 @@ GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 300,
     World world(t, setup);
     AddClients(t, &world, load);
     world.Run();
-    world.Expect(Safe(world.Operations(), Answering::UnlessOverlapped));
+    world.Expect(Safe(world.Operations(), GetFailurePolicy::UnlessOverlapped));
     world.Close();
 }
 
@@ -43,7 +45,7 @@ GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
     setup.liars = {{static_cast<uint32_t>(t.Choose(5)), kLies[t.Choose(4)]}};
     // A put that is interrupted by a crash overlaps all later operations, so
     // later gets need not succeed.
-    setup.calm_must_finish = false;
+    setup.final_reads_must_succeed = false;
     setup.faults = DrawFaults(t, Everything());
     World world(t, setup);
     AddClients(t, &world, Load{});
@@ -92,7 +94,8 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
         "if no value is vouched for, a get queries all replicas again, "
         "including those that have already replied";
     Setup setup = MaskingOf(5, 4, 1);
-    const Lie lies[] = {Lie::Silent, Lie::Forge, Lie::Equivocate};
+    const ByzantineMode lies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
+                                  ByzantineMode::Equivocate};
     const uint32_t reader = 3, liar = 4;
     std::vector<int> puts;
 
@@ -125,9 +128,9 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     JoinAll(&world);
     world.Quiet(4 * setup.retry_ms);
     for (const int put : puts)
-        ExpectAnswer(&world, put, DYN_OK,
-                     "a put completes once the network recovers");
-    ExpectAnswer(&world, get, DYN_OK, rule);
+        ExpectReplyCode(&world, put, DYN_OK,
+                        "a put completes once the network recovers");
+    ExpectReplyCode(&world, get, DYN_OK, rule);
     world.Expect(Safe(world.Operations()));
     world.Close();
 }
@@ -139,11 +142,12 @@ GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
              "reporting a forged version, and the put still waits for W "
              "replicas.")
 {
-    KeepEvents(t);
+    EnableTracing(t);
     // Use different values for R and W, so that a coordinator that confuses
     // them replies too early.
     Setup setup = MaskingOf(6, 4, 1);
-    const Lie lies[] = {Lie::Forge, Lie::Equivocate};
+    const ByzantineMode lies[] = {ByzantineMode::Forge,
+                                  ByzantineMode::Equivocate};
     const uint32_t liar = static_cast<uint32_t>(t.Choose(6));
     QuorumSetting sizes;
 
@@ -155,7 +159,7 @@ GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
     world.Run();
     sizes.liars = {world.Nodes()[liar]};
     world.Expect(QuorumSizes(ReadTrace(world.Trace().Text()), sizes));
-    world.Expect(Safe(world.Operations(), Answering::UnlessOverlapped));
+    world.Expect(Safe(world.Operations(), GetFailurePolicy::UnlessOverlapped));
     ExpectNoForgedCounters(&world);
     world.Close();
 }

@@ -1,9 +1,9 @@
 // register_hidden_test.cc: hidden tests of the register (part B).
 #include "check/acknowledged.h"
-#include "check/invented.h"
+#include "check/invented_values.h"
 #include "check/linearizable.h"
 #include "check/quorum_sizes.h"
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "harness/world/student_program.h"
 #include "lab2-quorum/worlds_model.h"
 
@@ -60,7 +60,7 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         PutNow(&world, other, key, second, 120, rule);
         const int last = world.Invoke(others[0], false, key, "");
         world.Quiet(120);
-        ExpectAnswer(&world, last, DYN_OK, rule);
+        ExpectReplyCode(&world, last, DYN_OK, rule);
     }
     world.Expect(Linearizable(world.Operations()));
     world.Close();
@@ -81,8 +81,8 @@ void ReadInPairs(World *world, const Setup &setup,
                 CutFromAll(world, replicas[far]);
                 const int get = world->Invoke(replicas[i], false, "x", "");
                 world->Quiet(wait_ms);
-                ExpectAnswer(world, get, DYN_OK,
-                             "a get that reaches R replicas succeeds");
+                ExpectReplyCode(world, get, DYN_OK,
+                                "a get that reaches R replicas succeeds");
                 JoinAll(world);
             }
 }
@@ -104,7 +104,7 @@ GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
         world.Invoke(coordinator, true, "x", ValueName(i));
     world.Quiet(400);
     for (int op = 0; op < 3; op++)
-        ExpectAnswer(&world, op, DYN_OK, "concurrent puts all succeed");
+        ExpectReplyCode(&world, op, DYN_OK, "concurrent puts all succeed");
     ReadInPairs(&world, setup, replicas);
     world.Expect(Linearizable(world.Operations()));
     world.Close();
@@ -164,7 +164,7 @@ GRADED_WORLD(RegisterSizes, MayBeTooSmallToOverlap, 12, 0,
     World world(t, setup);
     AddClients(t, &world, Load{});
     world.Run();
-    world.Expect(NothingInvented(world.Operations()));
+    world.Expect(NoInventedValues(world.Operations()));
     world.Close();
 }
 
@@ -213,7 +213,7 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
     // simulation delays "value" replies that report an unwritten key, and the
     // second delays "stored" replies.
     setup.latencies_us = {{MESSAGE_VALUE, {150 * 1000}}};
-    KeepEvents(t);
+    EnableTracing(t);
     {
         World world(t, setup);
 
@@ -285,7 +285,7 @@ GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
              "get only after R replicas have replied, regardless of message "
              "faults and crashes.")
 {
-    KeepEvents(t);
+    EnableTracing(t);
     const uint32_t n = static_cast<uint32_t>(t.Between(2, 5));
     const uint32_t r = static_cast<uint32_t>(t.Between(1, n));
     const uint32_t w = static_cast<uint32_t>(t.Between(1, n));
@@ -310,7 +310,7 @@ GRADED_SCHEDULES(Register, IsLinearizableWhereverItIsStruck, 1, 1500, 0, 0,
     Setup setup = RegisterOf(3, 3, 2, 2);
 
     setup.order = Order::Chosen;
-    setup.losses_most = setup.crashes_most = 1;
+    setup.max_losses = setup.max_crashes = 1;
     ExpectLinearizable(t, setup,
                        {{{true, "x", "a", 0, 0}, {true, "x", "b", 0, 0}},
                         {{false, "x", "", 2, 0}}});
@@ -365,13 +365,13 @@ GRADED_WORLD(Register, HoldsWhatItAcknowledged, 8, 0,
     load.pause_ms = 10;
     setup.faults.jitter_us = 3000;
     setup.faults.strike = 600;
-    setup.faults.strikes_most = 40;
+    setup.faults.max_strikes = 40;
     setup.faults.crashes = true;
     World world(t, setup);
     AddClients(t, &world, load);
     world.Run();
     world.Expect(AcknowledgedSurvive(world.Operations()));
-    world.Expect(NothingInvented(world.Operations()));
+    world.Expect(NoInventedValues(world.Operations()));
     world.Close();
 }
 
@@ -382,8 +382,8 @@ GRADED_TEST(Register, BearsThatThereIsNoMemory,
             "completes the request anyway. It keeps running and leaks "
             "nothing.")
 {
-    ExpectBearsNoMemory(t, NodeOf(RegisterOf(3, 3, 2, 2), 1),
-                        [] { return "x"; });
+    ExpectSurvivesAllocationFailures(t, NodeOf(RegisterOf(3, 3, 2, 2), 1),
+                                     [] { return "x"; });
 }
 
 // Catches an implementation that starts with an invalid configuration or local
@@ -394,7 +394,7 @@ GRADED_TEST(RegisterOpen, RefusesWhatItCannotRun,
 {
     const NodeSetup good = NodeOf(RegisterOf(4, 3, 2, 2), 2);
 
-    ExpectOpenKeepsToRanges(t, good);
+    ExpectOpenValidatesConfig(t, good);
     for (const uint32_t partitions : {4, 3}) {
         NodeSetup table = good;
 

@@ -198,7 +198,7 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
         t.Host().Call(OpenText(name, voters, count, needed), "quorum_open",
                       OpenArguments(handle, voters, count, needed));
     const int code =
-        OneThing(t, answer, "quorum_open", "*quorum", only_results);
+        ParseCreateReply(t, answer, "quorum_open", "*quorum", only_results);
 
     if (code == DYN_OK) {
         t.Host().Call("quorum_close(" + name + ")", "quorum_close",

@@ -2,7 +2,7 @@
 // and C.
 #pragma once
 
-#include "harness/world/scenes.h"
+#include "harness/world/test_helpers.h"
 
 #include <string>
 #include <vector>
@@ -49,8 +49,8 @@ int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
 
 // Checks that no put adopted a counter from a Byzantine node. Forged counters
 // start at 1,000. The tests issue far fewer puts than that, which leaves
-// headroom for implementations that skip a few counters. Call KeepEvents before
-// the simulation starts.
+// headroom for implementations that skip a few counters. Call EnableTracing
+// before the simulation starts.
 void ExpectNoForgedCounters(World *world);
 
 } // namespace judge

@@ -47,21 +47,21 @@ GRADED_TEST(Cart, SaysWhenThereIsNoMemory,
     for (int i = 0; i < 20; i++) {
         const std::string item = "item" + std::to_string(i);
 
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "cart_add", [&] { return cart.Add(item, 1); }, same);
         model[item] = 1;
         t.ExpectCode(DYN_OK, from.Add("other" + item, 2), "cart_add");
         other["other" + item] = 2;
     }
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "cart_merge", [&] { return cart.Merge(from); }, same);
     model = MergedCarts(model, other);
     ExpectCart(t, cart, model, "the merged cart");
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "cart_decode",
         [&] { return StudentCart::Decode(t, BytesOf(other), &back); }, [] {});
     ExpectCart(t, *back, other, "the decoded cart");
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "cart_reconcile",
         [&] {
             return StudentCart::Reconcile(

@@ -22,7 +22,7 @@ std::vector<int> PutsOf(const History &history)
     std::vector<int> puts;
 
     for (const Operation &op : history)
-        if (op.is_put && op.key != kAfterwards)
+        if (op.is_put && op.key != kFinalWriteKey)
             puts.push_back(op.id);
     return puts;
 }
@@ -156,7 +156,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
             next.node = static_cast<uint32_t>(t.Choose(setup.nodes));
             next.after_ms = static_cast<uint32_t>(t.Choose(clients.pause_ms));
             operations.push_back(next);
-            next.is_put = next.with_context = next.only_read = true;
+            next.is_put = next.with_context = next.requires_read = true;
             next.node = static_cast<uint32_t>(t.Choose(setup.nodes));
             next.after_ms = static_cast<uint32_t>(t.Choose(clients.pause_ms));
             next.value_of = [&t, &changes, item, removes,
@@ -198,7 +198,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
     const History &history = world.Operations();
     const std::vector<int> puts = PutsOf(history);
     for (const Operation &get : history) {
-        if (get.is_put || !Succeeded(get) || get.key == kAfterwards)
+        if (get.is_put || !Succeeded(get) || get.key == kFinalWriteKey)
             continue;
         std::optional<StudentCart> cart;
         t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, get.values, &cart),
@@ -206,7 +206,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
         const Cart seen = cart->All();
         cart->Close();
         const std::string description =
-            Told(get) + " returned " + Outcome(get) +
+            DescribeOperation(get) + " returned " + Outcome(get) +
             ", which cart_reconcile merges into " + Show(seen);
         std::set<std::string> added, removed;
         for (size_t i = 0; i < puts.size(); i++) {
@@ -226,7 +226,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                 world.Break("an item that was added stays in the cart until a "
                             "client removes it",
                             description + "; '" + item + "' was added by " +
-                                Told(put),
+                                DescribeOperation(put),
                             {get.id, put.id});
         }
         for (const auto &[item, count] : seen)

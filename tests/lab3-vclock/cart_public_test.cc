@@ -111,7 +111,7 @@ GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
             "cart_encode could not have produced.")
 {
     const std::string longest(CART_ITEM_MAX, 'x');
-    const Damage damaged[] = {
+    const CorruptEncoding damaged[] = {
         {"with an item that has no count", "book"},
         {"with an empty count", "book= pen=1"},
         {"with an empty item name", "=1"},
@@ -292,7 +292,7 @@ GRADED_WORLD(CartStore, LosesNoItemWhateverGoesAstray, 10, 0,
     Setup setup =
         StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
 
-    setup.faults = DrawFaults(t, StrayMessages());
+    setup.faults = DrawFaults(t, MessageFaultLimits());
     ExpectNoItemIsLost(t, setup, {});
 }
 

@@ -160,18 +160,18 @@ GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
         ExpectClock(t, clock, a, "the clock is unchanged");
     };
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "vclock_decode",
         [&] { return StudentClock::Decode(t, BytesOf(b), &back); }, [] {});
     ExpectClock(t, *back, b, "the decoded clock");
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "vclock_merge", [&] { return clock.Merge(from); }, same);
     ExpectClock(t, clock, Merged(a, b), "the merged clock");
     // Add enough entries to force a reallocation, whatever the initial capacity
     // is.
     Clock grown = Merged(a, b);
     for (node_id node = 100; node < 200; node++) {
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "vclock_increment", [&] { return clock.Increment(node, 1); },
             [&] { ExpectClock(t, clock, grown, "the clock is unchanged"); });
         grown[node] = {1, 1};

@@ -212,7 +212,7 @@ GRADED_TEST(ClockBytes, AreRefusedWhereTheyAreDamaged,
 
     t.ExpectCode(DYN_OK, DecodeClock(t, good),
                  "vclock_decode of a valid encoding");
-    ExpectDamageRefused(
+    ExpectCorruptionRejected(
         t, good,
         {{"with a count of 1 but 2 entries", changed(3, 1)},
          {"with a count of 3 but 2 entries", changed(3, 3)},
@@ -223,7 +223,7 @@ GRADED_TEST(ClockBytes, AreRefusedWhereTheyAreDamaged,
          {"with a count of 2^32 - 1 but no entries",
           std::string("\xff\xff\xff\xff", 4)}},
         DecodeClock);
-    ExpectDamageRefused(t, BytesOf(Clock{}), {}, DecodeClock);
+    ExpectCorruptionRejected(t, BytesOf(Clock{}), {}, DecodeClock);
 }
 
 GRADED_TEST(ClockBytes, NeedTheirRoom,
@@ -235,7 +235,7 @@ GRADED_TEST(ClockBytes, NeedTheirRoom,
     for (const Clock &clock : clocks) {
         const StudentClock made(t, clock);
 
-        ExpectNeedsRoom(
+        ExpectCapacityChecked(
             t, "vclock_encode", BytesOf(clock).size(),
             [&](uint64_t capacity) { return made.Encode(capacity); });
     }

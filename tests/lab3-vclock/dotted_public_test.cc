@@ -218,7 +218,7 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
 
     t.ExpectCode(DYN_OK, DecodeDotted(t, good),
                  "dvv_decode of a valid encoding");
-    ExpectDamageRefused(
+    ExpectCorruptionRejected(
         t, good,
         {{"in which the clock's length is one byte too small", changed(3, 23)},
          {"in which the clock's length is one byte too large", changed(3, 25)},
@@ -242,7 +242,7 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
          {"with dots that are not in ascending order",
           good.substr(0, 32) + good.substr(49) + good.substr(32, 17)}},
         DecodeDotted);
-    ExpectDamageRefused(t, DvvModel().Bytes(), {}, DecodeDotted);
+    ExpectCorruptionRejected(t, DvvModel().Bytes(), {}, DecodeDotted);
     DvvModel two, large;
     large.Put({}, 1, 5, std::string(VALUE_SIZE_MAX + 1, 'v'));
     two.Put({}, 1, 5, "a");
@@ -250,7 +250,7 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
     // Layout in bytes: clock length (4), clock (44), version count (4), and
     // then two versions (17 each).
     const std::string both = two.Bytes();
-    ExpectDamageRefused(
+    ExpectCorruptionRejected(
         t, both,
         {{"with node IDs in descending order",
           both.substr(0, 52) + both.substr(69) + both.substr(52, 17)},
@@ -265,7 +265,7 @@ GRADED_TEST(DottedBytes, NeedTheirRoom,
     DottedTwin twin(t);
 
     for (int versions = 0; versions < 3; versions++) {
-        ExpectNeedsRoom(
+        ExpectCapacityChecked(
             t, "dvv_encode", twin.model.Bytes().size(),
             [&](uint64_t capacity) { return twin.set.Encode(capacity); });
         PutTo(t, &twin, {}, 1, 5,

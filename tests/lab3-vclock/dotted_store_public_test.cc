@@ -42,7 +42,7 @@ GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
     Setup setup = StoreOf("dvv", 3, 3, 2, 2);
 
     setup.order = Order::Chosen;
-    ExpectRacersLoseNothing(t, setup);
+    ExpectRacingPutsLoseNothing(t, setup);
 }
 
 GRADED_SCHEDULES(
@@ -53,7 +53,7 @@ GRADED_SCHEDULES(
     Setup setup = StoreOf("dvv", 3, 3, 2, 2);
 
     setup.order = Order::Chosen;
-    ExpectRacersLoseNothing(t, setup);
+    ExpectRacingPutsLoseNothing(t, setup);
 }
 
 GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 600,
@@ -63,11 +63,11 @@ GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 600,
 {
     Setup setup =
         StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.keys = 2;
-    setup.faults = DrawFaults(t, StrayMessages());
-    ExpectShoppersLoseNothing(t, setup, shoppers);
+    setup.faults = DrawFaults(t, MessageFaultLimits());
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
 GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 400,
@@ -76,12 +76,12 @@ GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 400,
 {
     Setup setup =
         StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.clients = 4;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, Everything());
-    ExpectShoppersLoseNothing(t, setup, shoppers);
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
 } // namespace

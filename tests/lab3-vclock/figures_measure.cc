@@ -51,7 +51,7 @@ void Count(const History &history, Measured *sum)
     for (const Operation &operation : history) {
         if (!Succeeded(operation))
             throw std::runtime_error(
-                Told(operation) +
+                DescribeOperation(operation) +
                 " failed, although all nodes are up and no messages are lost");
         if (operation.is_put) {
             sum->puts++;

@@ -44,7 +44,7 @@ HUNT(Race, LosesAWrite, 16, 3000, "race",
 
             next.key = "x";
             next.is_put = t.Choose(2) == 0;
-            next.with_context = next.only_read = next.is_put;
+            next.with_context = next.requires_read = next.is_put;
             if (next.is_put)
                 next.value = ValueName(number++);
             else

@@ -1,7 +1,7 @@
 // replica_public_test.cc: public tests that run a single vclock_program node.
 // The test takes the role of the node's peers.
 #include "harness/base/bytes.h"
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab3-vclock/store_model.h"
 
 extern "C" {
@@ -28,7 +28,7 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id self = replicas[0] + 1,
                   from = OthersThan(setup, replicas)[0] + 1;
-    LoneNode node(t, NodeOf(setup, self));
+    SingleNode node(t, NodeOf(setup, self));
     SiblingsModel model;
     Clock clock;
     OwnedMessage merge, forward, ask;
@@ -68,7 +68,7 @@ void ExpectReorderedPutsApplied(Trial &t)
     const Setup setup = StoreOf("vclock", 5, 3, 2, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id from = OthersThan(setup, replicas)[0] + 1;
-    LoneNode node(t, NodeOf(setup, replicas[0] + 1));
+    SingleNode node(t, NodeOf(setup, replicas[0] + 1));
     const std::string rule =
         "a put is applied even if it arrives after a later put from the same "
         "sender";
@@ -96,7 +96,7 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     ExpectReorderedPutsApplied(t);
     Setup setup = StoreOf("vclock", 5, 3, 2, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    LoneNode node(t, NodeOf(setup, replicas[0] + 1));
+    SingleNode node(t, NodeOf(setup, replicas[0] + 1));
     const node_id from = OthersThan(setup, replicas)[0] + 1;
     const std::string rule =
         "a put that is forwarded repeatedly is applied at most once";
@@ -133,7 +133,7 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
     expect(forward, DYN_OK);
     ExpectBytes(t, held(), once,
                 "the set is unchanged by a duplicate \"forward\"");
-    node.LiveAgain();
+    node.CrashAndRestart();
     expect(forward, DYN_EUNAVAILABLE, DYN_OK);
     ExpectBytes(
         t, held(), once,
@@ -177,7 +177,7 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
 void ExpectReplicaReplies(Trial &t)
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
-    LoneNode node(t, NodeOf(setup, 1));
+    SingleNode node(t, NodeOf(setup, 1));
     const std::string rule =
         "a replica replies as specified in message.def and coordinator.h";
     SiblingsModel model, more;
@@ -222,7 +222,7 @@ void ExpectReplicaReplies(Trial &t)
     more.Add({{1, {2, 7}}, {2, {1, 6}}}, "d");
     merged(more.Bytes());
     model.Merge(more);
-    node.LiveAgain();
+    node.CrashAndRestart();
     holds(model.Bytes());
     // Once "merged" has been sent, the set must be durable, no matter where in
     // the handler the node crashes.
@@ -233,7 +233,7 @@ void ExpectReplicaReplies(Trial &t)
     for (size_t effects = 0; effects < 100 && !replied; effects++) {
         node.FailAfter(effects);
         replied = !node.Tell(2, merge).empty();
-        node.LiveAgain();
+        node.CrashAndRestart();
     }
     model.Merge(more);
     holds(model.Bytes());

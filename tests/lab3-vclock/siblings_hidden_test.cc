@@ -108,25 +108,25 @@ GRADED_TEST(Siblings, SayWhenThereIsNoMemory,
         ExpectVersions(t, set, model, "the set after the call");
     };
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "siblings_add", [&] { return set.Add(a, "a"); }, same);
     model.Add(below, "a");
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "siblings_add", [&] { return set.Add(b, "b"); }, same);
     model.Add(concurrent, "b");
     t.ExpectCode(DYN_OK, from.Add(c, "c"), "siblings_add");
     t.ExpectCode(DYN_OK, from.Add(d, "d"), "siblings_add");
     other.Add(above, "c");
     other.Add(third, "d");
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "siblings_merge", [&] { return set.Merge(from); }, same);
     model.Merge(other);
     made();
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "siblings_put", [&] { return set.Put(a, 1, 9, "e", 0); }, same);
     model.Put(below, 1, 9, "e", 0);
     made();
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "siblings_decode",
         [&] { return StudentSiblings::Decode(t, model.Bytes(), &back); },
         [] {});
@@ -168,11 +168,11 @@ GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
         ExpectVersions(t, set, model, "the set after the call");
     };
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "dvv_put", [&] { return set.Put(empty, 1, 5, "a"); }, same);
     model.Put({}, 1, 5, "a");
     made();
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "dvv_put", [&] { return set.Put(first, 1, 6, "b"); }, same);
     model.Put({{1, {1, 5}}}, 1, 6, "b");
     made();
@@ -180,11 +180,11 @@ GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
     t.ExpectCode(DYN_OK, from.Put(empty, 2, 6, "d"), "dvv_put");
     other.Put({}, 2, 5, "c");
     other.Put({}, 2, 6, "d");
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "dvv_merge", [&] { return set.Merge(from); }, same);
     model.Merge(other);
     made();
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "dvv_decode",
         [&] { return StudentDvv::Decode(t, model.Bytes(), &back); }, [] {});
     ExpectVersions(t, *back, model, "the decoded set");

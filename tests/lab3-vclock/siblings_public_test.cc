@@ -288,7 +288,7 @@ GRADED_TEST(
 
     t.ExpectCode(DYN_OK, DecodeSiblings(t, good),
                  "siblings_decode of a valid encoding");
-    ExpectDamageRefused(
+    ExpectCorruptionRejected(
         t, good,
         {{"with a count of 1 but 2 versions", changed(3, 1)},
          {"with a count of 3 but 2 versions", changed(3, 3)},
@@ -308,7 +308,7 @@ GRADED_TEST(
          {"with a clock that has a counter of 0", SetOf({zero})},
          {"with a value of VALUE_SIZE_MAX + 1 bytes", SetOf({large})}},
         DecodeSiblings);
-    ExpectDamageRefused(t, SetOf({}), {}, DecodeSiblings);
+    ExpectCorruptionRejected(t, SetOf({}), {}, DecodeSiblings);
 }
 
 GRADED_TEST(SiblingsBytes, NeedTheirRoom,
@@ -318,7 +318,7 @@ GRADED_TEST(SiblingsBytes, NeedTheirRoom,
     SetTwin twin(t);
 
     for (int versions = 0; versions < 3; versions++) {
-        ExpectNeedsRoom(
+        ExpectCapacityChecked(
             t, "siblings_encode", twin.model.Bytes().size(),
             [&](uint64_t capacity) { return twin.set.Encode(capacity); });
         AddTo(t, &twin, {{static_cast<node_id>(versions + 1), {1, 0}}},

@@ -1,6 +1,6 @@
 // store_hidden_test.cc: hidden tests of vclock_program and dvv_program.
 #include "harness/api/contract_checks.h"
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "harness/world/student_program.h"
 #include "lab3-vclock/store_model.h"
 
@@ -17,7 +17,7 @@ void ExpectOpenRefuses(Trial &t, const std::string &program)
 {
     const NodeSetup setup = NodeOf(StoreOf(program, 4, 3, 2, 2), 2);
 
-    ExpectOpenKeepsToRanges(t, setup);
+    ExpectOpenValidatesConfig(t, setup);
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(setup, {{"?", "rubbish"}}),
                  "open with a local store that contains only the value "
                  "\"rubbish\" under the key \"?\"");
@@ -87,11 +87,11 @@ void ExpectStoreSurvivesAllocationFailures(Trial &t, const Sets &sets)
     };
     ask.key = merge.key = forward.key = next_key(true);
     for (const bool held : {true, false})
-        ExpectBearsNoMemory(t, NodeOf(setup, 1), [&] { return next_key(held); },
-                            held
-                                ? std::vector<OwnedMessage>{ask, merge, forward}
-                                : std::vector<OwnedMessage>{},
-                            {DYN_EUNAVAILABLE});
+        ExpectSurvivesAllocationFailures(
+            t, NodeOf(setup, 1), [&] { return next_key(held); },
+            held ? std::vector<OwnedMessage>{ask, merge, forward}
+                 : std::vector<OwnedMessage>{},
+            {DYN_EUNAVAILABLE});
 }
 
 // Checks that a get fails if the replies contain one more version than
@@ -102,7 +102,7 @@ void ExpectOversizedGetFails(Trial &t, const Sets &sets)
         "a get that finds more than REPLY_VALUES_MAX versions returns "
         "DYN_ERANGE";
     const Setup setup = StoreOf(sets.program, 3, 3, 2, 1);
-    LoneNode node(t, NodeOf(setup, 1));
+    SingleNode node(t, NodeOf(setup, 1));
     const std::string versions = sets.encode(REPLY_VALUES_MAX + 1, "v");
     std::optional<int> code;
 
@@ -131,7 +131,7 @@ void ExpectRejectedWhenFull(Trial &t, const Sets &sets)
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id from = OthersThan(setup, replicas)[0] + 1,
                   other = replicas[1] + 1;
-    LoneNode node(t, NodeOf(setup, replicas[0] + 1));
+    SingleNode node(t, NodeOf(setup, replicas[0] + 1));
     const std::string rule = "a " + sets.program +
                              " node that holds three values of "
                              "VALUE_SIZE_MAX bytes";
@@ -166,7 +166,7 @@ void ExpectPutToMany(Trial &t, const Sets &sets, uint32_t count, int code)
     const Setup setup = StoreOf(sets.program, 5, 3, 2, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id from = OthersThan(setup, replicas)[0] + 1;
-    LoneNode node(t, NodeOf(setup, replicas[0] + 1));
+    SingleNode node(t, NodeOf(setup, replicas[0] + 1));
     const std::string versions = sets.encode(count, "v"),
                       rule = "a " + sets.program + " put on a set of " +
                              std::to_string(count) +
@@ -242,7 +242,7 @@ void ExpectNonReplicasIgnored(Trial &t)
 
     for (const bool put : {false, true}) {
         const node_id self = (put ? replicas[0] : others[0]) + 1;
-        LoneNode node(t, NodeOf(setup, self));
+        SingleNode node(t, NodeOf(setup, self));
         const std::string description =
                               put ? "a put with W = 2" : "a get with R = 1",
                           reply_label = put ? "\"merged\"" : "\"versions\"";
@@ -343,12 +343,12 @@ GRADED_WORLD(StoreSizes, MayBeAny, 20, 0,
     Setup setup = overlap ? DrawOverlapping(t, "vclock", 5)
                           : StoreOf("vclock", 4, 3, 1,
                                     static_cast<uint32_t>(t.Between(1, 2)));
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
     setup.faults = DrawFaults(t, Everything());
-    ExpectShoppersLoseNothing(t, setup, shoppers,
-                              overlap ? CausalRules{} : CausalRules{kNever});
+    ExpectWorkloadLosesNothing(t, setup, shoppers,
+                               overlap ? CausalRules{} : CausalRules{kNever});
 }
 
 GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
@@ -356,12 +356,12 @@ GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
              "hold the same versions.")
 {
     Setup setup = StoreOf("vclock", 4, 3, 1, 1);
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
     setup.faults = DrawFaults(t, Everything());
     World world(t, setup);
-    AddShoppers(t, &world, setup, shoppers);
+    AddReadModifyWriteClients(t, &world, setup, shoppers);
     world.Run(); // ends by reading every key through every node
     world.Quiet(setup.give_up_ms + 100);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -372,9 +372,9 @@ GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
         const int get = world.Invoke(replicas[i], false, "x", "");
 
         world.Quiet(20);
-        ExpectAnswer(&world, get, DYN_OK,
-                     "with R = 1, an isolated replica can serve a get by "
-                     "itself");
+        ExpectReplyCode(&world, get, DYN_OK,
+                        "with R = 1, an isolated replica can serve a get by "
+                        "itself");
         const Operation &seen = OperationOf(world, get);
         const std::set<std::string> values(seen.values.begin(),
                                            seen.values.end());
@@ -382,7 +382,7 @@ GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
             first = values;
         else if (values != first)
             world.Break("all replicas hold the same versions after read repair",
-                        Told(seen) + " returned " + Outcome(seen) +
+                        DescribeOperation(seen) + " returned " + Outcome(seen) +
                             ", but the previous replica returned different "
                             "values",
                         {get, get - 1});
@@ -399,7 +399,7 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, replicas);
     const node_id self = replicas[0] + 1;
-    LoneNode node(t, NodeOf(setup, self));
+    SingleNode node(t, NodeOf(setup, self));
     const std::string rule =
         "a put that is forwarded repeatedly is applied at most once";
     std::map<std::pair<node_id, uint64_t>, int> first_codes;
@@ -421,7 +421,7 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
         const node_id from = others[t.Choose(2)] + 1;
 
         if (t.Choose(12) == 11) {
-            node.LiveAgain();
+            node.CrashAndRestart();
             before_crash = highest;
         }
         forward.kind = MESSAGE_FORWARD;
@@ -483,7 +483,7 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 0,
         node.FailAfter(effects);
         for (const auto &[to, message] : node.Tell(others[0] + 1, forward))
             replied = replied || message.kind == MESSAGE_FORWARDED;
-        node.LiveAgain();
+        node.CrashAndRestart();
         const std::string once = held_now();
         (void)node.Ask(others[0] + 1, forward, rule);
         if (once != before)
@@ -513,7 +513,7 @@ GRADED_WORLD(
     ExpectPending(&world, put, rule);
     JoinAll(&world);
     world.Quiet(setup.retry_ms + 20);
-    ExpectAnswer(&world, put, DYN_OK, rule);
+    ExpectReplyCode(&world, put, DYN_OK, rule);
     world.Close();
 }
 
@@ -566,12 +566,12 @@ GRADED_WORLD(DottedStore, LosesNothingOnManyNodes, 10, 0,
              "every kind of fault, no put is lost or duplicated.")
 {
     Setup setup = DrawOverlapping(t, "dvv", 6);
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.clients = 5;
     shoppers.keys = 3;
     setup.faults = DrawFaults(t, Everything());
-    ExpectShoppersLoseNothing(t, setup, shoppers);
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
 GRADED_SCHEDULES(DottedStore, LosesNothingWhereverItIsStruck, 1, 3000, 0, 0,
@@ -581,9 +581,9 @@ GRADED_SCHEDULES(DottedStore, LosesNothingWhereverItIsStruck, 1, 3000, 0, 0,
     Setup setup = StoreOf("dvv", 3, 3, 2, 2);
 
     setup.order = Order::Chosen;
-    setup.losses_most = 1;
-    setup.crashes_most = 1;
-    ExpectRacersLoseNothing(t, setup);
+    setup.max_losses = 1;
+    setup.max_crashes = 1;
+    ExpectRacingPutsLoseNothing(t, setup);
 }
 
 } // namespace

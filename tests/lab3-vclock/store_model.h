@@ -1,7 +1,7 @@
 // store_model.h: helpers shared by the tests of vclock_program and dvv_program.
 #pragma once
 
-#include "harness/world/shoppers.h"
+#include "harness/world/sibling_workloads.h"
 #include "lab3-vclock/versions_model.h"
 
 extern "C" {

@@ -1,7 +1,7 @@
 // store_public_test.cc: public tests of vclock_program.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab3-vclock/store_model.h"
 
 extern "C" {
@@ -116,11 +116,11 @@ GRADED_WORLD(
     "supersedes it.")
 {
     Setup setup = StoreOf("vclock", 3, 3, 2, 2);
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
     setup.faults.jitter_us = 20000;
-    ExpectShoppersLoseNothing(t, setup, shoppers);
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
 GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
@@ -148,12 +148,12 @@ GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 600,
 {
     Setup setup =
         StoreOf("vclock", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
     shoppers.keys = 2;
-    setup.faults = DrawFaults(t, StrayMessages());
-    ExpectShoppersLoseNothing(t, setup, shoppers);
+    setup.faults = DrawFaults(t, MessageFaultLimits());
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
 GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 400,
@@ -162,12 +162,12 @@ GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 400,
 {
     Setup setup =
         StoreOf("vclock", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
-    Shoppers shoppers;
+    ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, Everything());
-    ExpectShoppersLoseNothing(t, setup, shoppers);
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
 // Catches an implementation that forwards a put to a second replica when the
@@ -180,7 +180,7 @@ GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
     const std::vector<uint32_t> others =
         OthersThan(setup, ReplicasOf(setup, "x"));
 
-    setup.faults = DrawFaults(t, StrayMessages());
+    setup.faults = DrawFaults(t, MessageFaultLimits());
     World world(t, setup);
     std::vector<ClientOperation> operations;
     for (uint64_t round = 0, rounds = t.Between(1, 4); round < rounds;
@@ -191,8 +191,8 @@ GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
         next.node = static_cast<uint32_t>(t.Choose(setup.nodes));
         next.after_ms = static_cast<uint32_t>(t.Choose(60));
         operations.push_back(next);
-        next.is_put = next.with_context = next.only_there = next.only_read =
-            true;
+        next.is_put = next.with_context = next.no_failover =
+            next.requires_read = true;
         next.value = ValueName(round);
         next.node = others[t.Choose(others.size())];
         operations.push_back(next);
@@ -205,7 +205,7 @@ GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
 
 // Advances the clock without delivering any replies, and checks which nodes get
 // retries and how often.
-void ExpectRetries(Trial &t, const Setup &setup, LoneNode *node,
+void ExpectRetries(Trial &t, const Setup &setup, SingleNode *node,
                    const std::vector<uint32_t> &silent, message_kind kind,
                    const std::string &about)
 {
@@ -248,7 +248,7 @@ void ExpectRetryIntervals(Trial &t)
     versions.kind = MESSAGE_VERSIONS;
     versions.key = "x";
     {
-        LoneNode node(t, NodeOf(setup, other + 1));
+        SingleNode node(t, NodeOf(setup, other + 1));
         const auto sent = node.Get("x");
 
         t.Expect(!sent.empty(), "a get queries the replicas",
@@ -262,7 +262,7 @@ void ExpectRetryIntervals(Trial &t)
         node.Close();
     }
     {
-        LoneNode node(t, NodeOf(setup, replicas[0] + 1));
+        SingleNode node(t, NodeOf(setup, replicas[0] + 1));
 
         (void)node.Put("x", "a");
         ExpectRetries(t, setup, &node, {replicas[1], replicas[2]},
@@ -271,7 +271,7 @@ void ExpectRetryIntervals(Trial &t)
                       "acknowledged");
         node.Close();
     }
-    LoneNode node(t, NodeOf(setup, other + 1));
+    SingleNode node(t, NodeOf(setup, other + 1));
     const auto sent = node.Put("x", "a");
     t.Expect(!sent.empty(),
              "a node that is not a replica queries the replicas before it "
@@ -304,7 +304,7 @@ GRADED_WORLD(
     ExpectPending(&world, put, rule);
     JoinAll(&world);
     world.Quiet(setup.retry_ms + 20);
-    ExpectAnswer(&world, put, DYN_OK, rule);
+    ExpectReplyCode(&world, put, DYN_OK, rule);
     CutFromAll(&world, node);
     const int get = world.Invoke(node, false, "x", "");
     world.Quiet(3 * setup.retry_ms);
@@ -329,7 +329,7 @@ GRADED_WORLD(
         ExpectPending(&second_world, forwarded, rule);
         JoinAll(&second_world);
         second_world.Quiet(wide.retry_ms + 20);
-        ExpectAnswer(&second_world, forwarded, DYN_OK, rule);
+        ExpectReplyCode(&second_world, forwarded, DYN_OK, rule);
         second_world.Close();
     }
 }
@@ -353,7 +353,7 @@ GRADED_WORLD(
             world.Quiet(setup.give_up_ms - 10);
             ExpectPending(&world, op, rule);
             world.Quiet(20);
-            ExpectAnswer(&world, op, DYN_EUNAVAILABLE, rule);
+            ExpectReplyCode(&world, op, DYN_EUNAVAILABLE, rule);
         }
     world.Close();
 }
@@ -388,7 +388,7 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
                 if (up < size)
                     ExpectPending(&world, op, rule);
                 else
-                    ExpectAnswer(&world, op, DYN_OK, rule);
+                    ExpectReplyCode(&world, op, DYN_OK, rule);
                 JoinAll(&world);
                 world.Quiet(setup.give_up_ms + 10);
             }
@@ -421,7 +421,7 @@ void ExpectGetStateFreed(Trial &t)
 
     siblings.Add({{3, {1, 5}}}, "a");
     for (const bool forgotten : {false, true}) {
-        LoneNode node(t, NodeOf(setup, OthersThan(setup, replicas)[0] + 1));
+        SingleNode node(t, NodeOf(setup, OthersThan(setup, replicas)[0] + 1));
         OwnedMessage versions;
 
         versions.kind = MESSAGE_VERSIONS;
@@ -477,7 +477,7 @@ GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 3, 0,
         // not matter.
         const int get = world.Invoke(reader, false, "x", "");
         world.Quiet(40);
-        ExpectAnswer(&world, get, DYN_OK, rule);
+        ExpectReplyCode(&world, get, DYN_OK, rule);
         for (const uint32_t node : replicas)
             CutFromAll(&world, node);
         for (const uint32_t node : replicas)
@@ -528,10 +528,10 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
             const int op = world.PutWith(node, "x", "c", context);
 
             world.Quiet(20);
-            ExpectAnswer(&world, op, DYN_ECORRUPT, rule,
-                         "The put's context " + damage + ": " +
-                             ShowBytes(context) + "; the valid context is " +
-                             ShowBytes(good));
+            ExpectReplyCode(&world, op, DYN_ECORRUPT, rule,
+                            "The put's context " + damage + ": " +
+                                ShowBytes(context) + "; the valid context is " +
+                                ShowBytes(good));
         }
     GetValues(&world, 1, "x", {"a"}, 20, rule);
     world.Close();
@@ -556,9 +556,9 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
         const int op = world.PutWith(node, "x", ValueName(i), context);
 
         world.Quiet(40);
-        ExpectAnswer(&world, op, DYN_OK, rule,
-                     "The put used this context, built by the test: " +
-                         ShowBytes(context));
+        ExpectReplyCode(&world, op, DYN_OK, rule,
+                        "The put used this context, built by the test: " +
+                            ShowBytes(context));
         clock[node + 1].counter++;
         const int get = GetValues(&world, 0, "x", {ValueName(i)}, 20, rule);
         const std::string seen = world.ContextOf(get);

@@ -51,14 +51,14 @@ bool Explore(const Bounds &bounds, bool expected)
     std::string broken;
 
     setup.order = Order::Chosen;
-    setup.crashes_most = bounds.crashes;
-    setup.cuts_most = bounds.cuts;
+    setup.max_crashes = bounds.crashes;
+    setup.max_cuts = bounds.cuts;
     while (broken.empty() && cases.Next()) {
         Trial t(nullptr, cases.TheChoices());
 
         schedules++;
         try {
-            ExpectRacersLoseNothing(t, setup);
+            ExpectRacingPutsLoseNothing(t, setup);
         } catch (const DuplicateState &) {
             repeated++;
         } catch (const Violation &violation) {

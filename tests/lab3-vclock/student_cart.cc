@@ -42,7 +42,8 @@ std::string Show(const Cart &cart)
 StudentCart::StudentCart(Trial &t, const Cart &cart)
     : StudentCart(t, Unopened{})
 {
-    MustMake("cart_open(" + Name() + ")", "cart_open", json::array({handle_}));
+    CreateOrFail("cart_open(" + Name() + ")", "cart_open",
+                 json::array({handle_}));
     for (const auto &[item, count] : cart)
         t.ExpectCode(DYN_OK, Add(item, count), "cart_add");
 }

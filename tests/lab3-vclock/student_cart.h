@@ -22,7 +22,7 @@ using Cart = std::map<std::string, uint64_t>;
 // Formats a cart as "2 of 'book', 1 of 'pen'" or as "an empty cart".
 std::string Show(const Cart &cart);
 
-class StudentCart : public StudentThing
+class StudentCart : public StudentObject
 {
   public:
     // Calls cart_open and then cart_add for each item. All calls must succeed.
@@ -48,7 +48,7 @@ class StudentCart : public StudentThing
   private:
     struct Unopened {
     };
-    StudentCart(Trial &t, Unopened) : StudentThing(t, "cart", "cart")
+    StudentCart(Trial &t, Unopened) : StudentObject(t, "cart", "cart")
     {
     }
 };

@@ -81,10 +81,10 @@ std::string ShowOrder(int order)
 }
 
 StudentClock::StudentClock(Trial &t, const Clock &clock)
-    : StudentThing(t, "clock", "vclock")
+    : StudentObject(t, "clock", "vclock")
 {
-    MustMake("vclock_open(" + Name() + ")", "vclock_open",
-             json::array({handle_}));
+    CreateOrFail("vclock_open(" + Name() + ")", "vclock_open",
+                 json::array({handle_}));
     for (const auto &[node, stamp] : clock)
         t.ExpectCode(DYN_OK, Raise(node, stamp.counter, stamp.time_ms),
                      "vclock_raise to a higher counter");
@@ -94,8 +94,8 @@ StudentClock StudentClock::Copy() const
 {
     StudentClock copy(*t_, Unopened{});
 
-    copy.MustMake("vclock_copy(" + copy.Name() + ", " + Name() + ")",
-                  "vclock_copy", json::array({copy.handle_, handle_}));
+    copy.CreateOrFail("vclock_copy(" + copy.Name() + ", " + Name() + ")",
+                      "vclock_copy", json::array({copy.handle_, handle_}));
     return copy;
 }
 

@@ -42,7 +42,7 @@ std::string ShowPairs(const std::vector<vclock_pair> &pairs);
 // ascending.
 Clock ClockOf(Trial &t, const std::vector<vclock_pair> &pairs);
 
-class StudentClock : public StudentThing
+class StudentClock : public StudentObject
 {
   public:
     // Calls vclock_open and then vclock_raise for each entry. All calls must
@@ -74,7 +74,7 @@ class StudentClock : public StudentThing
     friend class StudentDvv;
     struct Unopened {
     };
-    StudentClock(Trial &t, Unopened) : StudentThing(t, "clock", "vclock")
+    StudentClock(Trial &t, Unopened) : StudentObject(t, "clock", "vclock")
     {
     }
 };

@@ -18,7 +18,8 @@ std::string Show(const Dot &dot)
 
 StudentDvv::StudentDvv(Trial &t) : StudentDvv(t, Unopened{})
 {
-    MustMake("dvv_open(" + Name() + ")", "dvv_open", json::array({handle_}));
+    CreateOrFail("dvv_open(" + Name() + ")", "dvv_open",
+                 json::array({handle_}));
 }
 
 int StudentDvv::Decode(Trial &t, const std::string &bytes,
@@ -95,8 +96,9 @@ StudentClock StudentDvv::Context() const
 {
     StudentClock context(*t_, StudentClock::Unopened{});
 
-    context.MustMake("dvv_context(" + Name() + ", " + context.Name() + ")",
-                     "dvv_context", json::array({handle_, context.handle_}));
+    context.CreateOrFail("dvv_context(" + Name() + ", " + context.Name() + ")",
+                         "dvv_context",
+                         json::array({handle_, context.handle_}));
     return context;
 }
 

@@ -19,7 +19,7 @@ namespace judge
 using Dot = std::pair<node_id, uint64_t>;
 std::string Show(const Dot &dot); // "(1, 2)"
 
-class StudentDvv : public StudentThing
+class StudentDvv : public StudentObject
 {
   public:
     explicit StudentDvv(Trial &t);
@@ -44,7 +44,7 @@ class StudentDvv : public StudentThing
   private:
     struct Unopened {
     };
-    StudentDvv(Trial &t, Unopened) : StudentThing(t, "dotted set", "dvv")
+    StudentDvv(Trial &t, Unopened) : StudentObject(t, "dotted set", "dvv")
     {
     }
 };

@@ -12,8 +12,8 @@ using nlohmann::json;
 
 StudentSiblings::StudentSiblings(Trial &t) : StudentSiblings(t, Unopened{})
 {
-    MustMake("siblings_open(" + Name() + ")", "siblings_open",
-             json::array({handle_}));
+    CreateOrFail("siblings_open(" + Name() + ")", "siblings_open",
+                 json::array({handle_}));
 }
 
 int StudentSiblings::Decode(Trial &t, const std::string &bytes,
@@ -80,9 +80,9 @@ StudentClock StudentSiblings::Context() const
 {
     StudentClock context(*t_, StudentClock::Unopened{});
 
-    context.MustMake("siblings_context(" + Name() + ", " + context.Name() + ")",
-                     "siblings_context",
-                     json::array({handle_, context.handle_}));
+    context.CreateOrFail(
+        "siblings_context(" + Name() + ", " + context.Name() + ")",
+        "siblings_context", json::array({handle_, context.handle_}));
     return context;
 }
 

@@ -21,7 +21,7 @@ struct ClockedVersion {
     std::string value;
 };
 
-class StudentSiblings : public StudentThing
+class StudentSiblings : public StudentObject
 {
   public:
     explicit StudentSiblings(Trial &t);
@@ -46,7 +46,7 @@ class StudentSiblings : public StudentThing
   private:
     struct Unopened {
     };
-    StudentSiblings(Trial &t, Unopened) : StudentThing(t, "set", "siblings")
+    StudentSiblings(Trial &t, Unopened) : StudentObject(t, "set", "siblings")
     {
     }
 };

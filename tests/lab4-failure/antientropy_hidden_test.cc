@@ -1,5 +1,5 @@
 // antientropy_hidden_test.cc: hidden graded tests for anti-entropy.
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
 
 extern "C" {
@@ -444,10 +444,10 @@ GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
               "a put creates only one version, no matter how often it is "
               "retried",
               {put});
-    ExpectAnswer(&world, put, DYN_EUNAVAILABLE,
-                 "a coordinator that has lost its disk replies "
-                 "DYN_EUNAVAILABLE, because it cannot tell whether it "
-                 "already applied the put");
+    ExpectReplyCode(&world, put, DYN_EUNAVAILABLE,
+                    "a coordinator that has lost its disk replies "
+                    "DYN_EUNAVAILABLE, because it cannot tell whether it "
+                    "already applied the put");
     // A put that is forwarded with the new disk number must be applied. Cut off
     // the other owners, so that the put has to go through the wiped node.
     for (const uint32_t owner : owners)
@@ -470,7 +470,7 @@ GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
     const node_id asker = OthersThan(setup, owners)[0] + 1;
     NodeSetup node = NodeOf(setup, owners[0] + 1);
     node.disk = 3;
-    LoneNode lone(t, node);
+    SingleNode lone(t, node);
     OwnedMessage message;
     const auto expect_refused = [&](uint64_t operation, uint64_t disk) {
         message.operation = operation;

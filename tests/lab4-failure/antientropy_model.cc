@@ -153,9 +153,9 @@ void Replica::Merge(const std::string &key, const std::string &set)
     // Log the merge as a single line, to leave space in the timeline for the
     // steps under test.
     const size_t sent =
-        node.TellMany(self == 1 ? 2 : 1, {merge},
-                      "the test sends the node a \"merge\" for \"" +
-                          TraceBytes(key) + "\": " + SetText(Slice(set)));
+        node.DeliverMany(self == 1 ? 2 : 1, {merge},
+                         "the test sends the node a \"merge\" for \"" +
+                             TraceBytes(key) + "\": " + SetText(Slice(set)));
     t->Expect(sent == 1, "the node sends exactly one reply to \"merge\"",
               std::to_string(sent) + " messages were sent");
     const auto before = holds.find(key);
@@ -173,10 +173,10 @@ void Replica::MergeMany(uint64_t first, uint64_t count)
         merges[i].key = ManyKey(first + i);
         merges[i].versions = holds[merges[i].key] = SetNumber(first + i);
     }
-    const size_t sent = node.TellMany(self == 1 ? 2 : 1, merges,
-                                      "the test sends the node a \"merge\" "
-                                      "for each of " +
-                                          std::to_string(count) + " keys");
+    const size_t sent = node.DeliverMany(self == 1 ? 2 : 1, merges,
+                                         "the test sends the node a \"merge\" "
+                                         "for each of " +
+                                             std::to_string(count) + " keys");
     t->Expect(sent == count,
               "the node sends exactly one reply to each \"merge\"",
               std::to_string(sent) + " messages were sent in reply to " +

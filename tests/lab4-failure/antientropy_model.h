@@ -2,7 +2,7 @@
 // node and checks the messages that the node sends.
 #pragma once
 
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/merkle_model.h"
 #include "lab4-failure/store_model.h"
 
@@ -104,7 +104,7 @@ class Replica
     Trial *t;
     Setup setup;
     node_id self;
-    LoneNode node;
+    SingleNode node;
     // The sets that the test has sent to the node, indexed by key.
     std::map<std::string, std::string> holds;
 

@@ -1,5 +1,5 @@
 // antientropy_public_test.cc: public graded tests for anti-entropy.
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
 
 #include <algorithm>
@@ -51,14 +51,14 @@ GRADED_WORLD(
     for (const std::string &key : replica.KeysOf(ranges[0], 2))
         replica.Merge(key, SetNumber(4));
     expect();
-    replica.node.LiveAgain();
+    replica.node.CrashAndRestart();
     expect();
     Entries stored = replica.node.Stored();
     replica.node.Close();
     // Hints for other nodes are not part of the tree.
     const std::string key = replica.KeysOf(ranges[0], 1)[0];
     const node_id other = ranges[0][0] == 2 ? ranges[0][1] : ranges[0][0];
-    stored[HintPlace(other, key)] = SetNumber(3);
+    stored[HintStoreKey(other, key)] = SetNumber(3);
     Replica holder(t, setup, 2, stored);
     holder.ExpectTreeOf(ranges[0], TreeOf(setup, ranges[0], replica.holds));
     holder.node.Close();
@@ -94,7 +94,7 @@ void ExpectLowestPeerFirst(Trial &t)
     const Setup setup = SyncedStoreOf(3, 3, 2, 2);
     NodeSetup self = NodeOf(setup, 2);
     self.members = {0, 2, 5};
-    LoneNode node(t, self);
+    SingleNode node(t, self);
     OwnedMessage message;
     std::string asked;
 

@@ -99,13 +99,13 @@ GRADED_TEST(
             model.Asked(node, node);
             t.ExpectCode(DYN_OK, seen.Asked(node, node), "detector_asked");
         }
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "detector_asked", [&] { return seen.Asked(77, 400); },
             [&] { ExpectDetector(t, seen, &model, nodes, 400); });
         model.Asked(77, 400);
         ExpectDetector(t, seen, &model, nodes, 600);
     }
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "detector_open", [&] { return StudentDetector::Refused(t, config); },
         [] {});
 }

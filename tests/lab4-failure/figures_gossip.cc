@@ -47,7 +47,7 @@ GossipRun MeasureGossip(uint32_t nodes, uint64_t seed)
     setup.give_up_ms = 40 * kGossipMs;
     // Every node builds its own ring, so keep the rings small.
     setup.ring.tokens = 1;
-    setup.events_most = 20 * 1000 * 1000;
+    setup.event_limit = 20 * 1000 * 1000;
     setup.on_send = [&](uint32_t from, uint32_t to, std::string_view bytes) {
         struct message message;
 
@@ -59,7 +59,7 @@ GossipRun MeasureGossip(uint32_t nodes, uint64_t seed)
     const auto receiver = static_cast<uint32_t>(trial.Choose(nodes - 1));
 
     world.Quiet(kGossipMs + 50); // just after a round
-    if (world.SayJoins(receiver, nodes) != DYN_OK)
+    if (world.AdminJoin(receiver, nodes) != DYN_OK)
         throw std::runtime_error("a node did not accept a join command");
     const Entries stored = world.Stored(receiver);
     const auto view = stored.find(ViewStoreKey());

@@ -98,7 +98,7 @@ std::vector<SecondStats> Outage(bool sloppy, uint64_t seed)
 
     setup.sloppy = sloppy ? 1 : 0;
     setup.faults.jitter_us = kJitterUs;
-    setup.events_most = 4 * 1000 * 1000;
+    setup.event_limit = 4 * 1000 * 1000;
     World world(trial, setup);
     for (uint64_t ms = 0; ms < kOutageMs; ms += kStepMs) {
         std::vector<uint32_t> up;

@@ -1,6 +1,6 @@
 // figures_repair.cc: measures the traffic that two replicas exchange until they
 // converge.
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/figures_measure.h"
 
@@ -69,7 +69,7 @@ OwnedMessage MergeOf(const std::string &key, uint64_t edition)
 
 // Runs one comparison, started by the first node, until no messages remain in
 // flight.
-Repair RunComparison(LoneNode *first, LoneNode *second, uint64_t sync_ms)
+Repair RunComparison(SingleNode *first, SingleNode *second, uint64_t sync_ms)
 {
     // Each entry is a recipient and a message.
     std::deque<std::pair<node_id, OwnedMessage>> in_flight;
@@ -98,7 +98,7 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
 {
     const Setup setup = SyncedStoreOf(2, 2, 1, 1);
     Trial trial(nullptr, Choices(1));
-    LoneNode first(trial, NodeOf(setup, 1)), second(trial, NodeOf(setup, 2));
+    SingleNode first(trial, NodeOf(setup, 1)), second(trial, NodeOf(setup, 2));
     std::vector<Repair> repairs;
     uint64_t edition = 1;
 
@@ -107,8 +107,8 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
 
         for (uint64_t i = at; i < std::min(keys, at + kBatchSize); i++)
             merges.push_back(MergeOf(ManyKey(i), edition));
-        (void)first.TellMany(2, merges, "");
-        (void)second.TellMany(1, merges, "");
+        (void)first.DeliverMany(2, merges, "");
+        (void)second.DeliverMany(1, merges, "");
     }
     for (const uint64_t differ : kDiffers) {
         edition++;

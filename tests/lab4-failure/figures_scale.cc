@@ -121,9 +121,10 @@ void PutAll(World *world, const Setup &setup, Trial *trial,
     world->Quiet(setup.give_up_ms);
     for (const int put : puts)
         if (!Succeeded(OperationOf(*world, put)))
-            throw std::runtime_error(Told(OperationOf(*world, put)) +
-                                     " failed, although no node other than "
-                                     "node 1 is down");
+            throw std::runtime_error(
+                DescribeOperation(OperationOf(*world, put)) +
+                " failed, although no node other than "
+                "node 1 is down");
 }
 
 } // namespace
@@ -140,7 +141,7 @@ Scale ScaleOf(uint32_t nodes, uint64_t seed)
     setup.sync_ms = kSyncMs;
     // Every node builds its own ring, so keep the rings small.
     setup.ring.tokens = 1;
-    setup.events_most = 20 * 1000 * 1000;
+    setup.event_limit = 20 * 1000 * 1000;
     setup.on_send = [&](uint32_t from, uint32_t to, std::string_view bytes) {
         monitor.Sent(from, to, bytes);
     };

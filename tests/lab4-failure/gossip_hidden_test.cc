@@ -65,7 +65,7 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
                        "in reply to a view that has 3,004 changes but lacks "
                        "the node's own change");
     subject.ExpectStored("after receiving a view with 3,004 changes");
-    subject.node.LiveAgain();
+    subject.node.CrashAndRestart();
     subject.ExpectReportsView("after a crash");
     subject.node.Close();
 }
@@ -93,9 +93,9 @@ GRADED_TEST(Membership, BearsThatThereIsNoMemory,
     view.kind = MESSAGE_VIEW;
     (void)theirs.Join(2, 4, 1);
     view.view = theirs.Bytes();
-    ExpectBearsNoMemory(t, NodeOf(setup, 1),
-                        [&] { return "x" + std::to_string(keys++); },
-                        {hint, versions, tree, ask, view}, {DYN_EUNAVAILABLE});
+    ExpectSurvivesAllocationFailures(
+        t, NodeOf(setup, 1), [&] { return "x" + std::to_string(keys++); },
+        {hint, versions, tree, ask, view}, {DYN_EUNAVAILABLE});
 }
 
 // ---- Whole clusters ----
@@ -109,8 +109,8 @@ GRADED_WORLD(Views, AgreeOnManyNodes, 1, 0,
     setup.sync_ms = 0;
     setup.handoff_ms = 1000;
     World world(t, setup);
-    SayJoins(&world, static_cast<uint32_t>(t.Choose(64)), 61);
-    SayLeaves(&world, static_cast<uint32_t>(t.Choose(64)), 7);
+    AdminJoin(&world, static_cast<uint32_t>(t.Choose(64)), 61);
+    AdminLeave(&world, static_cast<uint32_t>(t.Choose(64)), 7);
     (void)ExpectViewsAgree(&world, setup);
     world.Close();
 }
@@ -132,8 +132,8 @@ GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
     for (node_id old = 1; old <= 4; old++) {
         const uint32_t receiver = static_cast<uint32_t>(t.Choose(8));
 
-        SayJoins(&world, receiver, old + 4);
-        SayLeaves(&world, receiver, old);
+        AdminJoin(&world, receiver, old + 4);
+        AdminLeave(&world, receiver, old);
         if (t.Choose(2) == 0) {
             world.Crash(receiver);
             world.Restart(receiver);

@@ -79,7 +79,7 @@ void GossipNode::Joins(node_id who, uint32_t weight)
     const int expected = view.Join(self, who, weight);
 
     ExpectAnswered(*t, "node " + std::to_string(who) + " joins", expected,
-                   node.SayJoins(who, weight));
+                   node.AdminJoin(who, weight));
 }
 
 void GossipNode::Leaves(node_id who)
@@ -87,7 +87,7 @@ void GossipNode::Leaves(node_id who)
     const int expected = view.Leave(self, who);
 
     ExpectAnswered(*t, "node " + std::to_string(who) + " leaves", expected,
-                   node.SayLeaves(who));
+                   node.AdminLeave(who));
 }
 
 SentMessages GossipNode::Gossip(const SentMessages &sent)
@@ -238,14 +238,14 @@ Finding ViewsAgree(const World &world, const Setup &setup)
 
 } // namespace
 
-void SayJoins(World *world, uint32_t receiver, node_id who)
+void AdminJoin(World *world, uint32_t receiver, node_id who)
 {
-    ExpectCommandAccepted(world, world->SayJoins(receiver, who));
+    ExpectCommandAccepted(world, world->AdminJoin(receiver, who));
 }
 
-void SayLeaves(World *world, uint32_t receiver, node_id who)
+void AdminLeave(World *world, uint32_t receiver, node_id who)
 {
-    ExpectCommandAccepted(world, world->SayLeaves(receiver, who));
+    ExpectCommandAccepted(world, world->AdminLeave(receiver, who));
 }
 
 std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)

@@ -2,7 +2,7 @@
 // view and for clusters whose membership changes.
 #pragma once
 
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/store_model.h"
 #include "lab4-failure/view_model.h"
 
@@ -57,7 +57,7 @@ struct GossipNode {
     Trial *t;
     Setup setup;
     node_id self;
-    LoneNode node;
+    SingleNode node;
     ViewModel view;
 };
 
@@ -69,8 +69,8 @@ std::string ViewStoreKey();
 uint64_t MaxGossipRounds(uint32_t nodes);
 // These functions submit a command to the node with index `receiver` in a
 // healthy cluster, and check that the command succeeds.
-void SayJoins(World *world, uint32_t receiver, node_id who);
-void SayLeaves(World *world, uint32_t receiver, node_id who);
+void AdminJoin(World *world, uint32_t receiver, node_id who);
+void AdminLeave(World *world, uint32_t receiver, node_id who);
 // Runs the simulation until all nodes have the same view, for at most
 // MaxGossipRounds rounds. Checks the members against the administrator's
 // commands and returns their indexes.

@@ -1,5 +1,5 @@
 // gossip_public_test.cc: public graded tests for gossip.
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/gossip_model.h"
 
@@ -47,7 +47,7 @@ GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
     subject.ExpectReportsView("after a join");
     subject.Leaves(3);
     subject.ExpectStored("after a leave");
-    subject.node.LiveAgain();
+    subject.node.CrashAndRestart();
     subject.ExpectReportsView("after a crash");
     subject.Joins(5);
     subject.Leaves(3);
@@ -76,7 +76,7 @@ GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
         const NodeSetup opened = NodeOf(setup, 2);
 
         {
-            LoneNode node(t, opened);
+            SingleNode node(t, opened);
             stored = node.Stored();
             node.Close();
         }
@@ -196,7 +196,7 @@ GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
 
     subject.ExpectView(subject.SendView(3, theirs.Bytes()), 3,
                        "in reply to a view that lacks a change");
-    subject.node.LiveAgain();
+    subject.node.CrashAndRestart();
     subject.ExpectReportsView("after a crash");
     subject.node.Close();
 }
@@ -263,10 +263,10 @@ GRADED_WORLD(
         merges[i].versions = SetNumber(i);
         keys.insert(merges[i].key);
     }
-    (void)subject.node.TellMany(1, merges,
-                                "the test sends the node a \"merge\" for "
-                                "each of 20 keys, which all three members "
-                                "own");
+    (void)subject.node.DeliverMany(1, merges,
+                                   "the test sends the node a \"merge\" for "
+                                   "each of 20 keys, which all three members "
+                                   "own");
     for (node_id who = 4; who <= 8; who++)
         (void)theirs.Join(1, who, 20);
     subject.view.Merge(theirs);
@@ -319,7 +319,7 @@ GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
         (void)theirs.Join(1, 5, 1);
         subject.node.FailAfter(effects);
         replied = !subject.SendView(1, theirs.Bytes()).empty();
-        subject.node.LiveAgain();
+        subject.node.CrashAndRestart();
         if (replied) {
             subject.view.Merge(theirs);
             subject.ExpectReportsView(
@@ -346,8 +346,8 @@ GRADED_WORLD(Views, AgreeSoon, 2, 0,
     setup.handoff_ms = 1000;
     World world(t, setup);
     world.Quiet(10);
-    SayJoins(&world, static_cast<uint32_t>(t.Choose(nodes)), first + 1);
-    SayJoins(&world, static_cast<uint32_t>(t.Choose(nodes)), first + 2);
+    AdminJoin(&world, static_cast<uint32_t>(t.Choose(nodes)), first + 1);
+    AdminJoin(&world, static_cast<uint32_t>(t.Choose(nodes)), first + 2);
     (void)ExpectViewsAgree(&world, setup);
     world.Close();
 }
@@ -366,10 +366,10 @@ GRADED_WORLD(Membership, MovesWhatTheStoreHolds, 2, 0,
                  ValueName(i), -1, setup.give_up_ms,
                  "a put succeeds in a healthy cluster");
     }
-    SayJoins(&world, static_cast<uint32_t>(t.Choose(6)), 5);
+    AdminJoin(&world, static_cast<uint32_t>(t.Choose(6)), 5);
     ExpectSettled(&world, setup, keys);
-    SayLeaves(&world, static_cast<uint32_t>(t.Choose(6)), 2);
-    SayJoins(&world, static_cast<uint32_t>(t.Choose(6)), 6);
+    AdminLeave(&world, static_cast<uint32_t>(t.Choose(6)), 2);
+    AdminJoin(&world, static_cast<uint32_t>(t.Choose(6)), 6);
     ExpectSettled(&world, setup, keys);
     for (uint64_t i = 0; i < keys.size(); i++)
         GetValues(&world, static_cast<uint32_t>(t.Choose(6)), keys[i],
@@ -398,9 +398,9 @@ GRADED_WORLD(Membership, TakesPutsWhileItChanges, 2, 0,
             const uint32_t asked = static_cast<uint32_t>(t.Choose(7));
 
             if (node > 4)
-                SayJoins(&world, asked, node);
+                AdminJoin(&world, asked, node);
             else
-                SayLeaves(&world, asked, node);
+                AdminLeave(&world, asked, node);
         }
         for (int i = 0; i < 10; i++) {
             keys.push_back("key" + std::to_string(keys.size()));

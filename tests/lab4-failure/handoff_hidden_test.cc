@@ -1,5 +1,5 @@
 // handoff_hidden_test.cc: hidden graded tests for hinted handoff.
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/store_model.h"
 
 #include <set>
@@ -20,9 +20,9 @@ void ExpectActorIdExhaustion(Trial &t)
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     const NodeSetup node = NodeOf(setup, OthersThan(setup, owners)[0] + 1);
     const std::string name(1, static_cast<char>(NAME_KEY)),
-        store_key = HintPlace(owners[0] + 1, "x"),
+        store_key = HintStoreKey(owners[0] + 1, "x"),
         set = SetOf({{(HANDOFF_NAMES - 1) << 10 | node.self, 1, "a"}});
-    LoneNode first(t, node);
+    SingleNode first(t, node);
     Entries stored = first.Stored();
 
     first.Close();
@@ -31,7 +31,7 @@ void ExpectActorIdExhaustion(Trial &t)
                  "opening a node that has 3 bytes stored under NAME_KEY");
     stored[name] = BigEndian(HANDOFF_NAMES - 1, 4);
     stored[store_key] = set;
-    LoneNode last(t, node, stored);
+    SingleNode last(t, node, stored);
     OwnedMessage merged;
     merged.kind = MESSAGE_MERGED;
     merged.operation = HandoffNumber(set);
@@ -95,7 +95,7 @@ GRADED_WORLD(SloppyStore, LosesNothingOnManyNodes, 6, 200,
 // if there is none.
 std::string HintFor(const Entries &stored, node_id owner)
 {
-    const auto at = stored.find(HintPlace(owner, "x"));
+    const auto at = stored.find(HintStoreKey(owner, "x"));
 
     return at == stored.end() ? "" : at->second;
 }
@@ -106,7 +106,7 @@ void ExpectNoHintAfterAllAcks(Trial &t)
 {
     const Setup setup = SloppyStoreOf(5, 3, 2, 2);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    LoneNode node(t, NodeOf(setup, owners[0] + 1));
+    SingleNode node(t, NodeOf(setup, owners[0] + 1));
 
     for (const auto &[to, message] : node.Put("x", "a")) {
         OwnedMessage merged;
@@ -118,10 +118,11 @@ void ExpectNoHintAfterAllAcks(Trial &t)
             (void)node.Tell(to, merged);
     }
     (void)node.Wait(10 * setup.retry_ms);
-    t.Expect(HintsIn(node.Stored()) == 0,
+    t.Expect(CountHints(node.Stored()) == 0,
              "the coordinator keeps no hint for a put that all owners "
              "acknowledged promptly",
-             "hints in the store: " + std::to_string(HintsIn(node.Stored())));
+             "hints in the store: " +
+                 std::to_string(CountHints(node.Stored())));
     node.Close();
 }
 
@@ -142,7 +143,7 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
     for (const uint32_t node : ReplicasOf(full_list, "x"))
         list.push_back(node + 1);
     const node_id gone = list[1 + t.Choose(2)]; // never replies
-    LoneNode lone(t, NodeOf(setup, list[3]));   // the first fallback node
+    SingleNode lone(t, NodeOf(setup, list[3])); // the first fallback node
     std::set<node_id> acknowledged;
     bool answered = false;
     const auto deliver = [&](SentMessages sent) {

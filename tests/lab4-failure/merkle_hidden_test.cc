@@ -149,20 +149,20 @@ GRADED_TEST(
         const auto unchanged = [&] {
             twin.ExpectRoot("after a failed allocation");
         };
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "merkle_put with a new key",
             [&] { return twin.tree.Put("new", "v"); }, unchanged);
         twin.model.Put("new", "v");
         unchanged();
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "merkle_put with an existing key",
             [&] { return twin.tree.Put("new", "w"); }, unchanged);
         twin.model.Put("new", "w");
         unchanged();
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "merkle_hash", [&] { return twin.tree.Hash({}, &hash); },
             unchanged, [&] { return Show(hash); });
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "merkle_describe",
             [&] {
                 return (encoded =
@@ -170,19 +170,19 @@ GRADED_TEST(
                     .code;
             },
             unchanged, [&] { return ShowExactly(encoded.bytes); });
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "merkle_compare",
             [&] {
                 return twin.tree.Compare({}, other.model.Describe({}), &found);
             },
             unchanged, [&] { return Show(found); });
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "merkle_remove", [&] { return twin.tree.Remove("new"); },
             unchanged);
         twin.model.Remove("new");
         unchanged();
     }
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "merkle_open", [&] { return StudentMerkle::Open(t); }, [] {});
 }
 

@@ -256,7 +256,7 @@ GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
         sorted[Md5(ManyKey(i))] = ManyKey(i);
     for (const auto &[position, key] : sorted)
         many += BigEndian(key.size(), 2) + key + std::string(16, 'h');
-    std::vector<Damage> bad = {
+    std::vector<CorruptEncoding> bad = {
         {"that has an unknown tag", "M" + good.substr(1)},
         {"that lists 17 keys", many},
         {"that contains an empty key",

@@ -1,6 +1,6 @@
 // sloppy_public_test.cc: public graded tests for sloppy quorums.
 #include "harness/api/contract_checks.h"
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/sloppy_model.h"
 #include "lab4-failure/store_model.h"
 
@@ -112,7 +112,7 @@ GRADED_WORLD(StandIn, CountsItself, 1, 0,
     const Setup setup = HintlessStoreOf(5, 3, 1, 1);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
-    LoneNode node(t, NodeOf(setup, others[0] + 1));
+    SingleNode node(t, NodeOf(setup, others[0] + 1));
     std::optional<int> code;
     OwnedMessage stand_in;
 
@@ -147,7 +147,7 @@ GRADED_WORLD(
         list.push_back(node + 1);
     const node_id gone = list[t.Choose(3)], stand_in = list[3];
     const std::string set = SetOf({{list[4], 1, "a"}});
-    LoneNode lone(t, NodeOf(setup, list[5]));
+    SingleNode lone(t, NodeOf(setup, list[5]));
     // Simulates the replies of the other nodes. `gone` never replies, the
     // fallback node has no versions, and every other node has the set. The
     // coordinator need not contact all of them at once.
@@ -236,8 +236,8 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
     const int put = world.Invoke(others[t.Choose(3)], true, "x", "c");
     const int get = world.Invoke(others[t.Choose(3)], false, "x", "");
     world.Quiet(setup.give_up_ms + 20);
-    ExpectAnswer(&world, put, DYN_EUNAVAILABLE, rule);
-    ExpectAnswer(&world, get, DYN_EUNAVAILABLE, rule);
+    ExpectReplyCode(&world, put, DYN_EUNAVAILABLE, rule);
+    ExpectReplyCode(&world, get, DYN_EUNAVAILABLE, rule);
     world.Close();
 }
 
@@ -294,7 +294,7 @@ GRADED_WORLD(StrictStore, LosesNothingWhateverFails, 6, 200,
 
     setup.sloppy = 0;
     setup.faults = DrawFaults(t, Everything());
-    ExpectShoppersLoseNothing(t, setup, {3, 4, 2, 60, false});
+    ExpectWorkloadLosesNothing(t, setup, {3, 4, 2, 60, false});
 }
 
 } // namespace

@@ -1,4 +1,4 @@
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 #include "lab4-failure/gossip_model.h"
 
 #include "harness/base/bytes.h"
@@ -26,7 +26,7 @@ ValuesHeld(const NodeSetup &node, const Entries &disk,
 {
     std::vector<std::vector<std::string>> values;
 
-    for (const std::string &set : HeldOf(node, disk, keys)) {
+    for (const std::string &set : StoredSetsOf(node, disk, keys)) {
         values.emplace_back();
         for (const DottedValue &version :
              ReadSet(set).value_or(std::vector<DottedValue>()))
@@ -117,7 +117,7 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
 
         reader.is_peer = node % 2 == 1;
         reader.disk = world.DiskOf(node);
-        held.push_back(HeldOf(reader, world.Stored(node), keys));
+        held.push_back(StoredSetsOf(reader, world.Stored(node), keys));
     }
     for (size_t i = 0; i < keys.size(); i++) {
         const std::vector<uint32_t> owners =
@@ -184,7 +184,7 @@ std::string FirstHint(const Entries &stored)
 Finding NoHintsRemain(const World &world)
 {
     for (uint32_t node = 0; node < world.Nodes().size(); node++)
-        if (const size_t kept = HintsIn(world.Stored(node)); kept > 0)
+        if (const size_t kept = CountHints(world.Stored(node)); kept > 0)
             return Broken(
                 "once all nodes are up and the network has healed, every hint "
                 "is delivered to its owner and then deleted",
@@ -304,7 +304,7 @@ uint64_t ReadAll(World *world, const Setup &setup)
             const int get = world->Invoke(node, false, key, "");
 
             Await(world, get, FailoverMs(setup, setup.nodes));
-            ExpectAnswer(world, get, DYN_OK, kHealedRule);
+            ExpectReplyCode(world, get, DYN_OK, kHealedRule);
             began = std::min(began, OperationOf(*world, get).invoked);
         }
     return began;
@@ -313,7 +313,7 @@ uint64_t ReadAll(World *world, const Setup &setup)
 } // namespace
 
 void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
-                                 const Shoppers &shoppers,
+                                 const ReadModifyWriteLoad &shoppers,
                                  const std::vector<AdminCommand> &commands)
 {
     constexpr uint64_t kHandoffTimeoutMs = 60 * 1000;
@@ -323,14 +323,14 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
 
     setup.read_at_the_end = false;
     World world(t, setup);
-    AddShoppers(t, &world, setup, shoppers);
+    AddReadModifyWriteClients(t, &world, setup, shoppers);
     world.Administrator(commands);
     world.Run();
     // A node that was partitioned for a long time still suspects other nodes,
     // and would read from their fallback nodes.
     world.Quiet(kSetBackMs + RecoveryDetectionMs(setup));
-    PutValue(&world, 0, kAfterwards, "new", -1, FailoverMs(setup, setup.nodes),
-             kHealedRule);
+    PutValue(&world, 0, kFinalWriteKey, "new", -1,
+             FailoverMs(setup, setup.nodes), kHealedRule);
     if (setup.gossip_ms > 0) {
         ExpectSettled(&world, setup, KeysPut(world));
     } else {

@@ -4,7 +4,7 @@
 
 #include "harness/api/stored_hints.h"
 #include "harness/world/owned_message.h"
-#include "harness/world/shoppers.h"
+#include "harness/world/sibling_workloads.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
@@ -93,7 +93,7 @@ std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set);
 // repair. With gossip (gossip_ms > 0), an administrator issues `commands`
 // during the run, and all keys must end up on their owners.
 void ExpectNothingIsLostInTheEnd(
-    Trial &t, Setup setup, const Shoppers &shoppers,
+    Trial &t, Setup setup, const ReadModifyWriteLoad &shoppers,
     const std::vector<AdminCommand> &commands = {});
 
 } // namespace judge

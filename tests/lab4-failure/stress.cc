@@ -41,7 +41,7 @@ void RunStrict(Trial &t)
     // R + W > N guarantees fresh reads only if no disk is lost. Otherwise the
     // store is only eventually consistent.
     if (setup.faults.wipes == 0)
-        ExpectShoppersLoseNothing(t, setup, {kClients, 12, 3, 60, false});
+        ExpectWorkloadLosesNothing(t, setup, {kClients, 12, 3, 60, false});
     else
         ExpectNothingIsLostInTheEnd(t, setup, {kClients, 12, 3, 60, false});
 }

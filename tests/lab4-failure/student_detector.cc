@@ -35,7 +35,7 @@ int StudentDetector::Open(const detector_config &config)
 }
 
 StudentDetector::StudentDetector(Trial &t, const detector_config &config)
-    : StudentThing(t, "detector", "detector")
+    : StudentObject(t, "detector", "detector")
 {
     t.ExpectCode(DYN_OK, Open(config), "detector_open");
 }

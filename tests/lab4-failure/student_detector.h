@@ -19,7 +19,7 @@ namespace judge
 // Formats a list of nodes, such as "1, 4" or "no nodes".
 std::string ShowNodes(const std::vector<node_id> &nodes);
 
-class StudentDetector : public StudentThing
+class StudentDetector : public StudentObject
 {
   public:
     // Calls detector_open and fails the test unless it succeeds.
@@ -40,7 +40,7 @@ class StudentDetector : public StudentThing
     struct Unopened {
     };
     StudentDetector(Trial &t, Unopened)
-        : StudentThing(t, "detector", "detector")
+        : StudentObject(t, "detector", "detector")
     {
     }
     int Open(const detector_config &config);

@@ -105,10 +105,10 @@ std::string ShowDescription(const std::string &bytes)
                               : ShowBytes(bytes);
 }
 
-StudentMerkle::StudentMerkle(Trial &t) : StudentThing(t, "tree", "merkle")
+StudentMerkle::StudentMerkle(Trial &t) : StudentObject(t, "tree", "merkle")
 {
-    MustMake("merkle_open(" + Name() + ")", "merkle_open",
-             json::array({handle_}));
+    CreateOrFail("merkle_open(" + Name() + ")", "merkle_open",
+                 json::array({handle_}));
 }
 
 int StudentMerkle::Open(Trial &t)

@@ -40,7 +40,7 @@ std::string Show(const Digest &digest);   // "00ff...", or "16 zero bytes"
 std::string Show(const MerkleNode &node); // "the whole tree", "subtree 3f0"
 std::string Show(const MerkleDifference &difference);
 
-class StudentMerkle : public StudentThing
+class StudentMerkle : public StudentObject
 {
   public:
     // Calls merkle_open and fails the test unless it succeeds.
@@ -66,7 +66,7 @@ class StudentMerkle : public StudentThing
   private:
     struct Unopened {
     };
-    StudentMerkle(Trial &t, Unopened) : StudentThing(t, "tree", "merkle")
+    StudentMerkle(Trial &t, Unopened) : StudentObject(t, "tree", "merkle")
     {
     }
 };

@@ -108,7 +108,8 @@ std::string Show(const Changes &changes)
 
 StudentView::StudentView(Trial &t) : StudentView(t, Unopened{})
 {
-    MustMake("view_open(" + Name() + ")", "view_open", json::array({handle_}));
+    CreateOrFail("view_open(" + Name() + ")", "view_open",
+                 json::array({handle_}));
 }
 
 int StudentView::Open(Trial &t)

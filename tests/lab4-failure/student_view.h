@@ -53,7 +53,7 @@ struct SeenRing {
     std::string encoding; // only for strategy 3
 };
 
-class StudentView : public StudentThing
+class StudentView : public StudentObject
 {
   public:
     // Calls view_open and fails the test unless it succeeds.
@@ -87,7 +87,7 @@ class StudentView : public StudentThing
   private:
     struct Unopened {
     };
-    StudentView(Trial &t, Unopened) : StudentThing(t, "view", "view")
+    StudentView(Trial &t, Unopened) : StudentObject(t, "view", "view")
     {
     }
 };

@@ -52,7 +52,7 @@ GRADED_PROPERTY(
         if (node % 2 == 1)
             (void)model.Leave(2, node);
     }
-    const std::string bytes = Altered(t, model.Bytes(), 4, 21);
+    const std::string bytes = MutateEncoding(t, model.Bytes(), 4, 21);
     const std::optional<ViewModel> right = ViewModel::Read(bytes);
     t.ExpectCode(right ? DYN_OK : DYN_ECORRUPT,
                  StudentView::Decode(t, bytes, &view), "view_decode");
@@ -113,35 +113,35 @@ GRADED_TEST(
         const auto unchanged = [&] {
             view.ExpectChanges("after a failed allocation");
         };
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "view_join", [&] { return view.view.Join(1, 77, 1); },
             unchanged);
         (void)view.model.Join(1, 77, 1);
         unchanged();
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "view_leave", [&] { return view.view.Leave(1, 77); }, unchanged);
         (void)view.model.Leave(1, 77);
         unchanged();
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "view_merge", [&] { return view.view.Merge(other.view); },
             unchanged);
         view.model.Merge(other.model);
         unchanged();
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "view_encode",
             [&] { return (encoded = view.view.Encode(4096)).code; }, unchanged,
             [&] { return ShowExactly(encoded.bytes); });
-        FailEachOfQuestion(
+        ExpectQueryHandlesAllocationFailures(
             t, "view_hash", [&] { return view.view.Hash(&hash); }, unchanged,
             [&] { return ShowExactly(hash); });
         const std::string bytes = view.model.Bytes();
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "view_decode",
             [&] { return StudentView::Decode(t, bytes, &decoded); }, unchanged);
         ExpectBytes(t, decoded->Bytes(), bytes,
                     "view_encode reproduces the decoded input");
     }
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "view_open", [&] { return StudentView::Open(t); }, [] {});
 }
 
@@ -160,7 +160,7 @@ GRADED_TEST(
     for (const ring_strategy strategy : {RING_PARTITIONS, RING_TOKENS}) {
         const ring_config config = {strategy, 1, 8, 1};
 
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "view_ring", [&] { return view.view.Ring(config, &seen); },
             [&] { view.ExpectChanges("after a failed allocation"); });
         t.Expect(seen.members == std::vector<node_id>{1, 3},

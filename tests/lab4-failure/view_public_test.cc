@@ -395,7 +395,7 @@ GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
 
     t.ExpectCode(DYN_OK, DecodeView(t, good),
                  "view_decode with a valid encoding");
-    ExpectDamageRefused(
+    ExpectCorruptionRejected(
         t, good,
         {{"with a count of 1 but 2 changes", counting(1)},
          {"with a count of 3 but 2 changes", counting(3)},
@@ -419,7 +419,7 @@ GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
          {"with a leave before a join that has the same stamp, `by` and node",
           ViewBytesOf({{6, 2, 7, VIEW_LEAVE, 0}, {6, 2, 7, VIEW_JOIN, 3}})}},
         DecodeView);
-    ExpectDamageRefused(t, ViewBytesOf({}), {}, DecodeView);
+    ExpectCorruptionRejected(t, ViewBytesOf({}), {}, DecodeView);
 }
 
 GRADED_TEST(ViewBytes, NeedTheirRoom,
@@ -431,7 +431,7 @@ GRADED_TEST(ViewBytes, NeedTheirRoom,
     for (node_id node = 5; node < 8; node++) {
         const std::string right = view.model.Bytes();
 
-        ExpectNeedsRoom(
+        ExpectCapacityChecked(
             t, "view_encode", right.size(),
             [&](uint64_t capacity) { return view.view.Encode(capacity); },
             right);

@@ -66,7 +66,7 @@ GRADED_TEST(AdmissionMemory, ChangesNothingWhereThereIsNone,
     std::optional<StudentAdmission> opened;
     uint32_t slices = 0;
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "admission_open",
         [&] {
             return StudentAdmission::Open(t, {0, 100, 3, 500000, 50, 8, 2},
@@ -76,11 +76,11 @@ GRADED_TEST(AdmissionMemory, ChangesNothingWhereThereIsNone,
     for (uint64_t i = 0; i < 6; i++) {
         const uint64_t now = 100 * i + 10, us = i % 3 == 2 ? 400 : 20 + i;
 
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "admission_note", [&] { return admission.seen.Note(now, us); },
             [] {});
         admission.model.Note(now, us);
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "admission_slices",
             [&] { return admission.seen.Slices(now + 100, &slices); }, [] {});
         t.Expect(slices == admission.model.Slices(now + 100),

@@ -74,7 +74,7 @@ GRADED_TEST(
 {
     std::optional<StudentBuffer> opened;
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "buffer_open", [&] { return StudentBuffer::Open(t, 3, &opened); },
         [] {});
     BufferTwin buffer(t, 3);
@@ -83,7 +83,7 @@ GRADED_TEST(
         const Stored object = {key, std::to_string(right)};
 
         for (const bool durable : {false, true}) {
-            FailEach(
+            ExpectHandlesAllocationFailures(
                 t, "buffer_put",
                 [&] { return buffer.seen.Put(object, durable, &put); },
                 [&] {

@@ -98,7 +98,7 @@ GRADED_TEST(
     std::optional<StudentClient> opened;
     StartedGet begun = {}, right = {};
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "client_open",
         [&] { return StudentClient::Open(t, config, &opened); }, [] {});
     ClientTwin client(t, config);
@@ -106,14 +106,14 @@ GRADED_TEST(
     for (uint64_t stamp = 1; stamp < 3; stamp++) {
         const StoreView view = RoundRobinView(stamp, {1, 2, 3, 4}, 4, 3);
 
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "client_learn", [&] { return client.seen.Learn(view); },
             [&] {
                 client.Next();
                 client.Coordinator(2);
             });
         client.model.Learn(view);
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "client_get", [&] { return client.seen.Get(1, &begun); },
             [&] { client.Coordinator(1); });
         t.ExpectCode(DYN_OK, client.model.Get(1, &right), "client_get");

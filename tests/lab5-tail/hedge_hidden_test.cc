@@ -113,7 +113,7 @@ GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
     HedgeTwin hedge(t, {950000, 50, 1000});
     std::optional<StudentHedge> opened;
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "hedge_open",
         [&] {
             return StudentHedge::Open(t, {950000, 50, 1000}, &opened);
@@ -122,7 +122,7 @@ GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
     for (uint64_t i = 0; i < 6; i++) {
         uint64_t read = 0;
 
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "hedge_begin",
             [&] {
                 return hedge.seen.Begin(100 * i, {1, 2}, &read);
@@ -131,12 +131,12 @@ GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
         t.Expect(read == hedge.model.Begin(100 * i, {1, 2}, 50),
                  "read " + std::to_string(i), "read " + std::to_string(read));
         hedge.AskAll(100 * i + 60);
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "hedge_answered",
             [&] { return hedge.seen.Answered(i, 2, 100 * i + 70 + i); },
             [&] { hedge.ExpectLatency(); });
         hedge.model.Answered(i, 2, 100 * i + 70 + i);
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "hedge_give_up",
             [&] { return hedge.seen.GiveUp(i, 100 * i + 90); },
             [&] { hedge.ExpectFirst(); });
@@ -149,7 +149,7 @@ GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
     // this read twice would add enough credit for a hedged request.
     HedgeTwin low_budget(t, {950000, 50, 600});
     uint64_t first = 0;
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "hedge_begin",
         [&] {
             return low_budget.seen.Begin(0, {1, 2}, &first);

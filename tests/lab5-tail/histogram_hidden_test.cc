@@ -109,7 +109,7 @@ GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
     for (uint64_t left = t.Choose(4); left > 0; left--)
         model.Record(t.Choose(uint64_t{1} << (1 + t.Choose(40))),
                      t.Between(1, 300));
-    const std::string bytes = Altered(t, model.Bytes(), 20, 10);
+    const std::string bytes = MutateEncoding(t, model.Bytes(), 20, 10);
     const bool right = HistogramModel::IsValidEncoding(bytes);
     t.ExpectCode(right ? DYN_OK : DYN_ECORRUPT,
                  StudentHistogram::Decode(t, bytes, &histogram),
@@ -129,26 +129,26 @@ GRADED_TEST(
         twin.ExpectMatchesModel("after a failed allocation");
     };
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "histogram_open", [&] { return StudentHistogram::Open(t); },
         unchanged);
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "histogram_record", [&] { return twin.seen.Record(5, 7); },
         unchanged);
     twin.model.Record(5, 7);
     other.Record(1000000, 2);
     other.Record(3, 2);
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "histogram_merge", [&] { return twin.seen.Merge(other.seen); },
         unchanged);
     twin.model.Merge(other.model);
     unchanged();
     Encoded encoded;
-    FailEachOfQuestion(
+    ExpectQueryHandlesAllocationFailures(
         t, "histogram_encode",
         [&] { return (encoded = twin.seen.Encode(4096)).code; }, unchanged,
         [&] { return ShowExactly(encoded.bytes); });
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "histogram_decode",
         [&] {
             return StudentHistogram::Decode(t, twin.model.Bytes(), &decoded);

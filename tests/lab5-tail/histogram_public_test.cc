@@ -303,7 +303,7 @@ GRADED_TEST(HistogramBytes, AreRefusedWhereTheyAreDamaged,
     t.ExpectCode(
         DYN_OK, DecodeHistogram(t, BytesOf(0, UINT64_MAX, {{0, 1}, {last, 1}})),
         "histogram_decode with a valid encoding");
-    ExpectDamageRefused(
+    ExpectCorruptionRejected(
         t, good,
         {{"with buckets that are out of order",
           BytesOf(50, 129, {{60, 9}, {50, 2}, {128, 1}})},
@@ -328,7 +328,7 @@ GRADED_TEST(HistogramBytes, AreRefusedWhereTheyAreDamaged,
          {"with one request but a different minimum and maximum",
           BytesOf(128, 129, {{128, 1}})}},
         DecodeHistogram);
-    ExpectDamageRefused(
+    ExpectCorruptionRejected(
         t, BytesOf(0, 0, {}),
         {{"with no requests but a non-zero maximum", BytesOf(0, 1, {})},
          {"with no requests but a non-zero minimum", BytesOf(1, 1, {})}},
@@ -344,7 +344,7 @@ GRADED_TEST(HistogramBytes, NeedTheirRoom,
     for (uint64_t us = 5; us < 300; us += 140) {
         const std::string right = twin.model.Bytes();
 
-        ExpectNeedsRoom(
+        ExpectCapacityChecked(
             t, "histogram_encode", right.size(),
             [&](uint64_t capacity) { return twin.seen.Encode(capacity); },
             right);

@@ -58,7 +58,7 @@ GRADED_TEST(LoadMemory, ChangesNothingWhereThereIsNone,
     LoadTwin load(t, {0, 100, 10, 2});
     std::optional<StudentLoad> opened;
 
-    FailEach(
+    ExpectHandlesAllocationFailures(
         t, "load_open",
         [&] {
             return StudentLoad::Open(t, {0, 100, 10, 20}, &opened);
@@ -76,7 +76,7 @@ GRADED_TEST(LoadMemory, ChangesNothingWhereThereIsNone,
         const uint64_t sent = 100 * i + 30, now = sent + 2 * i;
 
         load.Due(sent);
-        FailEach(
+        ExpectHandlesAllocationFailures(
             t, "load_answered", [&] { return load.seen.Answered(0, now); },
             [&] {
                 load.ExpectLatency();

@@ -58,7 +58,7 @@ class Nodes
             }
             const auto answer = connections_.at(request.node).Wait();
 
-            if (!answer || answer->kind == RespAnswer::Kind::Error)
+            if (!answer || answer->kind == RespReply::Kind::Error)
                 throw InfraError("the built-in program on node " +
                                  std::to_string(request.node) +
                                  " failed to serve a request");

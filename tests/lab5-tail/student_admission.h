@@ -14,7 +14,7 @@ extern "C" {
 namespace judge
 {
 
-class StudentAdmission : public StudentThing
+class StudentAdmission : public StudentObject
 {
   public:
     // Calls admission_open and fails the test unless it succeeds.
@@ -31,7 +31,7 @@ class StudentAdmission : public StudentThing
     struct Unopened {
     };
     StudentAdmission(Trial &t, Unopened)
-        : StudentThing(t, "admission", "admission")
+        : StudentObject(t, "admission", "admission")
     {
     }
     int OpenWith(const admission_config &config);

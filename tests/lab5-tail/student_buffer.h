@@ -19,7 +19,7 @@ struct Stored {
     std::string key, value;
 };
 
-class StudentBuffer : public StudentThing
+class StudentBuffer : public StudentObject
 {
   public:
     // Calls buffer_open and fails the test unless it succeeds.
@@ -42,7 +42,7 @@ class StudentBuffer : public StudentThing
   private:
     struct Unopened {
     };
-    StudentBuffer(Trial &t, Unopened) : StudentThing(t, "buffer", "buffer")
+    StudentBuffer(Trial &t, Unopened) : StudentObject(t, "buffer", "buffer")
     {
     }
     int OpenWith(uint32_t capacity);

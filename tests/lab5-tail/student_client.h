@@ -39,7 +39,7 @@ struct StartedGet {
 // summarised.
 std::string ShowNodes(const std::vector<uint32_t> &nodes);
 
-class StudentClient : public StudentThing
+class StudentClient : public StudentObject
 {
   public:
     // Calls client_open and fails the test unless it succeeds.
@@ -61,7 +61,7 @@ class StudentClient : public StudentThing
   private:
     struct Unopened {
     };
-    StudentClient(Trial &t, Unopened) : StudentThing(t, "client", "client")
+    StudentClient(Trial &t, Unopened) : StudentObject(t, "client", "client")
     {
     }
     int OpenWith(const ClientConfig &config);

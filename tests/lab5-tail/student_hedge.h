@@ -20,7 +20,7 @@ struct HedgedRequest {
     uint32_t replica;
 };
 
-class StudentHedge : public StudentThing
+class StudentHedge : public StudentObject
 {
   public:
     // Calls hedge_open and fails the test unless it succeeds.
@@ -47,7 +47,7 @@ class StudentHedge : public StudentThing
   private:
     struct Unopened {
     };
-    StudentHedge(Trial &t, Unopened) : StudentThing(t, "hedge", "hedge")
+    StudentHedge(Trial &t, Unopened) : StudentObject(t, "hedge", "hedge")
     {
     }
     int OpenWith(const hedge_config &config);

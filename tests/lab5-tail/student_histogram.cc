@@ -55,8 +55,8 @@ std::string ShowTimes(const std::vector<Recorded> &times)
 
 StudentHistogram::StudentHistogram(Trial &t) : StudentHistogram(t, Unopened{})
 {
-    MustMake("histogram_open(" + Name() + ")", "histogram_open",
-             json::array({handle_}));
+    CreateOrFail("histogram_open(" + Name() + ")", "histogram_open",
+                 json::array({handle_}));
 }
 
 int StudentHistogram::Open(Trial &t)

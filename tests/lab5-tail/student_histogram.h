@@ -27,7 +27,7 @@ std::string ShowReal(double number, int digits = 17);
 // Formats a list of samples, such as "[20 us, 3 x 40 us]".
 std::string ShowTimes(const std::vector<Recorded> &times);
 
-class StudentHistogram : public StudentThing
+class StudentHistogram : public StudentObject
 {
   public:
     // Calls histogram_open and fails the test unless it succeeds.
@@ -69,7 +69,7 @@ class StudentHistogram : public StudentThing
     struct Unopened {
     };
     StudentHistogram(Trial &t, Unopened)
-        : StudentThing(t, "histogram", "histogram")
+        : StudentObject(t, "histogram", "histogram")
     {
     }
     // Makes a call whose reply has the form [code, us, untouched].

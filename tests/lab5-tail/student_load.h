@@ -20,7 +20,7 @@ struct Departure {
     uint32_t connection;
 };
 
-class StudentLoad : public StudentThing
+class StudentLoad : public StudentObject
 {
   public:
     // Calls load_open and fails the test unless it succeeds.
@@ -41,7 +41,7 @@ class StudentLoad : public StudentThing
   private:
     struct Unopened {
     };
-    StudentLoad(Trial &t, Unopened) : StudentThing(t, "load", "load")
+    StudentLoad(Trial &t, Unopened) : StudentObject(t, "load", "load")
     {
     }
     int OpenWith(const load_config &config);

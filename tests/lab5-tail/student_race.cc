@@ -33,10 +33,11 @@ std::string ShowRequests(const StudentRace::Requests &requests)
 } // namespace
 
 StudentRace::StudentRace(Trial &t, uint32_t nodes)
-    : StudentThing(t, "race", "race")
+    : StudentObject(t, "race", "race")
 {
-    MustMake("race_open(" + Name() + ", " + std::to_string(nodes) + " nodes)",
-             "race_open", json::array({handle_, nodes}));
+    CreateOrFail("race_open(" + Name() + ", " + std::to_string(nodes) +
+                     " nodes)",
+                 "race_open", json::array({handle_, nodes}));
 }
 
 StudentRace::Requests StudentRace::Report(const std::string &text, int event,

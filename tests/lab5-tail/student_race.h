@@ -16,7 +16,7 @@ extern "C" {
 namespace judge
 {
 
-class StudentRace : public StudentThing
+class StudentRace : public StudentObject
 {
   public:
     // The requests that the client sends after an event, and the client's next

@@ -114,7 +114,7 @@ int main(int argc, char **argv)
     uint64_t seed = 1, total = 0;
 
     judge::ParseOptions(&argc, argv);
-    judge::StayOnOneCore();
+    judge::PinToOneCore();
     std::printf("%s: %s\n", NodeKind(), Mix(seed).c_str());
     const double cpu = CpuSeconds();
     for (int measure = 0; measure < kMeasurements; measure++) {
@@ -130,7 +130,7 @@ int main(int argc, char **argv)
         rates.push_back(double(events) / seconds);
         total += events;
     }
-    judge::EndHosts();
+    judge::StopIdleHosts();
     std::sort(rates.begin(), rates.end());
     std::printf("%s: %.0f events/s (median of %d runs of %.0f s, range %.0f to "
                 "%.0f), %.1f us of CPU time per event\n",

@@ -41,8 +41,9 @@ void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
                                    : ", but an output argument was not set"));
 }
 
-int OneThing(Trial &t, const nlohmann::json &reply, const std::string &function,
-             const std::string &result, bool *only_results)
+int ParseCreateReply(Trial &t, const nlohmann::json &reply,
+                     const std::string &function, const std::string &result,
+                     bool *only_results)
 {
     const int code = AnswerCode(reply, 0);
     const bool created = AnswerBool(reply, 1);
@@ -98,11 +99,11 @@ void ExpectBytes(Trial &t, const std::string &seen, const std::string &expected,
                  ShowBytes(seen.substr(same, 8)));
 }
 
-void ExpectDamageRefused(Trial &t, const std::string &bytes,
-                         const std::vector<Damage> &damaged,
-                         int (*decode)(Trial &t, const std::string &bytes))
+void ExpectCorruptionRejected(Trial &t, const std::string &bytes,
+                              const std::vector<CorruptEncoding> &damaged,
+                              int (*decode)(Trial &t, const std::string &bytes))
 {
-    std::vector<Damage> cases = damaged;
+    std::vector<CorruptEncoding> cases = damaged;
 
     for (size_t size = 0; size < bytes.size(); size++)
         cases.push_back({"truncated to " + std::to_string(size) + " of " +
@@ -115,7 +116,8 @@ void ExpectDamageRefused(Trial &t, const std::string &bytes,
         t.ExpectCode(DYN_ECORRUPT, decode(t, bad), "decoding input " + what);
 }
 
-std::string Altered(Trial &t, std::string bytes, size_t head, size_t each)
+std::string MutateEncoding(Trial &t, std::string bytes, size_t head,
+                           size_t each)
 {
     for (uint64_t changes = t.Choose(4); changes > 0 && !bytes.empty();
          changes--) {
@@ -149,9 +151,9 @@ std::string Overwritten(Trial &t, std::string bytes)
     return bytes;
 }
 
-void FailEach(Trial &t, const std::string &what,
-              const std::function<int()> &call,
-              const std::function<void()> &unchanged)
+void ExpectHandlesAllocationFailures(Trial &t, const std::string &what,
+                                     const std::function<int()> &call,
+                                     const std::function<void()> &unchanged)
 {
     constexpr uint64_t kMaxAllocations = 5000;
 
@@ -174,12 +176,12 @@ void FailEach(Trial &t, const std::string &what,
                " allocations");
 }
 
-void FailEachOfQuestion(Trial &t, const std::string &what,
-                        const std::function<int()> &call,
-                        const std::function<void()> &unchanged,
-                        const std::function<std::string()> &result)
+void ExpectQueryHandlesAllocationFailures(
+    Trial &t, const std::string &what, const std::function<int()> &call,
+    const std::function<void()> &unchanged,
+    const std::function<std::string()> &result)
 {
-    FailEach(t, what, call, unchanged);
+    ExpectHandlesAllocationFailures(t, what, call, unchanged);
     const std::string seen = result();
     t.ExpectCode(DYN_OK, call(), what);
     const std::string expected = result();

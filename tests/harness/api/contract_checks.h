@@ -29,8 +29,9 @@ void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
 // Parses the host's reply [code, created, only_results] for a function that
 // creates an object, and returns the code. `result` names the output argument,
 // such as "*ring".
-int OneThing(Trial &t, const nlohmann::json &reply, const std::string &function,
-             const std::string &result, bool *only_results);
+int ParseCreateReply(Trial &t, const nlohmann::json &reply,
+                     const std::string &function, const std::string &result,
+                     bool *only_results);
 
 // The text to print before and after a number, such as {"node ", ""}.
 struct Unit {
@@ -55,40 +56,42 @@ void ExpectBytes(Trial &t, const std::string &seen, const std::string &expected,
                  const std::string &what);
 
 // A corrupt encoding, with a description such as "with a count of 1".
-struct Damage {
+struct CorruptEncoding {
     std::string what, bytes;
 };
 
 // Checks that `decode` returns DYN_ECORRUPT for every entry of `damaged`, for
 // every proper prefix of the valid encoding `bytes`, and for `bytes` followed
 // by extra data.
-void ExpectDamageRefused(Trial &t, const std::string &bytes,
-                         const std::vector<Damage> &damaged,
-                         int (*decode)(Trial &t, const std::string &bytes));
+void ExpectCorruptionRejected(Trial &t, const std::string &bytes,
+                              const std::vector<CorruptEncoding> &damaged,
+                              int (*decode)(Trial &t,
+                                            const std::string &bytes));
 
 // Applies up to three random mutations to an encoding that consists of a
 // `head`-byte header and items of `each` bytes. A mutation flips a bit, deletes
 // or inserts bytes, or swaps the first two items.
-std::string Altered(Trial &t, std::string bytes, size_t head, size_t each);
+std::string MutateEncoding(Trial &t, std::string bytes, size_t head,
+                           size_t each);
 // Overwrites up to three bytes with random values.
 std::string Overwritten(Trial &t, std::string bytes);
 
 // Runs `call` repeatedly, making its first allocation fail, then its second,
 // and so on until the call succeeds. Each failed call must return DYN_ENOMEM.
 // `unchanged` is called after each failure to verify the state.
-void FailEach(Trial &t, const std::string &what,
-              const std::function<int()> &call,
-              const std::function<void()> &unchanged);
+void ExpectHandlesAllocationFailures(Trial &t, const std::string &what,
+                                     const std::function<int()> &call,
+                                     const std::function<void()> &unchanged);
 
-// Like FailEach, for a read-only call. `result` formats the result of the most
-// recent call.
+// Like ExpectHandlesAllocationFailures, for a read-only call. `result` formats
+// the result of the most recent call.
 //
 // The call may succeed despite a failed allocation. In that case, its result
 // must match what the same call returns with enough memory. No model is used
 // for the comparison, so that unrelated bugs do not cost points in this test.
-void FailEachOfQuestion(Trial &t, const std::string &what,
-                        const std::function<int()> &call,
-                        const std::function<void()> &unchanged,
-                        const std::function<std::string()> &result);
+void ExpectQueryHandlesAllocationFailures(
+    Trial &t, const std::string &what, const std::function<int()> &call,
+    const std::function<void()> &unchanged,
+    const std::function<std::string()> &result);
 
 } // namespace judge

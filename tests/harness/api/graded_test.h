@@ -203,11 +203,11 @@ class Trial
     }
     // Lets a run skip its final reads if earlier runs ended in the same state.
     // Used by explorers.
-    void SkipKnownEnds(KnownEnds *ends)
+    void SkipKnownEnds(SeenEndStates *ends)
     {
         ends_ = ends;
     }
-    KnownEnds *EndsToSkip() const // NULL if nothing may be skipped
+    SeenEndStates *EndsToSkip() const // NULL if nothing may be skipped
     {
         return ends_;
     }
@@ -246,7 +246,7 @@ class Trial
     std::optional<Unimplemented> unimplemented_;
     bool tracing_ = false, hit_ = false, drew_faults_ = false;
     std::string trace_head_, trace_, faults_, refusal_;
-    KnownEnds *ends_ = nullptr;
+    SeenEndStates *ends_ = nullptr;
     size_t drawn_ = 0;
     uint64_t events_ = 0, moment_ = 0, kept_moment_ = 0;
     std::vector<std::function<void()>> at_end_;

@@ -9,12 +9,12 @@ extern "C" {
 namespace judge
 {
 
-std::string HintPlace(node_id owner, const std::string &key)
+std::string HintStoreKey(node_id owner, const std::string &key)
 {
     return BigEndian(HINT_PREFIX, 1) + BigEndian(owner, 4) + key;
 }
 
-size_t HintsIn(const std::map<std::string, std::string, std::less<>> &stored)
+size_t CountHints(const std::map<std::string, std::string, std::less<>> &stored)
 {
     size_t count = 0;
 

@@ -12,9 +12,10 @@ namespace judge
 {
 
 // Returns the store key of the hint for `owner` and `key`.
-std::string HintPlace(node_id owner, const std::string &key);
+std::string HintStoreKey(node_id owner, const std::string &key);
 
 // Returns the number of hints in a store.
-size_t HintsIn(const std::map<std::string, std::string, std::less<>> &stored);
+size_t
+CountHints(const std::map<std::string, std::string, std::less<>> &stored);
 
 } // namespace judge

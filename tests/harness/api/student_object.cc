@@ -10,13 +10,13 @@ namespace judge
 
 using nlohmann::json;
 
-StudentThing::StudentThing(Trial &t, const char *noun, const char *prefix)
+StudentObject::StudentObject(Trial &t, const char *noun, const char *prefix)
     : t_(&t), noun_(noun), prefix_(prefix), handle_(t.NextHandle())
 {
 }
 
-int StudentThing::Make(const std::string &text, const std::string &function,
-                       const json &arguments)
+int StudentObject::Make(const std::string &text, const std::string &function,
+                        const json &arguments)
 {
     const json &reply = t_->Host().Call(text, function, arguments);
     const int code = AnswerCode(reply, 0);
@@ -35,13 +35,14 @@ int StudentThing::Make(const std::string &text, const std::string &function,
     return code;
 }
 
-void StudentThing::MustMake(const std::string &text,
-                            const std::string &function, const json &arguments)
+void StudentObject::CreateOrFail(const std::string &text,
+                                 const std::string &function,
+                                 const json &arguments)
 {
     t_->ExpectCode(DYN_OK, Make(text, function, arguments), function);
 }
 
-void StudentThing::Close()
+void StudentObject::Close()
 {
     if (!*open_)
         return;
@@ -51,8 +52,8 @@ void StudentThing::Close()
     t_->Host().Answered("done");
 }
 
-int StudentThing::Code(const std::string &text, const std::string &function,
-                       const json &arguments) const
+int StudentObject::Code(const std::string &text, const std::string &function,
+                        const json &arguments) const
 {
     const int code = AnswerCode(t_->Host().Call(text, function, arguments), 0);
 
@@ -60,9 +61,9 @@ int StudentThing::Code(const std::string &text, const std::string &function,
     return code;
 }
 
-uint64_t StudentThing::Number(const std::string &text,
-                              const std::string &function,
-                              const json &arguments) const
+uint64_t StudentObject::Number(const std::string &text,
+                               const std::string &function,
+                               const json &arguments) const
 {
     const uint64_t number =
         AnswerUint(t_->Host().Call(text, function, arguments), 0);
@@ -71,7 +72,7 @@ uint64_t StudentThing::Number(const std::string &text,
     return number;
 }
 
-Encoded StudentThing::EncodeInto(std::optional<uint64_t> capacity) const
+Encoded StudentObject::EncodeInto(std::optional<uint64_t> capacity) const
 {
     const std::string function = prefix_ + "_encode";
 
@@ -89,9 +90,9 @@ Encoded StudentThing::EncodeInto(std::optional<uint64_t> capacity) const
     return EncodeBy(function, Name(), json::array({handle_}), *capacity);
 }
 
-Encoded StudentThing::EncodeBy(const std::string &function,
-                               const std::string &text, json arguments,
-                               uint64_t capacity) const
+Encoded StudentObject::EncodeBy(const std::string &function,
+                                const std::string &text, json arguments,
+                                uint64_t capacity) const
 {
     arguments.push_back(capacity);
     arguments.push_back(0);
@@ -118,9 +119,10 @@ Encoded StudentThing::EncodeBy(const std::string &function,
     return encoded;
 }
 
-void ExpectNeedsRoom(Trial &t, const std::string &function, uint64_t length,
-                     const std::function<Encoded(uint64_t capacity)> &encode,
-                     const std::string &expected)
+void ExpectCapacityChecked(
+    Trial &t, const std::string &function, uint64_t length,
+    const std::function<Encoded(uint64_t capacity)> &encode,
+    const std::string &expected)
 {
     for (const uint64_t capacity :
          {uint64_t{0}, length - 1, length, length + 7}) {

@@ -24,7 +24,7 @@ struct Encoded {
 
 // A named object in the host. It is closed automatically at the end of the
 // trial.
-class StudentThing
+class StudentObject
 {
   public:
     std::string Name() const
@@ -40,15 +40,15 @@ class StudentThing
   protected:
     // `prefix` is the common prefix of the object's C functions, such as
     // "vclock".
-    StudentThing(Trial &t, const char *noun, const char *prefix);
+    StudentObject(Trial &t, const char *noun, const char *prefix);
 
     // Creates the object by calling `function`, whose reply is [code, created].
     // Returns the code. The object needs closing only if the code is DYN_OK.
     int Make(const std::string &text, const std::string &function,
              const nlohmann::json &arguments);
     // Like Make, but fails the test unless the call returns DYN_OK.
-    void MustMake(const std::string &text, const std::string &function,
-                  const nlohmann::json &arguments);
+    void CreateOrFail(const std::string &text, const std::string &function,
+                      const nlohmann::json &arguments);
     // Calls a function that returns an error code.
     int Code(const std::string &text, const std::string &function,
              const nlohmann::json &arguments) const;
@@ -71,8 +71,9 @@ class StudentThing
 // Calls `encode` with buffers that are too small, exactly large enough, and
 // larger. Checks the return code and the length, and also the bytes unless
 // `expected` is empty.
-void ExpectNeedsRoom(Trial &t, const std::string &function, uint64_t length,
-                     const std::function<Encoded(uint64_t capacity)> &encode,
-                     const std::string &expected = "");
+void ExpectCapacityChecked(
+    Trial &t, const std::string &function, uint64_t length,
+    const std::function<Encoded(uint64_t capacity)> &encode,
+    const std::string &expected = "");
 
 } // namespace judge

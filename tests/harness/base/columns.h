@@ -8,7 +8,7 @@ namespace judge
 {
 
 constexpr size_t kColumns = 100;
-constexpr size_t kWhoColumns = 10; // width of a timeline's actor column
+constexpr size_t kActorColumns = 10; // width of a timeline's actor column
 
 // Returns the display width of a UTF-8 string, counting one column per code
 // point.

@@ -38,7 +38,7 @@ class Cases
     }
 
     uint64_t seed_, first_, count_, runs_ = 0;
-    std::optional<Odometer> enumerator_;
+    std::optional<ScheduleEnumerator> enumerator_;
 };
 
 } // namespace judge

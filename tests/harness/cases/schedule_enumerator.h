@@ -37,34 +37,34 @@ struct DuplicateState {
 };
 
 // A single turn: the choice at index `at` has the value `to`.
-struct Turned {
+struct ScheduleTurn {
     size_t at = 0;
     uint64_t to = 0;
 };
 
 // Expands `turns` into a list of choices in which all other entries are 0.
-std::vector<uint64_t> ChoicesOf(const std::vector<Turned> &turns);
+std::vector<uint64_t> ChoicesOf(const std::vector<ScheduleTurn> &turns);
 
 // NumberOf packs a schedule's turns into a case number, and TurnsOf unpacks
 // them. The encoding limits the number of turns, and the index and value of
 // each turn. The enumerator skips turns that exceed these limits.
-constexpr size_t kTurnsMost = 3;
-constexpr size_t kTurnAtMost = 4095;
-constexpr uint64_t kTurnToMost = 255;
-uint64_t NumberOf(const std::vector<Turned> &turns);
-std::vector<Turned> TurnsOf(uint64_t number); // accepts any number
+constexpr size_t kMaxTurns = 3;
+constexpr size_t kMaxTurnIndex = 4095;
+constexpr uint64_t kMaxTurnValue = 255;
+uint64_t NumberOf(const std::vector<ScheduleTurn> &turns);
+std::vector<ScheduleTurn> TurnsOf(uint64_t number); // accepts any number
 
-class Odometer final : public TurnObserver
+class ScheduleEnumerator final : public TurnObserver
 {
   public:
     // Enumerates all schedules with at most `max_turns` turns. `max_turns` must
-    // not exceed kTurnsMost.
-    explicit Odometer(size_t max_turns);
+    // not exceed kMaxTurns.
+    explicit ScheduleEnumerator(size_t max_turns);
 
     // Advances to the next schedule, or returns false if there are no more.
     // Must also be called before the first schedule.
     bool Next();
-    const std::vector<Turned> &Turns() const;
+    const std::vector<ScheduleTurn> &Turns() const;
     // Returns the choices for one run of the current schedule. They must not
     // outlive the enumerator.
     Choices TheChoices();
@@ -80,8 +80,8 @@ class Odometer final : public TurnObserver
 
   private:
     const size_t max_turns_;
-    std::deque<std::vector<Turned>> queue_;
-    std::vector<Turned> turns_;
+    std::deque<std::vector<ScheduleTurn>> queue_;
+    std::vector<ScheduleTurn> turns_;
     std::unordered_set<uint64_t> states_; // all states visited so far
     uint64_t runs_ = 0, repeated_ = 0;
 };

@@ -8,7 +8,7 @@
 namespace judge
 {
 
-class KnownEnds
+class SeenEndStates
 {
   public:
     // Records that a run ended in `state`. Returns true if at least kMaxChecks

@@ -35,7 +35,7 @@ bool Administrator::Change(RealCluster &cluster, node_id contact, node_id node)
         return false;
     const std::string reply =
         cluster.Ask(contact, {command, std::to_string(node)})
-            .value_or(RespAnswer())
+            .value_or(RespReply())
             .Show();
 
     cluster.ExpectAlive();

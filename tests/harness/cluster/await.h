@@ -12,14 +12,14 @@ namespace judge
 {
 
 // The default timeout, which is far longer than even a slow machine needs.
-constexpr std::chrono::seconds kPatience{60};
+constexpr std::chrono::seconds kDefaultTimeout{60};
 
 // Polls until `condition` returns true. Throws an InfraError if that takes
 // longer than `limit`. In the error message, `what` completes the phrase "while
 // waiting until".
 inline void Await(const std::string &what,
                   const std::function<bool()> &condition,
-                  std::chrono::milliseconds limit = kPatience)
+                  std::chrono::milliseconds limit = kDefaultTimeout)
 {
     const auto deadline = std::chrono::steady_clock::now() + limit;
 

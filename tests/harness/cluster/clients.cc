@@ -11,9 +11,9 @@ namespace judge
 
 // Returns the program's result code in a reply, or nullopt if the reply is an
 // error that the program did not produce.
-static std::optional<int> ProgramCodeOf(const RespAnswer &reply)
+static std::optional<int> ProgramCodeOf(const RespReply &reply)
 {
-    if (reply.kind != RespAnswer::Kind::Error)
+    if (reply.kind != RespReply::Kind::Error)
         return DYN_OK;
     const std::string name =
         "DYN_E" + reply.text.substr(0, reply.text.find(' '));
@@ -25,7 +25,7 @@ static std::optional<int> ProgramCodeOf(const RespAnswer &reply)
     return std::nullopt;
 }
 
-int ErrorCodeOf(const RespAnswer &reply)
+int ErrorCodeOf(const RespReply &reply)
 {
     return ProgramCodeOf(reply).value_or(DYN_EINVAL);
 }
@@ -82,7 +82,7 @@ int RealClients::Invoke(Operation operation, const std::string &context)
     return op;
 }
 
-void RealClients::Return(int op, const RespAnswer &reply)
+void RealClients::Return(int op, const RespReply &reply)
 {
     Operation &operation = history_[static_cast<size_t>(op)];
     std::vector<std::string> shown;
@@ -94,7 +94,7 @@ void RealClients::Return(int op, const RespAnswer &reply)
     operation.returned_us = cluster_->NowUs();
     if (reply.elements.size() == 2) {
         contexts_[op] = reply.elements[0].text;
-        for (const RespAnswer &value : reply.elements[1].elements) {
+        for (const RespReply &value : reply.elements[1].elements) {
             operation.values.push_back(value.text);
             shown.push_back(TraceBytes(value.text));
         }

@@ -58,7 +58,7 @@ class RealClients
     };
 
     Connection TakeConnection(node_id node);
-    void Return(int op, const RespAnswer &reply);
+    void Return(int op, const RespReply &reply);
 
     RealCluster *cluster_;
     History history_;
@@ -73,6 +73,6 @@ class RealClients
 // Returns the error code in a node's reply, such as DYN_EUNAVAILABLE for
 // "UNAVAILABLE ...". Returns DYN_EINVAL if the client port rejected the
 // command.
-int ErrorCodeOf(const RespAnswer &reply);
+int ErrorCodeOf(const RespReply &reply);
 
 } // namespace judge

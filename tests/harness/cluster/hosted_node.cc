@@ -73,7 +73,7 @@ class HostedProgram
         // Give each node a different memory fill byte. Nodes whose state
         // depends on uninitialized memory will then disagree, as they would on
         // different machines.
-        FillHostsWith((FillOfHosts() + config.self) % 256);
+        SetNodeHostFill((NodeHostFill() + config.self) % 256);
         host_ = MakeNode();
         const int code =
             host_->Open(setup_, env_now_ms(env), env_random(env, UINT64_MAX),
@@ -128,7 +128,7 @@ class HostedProgram
   private:
     void Replay(const Effects &effects, env *env, node_id sender = 0)
     {
-        spent_bytes_ += WeightOf(effects);
+        spent_bytes_ += EffectsFootprint(effects);
         if (budget_bytes > 0 && spent_bytes_ > budget_bytes)
             throw Violation{
                 ViolationKind::Expectation,

@@ -207,10 +207,10 @@ void NodeProcess::AwaitPorts()
         if (Failure())
             failure_->Throw();
         if (client_port_ == 0 && Ended())
-            throw InfraError(log_.empty()
-                                 ? "the process " + DescribeExit(*status_) +
-                                       "; see the error message above"
-                                 : "a node did not start: " + Obituary());
+            throw InfraError(
+                log_.empty() ? "the process " + DescribeExit(*status_) +
+                                   "; see the error message above"
+                             : "a node did not start: " + DescribeExitAndLog());
         return client_port_ != 0;
     });
 }
@@ -309,7 +309,7 @@ std::optional<int> NodeProcess::Ended()
     return status_;
 }
 
-std::string NodeProcess::Obituary()
+std::string NodeProcess::DescribeExitAndLog()
 {
     std::ostringstream text;
     std::ifstream file(log_);

@@ -81,7 +81,7 @@ class NodeProcess
 
     // Returns the exit status, such as "signal 11" or "status 70", followed by
     // the tail of the log.
-    std::string Obituary();
+    std::string DescribeExitAndLog();
 
   private:
     void SendLine(const std::string &line);

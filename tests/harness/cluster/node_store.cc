@@ -69,7 +69,7 @@ Content ReadStore(const std::filesystem::path &folder)
     return content;
 }
 
-Content HeldIn(const Content &store)
+Content ReplicaEntriesIn(const Content &store)
 {
     Content replicas;
 

@@ -19,6 +19,6 @@ Content ReadStore(const std::filesystem::path &folder);
 // Returns the keys and encoded sibling sets that a lab 4 node stores as a
 // replica, excluding hints. The store layout is up to the implementation
 // (coordinator.h), so this function works only for the reference solution.
-Content HeldIn(const Content &store);
+Content ReplicaEntriesIn(const Content &store);
 
 } // namespace judge

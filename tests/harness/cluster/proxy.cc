@@ -124,7 +124,7 @@ uint16_t Proxy::Open(node_id to)
     return port;
 }
 
-void Proxy::Lead(node_id to, uint16_t port)
+void Proxy::SetTargetPort(node_id to, uint16_t port)
 {
     state_->RunInLoop([=] { state_->context.targets[to] = port; });
 }

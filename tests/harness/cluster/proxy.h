@@ -33,7 +33,7 @@ class Proxy
 
     // Sets the port that node `to` listens on. A port of 0 means that the node
     // is not listening.
-    void Lead(node_id to, uint16_t port);
+    void SetTargetPort(node_id to, uint16_t port);
 
     // Drops all messages in one direction of a link, including those in flight,
     // until Join is called. Connections stay open.

@@ -195,7 +195,7 @@ void RealCluster::State::Remove(node_id node)
     Member &member = At(node);
 
     if (proxy)
-        proxy->Lead(node, 0);
+        proxy->SetTargetPort(node, 0);
     Process(node).Kill();
     member.process.reset();
     member.client.reset();
@@ -218,7 +218,7 @@ uint16_t RealCluster::State::PortFor(node_id to)
 void RealCluster::State::ExchangeAddresses(node_id node)
 {
     if (proxy)
-        proxy->Lead(node, Process(node).PeerPort());
+        proxy->SetTargetPort(node, Process(node).PeerPort());
     for (auto &[other, member] : members) {
         if (other == node || !member.process)
             continue;
@@ -268,7 +268,7 @@ RealCluster::RealCluster(const RealSetup &setup)
         state.AwaitStarted(node);
     if (setup.proxied)
         for (const node_id node : state.nodes)
-            state.proxy->Lead(node, state.Process(node).PeerPort());
+            state.proxy->SetTargetPort(node, state.Process(node).PeerPort());
     for (const node_id node : state.nodes)
         for (const node_id other : state.nodes)
             if (node != other)
@@ -281,7 +281,7 @@ RealCluster::~RealCluster()
 {
     if (state_->proxy)
         for (const node_id node : state_->nodes)
-            state_->proxy->Lead(node, 0);
+            state_->proxy->SetTargetPort(node, 0);
 }
 
 const RealSetup &RealCluster::Setup() const
@@ -352,8 +352,9 @@ void RealCluster::Stop(node_id node)
         Resume(node);
     const int status = process.Stop();
     if (status != 0)
-        throw InfraError("node " + std::to_string(node) +
-                         " did not shut down cleanly: " + process.Obituary());
+        throw InfraError(
+            "node " + std::to_string(node) +
+            " did not shut down cleanly: " + process.DescribeExitAndLog());
     state_->Remove(node);
 }
 
@@ -412,9 +413,9 @@ std::optional<NodeFailure> RealCluster::Reap(node_id node)
         // exit is never the student's fault.
         failure = {{ViolationKind::Crash, "",
                     name + " " +
-                        (Setup().data.empty()
-                             ? "exited unexpectedly: " + process.Obituary()
-                             : DescribeExit(*status))},
+                        (Setup().data.empty() ? "exited unexpectedly: " +
+                                                    process.DescribeExitAndLog()
+                                              : DescribeExit(*status))},
                    Setup().node.empty() ? Fault::Kit : Fault::Student};
     }
     if (failure)
@@ -544,14 +545,14 @@ bool RealCluster::AwaitIdle(int rounds)
 
 // ---- Queries ----
 
-std::optional<RespAnswer>
-RealCluster::Ask(node_id node, const std::vector<std::string> &words)
+std::optional<RespReply> RealCluster::Ask(node_id node,
+                                          const std::vector<std::string> &words)
 {
     if (!state_->IsRunning(node))
         return std::nullopt;
     NodeProcess &process = state_->Process(node);
     std::unique_ptr<RespClient> &client = state_->At(node).client;
-    const auto deadline = std::chrono::steady_clock::now() + kPatience;
+    const auto deadline = std::chrono::steady_clock::now() + kDefaultTimeout;
 
     if (!client)
         client = std::make_unique<RespClient>(process.ClientPort());
@@ -577,7 +578,7 @@ RealCluster::Ask(node_id node, const std::vector<std::string> &words)
 
 std::map<std::string, std::string> RealCluster::Info(node_id node)
 {
-    std::istringstream lines(Ask(node, {"INFO"}).value_or(RespAnswer()).text);
+    std::istringstream lines(Ask(node, {"INFO"}).value_or(RespReply()).text);
     std::map<std::string, std::string> info;
 
     for (std::string line; std::getline(lines, line);) {

@@ -144,8 +144,8 @@ class RealCluster
 
     // Sends a command and waits for the reply. Returns nullopt if the node is
     // down or paused, or fails before it replies.
-    std::optional<RespAnswer> Ask(node_id node,
-                                  const std::vector<std::string> &words);
+    std::optional<RespReply> Ask(node_id node,
+                                 const std::vector<std::string> &words);
     // Returns the fields of the node's INFO reply, or an empty map if there is
     // no reply.
     std::map<std::string, std::string> Info(node_id node);

@@ -16,26 +16,26 @@ namespace judge
 namespace
 {
 
-RespAnswer ConvertReply(const redisReply &reply)
+RespReply ConvertReply(const redisReply &reply)
 {
-    RespAnswer answer;
+    RespReply answer;
 
     switch (reply.type) {
     case REDIS_REPLY_STATUS:
-        answer.kind = RespAnswer::Kind::Status;
+        answer.kind = RespReply::Kind::Status;
         break;
     case REDIS_REPLY_ERROR:
-        answer.kind = RespAnswer::Kind::Error;
+        answer.kind = RespReply::Kind::Error;
         break;
     case REDIS_REPLY_STRING:
-        answer.kind = RespAnswer::Kind::Bulk;
+        answer.kind = RespReply::Kind::Bulk;
         break;
     case REDIS_REPLY_INTEGER:
-        answer.kind = RespAnswer::Kind::Number;
+        answer.kind = RespReply::Kind::Number;
         answer.number = reply.integer;
         return answer;
     case REDIS_REPLY_ARRAY:
-        answer.kind = RespAnswer::Kind::Array;
+        answer.kind = RespReply::Kind::Array;
         for (size_t i = 0; i < reply.elements; i++)
             answer.elements.push_back(ConvertReply(*reply.element[i]));
         return answer;
@@ -48,13 +48,13 @@ RespAnswer ConvertReply(const redisReply &reply)
 
 } // namespace
 
-bool RespAnswer::operator==(const RespAnswer &other) const
+bool RespReply::operator==(const RespReply &other) const
 {
     return kind == other.kind && text == other.text && number == other.number &&
            elements == other.elements;
 }
 
-std::string RespAnswer::Show() const
+std::string RespReply::Show() const
 {
     std::string all;
 
@@ -70,7 +70,7 @@ std::string RespAnswer::Show() const
     case Kind::Number:
         return "(integer) " + std::to_string(number);
     case Kind::Array:
-        for (const RespAnswer &element : elements)
+        for (const RespReply &element : elements)
             all += (all.empty() ? "" : ", ") + element.Show();
         return "[" + all + "]";
     }
@@ -154,7 +154,7 @@ void RespClient::SendRaw(const std::string &bytes)
     Write();
 }
 
-std::optional<RespAnswer> RespClient::Poll()
+std::optional<RespReply> RespClient::Poll()
 {
     void *reply = nullptr;
 
@@ -168,14 +168,14 @@ std::optional<RespAnswer> RespClient::Poll()
             ended_ = true;
     if (reply == nullptr)
         return std::nullopt;
-    const RespAnswer answer = ConvertReply(*static_cast<redisReply *>(reply));
+    const RespReply answer = ConvertReply(*static_cast<redisReply *>(reply));
     freeReplyObject(reply);
     return answer;
 }
 
-std::optional<RespAnswer> RespClient::Wait()
+std::optional<RespReply> RespClient::Wait()
 {
-    std::optional<RespAnswer> answer;
+    std::optional<RespReply> answer;
 
     Await("a node replies to a client", [&] {
         answer = Poll();
@@ -190,7 +190,7 @@ std::optional<RespAnswer> RespClient::Wait()
     return answer;
 }
 
-RespAnswer RespClient::Ask(const std::vector<std::string> &words)
+RespReply RespClient::Ask(const std::vector<std::string> &words)
 {
     Send(words);
     const auto answer = Wait();

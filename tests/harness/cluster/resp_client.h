@@ -14,14 +14,14 @@ struct redisContext;
 namespace judge
 {
 
-struct RespAnswer {
+struct RespReply {
     enum class Kind { Status, Error, Bulk, Nil, Number, Array };
     Kind kind = Kind::Nil;
     std::string text; // for Status, Error and Bulk replies
     long long number = 0;
-    std::vector<RespAnswer> elements;
+    std::vector<RespReply> elements;
 
-    bool operator==(const RespAnswer &other) const;
+    bool operator==(const RespReply &other) const;
     std::string Show() const; // formats the reply like redis-cli
 };
 
@@ -42,13 +42,13 @@ class RespClient
     void SendRaw(const std::string &bytes);
 
     // Returns the next reply if one has arrived.
-    std::optional<RespAnswer> Poll();
+    std::optional<RespReply> Poll();
     // Waits for the next reply. Returns nullopt if the connection is closed
     // first.
-    std::optional<RespAnswer> Wait();
+    std::optional<RespReply> Wait();
     // Sends a command and waits for the reply. Throws an InfraError if the
     // connection is closed first.
-    RespAnswer Ask(const std::vector<std::string> &words);
+    RespReply Ask(const std::vector<std::string> &words);
 
     // Returns whether the connection has failed or the server has closed it.
     bool Ended() const;

@@ -49,7 +49,7 @@ void DropSecondHost()
     second.reset();
 }
 
-void EndHosts()
+void StopIdleHosts()
 {
     idle.reset();
     second.reset();
@@ -57,23 +57,23 @@ void EndHosts()
         action();
 }
 
-void AtEndOfHosts(std::function<void()> action)
+void OnStopIdleHosts(std::function<void()> action)
 {
     stop_callbacks.push_back(std::move(action));
 }
 
-void EndProcesses()
+void StopAllProcesses()
 {
-    EndHosts();
+    StopIdleHosts();
     ForkServer::KillAll();
 }
 
-unsigned FillOfHosts()
+unsigned NodeHostFill()
 {
     return node_host_fill;
 }
 
-void FillHostsWith(unsigned fill)
+void SetNodeHostFill(unsigned fill)
 {
     node_host_fill = fill;
 }

@@ -27,16 +27,16 @@ void KeepHost(const std::shared_ptr<Session> &host);
 std::shared_ptr<Session> SecondHost(unsigned fill);
 void DropSecondHost();
 
-// Stops the idle hosts, and runs the callbacks registered with AtEndOfHosts.
-void EndHosts();
-void AtEndOfHosts(std::function<void()> action);
+// Stops the idle hosts, and runs the callbacks registered with OnStopIdleHosts.
+void StopIdleHosts();
+void OnStopIdleHosts(std::function<void()> action);
 // Stops every process that the judge has started. Call this before the judge
 // exits.
-void EndProcesses();
+void StopAllProcesses();
 
 // Get and set the byte that fills newly allocated memory in the hosts that run
 // cluster nodes.
-unsigned FillOfHosts();
-void FillHostsWith(unsigned fill);
+unsigned NodeHostFill();
+void SetNodeHostFill(unsigned fill);
 
 } // namespace judge

@@ -225,15 +225,15 @@ void Session::Stepwise(bool on)
 
 void Session::Answered(const std::string &text)
 {
-    AnsweredBefore(0, text);
+    RecordEarlierResult(0, text);
 }
 
-void Session::AnsweredBefore(size_t back, const std::string &text)
+void Session::RecordEarlierResult(size_t back, const std::string &text)
 {
     state_->steps.at(state_->steps.size() - 1 - back).answer = text;
 }
 
-void Session::EndStory(size_t back)
+void Session::DropLastSteps(size_t back)
 {
     state_->steps.resize(state_->steps.size() - back);
     state_->script_calls -= back;

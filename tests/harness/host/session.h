@@ -47,11 +47,11 @@ class Session
     // Records a description of the result of the last call.
     void Answered(const std::string &text);
     // Like Answered, but for the call `back` steps before the last one.
-    void AnsweredBefore(size_t back, const std::string &text);
+    void RecordEarlierResult(size_t back, const std::string &text);
 
     // Discards the last `back` calls, so that the failure report and the
     // debugger both stop at the last remaining call.
-    void EndStory(size_t back);
+    void DropLastSteps(size_t back);
 
     // Makes an internal call for the harness, without recording a step.
     nlohmann::json Quiet(const std::string &function,

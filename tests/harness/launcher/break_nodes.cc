@@ -62,7 +62,7 @@ RealSetup ChaosCluster(const LaunchOptions &options)
     if (setup.program == "ring")
         setup.n = setup.r = setup.w = 1;
     if (setup.HasHints())
-        setup = OfFailures(setup);
+        setup = MakeLab4Setup(setup);
     setup.nodes = static_cast<uint32_t>(
         options.Number("nodes", setup.nodes, std::max(2u, setup.n), 99));
     setup.first = std::min(setup.first, setup.nodes);

@@ -32,7 +32,7 @@ std::string DescribeFailure(const Violation &violation)
         text += "\n";
     if (!violation.unimplemented)
         return text;
-    const Place stub = StubBehind(*violation.unimplemented);
+    const Place stub = FindStubFor(*violation.unimplemented);
     if (stub.function.empty())
         return text;
     return text + stub.function +

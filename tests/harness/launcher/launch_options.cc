@@ -4,7 +4,7 @@
 #include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/script/fault_script.h"
-#include "harness/script/line_parser.h"
+#include "harness/script/line_reader.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -112,6 +112,6 @@ int main(int argc, char **argv)
     std::signal(SIGPIPE, SIG_IGN);
     const int status = judge::Launch(argc, argv);
 
-    judge::EndProcesses();
+    judge::StopAllProcesses();
     return status;
 }

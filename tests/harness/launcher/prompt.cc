@@ -7,7 +7,7 @@
 #include "harness/report/failure_files.h"
 #include "harness/scenario/interpreter.h"
 #include "harness/script/fault_script.h"
-#include "harness/script/line_parser.h"
+#include "harness/script/line_reader.h"
 
 #include <algorithm>
 

@@ -65,7 +65,7 @@ std::string FailureFiles::Path(const char *extension) const
 
 void FailureFiles::Remove(const char *extension) const
 {
-    const auto script = TheNemesis();
+    const auto script = LoadedFaultScript();
 
     // Do not delete the fault script that is in use, even if an earlier failure
     // created it.
@@ -108,7 +108,7 @@ bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,
 
     // Do not overwrite the fault script that is in use.
     if (TheOptions().steps.empty() ||
-        (TheNemesis() != nullptr && TheNemesis()->file == path))
+        (LoadedFaultScript() != nullptr && LoadedFaultScript()->file == path))
         return false;
     CreateParentDirectories(path);
     try {

@@ -267,7 +267,7 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     // The timeline rarely explains a leak, so keep it short in that case.
     constexpr size_t kLines = 38, kLinesForLeak = 12;
     const Violation &violation = *outcome.violation;
-    const RunStory timeline = StoryOfRun(
+    const FailureTimeline timeline = BuildFailureTimeline(
         outcome.trace, violation.expected,
         violation.kind == ViolationKind::Leak ? kLinesForLeak : kLines,
         kColumns - 4);
@@ -332,7 +332,7 @@ std::string FailureReport::Anchor() const
 
 std::string FailureReport::Found(uint64_t number, int shrink_steps) const
 {
-    return (DrawnInScript(name_) != nullptr ? "by running the fault script"
+    return (RecordedChoices(name_) != nullptr ? "by running the fault script"
             : info_.turns > 0 ? "by enumerating event orderings, simplest first"
                               : "in random case " + std::to_string(number)) +
            std::string(", then shrunk ") +
@@ -364,10 +364,12 @@ std::string FailureReport::Faults(uint64_t number, int shrink_steps,
     }
     const std::string again = "make test-" + TheLab().id + " T=" + name_ +
                               " NEMESIS=" + files_.Path(".nemesis") + Source();
-    const std::string origin =
-        "SEED=" + Hex(seed_) + " CASE=" + std::to_string(number) +
-        (TheNemesis() != nullptr ? " NEMESIS=" + TheNemesis()->file : "") +
-        (shrink_steps > 0 ? ", after shrinking" : "");
+    const std::string origin = "SEED=" + Hex(seed_) +
+                               " CASE=" + std::to_string(number) +
+                               (LoadedFaultScript() != nullptr
+                                    ? " NEMESIS=" + LoadedFaultScript()->file
+                                    : "") +
+                               (shrink_steps > 0 ? ", after shrinking" : "");
     if (!files_.SaveFaults(outcome, origin, again))
         return text;
     if (text.empty())
@@ -395,12 +397,12 @@ std::string FailureReport::Command(const std::string &target,
                                                             : target) +
         "-" + TheLab().id + " T=" + name_;
 
-    if (info_.cases > 0 && DrawnInScript(name_) == nullptr)
+    if (info_.cases > 0 && RecordedChoices(name_) == nullptr)
         text += " SEED=" + Hex(seed_) + " CASE=" + std::to_string(number);
     else if (info_.race && TheOptions().seed_given && !TheOptions().race)
         text += " SEED=" + Hex(seed_);
-    if (TheNemesis() != nullptr)
-        text += " NEMESIS=" + TheNemesis()->file;
+    if (LoadedFaultScript() != nullptr)
+        text += " NEMESIS=" + LoadedFaultScript()->file;
     return text + Source();
 }
 

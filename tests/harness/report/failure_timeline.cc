@@ -40,9 +40,9 @@ class TimelineWriter
         }
     }
 
-    RunStory Render(const std::string &rule)
+    FailureTimeline Render(const std::string &rule)
     {
-        RunStory timeline;
+        FailureTimeline timeline;
 
         for (const uint64_t op : InOrder())
             timeline.operations += Operation(op);
@@ -252,10 +252,10 @@ class TimelineWriter
         else
             first += Right(FormatTraceTime(trace_, event.time_us), 13);
         if (follows)
-            first += std::string(2 + kWhoColumns + 4, ' ') +
+            first += std::string(2 + kActorColumns + 4, ' ') +
                      (sends ? line.child : "");
         else
-            first += "  " + Left(line.who, kWhoColumns) + "  ";
+            first += "  " + Left(line.who, kActorColumns) + "  ";
         last_time_us_ = event.time_us;
         current_handler_ = line.handler != kNoEvent ? line.handler : line.index;
         const std::string op =
@@ -337,8 +337,9 @@ class TimelineWriter
 
 } // namespace
 
-RunStory StoryOfRun(const std::string &jsonl, const std::string &rule,
-                    size_t max_lines, size_t columns)
+FailureTimeline BuildFailureTimeline(const std::string &jsonl,
+                                     const std::string &rule, size_t max_lines,
+                                     size_t columns)
 {
     const Trace trace = ReadTrace(jsonl);
 

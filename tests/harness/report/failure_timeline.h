@@ -10,7 +10,7 @@
 namespace judge
 {
 
-struct RunStory {
+struct FailureTimeline {
     // The operations involved in the violation, in order of invocation. Each is
     // shown with its interval, its result and the replies that its coordinator
     // had received. Empty if the violation names no operations.
@@ -25,7 +25,7 @@ struct RunStory {
     // A sentence about the first operation that completed before enough
     // replicas had replied. Empty if there is none.
     std::string missed_quorum;
-    // Whether the violated rule is the `rule` passed to StoryOfRun.
+    // Whether the violated rule is the `rule` passed to BuildFailureTimeline.
     bool broken_rule = false;
 };
 
@@ -34,7 +34,8 @@ struct RunStory {
 // important events, such as the client requests and replies involved in the
 // violation, are always shown, and wrapping may add lines. Throws
 // std::runtime_error if the trace is invalid.
-RunStory StoryOfRun(const std::string &jsonl, const std::string &rule,
-                    size_t max_lines, size_t columns);
+FailureTimeline BuildFailureTimeline(const std::string &jsonl,
+                                     const std::string &rule, size_t max_lines,
+                                     size_t columns);
 
 } // namespace judge

@@ -173,7 +173,7 @@ Place FirstStubCalledBy(const Place &function)
 
 } // namespace
 
-Place StubBehind(const Unimplemented &where)
+Place FindStubFor(const Unimplemented &where)
 {
     if (!where.function.empty())
         return FirstStubCalledBy({where.function, where.file.empty()

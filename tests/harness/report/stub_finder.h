@@ -20,6 +20,6 @@ struct Place {
 // Returns the function that the student should implement next. This is the
 // first stub reachable from `where`, or else the function that `where` names.
 // If `where` is empty, returns the first stub in the lab's files.
-Place StubBehind(const Unimplemented &where);
+Place FindStubFor(const Unimplemented &where);
 
 } // namespace judge

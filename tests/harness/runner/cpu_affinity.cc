@@ -31,7 +31,7 @@ bool ClaimSocketName(const std::string &name)
 
 } // namespace
 
-void StayOnOneCore(const std::string &name)
+void PinToOneCore(const std::string &name)
 {
     cpu_set_t allowed, core;
     const int current = sched_getcpu();

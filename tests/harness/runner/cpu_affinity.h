@@ -15,6 +15,6 @@ namespace judge
 // claimed. A core is claimed by binding an abstract socket whose name starts
 // with `name`, so the claim is released when the process exits. Does nothing if
 // all cores are claimed or if a system call fails.
-void StayOnOneCore(const std::string &name = "dynamo-judge");
+void PinToOneCore(const std::string &name = "dynamo-judge");
 
 } // namespace judge

@@ -50,8 +50,8 @@ void ReportToJudge(const std::string &line)
 // Runs one case and returns its violation, if any. Stores the choices that were
 // made in *taken.
 std::optional<Violation> RunOnce(TrialBody body, Choices choices,
-                                 KnownEnds *ends, std::vector<uint64_t> *taken,
-                                 uint64_t *events)
+                                 SeenEndStates *ends,
+                                 std::vector<uint64_t> *taken, uint64_t *events)
 {
     Trial trial(nullptr, std::move(choices));
     std::optional<Violation> violation;
@@ -283,7 +283,7 @@ void ExploreInProcess(TrialBody body, Cases *cases)
 {
     std::vector<uint64_t> taken;
     uint64_t events = 0;
-    KnownEnds ends;
+    SeenEndStates ends;
 
     while (cases->Next()) {
         ReportToJudge("at " + std::to_string(cases->Number()) + "\n");

@@ -83,7 +83,7 @@ int main(int argc, char **argv)
     const bool single_process =
         options.jobs == 0 || options.explore || !options.trace.empty();
     if (single_process)
-        judge::StayOnOneCore();
+        judge::PinToOneCore();
     try {
         if (judge::TheOptions().host.empty())
             throw std::runtime_error(
@@ -105,7 +105,7 @@ int main(int argc, char **argv)
                     TitleSuffix(), judge::TheOptions().seed);
     const int gtest_status =
         single_process ? RUN_ALL_TESTS() : judge::RunInWorkers(options.jobs);
-    judge::EndProcesses();
+    judge::StopAllProcesses();
     if (testing::UnitTest::GetInstance()->test_to_run_count() == 0) {
         std::fprintf(stderr, "judge: no test matches --gtest_filter=%s\n",
                      testing::GTEST_FLAG(filter).c_str());

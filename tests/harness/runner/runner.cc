@@ -70,12 +70,12 @@ class Runner
         try {
             // If the fault script contains recorded choices for this test, run
             // only the case that those choices define.
-            const auto only = DrawnInScript(name_) != nullptr
+            const auto only = RecordedChoices(name_) != nullptr
                                   ? std::optional<uint64_t>{0}
                                   : TheOptions().only_case;
 
             const bool explored = info_.explored > 0 &&
-                                  DrawnInScript(name_) == nullptr &&
+                                  RecordedChoices(name_) == nullptr &&
                                   ExploreAndConfirm(&verdict);
             if (!TheOptions().trace.empty() || info_.real) {
                 tracing_ = true;
@@ -119,8 +119,8 @@ class Runner
     // Returns the choices for case `number`.
     Choices ChoicesForCase(uint64_t number) const
     {
-        if (DrawnInScript(name_) != nullptr)
-            return Choices(*DrawnInScript(name_));
+        if (RecordedChoices(name_) != nullptr)
+            return Choices(*RecordedChoices(name_));
         return Cases::One(info_.turns > 0, MixSeed(seed_, HashName(name_)),
                           number);
     }
@@ -196,7 +196,7 @@ class Runner
     // harmless.
     std::string RemarkOnScript(const Outcome &outcome) const
     {
-        const auto script = TheNemesis();
+        const auto script = LoadedFaultScript();
 
         if (script == nullptr ||
             (outcome.draws_faults && outcome.refusal.empty()))
@@ -239,16 +239,16 @@ class Runner
     // memory. The two traces must match.
     void CheckDeterminism(uint64_t i, Verdict *verdict)
     {
-        const unsigned fill = FillOfHosts();
+        const unsigned fill = NodeHostFill();
 
         trace_head_ = report_.TraceHead(i);
         tracing_ = true;
         const Outcome first = Attempt(ChoicesForCase(i), HostChoice::Reuse);
-        EndHosts();
-        FillHostsWith(fill ^ 0xff);
+        StopIdleHosts();
+        SetNodeHostFill(fill ^ 0xff);
         Outcome second = Attempt(ChoicesForCase(i), HostChoice::Reuse);
-        EndHosts();
-        FillHostsWith(fill);
+        StopIdleHosts();
+        SetNodeHostFill(fill);
         tracing_ = !TheOptions().trace.empty();
         const auto before = ComparableLines(first.trace),
                    after = ComparableLines(second.trace);
@@ -358,7 +358,7 @@ class Runner
         verdict->site = violation.site;
         verdict->unimplemented.reset();
         if (violation.unimplemented)
-            verdict->unimplemented = StubBehind(*violation.unimplemented);
+            verdict->unimplemented = FindStubFor(*violation.unimplemented);
     }
 
     // Shrinks a failure, reproduces it in a fresh host, and builds its report.
@@ -401,7 +401,8 @@ class Runner
     {
         // A case that is defined by a fault script is reported without
         // shrinking.
-        const bool shrinks = info_.cases > 0 && DrawnInScript(name_) == nullptr;
+        const bool shrinks =
+            info_.cases > 0 && RecordedChoices(name_) == nullptr;
         const std::vector<uint64_t> choices =
             shrinks ? ShrinkChoices(failure, shrink_steps) : failure.taken;
 
@@ -498,7 +499,7 @@ void RecordOrExit(const Verdict &verdict, bool shown)
 {
     if (Record(verdict, shown))
         return;
-    EndProcesses();
+    StopAllProcesses();
     std::_Exit(3);
 }
 

@@ -149,7 +149,7 @@ std::vector<size_t> Order(bool longest_first, size_t urgent)
 [[noreturn]] void RunWorker(Taken *taken, const std::vector<size_t> &order,
                             int verdicts)
 {
-    StayOnOneCore();
+    PinToOneCore();
     for (const size_t at : order) {
         if (taken[at].exchange(true))
             continue;
@@ -158,7 +158,7 @@ std::vector<size_t> Order(bool longest_first, size_t urgent)
             verdicts,
             SerializeVerdict(at, RunGradedTest(plan[at].info, plan[at].body)));
     }
-    EndProcesses();
+    StopAllProcesses();
     _exit(testing::UnitTest::GetInstance()->ad_hoc_test_result().Failed() ? 3
                                                                           : 0);
 }

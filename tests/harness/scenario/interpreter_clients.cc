@@ -36,7 +36,7 @@ std::string DescribeError(int code)
     std::string text = name.substr(name.rfind("DYN_E", 0) == 0 ? 5 : 0) + ": " +
                        dyn_error_text(code);
 
-    if (const Place stub = code == DYN_ETODO ? StubBehind({}) : Place();
+    if (const Place stub = code == DYN_ETODO ? FindStubFor({}) : Place();
         !stub.function.empty())
         text += "; the first stub is " + stub.function + " in " + stub.file;
     return text;

@@ -18,7 +18,7 @@ bool NeedsSimulator(const NemesisLine &line)
     const std::string verb = line.verb->name;
 
     return verb == "skew" || verb == "fill" || verb == "fail" || line.after ||
-           line.keep > 0 || line.after_things > 0;
+           line.keep > 0 || line.after_events > 0;
 }
 
 void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)

@@ -5,9 +5,9 @@
 #include "check/linearizable.h"
 #include "harness/base/violation.h"
 #include "harness/cluster/administrator.h"
-#include "harness/cluster/load.h"
-#include "harness/cluster/resource_growth.h"
-#include "harness/scenario/quiescence.h"
+#include "harness/cluster/random_load.h"
+#include "harness/cluster/resource_monitor.h"
+#include "harness/scenario/convergence_check.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
@@ -417,7 +417,7 @@ class Chaos
     bool AwaitConvergence()
     {
         const auto start = std::chrono::steady_clock::now();
-        Agreement agreement;
+        ConvergenceStatus agreement;
         long ms = 0;
 
         // The stores are not read atomically, and a put may arrive between two
@@ -426,7 +426,7 @@ class Chaos
             poll(nullptr, 0, 100);
             cluster_.ExpectAlive();
             agreement =
-                LookAtAgreement(cluster_, administrator_.Members(), keys_);
+                CheckConvergence(cluster_, administrator_.Members(), keys_);
             reached = agreement.Reached() ? reached + 1 : 0;
             const auto elapsed = std::chrono::steady_clock::now() - start;
             ms = std::chrono::duration_cast<std::chrono::milliseconds>(elapsed)
@@ -453,7 +453,7 @@ class Chaos
         return Holds();
     }
 
-    static std::string Show(const Agreement &agreement, long ms)
+    static std::string Show(const ConvergenceStatus &agreement, long ms)
     {
         std::ostringstream text;
 
@@ -525,7 +525,7 @@ std::string ChaosResult::Show() const
     return text.str();
 }
 
-RealSetup OfFailures(RealSetup setup)
+RealSetup MakeLab4Setup(RealSetup setup)
 {
     setup.program = "dynamo";
     setup.nodes = 7;

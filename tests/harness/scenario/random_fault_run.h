@@ -30,7 +30,7 @@ struct ChaosSetup {
 
 // Returns `setup` adapted for lab 4. The cluster has seven nodes, five of which
 // are initial members, and uses hinted handoff, anti-entropy and gossip.
-RealSetup OfFailures(RealSetup setup);
+RealSetup MakeLab4Setup(RealSetup setup);
 
 struct ChaosResult {
     int cycles = 0, crashes = 0, cuts = 0, pauses = 0, faults = 0, wipes = 0,
@@ -42,7 +42,7 @@ struct ChaosResult {
     // The number of times that all keys were reread because a value was
     // missing.
     int rereads = 0;
-    // Lab 4 only: each node's resource usage (resource_growth.h).
+    // Lab 4 only: each node's resource usage (resource_monitor.h).
     std::string resource_table;
     std::string trace; // set only if a traced run failed
 

@@ -207,7 +207,7 @@ Entries RealStage::Stored(node_id node)
 
 std::string RealStage::StatusOf(node_id node)
 {
-    return cluster_.Ask(node, {"DYN.STATUS"}).value_or(RespAnswer()).text;
+    return cluster_.Ask(node, {"DYN.STATUS"}).value_or(RespReply()).text;
 }
 
 std::string RealStage::Trace()

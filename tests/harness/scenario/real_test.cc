@@ -114,8 +114,8 @@ Operation RealTest::Await(int op)
     for (uint32_t ms = 0; IsPending(op); ms += kTickMs) {
         if (ms >= limit_ms)
             Break("every request gets a reply within give_up_ms",
-                  Told(Operations()[size_t(op)]) + " got no reply within " +
-                      std::to_string(ms) + " ms",
+                  DescribeOperation(Operations()[size_t(op)]) +
+                      " got no reply within " + std::to_string(ms) + " ms",
                   {op});
         Advance(kTickMs);
     }
@@ -123,7 +123,7 @@ Operation RealTest::Await(int op)
     if (operation.code == DYN_ETODO) {
         t_.SawUnimplemented();
         Break("every handler is implemented",
-              Told(operation) + " returned DYN_ETODO", {op});
+              DescribeOperation(operation) + " returned DYN_ETODO", {op});
     }
     return operation;
 }
@@ -138,8 +138,9 @@ int RealTest::ExpectCode(int op, int code, const std::string &rule)
                          " was lost, although the node is running");
     if (operation.code != code)
         Break(rule,
-              Told(operation) + " returned " + dyn_error_name(operation.code) +
-                  " instead of " + dyn_error_name(code),
+              DescribeOperation(operation) + " returned " +
+                  dyn_error_name(operation.code) + " instead of " +
+                  dyn_error_name(code),
               {op});
     return op;
 }
@@ -185,8 +186,9 @@ void RealTest::ExpectValues(int get, const std::vector<std::string> &values,
 
     if (ExpectedValues(operation.values) != ExpectedValues(values))
         Break(rule,
-              Told(operation) + " returned " + ValueList(operation.values) +
-                  " instead of " + ValueList(values),
+              DescribeOperation(operation) + " returned " +
+                  ValueList(operation.values) + " instead of " +
+                  ValueList(values),
               {get});
 }
 
@@ -216,7 +218,7 @@ void RealTest::Expect(const std::function<Finding(const History &)> &checker)
     const std::string trace = Trace();
     const Finding cited = checker(Renumbered(Operations(), trace));
     if (cited.verdict == Finding::Verdict::Broken) {
-        const std::string where = cited.at ? WhereItWas(trace, cited) : "";
+        const std::string where = cited.at ? DescribeHolders(trace, cited) : "";
 
         finding = cited;
         finding.text += (where.empty() ? "" : ". ") + where;

@@ -2,8 +2,8 @@
 
 #include "harness/api/placement_model.h"
 #include "harness/base/bytes.h"
-#include "harness/world/lone_node.h"
 #include "harness/world/set_text.h"
+#include "harness/world/single_node.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
@@ -83,7 +83,7 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
             entry = IsHint(setup, entry->first) ? stored.erase(entry)
                                                 : std::next(entry);
         setup.gossip_ms = setup.sync_ms = 0;
-        for (const std::string &set : HeldOf(setup, stored, keys))
+        for (const std::string &set : StoredSetsOf(setup, stored, keys))
             replicas.push_back(CopyFromSet(set));
     }
     return replicas;

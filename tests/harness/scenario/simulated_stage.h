@@ -39,8 +39,8 @@ class SimulatedStage : public Stage
     std::optional<int> ChangeMembership(node_id node, node_id who,
                                         bool joins) override
     {
-        return joins ? world_.SayJoins(node - 1, who)
-                     : world_.SayLeaves(node - 1, who);
+        return joins ? world_.AdminJoin(node - 1, who)
+                     : world_.AdminLeave(node - 1, who);
     }
     bool IsUp(node_id node) const override
     {

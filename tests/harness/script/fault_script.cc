@@ -1,6 +1,6 @@
 #include "harness/script/fault_script.h"
 
-#include "harness/script/line_parser.h"
+#include "harness/script/line_reader.h"
 
 #include <algorithm>
 #include <fstream>
@@ -51,7 +51,7 @@ class Parser
         } else if (in.Take("cluster")) {
             Cluster(in);
         } else if (in.Take("at")) {
-            line.at_us = in.Time("at", &line.after_things);
+            line.at_us = in.Time("at", &line.after_events);
             Act(in, line);
         } else if (in.Take("every")) {
             line.every_us = in.Time("every");
@@ -284,7 +284,7 @@ class Parser
              : word == "copy" ? line.copy
                               : line.delay) = chance;
             if (word != "lose" && in.Take("by"))
-                line.delay_by_ms = in.Number("by", 1, kFaultsMs);
+                line.delay_by_ms = in.Number("by", 1, kMaxFaultPhaseMs);
         }
         if (line.lose + line.copy + line.delay > 1000)
             in.Reject("lose, copy and delay are counts per 1,000 messages, but "
@@ -458,12 +458,12 @@ void LoadNemesis(const std::string &path)
     loaded_script = std::make_shared<const Nemesis>(std::move(script));
 }
 
-std::shared_ptr<const Nemesis> TheNemesis()
+std::shared_ptr<const Nemesis> LoadedFaultScript()
 {
     return loaded_script;
 }
 
-const std::vector<uint64_t> *DrawnInScript(const std::string &test)
+const std::vector<uint64_t> *RecordedChoices(const std::string &test)
 {
     if (loaded_script == nullptr || loaded_script->drawn.count(test) == 0)
         return nullptr;

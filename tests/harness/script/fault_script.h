@@ -12,7 +12,7 @@
 //
 // This module only parses scripts. The interpreter (scenario/interpreter.h) can
 // run any script. A graded test has its own clients, so it accepts only
-// scheduled faults (world/world_nemesis.cc).
+// scheduled faults (world/world_fault_scripts.cc).
 #pragma once
 
 #include "harness/script/script_types.h"
@@ -69,7 +69,7 @@ struct NemesisLine {
     uint64_t at_us = 0;
     // The number of simulator events with timestamp at_us that must run before
     // this line.
-    uint64_t after_things = 0;
+    uint64_t after_events = 0;
     // every_us is the interval of a repeated action. until_us is the end time
     // of a repeated action or of a period of random faults.
     uint64_t every_us = 0, until_us = 0;
@@ -116,7 +116,7 @@ struct Nemesis {
 
 // The maximum length of the fault phase in virtual time, with or without a
 // script.
-constexpr uint64_t kFaultsMs = 20 * 1000;
+constexpr uint64_t kMaxFaultPhaseMs = 20 * 1000;
 
 // Both functions throw a NemesisError for an invalid script. The error message
 // starts with the file name and the line number, unless `file` is empty.
@@ -124,13 +124,13 @@ Nemesis ParseNemesis(const std::string &text, const std::string &file);
 Nemesis ReadNemesis(const std::string &path);
 
 // LoadNemesis sets the fault script for this process, and throws a NemesisError
-// if the script is invalid. TheNemesis returns that script, or null if none has
-// been loaded.
+// if the script is invalid. LoadedFaultScript returns that script, or null if
+// none has been loaded.
 void LoadNemesis(const std::string &path);
-std::shared_ptr<const Nemesis> TheNemesis();
+std::shared_ptr<const Nemesis> LoadedFaultScript();
 // Returns the random choices that the loaded script records for a test. Returns
 // null if there are none, or if no script is loaded.
-const std::vector<uint64_t> *DrawnInScript(const std::string &test);
+const std::vector<uint64_t> *RecordedChoices(const std::string &test);
 
 // Formats a time in milliseconds as in a script, such as "120.5".
 std::string NemesisMs(uint64_t us);

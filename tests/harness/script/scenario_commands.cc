@@ -1,5 +1,5 @@
 // scenario_commands.cc: parses the commands of a script that are not faults.
-#include "harness/script/line_parser.h"
+#include "harness/script/line_reader.h"
 
 #include "harness/base/contract.h"
 #include "harness/script/fault_script.h"

@@ -1,5 +1,5 @@
 // script_types.h: the types that the script parser (fault_script.h) shares with
-// its tokenizer (line_parser.h).
+// its tokenizer (line_reader.h).
 #pragma once
 
 #include <cstdint>

@@ -306,11 +306,12 @@ struct EventFormatter {
         if (kind == "cancel")
             return "cancels " + DescribeTimer(event);
         if (kind == "put")
-            return "local store: " + PlaceWords(*event.key) + " = " +
+            return "local store: " + DescribeStoreKey(*event.key) + " = " +
                    (event.holds ? *event.holds
                                 : DescribeStoredValue(*event.value));
         if (kind == "delete")
-            return "local store: " + PlaceWords(*event.key) + " is deleted";
+            return "local store: " + DescribeStoreKey(*event.key) +
+                   " is deleted";
         if (kind == "sync")
             return "local store is synced";
         if (kind == "note")
@@ -423,7 +424,7 @@ std::string DescribeFiring(const TraceEvent &fire)
     return "fires (" + TimerDetail(fire) + ")";
 }
 
-std::string PlaceWords(const std::string &key)
+std::string DescribeStoreKey(const std::string &key)
 {
     size_t at = 0;
     const auto byte = [&] {

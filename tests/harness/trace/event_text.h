@@ -28,7 +28,7 @@ std::string DescribeFiring(const TraceEvent &fire);
 
 // Describes a key in a node's local store, as in "the hint for n5 (key x)".
 // `key` is escaped as in the trace.
-std::string PlaceWords(const std::string &key);
+std::string DescribeStoreKey(const std::string &key);
 
 // Describes a client operation, as in: put x "b"
 std::string DescribeClientOp(const Trace &trace,

@@ -187,7 +187,7 @@ class NarrativeWriter
                 mark +
                     Right(event.time_us == last_time_us_ ? "" : Time(event),
                           13) +
-                    std::string(2 + kWhoColumns + 2, ' ') + "  " +
+                    std::string(2 + kActorColumns + 2, ' ') + "  " +
                     (send ? Left(to, 6) + " " : ""),
                 description.what);
             last_time_us_ = event.time_us;
@@ -200,7 +200,7 @@ class NarrativeWriter
             return; // the full explanation is printed at the end
         }
         out_ += Paragraph(mark + Right(Time(event), 13) + "  " +
-                              Left(description.who, kWhoColumns) + "  ",
+                              Left(description.who, kActorColumns) + "  ",
                           description.what);
         if (event.kind != "lose" && event.kind != "copy")
             current_handler_ = link.handler != kNoEvent ? link.handler : index;

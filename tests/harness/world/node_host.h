@@ -98,7 +98,7 @@ constexpr size_t kMaxTraceBytes = 128 << 20; // bytes
 
 // Returns an estimate of the memory that the judge needs to keep these effects,
 // in bytes.
-inline size_t WeightOf(const Effects &effects)
+inline size_t EffectsFootprint(const Effects &effects)
 {
     constexpr size_t kPerEffect = 512; // overhead of an OwnedMessage
     size_t weight = 0;

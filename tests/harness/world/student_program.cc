@@ -255,10 +255,10 @@ static void FailEachAllocation(Trial &t, const std::function<void()> &action)
     }
 }
 
-void ExpectBearsNoMemory(Trial &t, const NodeSetup &setup,
-                         const std::function<std::string()> &next_key,
-                         std::vector<OwnedMessage> messages,
-                         const std::set<int> &codes)
+void ExpectSurvivesAllocationFailures(
+    Trial &t, const NodeSetup &setup,
+    const std::function<std::string()> &next_key,
+    std::vector<OwnedMessage> messages, const std::set<int> &codes)
 {
     StudentProgram node(t, setup);
     std::string key;

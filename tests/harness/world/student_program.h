@@ -6,7 +6,7 @@
 
 #include "harness/api/graded_test.h"
 #include "harness/world/owned_message.h"
-#include "harness/world/scenes.h"
+#include "harness/world/test_helpers.h"
 
 #include <functional>
 #include <nlohmann/json_fwd.hpp>
@@ -69,9 +69,9 @@ class StudentProgram
 // delivery of a message uses a new operation number. `codes` lists the results
 // that clients may get besides DYN_OK and DYN_ENOMEM. `next_key` returns the
 // key for each put.
-void ExpectBearsNoMemory(Trial &t, const NodeSetup &setup,
-                         const std::function<std::string()> &next_key,
-                         std::vector<OwnedMessage> messages = {},
-                         const std::set<int> &codes = {});
+void ExpectSurvivesAllocationFailures(
+    Trial &t, const NodeSetup &setup,
+    const std::function<std::string()> &next_key,
+    std::vector<OwnedMessage> messages = {}, const std::set<int> &codes = {});
 
 } // namespace judge

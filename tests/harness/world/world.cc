@@ -1,5 +1,5 @@
 // world.cc: the public methods of World, which tests call.
-#include "check/whereabouts.h"
+#include "check/value_tracking.h"
 #include "harness/cases/schedule_enumerator.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/world_state.h"
@@ -230,14 +230,14 @@ const TraceLog &World::Trace() const
     return state_->trace;
 }
 
-std::string WhereItWas(const std::string &trace, const Finding &finding)
+std::string DescribeHolders(const std::string &trace, const Finding &finding)
 {
     if (finding.missing)
-        return Whereabouts(ReadTrace(trace),
-                           static_cast<uint64_t>(*finding.missing),
-                           *finding.at);
+        return ExplainMissingValue(ReadTrace(trace),
+                                   static_cast<uint64_t>(*finding.missing),
+                                   *finding.at);
     if (finding.kept)
-        return WhereBothWere(
+        return ExplainObsoleteValue(
             ReadTrace(trace), static_cast<uint64_t>(finding.kept->first),
             static_cast<uint64_t>(finding.kept->second), *finding.at);
     return "";
@@ -253,13 +253,14 @@ void World::Expect(const Finding &finding)
     for (const Operation &op : Operations())
         if (op.code == DYN_ETODO)
             Break("every handler is implemented",
-                  Told(op) + " returned DYN_ETODO", {op.id});
+                  DescribeOperation(op) + " returned DYN_ETODO", {op.id});
     if (finding.verdict == Finding::Verdict::Broken) {
         std::string text = finding.text;
 
         // Tracing is enabled only for runs that appear in a report.
         if (state_->trace.On() && finding.at) {
-            const std::string where = WhereItWas(state_->trace.Text(), finding);
+            const std::string where =
+                DescribeHolders(state_->trace.Text(), finding);
 
             text += (where.empty() ? "" : ". ") + where;
         }

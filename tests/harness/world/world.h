@@ -37,9 +37,9 @@ struct Faults {
     uint32_t late_ms = 200; // maximum delay of a late or duplicated message
     uint32_t jitter_us = 0; // maximum random delay added to every message
     // The probability, per `tick_ms`, of injecting one of the faults that are
-    // enabled below. At most `strikes_most` faults are injected in a run.
+    // enabled below. At most `max_strikes` faults are injected in a run.
     uint32_t strike = 0;
-    uint32_t tick_ms = 5, strikes_most = 20;
+    uint32_t tick_ms = 5, max_strikes = 20;
     bool crashes = false, cuts = false, one_way_cuts = false, pauses = false,
          slow = false, skew = false;
     // Whether a disk can fill up temporarily, and whether a sync can fail. An
@@ -74,11 +74,11 @@ enum class Order {
 // equivocating node returns a different value to each requester. A replaying
 // node returns the first version that it received. Byzantine nodes do not serve
 // clients.
-enum class Lie { None, Silent, Forge, Equivocate, Replay };
+enum class ByzantineMode { None, Silent, Forge, Equivocate, Replay };
 
 // The key that is written and read back at the end of a run, to catch a program
 // that avoids losing writes by rejecting all of them.
-constexpr char kAfterwards[] = "afterwards";
+constexpr char kFinalWriteKey[] = "afterwards";
 
 struct Setup : ConfigValues {
     // The features of lab 4 are disabled by default.
@@ -98,18 +98,19 @@ struct Setup : ConfigValues {
     Order order = Order::Timed;
     // The maximum numbers of message losses, crashes and temporary node
     // isolations in a run with Order::Chosen.
-    uint32_t losses_most = 0, crashes_most = 0, cuts_most = 0;
-    std::map<node_id, Lie> liars; // the Byzantine nodes, by node index
+    uint32_t max_losses = 0, max_crashes = 0, max_cuts = 0;
+    std::map<node_id, ByzantineMode>
+        liars; // the Byzantine nodes, by node index
     // The initial clock offset of each node, by node index. A negative offset
     // puts the clock behind. The minimum is -1000.
     std::map<uint32_t, int64_t> ahead_ms;
     // Whether the final reads of the clients' keys must succeed.
-    bool calm_must_finish = true;
+    bool final_reads_must_succeed = true;
     // Whether the run ends by reading every key through every node. With
     // Order::Chosen, an explorer skips these reads once several runs have ended
     // with the same results and the same stores.
     bool read_at_the_end = true;
-    // The value that is written to kAfterwards and read back after the final
+    // The value that is written to kFinalWriteKey and read back after the final
     // reads. An empty string disables this step.
     std::string afterwards = "new";
 
@@ -135,7 +136,7 @@ struct Setup : ConfigValues {
     // A run is assumed to be in an infinite loop if its total number of events
     // exceeds this limit, or if the number at a single instant exceeds 1/20 of
     // the limit. Graded runs have a few thousand events.
-    uint64_t events_most = 400 * 1000;
+    uint64_t event_limit = 400 * 1000;
     // An optional callback for measurements. It is called for every message
     // that is sent, with the indexes of the sender and the receiver.
     std::function<void(uint32_t from, uint32_t to, std::string_view bytes)>
@@ -152,10 +153,10 @@ struct ClientOperation {
     // the key, if there was one.
     bool with_context = false;
     // If `node` is down, wait for it instead of trying another node.
-    bool only_there = false;
+    bool no_failover = false;
     // Skip this operation unless the client has read the key since it last
     // wrote the key.
-    bool only_read = false;
+    bool requires_read = false;
     // If set, this function computes the value to put, overriding `value`. It
     // is called when the put starts, with the values from the client's last
     // successful get of the key, or with an empty list if there was no such
@@ -221,9 +222,9 @@ class World
     // These send a node an administrator's command to add or remove the node
     // `who`. They return the reply's code, or nullopt if the node is down, is
     // paused or does not reply immediately.
-    std::optional<int> SayJoins(uint32_t node, node_id who,
-                                uint32_t weight = 1);
-    std::optional<int> SayLeaves(uint32_t node, node_id who);
+    std::optional<int> AdminJoin(uint32_t node, node_id who,
+                                 uint32_t weight = 1);
+    std::optional<int> AdminLeave(uint32_t node, node_id who);
     // Returns whether `who` is a member, according to the last join or leave
     // command for that node. Returns nullopt if there was no such command or
     // its outcome is unknown.
@@ -285,7 +286,7 @@ class World
 
 // Returns a sentence that describes which nodes held the values involved in a
 // finding, according to the trace. The result may be empty.
-std::string WhereItWas(const std::string &trace, const Finding &finding);
+std::string DescribeHolders(const std::string &trace, const Finding &finding);
 
 // Returns a unique value for a client to write: "a", "b", ..., "z", "a1" and so
 // on.

@@ -84,12 +84,12 @@ std::optional<bool> World::Joined(node_id who) const
     return found == state_->joined.end() ? std::nullopt : found->second;
 }
 
-std::optional<int> World::SayJoins(uint32_t node, node_id who, uint32_t weight)
+std::optional<int> World::AdminJoin(uint32_t node, node_id who, uint32_t weight)
 {
     return state_->SendCommand(node, who, weight);
 }
 
-std::optional<int> World::SayLeaves(uint32_t node, node_id who)
+std::optional<int> World::AdminLeave(uint32_t node, node_id who)
 {
     return state_->SendCommand(node, who, 0);
 }

@@ -53,13 +53,13 @@ void World::State::Next(int client)
     assert(!state.operations.empty());
     ClientOperation next = state.operations.front();
 
-    if (next.only_read && state.read.count(next.key) == 0) {
+    if (next.requires_read && state.read.count(next.key) == 0) {
         state.operations.pop_front();
         unfinished--;
         Schedule(client);
         return;
     }
-    for (uint32_t i = 0; i < (next.only_there ? 1 : setup.nodes); i++) {
+    for (uint32_t i = 0; i < (next.no_failover ? 1 : setup.nodes); i++) {
         const uint32_t node = (next.node + i) % setup.nodes;
 
         if (Serves(node)) {
@@ -72,7 +72,7 @@ void World::State::Next(int client)
                 next.value = next.value_of(read != state.read.end()
                                                ? history[read->second].values
                                                : std::vector<std::string>{});
-            if (next.only_read)
+            if (next.requires_read)
                 state.read.erase(next.key);
             state.pending = StartOperation(client, node, next.is_put, next.key,
                                            next.value, carried);

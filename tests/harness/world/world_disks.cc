@@ -86,7 +86,7 @@ bool World::State::IsSafeToWipe(uint32_t node) const
     std::vector<std::string> keys;
     std::vector<std::set<std::string>> equivalent_values;
 
-    if (!setup.held || nodes[node].lie != Lie::None)
+    if (!setup.held || nodes[node].lie != ByzantineMode::None)
         return false;
     for (const Operation &operation : history)
         if (operation.is_put &&
@@ -94,13 +94,13 @@ bool World::State::IsSafeToWipe(uint32_t node) const
              (operation.returned == kNever && Pending(operation.id)))) {
             puts.push_back(&operation);
             keys.push_back(operation.key);
-            equivalent_values.push_back(StandingFor(history, operation));
+            equivalent_values.push_back(DescendantValues(history, operation));
         }
     // Any unsynced put or delete may or may not survive a crash, so check every
     // possible state of each disk.
     std::vector<bool> here(puts.size()), elsewhere(puts.size());
     for (uint32_t i = 0; i < nodes.size(); i++) {
-        if (nodes[i].lie != Lie::None)
+        if (nodes[i].lie != ByzantineMode::None)
             continue;
         std::vector<bool> always(puts.size(), true);
         for (const Entries &disk : AfterCrash(i)) {
@@ -130,7 +130,7 @@ void World::State::InjectFullDisk()
 {
     const uint32_t node = AnyNode();
 
-    if (nodes[node].lie == Lie::None && !nodes[node].full)
+    if (nodes[node].lie == ByzantineMode::None && !nodes[node].full)
         FillUntil(node, RandomEndTime());
 }
 
@@ -146,7 +146,7 @@ void World::State::InjectWriteError()
 {
     const uint32_t node = AnyNode();
 
-    if (nodes[node].lie == Lie::None)
+    if (nodes[node].lie == ByzantineMode::None)
         FailNextWrite(node);
 }
 

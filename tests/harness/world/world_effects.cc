@@ -66,9 +66,9 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     size_t count = effects.count;
     bool dies = false;
 
-    assert(state.host != nullptr && state.lie == Lie::None);
+    assert(state.host != nullptr && state.lie == ByzantineMode::None);
     LogPrinted(node);
-    CheckMemoryLimit(WeightOf(effects));
+    CheckMemoryLimit(EffectsFootprint(effects));
     // If a write fails because the disk is full, none of the handler's effects
     // happen (env.h).
     if (state.full && std::any_of(effects.list, effects.list + effects.count,

@@ -77,10 +77,10 @@ bool World::State::Step(uint64_t until)
 {
     assert(now >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || ready.empty());
-    if (events > setup.events_most)
+    if (events > setup.event_limit)
         Fail("a few operations finish within a few thousand events",
              "the run has not finished after " +
-                 std::to_string(setup.events_most) +
+                 std::to_string(setup.event_limit) +
                  " events; look for a loop in which nodes keep sending "
                  "messages or setting timers");
     if (now != moment) {
@@ -88,12 +88,12 @@ bool World::State::Step(uint64_t until)
         events_before_moment = events;
     }
     if (setup.order != Order::Chosen &&
-        events - events_before_moment > setup.events_most / 20)
+        events - events_before_moment > setup.event_limit / 20)
         Fail("simulated time keeps advancing",
-             "more than " + std::to_string(setup.events_most / 20) +
+             "more than " + std::to_string(setup.event_limit / 20) +
                  " events occurred at the same instant; look for a node that "
                  "keeps setting 0 ms timers or sending messages to itself");
-    if (trace.Next() > 4 * setup.events_most ||
+    if (trace.Next() > 4 * setup.event_limit ||
         trace.Text().size() > kMaxTraceBytes)
         Fail("handlers produce a bounded number of effects",
              "the trace is too large: " + std::to_string(events) +
@@ -122,16 +122,16 @@ bool World::State::Step(uint64_t until)
 void World::State::StepChosen()
 {
     const size_t count = ready.size();
-    const bool may_lose = !healing && losses < setup.losses_most;
-    const bool may_crash = !healing && crashes < setup.crashes_most;
-    const bool may_cut = !healing && cut_offs < setup.cuts_most;
+    const bool may_lose = !healing && losses < setup.max_losses;
+    const bool may_crash = !healing && crashes < setup.max_crashes;
+    const bool may_cut = !healing && cut_offs < setup.max_cuts;
     const uint64_t options = count + (may_lose ? count : 0) +
                              (may_crash ? nodes.size() : 0) +
                              (may_cut ? nodes.size() : 0);
     uint64_t pick = healing ? t.Choose(options) : t.Turn(options, StateNow());
 
     assert(count > 0 && pick < options);
-    assert(losses <= setup.losses_most && crashes <= setup.crashes_most);
+    assert(losses <= setup.max_losses && crashes <= setup.max_crashes);
     trace_time = TraceTime() + 1;
     if (pick < count) {
         const auto chosen = ready.begin() + static_cast<std::ptrdiff_t>(pick);
@@ -216,7 +216,7 @@ uint64_t World::State::StateNow() const
         state = MixSeed(state, node.history_hash);
     for (const Event &event : ready)
         state = MixSeed(state, MixSeed(StableId(event), event.depth));
-    if (setup.cuts_most > 0)
+    if (setup.max_cuts > 0)
         for (const bool is_cut : cut)
             state = MixSeed(state, is_cut ? 2 : 1);
     return MixSeed(state, cut_offs);

@@ -30,7 +30,7 @@ void World::State::FaultTick()
 {
     const Faults &faults = setup.faults;
 
-    if (healing || faults.strike == 0 || strikes >= faults.strikes_most) {
+    if (healing || faults.strike == 0 || strikes >= faults.max_strikes) {
         ticking = false;
         return;
     }

@@ -136,7 +136,7 @@ void World::State::Deliver(const Event &event)
     const InFlight &sent = found->second;
     assert(sent.number == event.id && sent.to == event.node);
     assert(sent.incarnation <= nodes[sent.from].incarnation);
-    if (state.lie != Lie::None) {
+    if (state.lie != ByzantineMode::None) {
         const InFlight taken = std::move(found->second);
 
         in_flight.erase(found);

@@ -43,7 +43,7 @@ void World::State::Start(uint32_t node)
     RecordNodeEvent(node, EventKind::Restart, state.incarnation, 0);
     state.timers.clear();
     state.requests.clear();
-    if (state.lie != Lie::None)
+    if (state.lie != ByzantineMode::None)
         return;
     state.host = MakeNode();
     const NodeSetup opened = SetupOf(node);

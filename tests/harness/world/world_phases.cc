@@ -28,7 +28,7 @@ void World::State::Heal()
         nodes[i].slow = 1;
         nodes[i].sync_fails = false;
         SetFull(i, false);
-        if (nodes[i].lie == Lie::None && nodes[i].host == nullptr)
+        if (nodes[i].lie == ByzantineMode::None && nodes[i].host == nullptr)
             Start(i);
         ResumeNow(i);
     }
@@ -90,14 +90,14 @@ void World::State::Run()
         At(setup.faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
     // The fault phase is long enough for faults to start and end. Any
     // unfinished operations continue in the healing phase.
-    const uint64_t until = now + kFaultsMs * kMs;
+    const uint64_t until = now + kMaxFaultPhaseMs * kMs;
     while ((unfinished > 0 || next_fault < schedule.size()) && Step(until))
         continue;
     BeginHealingPhase();
     Drain(
         kHealingMs,
         "every request gets a reply, at the latest once all faults have ended");
-    KnownEnds *const ends =
+    SeenEndStates *const ends =
         setup.order == Order::Chosen ? t.EndsToSkip() : nullptr;
     if (setup.read_at_the_end &&
         (ends == nullptr || !ends->IsKnown(EndState())))
@@ -125,7 +125,7 @@ uint64_t World::State::EndState() const
 uint32_t World::State::HonestReplica(const std::string &key) const
 {
     for (const node_id owner : Placement(setup.ring, ids).Owners(key, setup.n))
-        if (nodes[owner - 1].lie == Lie::None)
+        if (nodes[owner - 1].lie == ByzantineMode::None)
             return owner - 1;
     return 0;
 }
@@ -139,7 +139,7 @@ void World::State::ReadAll()
     for (const Operation &operation : history)
         keys.insert(operation.key);
     for (uint32_t i = 0; i < nodes.size(); i++)
-        if (nodes[i].lie == Lie::None)
+        if (nodes[i].lie == ByzantineMode::None)
             honest.push_back(i);
     for (const std::string &key : keys)
         for (const uint32_t i : honest) {
@@ -150,14 +150,14 @@ void World::State::ReadAll()
     const size_t afterwards = history.size();
     if (!setup.afterwards.empty()) {
         unfinished++;
-        StartOperation(-1, HonestReplica(kAfterwards), true, kAfterwards,
+        StartOperation(-1, HonestReplica(kFinalWriteKey), true, kFinalWriteKey,
                        setup.afterwards);
         Drain(kHealingMs, "every request gets a reply");
         unfinished++;
-        StartOperation(-1, honest.back(), false, kAfterwards, "");
+        StartOperation(-1, honest.back(), false, kFinalWriteKey, "");
         Drain(kHealingMs, "every request gets a reply");
     }
-    for (size_t i = setup.calm_must_finish ? before : afterwards;
+    for (size_t i = setup.final_reads_must_succeed ? before : afterwards;
          i < history.size(); i++)
         if (history[i].code != DYN_OK)
             Fail("operations succeed once all faults have ended",

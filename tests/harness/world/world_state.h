@@ -95,7 +95,7 @@ struct World::State {
     struct Node {
         node_id id = 0;
         std::unique_ptr<NodeHost> host; // null while the node is down
-        Lie lie = Lie::None;
+        ByzantineMode lie = ByzantineMode::None;
         uint32_t incarnation = 0, disk = 1;
         Entries stored; // includes unsynced writes
         // The undo log of the unsynced writes, oldest first.
@@ -143,7 +143,7 @@ struct World::State {
     // The scheduled start or end of a scripted fault. At equal times, ends sort
     // before starts.
     struct ScheduledFault {
-        uint64_t time = 0, after_things = 0;
+        uint64_t time = 0, after_events = 0;
         const NemesisLine *line = nullptr;
         uint64_t round = 0; // iteration number, for an `every` line
         bool ends = false;
@@ -151,8 +151,8 @@ struct World::State {
 
         bool operator<(const ScheduledFault &other) const
         {
-            return std::tuple(time, after_things, !ends) <
-                   std::tuple(other.time, other.after_things, !other.ends);
+            return std::tuple(time, after_events, !ends) <
+                   std::tuple(other.time, other.after_events, !other.ends);
         }
     };
 
@@ -225,7 +225,8 @@ struct World::State {
             const auto lie = setup.liars.find(i);
 
             nodes[i].id = ids[i];
-            nodes[i].lie = lie == setup.liars.end() ? Lie::None : lie->second;
+            nodes[i].lie =
+                lie == setup.liars.end() ? ByzantineMode::None : lie->second;
         }
         for (const auto &[node, ms] : setup.ahead_ms)
             SkewBy(node, ms);

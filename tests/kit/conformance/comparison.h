@@ -1,7 +1,7 @@
 // comparison.h: compares the results of a script on several kinds of cluster.
 #pragma once
 
-#include "kit/conformance/play.h"
+#include "kit/conformance/script_runner.h"
 
 #include <string>
 #include <utility>

@@ -4,7 +4,7 @@
 #include "harness/scenario/real_stage.h"
 #include "kit/conformance/comparison.h"
 #include "kit/conformance/direct_child.h"
-#include "kit/conformance/play.h"
+#include "kit/conformance/script_runner.h"
 #include "kit/conformance/scripts.h"
 #include "kit/runtime/cluster_options.h"
 

@@ -39,7 +39,7 @@ constexpr size_t kMaxOutput = 1 << 20; // bytes
 std::string ReadAll(int from)
 {
     const auto timeout =
-        std::chrono::duration_cast<std::chrono::milliseconds>(kPatience);
+        std::chrono::duration_cast<std::chrono::milliseconds>(kDefaultTimeout);
     std::string text;
     char buffer[4096];
 

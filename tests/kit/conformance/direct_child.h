@@ -2,7 +2,7 @@
 // because code under test must never run in the judge's process.
 #pragma once
 
-#include "kit/conformance/play.h"
+#include "kit/conformance/script_runner.h"
 
 namespace judge
 {

@@ -2,7 +2,7 @@
 // the nodes into one process. It runs one script and prints the transcript.
 //
 //     conformance-direct SCRIPT SEED
-#include "kit/conformance/play.h"
+#include "kit/conformance/script_runner.h"
 #include "kit/conformance/scripts.h"
 
 #include <cstdio>

@@ -42,6 +42,6 @@ int main(int argc, char **argv)
     }
     std::printf("seed 0x%" PRIx64 "\n", options.seed);
     const int status = RUN_ALL_TESTS();
-    judge::EndHosts();
+    judge::StopIdleHosts();
     return status;
 }

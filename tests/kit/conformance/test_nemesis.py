@@ -147,6 +147,8 @@ def test_an_ignored_script_is_reported(test: str, why: str, tmp_path: Path) -> N
     script = tmp_path / "cut.nemesis"
     script.write_text("at 10 cut 1 from others for 5\n")
     done = run_judge(test, script)
-    message = f"{test} {why.format(script)}. The test ran normally and ignored {script}."
+    message = (
+        f"{test} {why.format(script)}. The test ran normally and ignored {script}."
+    )
     assert done.returncode == 0, done.stdout
     assert message in done.stdout, done.stdout

@@ -3,4 +3,4 @@
 #include "comparison_test.cc"
 #include "conformance_test.cc"
 #include "direct_child.cc"
-#include "moving_test.cc"
+#include "membership_change_test.cc"

@@ -30,7 +30,7 @@ void RunWorld(Trial &t)
 
     if (chosen) {
         setup.order = Order::Chosen;
-        setup.losses_most = setup.crashes_most = 2;
+        setup.max_losses = setup.max_crashes = 2;
         load.operations = 2;
     } else {
         setup.faults = DrawFaults(t, Everything());

@@ -92,11 +92,12 @@ TEST(Causal, ListsTheDescendantsOfAPut)
                              PutAfter(6, "d", 5, 11, 12),
                              Put(7, "e", 13, 14)};
 
-    EXPECT_EQ(StandingFor(history, history[0]),
+    EXPECT_EQ(DescendantValues(history, history[0]),
               (std::set<std::string>{"a", "b", "d"}));
-    EXPECT_EQ(StandingFor(history, history[3]),
+    EXPECT_EQ(DescendantValues(history, history[3]),
               (std::set<std::string>{"c", "d"}));
-    EXPECT_EQ(StandingFor(history, history[6]), (std::set<std::string>{"e"}));
+    EXPECT_EQ(DescendantValues(history, history[6]),
+              (std::set<std::string>{"e"}));
 }
 
 TEST(Causal, DistinguishesStaleReadsFromLostWrites)

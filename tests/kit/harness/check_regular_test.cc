@@ -3,7 +3,7 @@
 #include "check/regular.h"
 
 #include "check/acknowledged.h"
-#include "check/invented.h"
+#include "check/invented_values.h"
 #include "check/linearizable.h"
 #include "check/safe.h"
 #include "kit/harness/check_histories.h"
@@ -115,7 +115,7 @@ TEST(Regular, IsBetweenLinearizableAndSafe)
         const bool regular = Regular(history).verdict == Verdict::Holds;
         const bool safe = Safe(history).verdict == Verdict::Holds;
         const bool not_invented =
-            NothingInvented(history).verdict == Verdict::Holds;
+            NoInventedValues(history).verdict == Verdict::Holds;
 
         ASSERT_TRUE(!linearizable || regular) << "history " << round;
         ASSERT_TRUE(!regular || safe) << "history " << round;

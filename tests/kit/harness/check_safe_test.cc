@@ -18,7 +18,7 @@ TEST(Safe, LetsAnOverlappedGetReturnAnyWrittenValueOrFail)
     EXPECT_EQ(Safe({Put(1, "a", 1, 2), Put(2, "b", 3, 4), Put(3, "c", 5, 20),
                     Get(4, "a", 6, 7), Get(5, {}, 8, 9), Get(6, "c", 10, 11),
                     Get(7, {}, 12, 13, DYN_EUNAVAILABLE), Get(8, "b", 14, 21)},
-                   Answering::UnlessOverlapped)
+                   GetFailurePolicy::UnlessOverlapped)
                   .verdict,
               Verdict::Holds);
 }
@@ -93,7 +93,7 @@ TEST(Safe, OptionallyReportsAFailedGet)
                              Get(2, {}, 3, 4, DYN_EUNAVAILABLE)};
 
     EXPECT_EQ(Safe(history).verdict, Verdict::Holds);
-    const Finding finding = Safe(history, Answering::UnlessOverlapped);
+    const Finding finding = Safe(history, GetFailurePolicy::UnlessOverlapped);
     EXPECT_EQ(finding.verdict, Verdict::Broken);
     EXPECT_EQ(finding.rule, "a get that does not overlap a put succeeds");
     EXPECT_EQ(

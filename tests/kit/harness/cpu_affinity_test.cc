@@ -13,7 +13,7 @@
 namespace
 {
 
-// A child process that has called StayOnOneCore and runs until it is killed.
+// A child process that has called PinToOneCore and runs until it is killed.
 struct PinnedChild {
     pid_t pid;
     cpu_set_t cores;
@@ -30,7 +30,7 @@ PinnedChild StartPinnedChild()
     EXPECT_EQ(0, pipe(fds));
     child.pid = fork();
     if (child.pid == 0) {
-        judge::StayOnOneCore(name);
+        judge::PinToOneCore(name);
         close(fds[0]);
         cpu_set_t cores;
         sched_getaffinity(0, sizeof cores, &cores);

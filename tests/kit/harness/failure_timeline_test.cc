@@ -14,10 +14,10 @@ namespace judge
 namespace
 {
 
-RunStory BuildTimeline(const std::string &trace, size_t max_lines = 40,
-                       size_t columns = 96)
+FailureTimeline BuildTimeline(const std::string &trace, size_t max_lines = 40,
+                              size_t columns = 96)
 {
-    return StoryOfRun(trace, "Register.Sees", max_lines, columns);
+    return BuildFailureTimeline(trace, "Register.Sees", max_lines, columns);
 }
 
 // Builds a trace from `events`, adding a number and a time to each.
@@ -69,14 +69,15 @@ TEST(FailureTimelineTest, OmitsTimersAndLocalWrites)
 
 TEST(FailureTimelineTest, ComparesTheViolatedRule)
 {
-    EXPECT_TRUE(StoryOfRun(kStaleGet, "Register.Sees", 9, 96).broken_rule);
-    EXPECT_FALSE(StoryOfRun(kStaleGet, "[1, 2]", 9, 96).broken_rule);
+    EXPECT_TRUE(
+        BuildFailureTimeline(kStaleGet, "Register.Sees", 9, 96).broken_rule);
+    EXPECT_FALSE(BuildFailureTimeline(kStaleGet, "[1, 2]", 9, 96).broken_rule);
     EXPECT_THROW(BuildTimeline("{\"trace\":1}\n{"), std::runtime_error);
 }
 
 TEST(FailureTimelineTest, ReportsAPutWithoutWrites)
 {
-    const RunStory timeline = BuildTimeline(TraceOf(
+    const FailureTimeline timeline = BuildTimeline(TraceOf(
         {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
          R"("value":"a")",
          R"("e":"request","n":1,"op":1,"request":1)",
@@ -255,7 +256,7 @@ op 2   #5 to #10       put x "b" by client 0 at n1: ok
 // data.
 TEST(FailureTimelineTest, ShowsDiskFaults)
 {
-    const RunStory timeline = BuildTimeline(
+    const FailureTimeline timeline = BuildTimeline(
         TraceOf({R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
                  R"("value":"a")",
                  R"("e":"full","n":2)", R"("e":"fail","n":2,"what":"full")",
@@ -271,7 +272,7 @@ TEST(FailureTimelineTest, ShowsDiskFaults)
 
 TEST(FailureTimelineTest, ShowsAnOperationThatNeverEnds)
 {
-    const RunStory timeline = BuildTimeline(TraceOf(
+    const FailureTimeline timeline = BuildTimeline(TraceOf(
         {R"("e":"invoke","op":1,"client":0,"n":1,"do":"put","key":"x",)"
          R"("value":"a")",
          R"("e":"request","n":1,"op":1,"request":1)",
@@ -399,7 +400,7 @@ TEST(FailureTimelineTest, ShowsEventsMentionedInTheViolation)
 {
     const std::string get = R"(,"client":0,"n":1,"do":"get","key":"x")",
                       end = R"(,"client":0,"code":0,"values":[])";
-    const RunStory timeline = BuildTimeline(TraceOf(
+    const FailureTimeline timeline = BuildTimeline(TraceOf(
         {R"("e":"invoke","op":3)" + get, R"("e":"return","op":3)" + end,
          R"("e":"invoke","op":1)" + get, R"("e":"return","op":1)" + end,
          R"("e":"invoke","op":2)" + get,

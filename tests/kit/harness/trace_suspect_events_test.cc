@@ -18,7 +18,7 @@ std::string TimelineOf(const std::vector<std::string> &events)
     for (size_t i = 0; i < events.size(); i++)
         trace +=
             "{\"i\":" + std::to_string(i) + ",\"t\":0," + events[i] + "}\n";
-    return StoryOfRun(trace, "R", 40, 96).run;
+    return BuildFailureTimeline(trace, "R", 40, 96).run;
 }
 
 const char kHintIsSent[] =

@@ -287,8 +287,8 @@ TEST(ClientPort, StoresBinaryValuesOfMaximumSize)
     for (int i = 0; i < 1 << 20; i++)
         value += static_cast<char>(i * 7 + (i >> 8));
     EXPECT_EQ("OK", Ask(cluster, 1, {"SET", std::string(256, '\xff'), value}));
-    const RespAnswer answer = RespClient(cluster.ClientPort(2))
-                                  .Ask({"GET", std::string(256, '\xff')});
+    const RespReply answer = RespClient(cluster.ClientPort(2))
+                                 .Ask({"GET", std::string(256, '\xff')});
     EXPECT_TRUE(answer.text == value);
 }
 

@@ -4,8 +4,8 @@
 #include "check/linearizable.h"
 #include "harness/base/violation.h"
 #include "harness/cluster/await.h"
-#include "harness/cluster/load.h"
 #include "harness/cluster/process_tree.h"
+#include "harness/cluster/random_load.h"
 #include "harness/cluster/resp_client.h"
 #include "harness/scenario/random_fault_run.h"
 #include "kit/runtime/cluster_options.h"
@@ -376,7 +376,7 @@ TEST(Cluster, LoadReportsRejectedCommands)
     RandomLoad load(&cluster, {});
 
     load.Keys({""});
-    EXPECT_THROW(load.Run(1, kPatience), Violation);
+    EXPECT_THROW(load.Run(1, kDefaultTimeout), Violation);
 }
 
 // Runs concurrent clients against all nodes.
@@ -385,7 +385,7 @@ TEST(Cluster, IsLinearizableUnderLoad)
     RealCluster cluster(ClusterSetup());
     RandomLoad load(&cluster, {});
 
-    load.Run(600, kPatience);
+    load.Run(600, kDefaultTimeout);
     load.Drain();
     load.ReadAll();
     EXPECT_GE(load.Answered(), 600u);
@@ -410,7 +410,7 @@ TEST(Cluster, IsNotLinearizableWithoutOverlap)
         for (const node_id to : cluster.Nodes())
             if (from != to)
                 cluster.Cut(from, to);
-    load.Run(300, kPatience);
+    load.Run(300, kDefaultTimeout);
     load.Drain();
     EXPECT_EQ(Finding::Verdict::Broken,
               Linearizable(load.Operations()).verdict);
@@ -421,7 +421,7 @@ TEST(Cluster, IsNotLinearizableWithoutOverlap)
 TEST(Cluster, LosesNothingWithSloppyQuorums)
 {
     ChaosSetup setup;
-    setup.cluster = OfFailures(ClusterSetup());
+    setup.cluster = MakeLab4Setup(ClusterSetup());
     setup.cluster.retry_ms = 50;
     setup.cluster.give_up_ms = 500;
     setup.cycles = 30;

@@ -5,7 +5,7 @@
 #include "harness/cluster/await.h"
 #include "harness/cluster/node_store.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/scenario/quiescence.h"
+#include "harness/scenario/convergence_check.h"
 #include "kit/runtime/cluster_options.h"
 
 extern "C" {
@@ -95,7 +95,7 @@ void PutAll(const RealCluster &cluster, const std::vector<std::string> &keys)
 size_t CountStored(const RealCluster &cluster, node_id node,
                    const std::vector<std::string> &keys)
 {
-    const Content held = HeldIn(ReadStore(cluster.StoreFolder(node)));
+    const Content held = ReplicaEntriesIn(ReadStore(cluster.StoreFolder(node)));
     size_t count = 0;
 
     for (const std::string &key : keys)
@@ -113,7 +113,7 @@ size_t HintedFor(const RealCluster &cluster, node_id owner,
         const Content store = ReadStore(cluster.StoreFolder(node));
 
         for (const std::string &key : keys)
-            if (store.count(HintPlace(owner, key)) > 0)
+            if (store.count(HintStoreKey(owner, key)) > 0)
                 hinted.insert(key);
     }
     return hinted.size();
@@ -167,7 +167,7 @@ void ExpectRecovery(const RealSetup &setup, const char *label)
             },
             kTimeout);
     else
-        ASSERT_EQ(0u, LookAtAgreement(cluster).hints)
+        ASSERT_EQ(0u, CheckConvergence(cluster).hints)
             << "strict quorums must not store hints";
 
     const auto start = Clock::now();
@@ -175,12 +175,12 @@ void ExpectRecovery(const RealSetup &setup, const char *label)
     std::printf("  %6.2f s: the node has restarted\n",
                 static_cast<double>(Since(start)) / 1000);
     AwaitRecovery(cluster, keys, start);
-    Agreement agreement;
+    ConvergenceStatus agreement;
     Await(
         "all hints are deleted and all replicas agree",
         [&] {
             poll(nullptr, 0, 20);
-            agreement = LookAtAgreement(cluster);
+            agreement = CheckConvergence(cluster);
             return agreement.Reached();
         },
         kTimeout);

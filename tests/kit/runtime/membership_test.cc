@@ -1,7 +1,7 @@
 // membership_test.cc: tests DYN.JOIN and DYN.LEAVE on real nodes.
 #include "harness/cluster/await.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/scenario/quiescence.h"
+#include "harness/scenario/convergence_check.h"
 #include "kit/runtime/cluster_options.h"
 
 #include <gmock/gmock.h>
@@ -41,7 +41,7 @@ TEST(Membership, RebalancesKeysAfterJoinsAndLeaves)
     EXPECT_EQ("OK", Ask(cluster, 1, {"DYN.JOIN", "4"}));
     EXPECT_EQ("OK", Ask(cluster, 3, {"DYN.JOIN", "5", "1"}));
     Await("all five nodes store the keys that they own", [&] {
-        const Agreement agreement = LookAtAgreement(cluster);
+        const ConvergenceStatus agreement = CheckConvergence(cluster);
 
         return agreement.Reached() && agreement.keys == kStored &&
                !agreement.stores.at(4).empty() &&
@@ -50,7 +50,7 @@ TEST(Membership, RebalancesKeysAfterJoinsAndLeaves)
     // A node that has left stores no keys, but still serves clients.
     EXPECT_EQ("OK", Ask(cluster, 4, {"DYN.LEAVE", "1"}));
     Await("node 1 has transferred all of its keys",
-          [&] { return LookAtAgreement(cluster).stores.at(1).empty(); });
+          [&] { return CheckConvergence(cluster).stores.at(1).empty(); });
     for (size_t i = 0; i < kStored; i++)
         EXPECT_EQ("\"v\"", Ask(cluster, 2, {"GET", "k" + std::to_string(i)}));
 }

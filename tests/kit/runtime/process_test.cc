@@ -111,7 +111,7 @@ TEST(Process, StopsOnRequestWithClientsConnected)
     node.AwaitPorts();
     RespClient client(node.ClientPort());
     EXPECT_EQ("OK", client.Ask({"SET", "k", "v"}).Show());
-    EXPECT_EQ(0, node.Stop()) << node.Obituary();
+    EXPECT_EQ(0, node.Stop()) << node.DescribeExitAndLog();
     EXPECT_FALSE(client.Wait().has_value());
 }
 
@@ -150,7 +150,7 @@ TEST(Process, RefusesAStoreThatIsInUse)
     first.AwaitPorts();
     NodeProcess second(argv, workspace.Path() / "two");
     EXPECT_THROW(second.AwaitPorts(), InfraError);
-    EXPECT_THAT(second.Obituary(),
+    EXPECT_THAT(second.DescribeExitAndLog(),
                 HasSubstr("status 70; output: dynamo-node 1: cannot open "
                           "the store: another process"));
 }
@@ -176,7 +176,7 @@ TEST(Process, ExitsWithAnErrorWhenTheStoreIsFull)
     EXPECT_LT(acknowledged, 20);
     Await("the node exits", [&] { return node.Ended().has_value(); });
     EXPECT_EQ(70, WEXITSTATUS(*node.Ended()));
-    EXPECT_THAT(node.Obituary(), HasSubstr("the store is full"));
+    EXPECT_THAT(node.DescribeExitAndLog(), HasSubstr("the store is full"));
 }
 
 } // namespace

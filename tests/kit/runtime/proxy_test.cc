@@ -32,7 +32,7 @@ class ProxyTest : public testing::Test
 
     uint16_t Port()
     {
-        proxy_.Lead(kTo, listener_.Port());
+        proxy_.SetTargetPort(kTo, listener_.Port());
         return proxy_.Open(kTo);
     }
 

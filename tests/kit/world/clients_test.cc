@@ -155,8 +155,8 @@ Setup Chosen(uint32_t losses, uint32_t crashes)
     Setup setup = ScriptedSetup(2);
 
     setup.order = Order::Chosen;
-    setup.losses_most = losses;
-    setup.crashes_most = crashes;
+    setup.max_losses = losses;
+    setup.max_crashes = crashes;
     return setup;
 }
 

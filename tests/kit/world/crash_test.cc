@@ -16,7 +16,7 @@ Setup OneCrash(uint32_t nodes = 1)
     auto setup = ScriptedSetup(nodes);
 
     setup.faults.strike = 1000;
-    setup.faults.strikes_most = 1;
+    setup.faults.max_strikes = 1;
     setup.faults.crashes = true;
     return setup;
 }
@@ -170,7 +170,7 @@ TEST(Crash, RepeatedCrashesPreserveSyncedWrites)
     // A second crash must not lose writes that survived the first.
     auto setup = ScriptedSetup(2);
     setup.faults.strike = 300;
-    setup.faults.strikes_most = 100;
+    setup.faults.max_strikes = 100;
     setup.faults.crashes = true;
     uint64_t crashes = 0, lost = 0;
 

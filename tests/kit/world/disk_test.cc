@@ -16,7 +16,7 @@ Setup DiskWorld(uint32_t nodes, uint32_t strikes)
     auto setup = ScriptedSetup(nodes);
 
     setup.faults.strike = 1000;
-    setup.faults.strikes_most = strikes;
+    setup.faults.max_strikes = strikes;
     return setup;
 }
 

@@ -16,7 +16,7 @@ Setup WithRandomFault(uint32_t nodes, bool Faults::*kind, uint32_t strikes = 1)
     Setup setup = ScriptedSetup(nodes);
 
     setup.faults.strike = 300;
-    setup.faults.strikes_most = strikes;
+    setup.faults.max_strikes = strikes;
     setup.faults.*kind = true;
     return setup;
 }

@@ -23,7 +23,7 @@ Trace RunIntoHealingPhase(uint64_t seed)
     setup.faults.jitter_us = 2000;
     setup.faults.tick_ms = 50;
     setup.faults.strike = 500;
-    setup.faults.strikes_most = 1000;
+    setup.faults.max_strikes = 1000;
     setup.faults.crashes = setup.faults.cuts = setup.faults.one_way_cuts =
         setup.faults.pauses = setup.faults.slow = true;
     return TraceOf(Choices(seed), [&](Trial &t) {
@@ -248,7 +248,7 @@ TEST(Rules, OperationsSucceedInTheHealingPhase)
 
     const RunResult result =
         RunOf(Choices(1), OneClient(setup, {ScriptOp(0, "")}));
-    setup.calm_must_finish = false;
+    setup.final_reads_must_succeed = false;
     const RunResult allowed =
         RunOf(Choices(1), OneClient(setup, {ScriptOp(0, "")}));
 
@@ -267,7 +267,7 @@ TEST(Rules, FinalPutSucceeds)
     auto setup = ScriptedSetup(1);
     setup.n = 1;
     setup.read_at_the_end = true;
-    setup.calm_must_finish = false;
+    setup.final_reads_must_succeed = false;
     setup.afterwards = "reply";
 
     const RunResult result = RunOf(Choices(1), OneClient(setup, {}));

@@ -22,8 +22,8 @@ void Exchange(Trial &t, uint32_t losses, uint32_t crashes)
     Setup setup = ScriptedSetup(3);
 
     setup.order = Order::Chosen;
-    setup.losses_most = losses;
-    setup.crashes_most = crashes;
+    setup.max_losses = losses;
+    setup.max_crashes = crashes;
     World world(t, setup);
     world.Client({ScriptOp(0, "send 2 {note a; back {note b" + last + "}}; " +
                                   "send 3 {note c; back {note d}}" + first)});
@@ -71,7 +71,7 @@ struct Explored {
 
 Explored ByEnumerator(size_t turns, const Body &body)
 {
-    Odometer enumerator(turns);
+    ScheduleEnumerator enumerator(turns);
     Explored explored;
 
     while (enumerator.Next())
@@ -92,11 +92,11 @@ Explored ByBruteForce(size_t turns, const Body &body)
 {
     const uint64_t kAlternatives = 7; // exceeds the number of ready events
     const size_t max_choices = RunOf(Choices({}), body).choices.size() + 6;
-    std::vector<std::vector<Turned>> lists = {{}};
+    std::vector<std::vector<ScheduleTurn>> lists = {{}};
     Explored explored;
 
     for (size_t i = 0; i < lists.size(); i++) {
-        const std::vector<Turned> list = lists[i];
+        const std::vector<ScheduleTurn> list = lists[i];
 
         explored.runs++;
         explored.behaviours.insert(
@@ -150,7 +150,7 @@ TEST(Schedules, WithFewerTurnsComeFirst)
     // Running the simplest schedules first ensures that the first failure is
     // minimal. Pruning also relies on this order, because each state must first
     // be reached with the largest remaining budget of non-default choices.
-    Odometer enumerator(2);
+    ScheduleEnumerator enumerator(2);
     size_t turns = 0;
 
     while (enumerator.Next()) {
@@ -169,7 +169,7 @@ TEST(Schedules, CanBeReplayedByNumber)
 {
     // The command in a failure report identifies a schedule by number, and must
     // replay the same run.
-    Odometer enumerator(1);
+    ScheduleEnumerator enumerator(1);
 
     while (enumerator.Next())
         try {
@@ -187,20 +187,20 @@ TEST(Schedules, CanBeReplayedByNumber)
 
 TEST(Schedules, HaveUniqueNumbers)
 {
-    const std::vector<std::vector<Turned>> lists = {
+    const std::vector<std::vector<ScheduleTurn>> lists = {
         {},
         {{0, 1}},
-        {{kTurnAtMost, kTurnToMost}},
+        {{kMaxTurnIndex, kMaxTurnValue}},
         {{0, 1}, {1, 1}},
-        {{1, 1}, {2, 3}, {kTurnAtMost, kTurnToMost}}};
+        {{1, 1}, {2, 3}, {kMaxTurnIndex, kMaxTurnValue}}};
     std::set<uint64_t> numbers;
 
-    for (const std::vector<Turned> &list : lists) {
+    for (const std::vector<ScheduleTurn> &list : lists) {
         EXPECT_EQ(ChoicesOf(TurnsOf(NumberOf(list))), ChoicesOf(list));
         numbers.insert(NumberOf(list));
     }
     EXPECT_EQ(numbers.size(), lists.size());
-    EXPECT_THROW(Odometer(kTurnsMost + 1), std::logic_error);
+    EXPECT_THROW(ScheduleEnumerator(kMaxTurns + 1), std::logic_error);
 }
 
 TEST(Overtaken, MessagesAreDelayedByAFewEvents)
@@ -220,7 +220,7 @@ TEST(Overtaken, MessagesAreDelayedByAFewEvents)
                                   "timer 50 {reply}")});
         world.Run();
     };
-    Odometer enumerator(1);
+    ScheduleEnumerator enumerator(1);
     std::set<std::vector<std::string>> orders;
     while (enumerator.Next())
         try {

@@ -1,6 +1,6 @@
 /* toy_programs.c: the table of node programs for the simulator's tests. */
 #include "toy_faulty.h"
-#include "toy_told.h"
+#include "toy_scripted.h"
 
 #include <stddef.h>
 

@@ -13,8 +13,8 @@
 namespace judge
 {
 
-// Returns a setup in which the nodes run the "scripted" program (toy_told.h)
-// and the final reads are disabled.
+// Returns a setup in which the nodes run the "scripted" program
+// (toy_scripted.h) and the final reads are disabled.
 Setup ScriptedSetup(uint32_t nodes);
 
 // Returns a client operation that makes `node` run `script`. It starts

@@ -1,4 +1,4 @@
-#include "check/invented.h"
+#include "check/invented_values.h"
 
 #include "check/key_history.h"
 
@@ -24,7 +24,7 @@ std::string PutUnderOtherKey(const std::map<std::string, KeyHistory> &keys,
 
 } // namespace
 
-Finding NothingInvented(const History &history)
+Finding NoInventedValues(const History &history)
 {
     const auto keys = SplitByKey(history);
     Finding first = {Finding::Verdict::Holds, kInvention, "", {}, {}, ""};

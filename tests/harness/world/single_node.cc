@@ -1,4 +1,4 @@
-#include "harness/world/lone_node.h"
+#include "harness/world/single_node.h"
 
 #include "check/history.h"
 #include "harness/base/violation.h"
@@ -16,7 +16,7 @@ extern "C" {
 namespace judge
 {
 
-LoneNode::LoneNode(Trial &t, const NodeSetup &setup, Entries stored)
+SingleNode::SingleNode(Trial &t, const NodeSetup &setup, Entries stored)
     : t_(t), setup_(setup), stored_(std::move(stored))
 {
     trace_.Record(t.Tracing());
@@ -25,7 +25,7 @@ LoneNode::LoneNode(Trial &t, const NodeSetup &setup, Entries stored)
     Open();
 }
 
-LoneNode::~LoneNode()
+SingleNode::~SingleNode()
 {
     // If the test failed, record the violation as the last event of the trace.
     if (const Violation *broken = t_.Broken())
@@ -37,18 +37,18 @@ LoneNode::~LoneNode()
     t_.KeepRun(trace_.Text(), "", events_, t_.NextMoment());
 }
 
-TraceLog::Line LoneNode::Log(const char *kind)
+TraceLog::Line SingleNode::Log(const char *kind)
 {
     return trace_.Event(kind, (now_ms_ - kBeginMs) * 1000);
 }
 
-TraceLog::Line LoneNode::Log(const char *kind, node_id node)
+TraceLog::Line SingleNode::Log(const char *kind, node_id node)
 {
     return trace_.Event(kind, (now_ms_ - kBeginMs) * 1000, node);
 }
 
 // Traces a message to or from the test. These messages have no latency.
-void LoneNode::LogSend(node_id from, node_id to, slice bytes)
+void SingleNode::LogSend(node_id from, node_id to, slice bytes)
 {
     TraceLog::Line line = Log("send", from);
 
@@ -57,7 +57,7 @@ void LoneNode::LogSend(node_id from, node_id to, slice bytes)
         LogMessage(&line, bytes);
 }
 
-void LoneNode::Open()
+void SingleNode::Open()
 {
     Effects effects;
 
@@ -72,7 +72,7 @@ void LoneNode::Open()
     ApplyAndDeliver(effects);
 }
 
-SentMessages LoneNode::ApplyAndDeliver(const Effects &effects)
+SentMessages SingleNode::ApplyAndDeliver(const Effects &effects)
 {
     constexpr int kMaxSelfMessages = 10 * 1000; // guards against infinite loops
     const bool fails = effect_limit_ != SIZE_MAX;
@@ -106,9 +106,11 @@ static std::string DescribeLostEffect(const Effects &effects, size_t from)
 
     switch (next.kind) {
     case EFFECT_PUT:
-        return "the node stores " + PlaceWords(TraceBytes(View(next.key)));
+        return "the node stores " +
+               DescribeStoreKey(TraceBytes(View(next.key)));
     case EFFECT_DELETE:
-        return "the node deletes " + PlaceWords(TraceBytes(View(next.key)));
+        return "the node deletes " +
+               DescribeStoreKey(TraceBytes(View(next.key)));
     case EFFECT_SEND:
         return message_decode(&message, next.bytes) == DYN_OK
                    ? "the node sends " + Quoted(message_label(message.kind)) +
@@ -121,7 +123,7 @@ static std::string DescribeLostEffect(const Effects &effects, size_t from)
     }
 }
 
-SentMessages LoneNode::ApplyEffects(const Effects &effects)
+SentMessages SingleNode::ApplyEffects(const Effects &effects)
 {
     const node_id self = setup_.self;
     SentMessages sent;
@@ -130,7 +132,7 @@ SentMessages LoneNode::ApplyEffects(const Effects &effects)
 
     events_++;
     replied_.reset();
-    effect_bytes_ += WeightOf(effects);
+    effect_bytes_ += EffectsFootprint(effects);
     if (effect_bytes_ > 2 * kMaxRetainedBytes ||
         trace_.Text().size() > kMaxTraceBytes)
         t_.Fail(
@@ -200,7 +202,7 @@ SentMessages LoneNode::ApplyEffects(const Effects &effects)
     return sent;
 }
 
-SentMessages LoneNode::Tell(node_id from, const OwnedMessage &message)
+SentMessages SingleNode::Tell(node_id from, const OwnedMessage &message)
 {
     const std::string bytes = BytesOf(message);
     int decoded = DYN_OK;
@@ -211,7 +213,7 @@ SentMessages LoneNode::Tell(node_id from, const OwnedMessage &message)
         host_->Message(now_ms_, from, Slice(bytes), &decoded));
 }
 
-SentMessages LoneNode::Wait(uint64_t ms)
+SentMessages SingleNode::Wait(uint64_t ms)
 {
     // guards against infinite loops
     constexpr uint64_t kMaxFirings = 100 * 1000;
@@ -248,8 +250,8 @@ SentMessages LoneNode::Wait(uint64_t ms)
     return sent;
 }
 
-OwnedMessage LoneNode::Ask(node_id from, const OwnedMessage &message,
-                           const std::string &rule)
+OwnedMessage SingleNode::Ask(node_id from, const OwnedMessage &message,
+                             const std::string &rule)
 {
     std::vector<OwnedMessage> replies;
 
@@ -265,7 +267,7 @@ OwnedMessage LoneNode::Ask(node_id from, const OwnedMessage &message,
     return replies[0];
 }
 
-std::optional<int> LoneNode::SendCommand(node_id who, uint32_t weight)
+std::optional<int> SingleNode::SendCommand(node_id who, uint32_t weight)
 {
     const std::string bytes = AdminCommandBytes(who, weight);
 
@@ -277,7 +279,7 @@ std::optional<int> LoneNode::SendCommand(node_id who, uint32_t weight)
     return replied_;
 }
 
-SentMessages LoneNode::Get(const std::string &key)
+SentMessages SingleNode::Get(const std::string &key)
 {
     request client_request = {};
 
@@ -289,7 +291,7 @@ SentMessages LoneNode::Get(const std::string &key)
     return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
 }
 
-SentMessages LoneNode::Put(const std::string &key, const std::string &value)
+SentMessages SingleNode::Put(const std::string &key, const std::string &value)
 {
     request client_request = {};
 
@@ -303,17 +305,17 @@ SentMessages LoneNode::Put(const std::string &key, const std::string &value)
     return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
 }
 
-std::optional<int> LoneNode::SayJoins(node_id who, uint32_t weight)
+std::optional<int> SingleNode::AdminJoin(node_id who, uint32_t weight)
 {
     return SendCommand(who, weight);
 }
 
-std::optional<int> LoneNode::SayLeaves(node_id who)
+std::optional<int> SingleNode::AdminLeave(node_id who)
 {
     return SendCommand(who, 0);
 }
 
-void LoneNode::LiveAgain()
+void SingleNode::CrashAndRestart()
 {
     host_.reset();
     timers_.clear();
@@ -321,9 +323,9 @@ void LoneNode::LiveAgain()
     Open();
 }
 
-size_t LoneNode::TellMany(node_id from,
-                          const std::vector<OwnedMessage> &messages,
-                          const std::string &line)
+size_t SingleNode::DeliverMany(node_id from,
+                               const std::vector<OwnedMessage> &messages,
+                               const std::string &line)
 {
     std::vector<std::string> bytes;
     size_t sent = 0;
@@ -340,7 +342,7 @@ size_t LoneNode::TellMany(node_id from,
     return sent;
 }
 
-void LoneNode::Close()
+void SingleNode::Close()
 {
     host_->Close();
 }
@@ -381,8 +383,9 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
     return held;
 }
 
-std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
-                                const std::vector<std::string> &keys)
+std::vector<std::string> StoredSetsOf(const NodeSetup &setup,
+                                      const Entries &stored,
+                                      const std::vector<std::string> &keys)
 {
     std::vector<std::string> sets;
 
@@ -405,7 +408,7 @@ int CodeOfOpen(const NodeSetup &setup, const Entries &stored)
     return code;
 }
 
-void ExpectOpenKeepsToRanges(Trial &t, const NodeSetup &good)
+void ExpectOpenValidatesConfig(Trial &t, const NodeSetup &good)
 {
     const auto expect = [&](int code, const char *of,
                             const std::function<void(NodeSetup *)> &change) {

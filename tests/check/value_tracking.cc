@@ -1,4 +1,4 @@
-#include "check/whereabouts.h"
+#include "check/value_tracking.h"
 
 #include "check/history.h"
 
@@ -167,7 +167,7 @@ bool IsUndecodedWrite(const TraceEvent &event, const std::string &key)
 
 } // namespace
 
-std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until)
+std::string ExplainMissingValue(const Trace &trace, uint64_t op, uint64_t until)
 {
     const TraceEvent *put = PutOf(trace, op), *last = nullptr;
     std::map<uint64_t, Store> stores;
@@ -214,8 +214,8 @@ std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until)
            " acknowledged the put, its store held " + Short(kept);
 }
 
-std::string WhereBothWere(const Trace &trace, uint64_t op, uint64_t other,
-                          uint64_t until)
+std::string ExplainObsoleteValue(const Trace &trace, uint64_t op,
+                                 uint64_t other, uint64_t until)
 {
     const TraceEvent *first = PutOf(trace, op), *second = PutOf(trace, other);
     std::map<uint64_t, Store> stores;

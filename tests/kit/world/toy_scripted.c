@@ -1,5 +1,5 @@
-/* toy_told.c: implements toy_told.h. */
-#include "toy_told.h"
+/* toy_scripted.c: implements toy_scripted.h. */
+#include "toy_scripted.h"
 
 #include "dynamo/err.h"
 

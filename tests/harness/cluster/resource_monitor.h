@@ -1,4 +1,4 @@
-// resource_growth.h: measures the resource usage of real nodes, in order to
+// resource_monitor.h: measures the resource usage of real nodes, in order to
 // detect leaks.
 #pragma once
 

@@ -1,4 +1,4 @@
-#include "harness/world/shoppers.h"
+#include "harness/world/sibling_workloads.h"
 
 #include <algorithm>
 #include <set>
@@ -19,8 +19,8 @@ Setup StoreOf(const std::string &program, uint32_t nodes, uint32_t n,
     return setup;
 }
 
-void AddShoppers(Trial &t, World *world, const Setup &setup,
-                 const Shoppers &shoppers)
+void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
+                               const ReadModifyWriteLoad &shoppers)
 {
     uint64_t number = 0;
 
@@ -46,7 +46,7 @@ void AddShoppers(Trial &t, World *world, const Setup &setup,
             if (shoppers.apart) {
                 next.node =
                     ReplicasOf(setup, next.key)[static_cast<size_t>(client)];
-                next.only_there = next.only_read = true;
+                next.no_failover = next.requires_read = true;
             } else {
                 next.node = static_cast<uint32_t>(t.Choose(setup.nodes));
             }
@@ -56,19 +56,19 @@ void AddShoppers(Trial &t, World *world, const Setup &setup,
     }
 }
 
-void ExpectShoppersLoseNothing(Trial &t, const Setup &setup,
-                               const Shoppers &shoppers,
-                               const CausalRules &rules)
+void ExpectWorkloadLosesNothing(Trial &t, const Setup &setup,
+                                const ReadModifyWriteLoad &shoppers,
+                                const CausalRules &rules)
 {
     World world(t, setup);
 
-    AddShoppers(t, &world, setup, shoppers);
+    AddReadModifyWriteClients(t, &world, setup, shoppers);
     world.Run();
     world.Expect(NothingIsLost(world.Operations(), rules));
     world.Close();
 }
 
-void ExpectRacersLoseNothing(Trial &t, const Setup &setup)
+void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup)
 {
     World world(t, setup);
 
@@ -89,7 +89,7 @@ int GetValues(World *world, uint32_t node, const std::string &key,
     const int op = world->Invoke(node, false, key, "");
 
     Await(world, op, ms);
-    ExpectAnswer(world, op, DYN_OK, rule);
+    ExpectReplyCode(world, op, DYN_OK, rule);
     Operation seen = OperationOf(*world, op), expected = seen;
     std::sort(seen.values.begin(), seen.values.end());
     std::sort(values.begin(), values.end());
@@ -115,8 +115,8 @@ int GetValues(World *world, uint32_t node, const std::string &key,
                 ops.insert(put.id);
         }
         world->Break(rule,
-                     Told(seen) + " returned " + Outcome(seen) + "; expected " +
-                         Outcome(expected),
+                     DescribeOperation(seen) + " returned " + Outcome(seen) +
+                         "; expected " + Outcome(expected),
                      {ops.begin(), ops.end()});
     }
     return op;
@@ -130,7 +130,7 @@ int PutValue(World *world, uint32_t node, const std::string &key,
                            : world->PutAfter(node, key, value, get);
 
     Await(world, op, ms);
-    ExpectAnswer(world, op, DYN_OK, rule);
+    ExpectReplyCode(world, op, DYN_OK, rule);
     return op;
 }
 

@@ -1,4 +1,5 @@
-// play.h: runs a conformance script on one cluster and records the results.
+// script_runner.h: runs a conformance script on one cluster and records the
+// results.
 #pragma once
 
 #include "harness/scenario/stage.h"

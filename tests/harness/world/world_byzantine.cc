@@ -1,4 +1,4 @@
-// world_liars.cc: the behaviour of Byzantine nodes.
+// world_byzantine.cc: the behaviour of Byzantine nodes.
 #include "harness/world/world_state.h"
 
 #include <algorithm>
@@ -17,7 +17,7 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
     version version = {0, 0};
     std::string value;
 
-    assert(state.lie != Lie::None && state.host == nullptr);
+    assert(state.lie != ByzantineMode::None && state.host == nullptr);
     events++;
     Log("recv", node)
         .Number("from", nodes[sent.from].id)
@@ -35,14 +35,15 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
         state.stored[key] = first + std::string(View(incoming.value));
     }
     switch (state.lie) {
-    case Lie::None:
-    case Lie::Silent:
+    case ByzantineMode::None:
+    case ByzantineMode::Silent:
         return;
-    case Lie::Forge: {
+    case ByzantineMode::Forge: {
         // All forging nodes collude to return the same version and value.
         const auto first =
-            std::find_if(nodes.begin(), nodes.end(),
-                         [](const Node &n) { return n.lie == Lie::Forge; });
+            std::find_if(nodes.begin(), nodes.end(), [](const Node &n) {
+                return n.lie == ByzantineMode::Forge;
+            });
 
         version = {1000 + incoming.operation % 3 * (UINT64_MAX - 1002),
                    first->id};
@@ -50,11 +51,11 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
         break;
     }
     // Return a different version and value to each requester.
-    case Lie::Equivocate:
+    case ByzantineMode::Equivocate:
         version = {1000 + nodes[sent.from].id, state.id};
         value = "forged for " + std::to_string(nodes[sent.from].id);
         break;
-    case Lie::Replay:
+    case ByzantineMode::Replay:
         if (old != state.stored.end()) {
             std::memcpy(&version.counter, old->second.data(), 8);
             std::memcpy(&version.writer, old->second.data() + 8, 4);

@@ -1,8 +1,9 @@
-// shoppers.h: workloads and assertions for stores with siblings and contexts.
+// sibling_workloads.h: workloads and assertions for stores with siblings and
+// contexts.
 #pragma once
 
 #include "check/causal.h"
-#include "harness/world/scenes.h"
+#include "harness/world/test_helpers.h"
 
 #include <string>
 #include <vector>
@@ -15,7 +16,7 @@ Setup StoreOf(const std::string &program, uint32_t nodes, uint32_t n,
 
 // A random read-modify-write workload. Each client repeatedly gets a key and
 // then puts a new value.
-struct Shoppers {
+struct ReadModifyWriteLoad {
     int clients = 3;
     uint64_t rounds = 3; // maximum number of get/put pairs per client
     uint64_t keys = 1;
@@ -26,17 +27,17 @@ struct Shoppers {
     // must be no more clients than replicas.
     bool apart = false;
 };
-void AddShoppers(Trial &t, World *world, const Setup &setup,
-                 const Shoppers &shoppers);
+void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
+                               const ReadModifyWriteLoad &shoppers);
 
 // Runs a complete simulation of this workload, and checks that no write is
 // lost. `rules` specifies which gets must see every acknowledged write.
-void ExpectShoppersLoseNothing(Trial &t, const Setup &setup,
-                               const Shoppers &shoppers,
-                               const CausalRules &rules = {});
+void ExpectWorkloadLosesNothing(Trial &t, const Setup &setup,
+                                const ReadModifyWriteLoad &shoppers,
+                                const CausalRules &rules = {});
 // Checks that no write is lost when two clients each read and write a key
 // twice, with all puts going through the same coordinator.
-void ExpectRacersLoseNothing(Trial &t, const Setup &setup);
+void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup);
 
 // Runs a get, checks that it returns `values` in any order within `ms`, and
 // returns its operation number. `because` lists related operations to include

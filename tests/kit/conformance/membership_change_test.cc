@@ -1,10 +1,10 @@
-// moving_test.cc: tests that reads stay correct while nodes join and leave the
-// lab 4 store.
+// membership_change_test.cc: tests that reads stay correct while nodes join and
+// leave the lab 4 store.
 #include "check/causal.h"
 #include "harness/api/graded_test.h"
 #include "harness/base/options.h"
 #include "harness/runner/stress.h"
-#include "harness/world/scenes.h"
+#include "harness/world/test_helpers.h"
 
 #include <gtest/gtest.h>
 
@@ -71,8 +71,8 @@ void ChangeWhileClientsRead(Trial &t, const Variant &variant)
         if (next < changes.size() && i >= 10 && t.Choose(10) == 0) {
             const auto [who, joins] = changes[next++];
             const std::optional<int> code =
-                joins ? world.SayJoins(draw_node(), who)
-                      : world.SayLeaves(draw_node(), who);
+                joins ? world.AdminJoin(draw_node(), who)
+                      : world.AdminLeave(draw_node(), who);
 
             // A node that has not yet learned of the earlier joins may reject
             // the command, so retry it later.
@@ -88,7 +88,7 @@ void ChangeWhileClientsRead(Trial &t, const Variant &variant)
     for (const Operation &operation : world.Operations())
         if (operation.code != DYN_OK)
             world.Break("operations succeed while the membership changes",
-                        Told(operation) + " did not succeed");
+                        DescribeOperation(operation) + " did not succeed");
     world.Close();
 }
 

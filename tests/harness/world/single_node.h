@@ -1,4 +1,4 @@
-// lone_node.h: runs a single node, with the test acting as all of its peers.
+// single_node.h: runs a single node, with the test acting as all of its peers.
 #pragma once
 
 #include "harness/api/graded_test.h"
@@ -17,13 +17,13 @@
 namespace judge
 {
 
-class LoneNode
+class SingleNode
 {
   public:
-    LoneNode(Trial &t, const NodeSetup &setup, Entries stored = {});
-    ~LoneNode(); // passes the trace to the trial
-    LoneNode(const LoneNode &) = delete;
-    LoneNode &operator=(const LoneNode &) = delete;
+    SingleNode(Trial &t, const NodeSetup &setup, Entries stored = {});
+    ~SingleNode(); // passes the trace to the trial
+    SingleNode(const SingleNode &) = delete;
+    SingleNode &operator=(const SingleNode &) = delete;
 
     // Delivers a message and returns the node's reply to `from`. Fails the test
     // with `rule` unless the node sends exactly one message to `from`.
@@ -46,23 +46,23 @@ class LoneNode
     // the messages that the node sends.
     SentMessages Wait(uint64_t ms);
     // Crashes the node and restarts it on its existing store.
-    void LiveAgain();
+    void CrashAndRestart();
     // Simulates a power failure in the next handler. `effects` is the number of
-    // effects that are applied before the failure. Call LiveAgain after that
-    // handler.
+    // effects that are applied before the failure. Call CrashAndRestart after
+    // that handler.
     void FailAfter(size_t effects)
     {
         effect_limit_ = effects;
     }
     // These deliver an administrator's join or leave command. They return the
     // reply's code, or nullopt if the node does not reply immediately.
-    std::optional<int> SayJoins(node_id who, uint32_t weight = 1);
-    std::optional<int> SayLeaves(node_id who);
+    std::optional<int> AdminJoin(node_id who, uint32_t weight = 1);
+    std::optional<int> AdminLeave(node_id who);
     // Delivers each of the messages, and returns the number of messages that
     // the node sends. The trace shows only `line`, since a large batch would
     // bury the later events.
-    size_t TellMany(node_id from, const std::vector<OwnedMessage> &messages,
-                    const std::string &line);
+    size_t DeliverMany(node_id from, const std::vector<OwnedMessage> &messages,
+                       const std::string &line);
     void Close();
 
     const Entries &Stored() const
@@ -114,8 +114,9 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
 
 // Opens a temporary node on a copy of `stored`, and sends it a "versions?"
 // request for each key. Returns the encoded set from each reply.
-std::vector<std::string> HeldOf(const NodeSetup &setup, const Entries &stored,
-                                const std::vector<std::string> &keys);
+std::vector<std::string> StoredSetsOf(const NodeSetup &setup,
+                                      const Entries &stored,
+                                      const std::vector<std::string> &keys);
 
 // Returns the result of opening a temporary node with the given configuration
 // and store.
@@ -124,6 +125,6 @@ int CodeOfOpen(const NodeSetup &setup, const Entries &stored = {});
 // Checks that the program's open accepts valid configurations and rejects those
 // outside the ranges in program.h. `good` must be a valid configuration with
 // four members and N = 3.
-void ExpectOpenKeepsToRanges(Trial &t, const NodeSetup &good);
+void ExpectOpenValidatesConfig(Trial &t, const NodeSetup &good);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// scenes.h: fault presets, actions and assertions that are shared by the
+// test_helpers.h: fault presets, actions and assertions that are shared by the
 // cluster tests of all labs.
 #pragma once
 
@@ -13,7 +13,7 @@ namespace judge
 {
 
 // Presets for the limits that are passed to DrawFaults.
-Faults StrayMessages();
+Faults MessageFaultLimits();
 Faults Everything();
 Faults EverythingAndDisks();
 Faults EverythingAndJoins();
@@ -45,8 +45,8 @@ const Operation &OperationOf(const World &world, int op);
 
 // Checks that an operation has returned `code`. `about` is an optional sentence
 // that is appended to the failure message.
-void ExpectAnswer(World *world, int op, int code, const std::string &rule,
-                  const std::string &about = "");
+void ExpectReplyCode(World *world, int op, int code, const std::string &rule,
+                     const std::string &about = "");
 // Runs the simulation until the operation returns, and then long enough for its
 // remaining messages to arrive on a healthy network. Runs for at most `ms`.
 void Await(World *world, int op, uint64_t ms);
@@ -73,6 +73,6 @@ void GetNow(World *world, uint32_t node, const std::string &key,
 
 // Enables tracing, for checkers that read the trace. Call this function before
 // creating the World.
-void KeepEvents(Trial &t);
+void EnableTracing(Trial &t);
 
 } // namespace judge

@@ -1,5 +1,5 @@
-/* toy_told.h: the "scripted" program, a node that executes small scripts. The
- * simulator's tests use it to produce any sequence of effects.
+/* toy_scripted.h: the "scripted" program, a node that executes small scripts.
+ * The simulator's tests use it to produce any sequence of effects.
  *
  * A script is a sequence of steps separated by ';'. Braces enclose a nested
  * script. The steps are:

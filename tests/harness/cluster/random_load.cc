@@ -1,4 +1,4 @@
-#include "harness/cluster/load.h"
+#include "harness/cluster/random_load.h"
 
 #include "harness/api/graded_test.h"
 #include "harness/base/violation.h"
@@ -102,7 +102,7 @@ void RandomLoad::Drain()
             }
             return idle;
         },
-        setup_.timeout + kPatience);
+        setup_.timeout + kDefaultTimeout);
 }
 
 // Reads a key through a node. Retries after DYN_EUNAVAILABLE, because requests

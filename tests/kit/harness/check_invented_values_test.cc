@@ -1,6 +1,6 @@
-// check_invented_test.cc: tests that the checker reports values that were never
-// written, and accepts values that are merely stale.
-#include "check/invented.h"
+// check_invented_values_test.cc: tests that the checker reports values that
+// were never written, and accepts values that are merely stale.
+#include "check/invented_values.h"
 
 #include "kit/harness/check_histories.h"
 
@@ -12,12 +12,12 @@ namespace
 using Verdict = Finding::Verdict;
 using Ids = std::vector<int>;
 
-TEST(NothingInvented, HoldsForStaleAndUnfinishedValues)
+TEST(NoInventedValues, HoldsForStaleAndUnfinishedValues)
 {
     Operation siblings = Get(5, "a", 9, 10);
 
     siblings.values.push_back("b");
-    const Finding finding = NothingInvented(
+    const Finding finding = NoInventedValues(
         {Put(0, "a", 1, 2), Put(1, "b", 3, kNever), Get(2, "a", 4, 5),
          Get(3, {}, 6, 7), siblings, Put(6, "c", 11, 14), Get(7, "c", 12, 13)});
 
@@ -26,17 +26,17 @@ TEST(NothingInvented, HoldsForStaleAndUnfinishedValues)
               "a get returns only values that were written to that key");
 }
 
-TEST(NothingInvented, IgnoresFailedGets)
+TEST(NoInventedValues, IgnoresFailedGets)
 {
-    EXPECT_EQ(NothingInvented({Get(0, "q", 1, kNever), Get(1, "q", 2, 3, -8)})
+    EXPECT_EQ(NoInventedValues({Get(0, "q", 1, kNever), Get(1, "q", 2, 3, -8)})
                   .verdict,
               Verdict::Holds);
 }
 
-TEST(NothingInvented, ReportsAValueThatNobodyPut)
+TEST(NoInventedValues, ReportsAValueThatNobodyPut)
 {
     const Finding finding =
-        NothingInvented({Put(0, "a", 1, 2), Get(1, "forged", 3, 4)});
+        NoInventedValues({Put(0, "a", 1, 2), Get(1, "forged", 3, 4)});
 
     EXPECT_EQ(finding.verdict, Verdict::Broken);
     EXPECT_EQ(finding.text,
@@ -47,10 +47,10 @@ TEST(NothingInvented, ReportsAValueThatNobodyPut)
     EXPECT_EQ(finding.pattern, "invented value");
 }
 
-TEST(NothingInvented, ReportsAValueOfAnotherKey)
+TEST(NoInventedValues, ReportsAValueOfAnotherKey)
 {
     const Finding finding =
-        NothingInvented({Of(Put(0, "a", 1, 2), "y"), Get(1, "a", 3, 4)});
+        NoInventedValues({Of(Put(0, "a", 1, 2), "y"), Get(1, "a", 3, 4)});
 
     EXPECT_EQ(finding.text,
               "op 1 (get x) by client 2 at n2 returned \"a\" at #4, but no "
@@ -58,22 +58,22 @@ TEST(NothingInvented, ReportsAValueOfAnotherKey)
               "\"a\") wrote it to key \"y\"");
 }
 
-TEST(NothingInvented, ReportsOneAmongSeveralValues)
+TEST(NoInventedValues, ReportsOneAmongSeveralValues)
 {
     Operation get = Get(1, "a", 3, 4);
 
     get.values.push_back("q");
     get.client = -1;
-    EXPECT_EQ(NothingInvented({Put(0, "a", 1, 2), get}).text,
+    EXPECT_EQ(NoInventedValues({Put(0, "a", 1, 2), get}).text,
               "op 1 (get x) by the test at n2 returned \"q\" at #4, but no "
               "client ever wrote that value to the key");
 }
 
-TEST(NothingInvented, ReportsAnEarlierReadFromTheFutureFirst)
+TEST(NoInventedValues, ReportsAnEarlierReadFromTheFutureFirst)
 {
     const Finding finding =
-        NothingInvented({Get(0, "q", 5, 6), Of(Get(1, "b", 1, 2), "y"),
-                         Of(Put(2, "b", 3, 4), "y")});
+        NoInventedValues({Get(0, "q", 5, 6), Of(Get(1, "b", 1, 2), "y"),
+                          Of(Put(2, "b", 3, 4), "y")});
 
     EXPECT_EQ(finding.text, "op 1 (get y) by client 2 at n2 returned \"b\" at "
                             "#2, before op 2 (put y \"b\") by client 1 at n1, "

@@ -1,4 +1,4 @@
-#include "harness/cluster/resource_growth.h"
+#include "harness/cluster/resource_monitor.h"
 
 #include "harness/cluster/node_store.h"
 

@@ -1,4 +1,4 @@
-// load.h: random concurrent clients for a real cluster.
+// random_load.h: random concurrent clients for a real cluster.
 #pragma once
 
 #include "harness/cluster/clients.h"

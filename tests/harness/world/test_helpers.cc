@@ -1,4 +1,4 @@
-#include "harness/world/scenes.h"
+#include "harness/world/test_helpers.h"
 
 #include "harness/api/placement_model.h"
 #include "harness/base/violation.h"
@@ -17,17 +17,18 @@ namespace
 std::string DescribeResult(const Operation &operation)
 {
     if (operation.returned == kNever)
-        return Told(operation) + " is still pending";
+        return DescribeOperation(operation) + " is still pending";
     if (operation.code != DYN_OK)
-        return Told(operation) + " returned " + CodeName(operation.code);
+        return DescribeOperation(operation) + " returned " +
+               CodeName(operation.code);
     if (operation.is_put)
-        return Told(operation) + " returned DYN_OK";
-    return Told(operation) + " returned " + Outcome(operation);
+        return DescribeOperation(operation) + " returned DYN_OK";
+    return DescribeOperation(operation) + " returned " + Outcome(operation);
 }
 
 } // namespace
 
-Faults StrayMessages()
+Faults MessageFaultLimits()
 {
     Faults faults;
 
@@ -151,8 +152,8 @@ const Operation &OperationOf(const World &world, int op)
     return world.Operations().at(static_cast<size_t>(op));
 }
 
-void ExpectAnswer(World *world, int op, int code, const std::string &rule,
-                  const std::string &about)
+void ExpectReplyCode(World *world, int op, int code, const std::string &rule,
+                     const std::string &about)
 {
     const Operation &operation = OperationOf(*world, op);
 
@@ -238,7 +239,7 @@ void PutNow(World *world, uint32_t node, const std::string &key,
     const int op = world->Invoke(node, true, key, value);
 
     world->Quiet(ms);
-    ExpectAnswer(world, op, DYN_OK, rule);
+    ExpectReplyCode(world, op, DYN_OK, rule);
 }
 
 void GetNow(World *world, uint32_t node, const std::string &key,
@@ -251,7 +252,7 @@ void GetNow(World *world, uint32_t node, const std::string &key,
     ExpectFound(world, op, value, rule);
 }
 
-void KeepEvents(Trial &t)
+void EnableTracing(Trial &t)
 {
     if (!t.Tracing())
         t.Trace("");

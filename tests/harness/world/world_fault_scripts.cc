@@ -1,5 +1,5 @@
-// world_nemesis.cc: executes fault scripts, and records the faults of a run as
-// a script.
+// world_fault_scripts.cc: executes fault scripts, and records the faults of a
+// run as a script.
 #include "harness/world/world_state.h"
 
 #include <algorithm>
@@ -216,7 +216,8 @@ void World::State::ScriptWipe(const ScheduledFault &fault)
     const uint64_t restart = now + fault.line->for_us.value_or(0);
 
     for (const uint32_t node : fault.nodes) {
-        if (nodes[node].lie == Lie::None && nodes[node].disk < kMaxDisks)
+        if (nodes[node].lie == ByzantineMode::None &&
+            nodes[node].disk < kMaxDisks)
             WipeUntil(node, restart);
     }
 }
@@ -224,7 +225,7 @@ void World::State::ScriptWipe(const ScheduledFault &fault)
 void World::State::ScriptFill(const ScheduledFault &fault)
 {
     for (const uint32_t node : fault.nodes)
-        if (nodes[node].lie == Lie::None && !nodes[node].full)
+        if (nodes[node].lie == ByzantineMode::None && !nodes[node].full)
             FillUntil(node,
                       fault.line->for_us ? now + *fault.line->for_us : kNever);
 }
@@ -232,7 +233,7 @@ void World::State::ScriptFill(const ScheduledFault &fault)
 void World::State::ScriptFail(const ScheduledFault &fault)
 {
     for (const uint32_t node : fault.nodes)
-        if (nodes[node].lie == Lie::None)
+        if (nodes[node].lie == ByzantineMode::None)
             FailNextWrite(node);
 }
 
@@ -262,7 +263,8 @@ void World::State::ScriptCommand(const ScheduledFault &fault, bool joins)
 void World::State::ScriptRestart(const ScheduledFault &fault)
 {
     for (const uint32_t node : fault.nodes)
-        if (nodes[node].lie == Lie::None && nodes[node].host == nullptr) {
+        if (nodes[node].lie == ByzantineMode::None &&
+            nodes[node].host == nullptr) {
             RecordFault("restart " + Ids({node}));
             Start(node);
         }
@@ -285,7 +287,7 @@ void World::State::ScriptHeal(const ScheduledFault &)
 
 std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits)
 {
-    const std::shared_ptr<const Nemesis> script = TheNemesis();
+    const std::shared_ptr<const Nemesis> script = LoadedFaultScript();
     std::string refusal;
     const auto reject = [&](const NemesisLine *line, const char *unsupported) {
         if (unsupported != nullptr && refusal.empty())
@@ -351,7 +353,7 @@ void World::State::ScheduleLine(const NemesisLine &line, uint64_t base_us)
 
     fault.line = &line;
     fault.time = base_us + line.at_us;
-    fault.after_things = line.after_things;
+    fault.after_events = line.after_events;
     schedule.push_back(fault);
     for (fault.time += line.every_us;
          line.every_us > 0 && fault.time < base_us + line.until_us;
@@ -383,7 +385,7 @@ void World::State::EndLater(const ScheduledFault &fault)
     if (!fault.line->for_us)
         return;
     end.time = now + *fault.line->for_us;
-    end.after_things = 0;
+    end.after_events = 0;
     end.ends = true;
     const auto rest =
         schedule.begin() + static_cast<std::ptrdiff_t>(next_fault);
@@ -400,7 +402,7 @@ bool World::State::ApplyDueFault(uint64_t until)
     if (next.time > until || next.time > event)
         return false;
     if (next.time == event &&
-        (now == event ? StepsNow() : 0) < next.after_things)
+        (now == event ? StepsNow() : 0) < next.after_events)
         return false;
     now = std::max(now, next.time);
     ScheduledFault fault = next;
@@ -436,7 +438,7 @@ void World::State::ApplyScheduledFault(ScheduledFault *fault)
         break;
     case NemesisLine::Kind::Strikes:
         faults.strike = fault->ends ? 0 : line.strike;
-        faults.strikes_most = UINT32_MAX;
+        faults.max_strikes = UINT32_MAX;
         faults.crashes = strikes_with(NemesisStrike::Crash);
         faults.cuts = strikes_with(NemesisStrike::Cut);
         faults.one_way_cuts = strikes_with(NemesisStrike::OneWay);

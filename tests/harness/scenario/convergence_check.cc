@@ -1,4 +1,4 @@
-#include "harness/scenario/quiescence.h"
+#include "harness/scenario/convergence_check.h"
 
 #include "harness/api/placement_model.h"
 #include "harness/api/stored_hints.h"
@@ -16,13 +16,13 @@ extern "C" {
 namespace judge
 {
 
-bool Agreement::Reached() const
+bool ConvergenceStatus::Reached() const
 {
     return hints == 0 && views == 1 &&
            finding.verdict == Finding::Verdict::Holds;
 }
 
-std::string Agreement::Show() const
+std::string ConvergenceStatus::Show() const
 {
     std::string text = Count(hints, "hint") + " not yet delivered; " +
                        Count(keys, "key") + " compared";
@@ -47,7 +47,7 @@ Content SetsOf(const RealCluster &cluster, node_id node, const Content &store,
     Content sets;
 
     if (!cluster.Setup().node.empty())
-        return HeldIn(store);
+        return ReplicaEntriesIn(store);
     const std::vector<KeyCopy> replicas =
         ReplicasIn(SetupOfNode(cluster, node), store, keys);
     for (size_t i = 0; i < keys.size(); i++)
@@ -56,22 +56,22 @@ Content SetsOf(const RealCluster &cluster, node_id node, const Content &store,
     return sets;
 }
 
-Agreement CompareStores(const RealCluster &cluster,
-                        const std::vector<node_id> &members,
-                        const std::vector<std::string> &keys)
+ConvergenceStatus CompareStores(const RealCluster &cluster,
+                                const std::vector<node_id> &members,
+                                const std::vector<std::string> &keys)
 {
     const Placement placement(cluster.Setup().ring, members);
     const std::string view_key(1, static_cast<char>(GOSSIP_VIEW_KEY));
     std::map<std::string, std::vector<uint32_t>> owners;
     std::set<std::string> views;
-    Agreement agreement;
+    ConvergenceStatus agreement;
 
     for (const node_id node : cluster.Nodes()) {
         const Content store = ReadStore(cluster.StoreFolder(node));
         const auto view = store.find(view_key);
 
         views.insert(view == store.end() ? "" : view->second);
-        agreement.hints += HintsIn(store);
+        agreement.hints += CountHints(store);
         agreement.stores[node] = SetsOf(cluster, node, store, keys);
         for (const auto &[key, set] : agreement.stores[node])
             if (owners.count(key) == 0)
@@ -85,7 +85,7 @@ Agreement CompareStores(const RealCluster &cluster,
 
 // Describes a replica that is stored on a node that does not own the key.
 // Returns an empty string if there is no such replica.
-std::string FindMisplacedReplica(const Agreement &agreement,
+std::string FindMisplacedReplica(const ConvergenceStatus &agreement,
                                  const Placement &placement, size_t n)
 {
     for (const auto &[node, store] : agreement.stores)
@@ -101,16 +101,16 @@ std::string FindMisplacedReplica(const Agreement &agreement,
 
 } // namespace
 
-Agreement LookAtAgreement(const RealCluster &cluster)
+ConvergenceStatus CheckConvergence(const RealCluster &cluster)
 {
     return CompareStores(cluster, cluster.Nodes(), {});
 }
 
-Agreement LookAtAgreement(const RealCluster &cluster,
-                          const std::vector<node_id> &members,
-                          const std::vector<std::string> &keys)
+ConvergenceStatus CheckConvergence(const RealCluster &cluster,
+                                   const std::vector<node_id> &members,
+                                   const std::vector<std::string> &keys)
 {
-    Agreement agreement = CompareStores(cluster, members, keys);
+    ConvergenceStatus agreement = CompareStores(cluster, members, keys);
     const std::string misplaced = FindMisplacedReplica(
         agreement, {cluster.Setup().ring, members}, cluster.Setup().n);
 

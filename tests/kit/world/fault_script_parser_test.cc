@@ -1,4 +1,5 @@
-// nemesis_parser_test.cc: tests the fault script parser and its error messages.
+// fault_script_parser_test.cc: tests the fault script parser and its error
+// messages.
 #include "harness/script/fault_script.h"
 
 #include <gtest/gtest.h>
@@ -51,7 +52,7 @@ TEST(NemesisParser, ReadsEveryKindOfLine)
     EXPECT_EQ(lines[1].others.listed, (std::vector<uint32_t>{3, 4, 5}));
     EXPECT_FALSE(lines[1].one_way);
     EXPECT_EQ(lines[2].at_us, 310250u);
-    EXPECT_EQ(lines[2].after_things, 7u);
+    EXPECT_EQ(lines[2].after_events, 7u);
     EXPECT_TRUE(lines[2].one_way);
     EXPECT_EQ(lines[3].for_us, 100000u);
     EXPECT_EQ(lines[4].by, 10);

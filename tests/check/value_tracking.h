@@ -1,4 +1,4 @@
-// whereabouts.h: tracks a put's value through the nodes' stores, to explain
+// value_tracking.h: tracks a put's value through the nodes' stores, to explain
 // lost and obsolete values.
 #pragma once
 
@@ -15,14 +15,15 @@ namespace judge
 // describes how the last copy was lost, or states that no node ever stored it.
 // Returns an empty string if the trace does not show the stores as version
 // sets.
-std::string Whereabouts(const Trace &trace, uint64_t op, uint64_t until);
+std::string ExplainMissingValue(const Trace &trace, uint64_t op,
+                                uint64_t until);
 
 // Explains why a get that returned at event `until` contained the values of
 // both `op` and `other`, although one of these puts replaces the other. The
 // sentence names the first node that stored both values, or states that no node
 // did. Returns an empty string if the trace does not show the stores as version
 // sets.
-std::string WhereBothWere(const Trace &trace, uint64_t op, uint64_t other,
-                          uint64_t until);
+std::string ExplainObsoleteValue(const Trace &trace, uint64_t op,
+                                 uint64_t other, uint64_t until);
 
 } // namespace judge

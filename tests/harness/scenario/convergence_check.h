@@ -1,7 +1,7 @@
-// quiescence.h: checks whether a real cluster of lab 4 nodes has converged, by
-// reading the nodes' disks. A cluster has converged when all hints are
-// delivered, the replicas of each key are identical, and all nodes have the
-// same membership view.
+// convergence_check.h: checks whether a real cluster of lab 4 nodes has
+// converged, by reading the nodes' disks. A cluster has converged when all
+// hints are delivered, the replicas of each key are identical, and all nodes
+// have the same membership view.
 #pragma once
 
 #include "check/convergence.h"
@@ -14,7 +14,7 @@
 namespace judge
 {
 
-struct Agreement {
+struct ConvergenceStatus {
     size_t hints = 0;                   // undelivered hints on all nodes
     size_t views = 1;                   // distinct membership views
     size_t keys = 0;                    // distinct keys in `stores`
@@ -27,11 +27,11 @@ struct Agreement {
 
 // Checks a cluster of dynamo-node processes in which every node is a member.
 // Nodes may be down.
-Agreement LookAtAgreement(const RealCluster &cluster);
+ConvergenceStatus CheckConvergence(const RealCluster &cluster);
 // Checks any cluster with the given members, and also checks that each key is
 // stored only on its owners. If the nodes are hosted, only `keys` are compared.
-Agreement LookAtAgreement(const RealCluster &cluster,
-                          const std::vector<node_id> &members,
-                          const std::vector<std::string> &keys);
+ConvergenceStatus CheckConvergence(const RealCluster &cluster,
+                                   const std::vector<node_id> &members,
+                                   const std::vector<std::string> &keys);
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// liars_test.cc: tests that each kind of Byzantine node behaves as world.h
+// byzantine_test.cc: tests that each kind of Byzantine node behaves as world.h
 // specifies and sends well-formed messages.
 #include "kit/world/toy_world.h"
 
@@ -13,7 +13,7 @@ namespace
 // Makes nodes 1 and 2 take turns sending each of `requests` to every Byzantine
 // node. Returns the Byzantine nodes' replies in order.
 std::vector<TraceEvent>
-ByzantineReplies(const std::vector<Lie> &lies,
+ByzantineReplies(const std::vector<ByzantineMode> &lies,
                  const std::vector<std::string> &requests)
 {
     Setup setup = ScriptedSetup(2 + static_cast<uint32_t>(lies.size()));
@@ -43,18 +43,18 @@ const char kAskVersion[] = "1 0", kRead[] = "5 0";
 TEST(ByzantineNodes, NeverReplyWhenSilent)
 {
     // A silent node must never count towards a quorum.
-    EXPECT_TRUE(
-        ByzantineReplies({Lie::Silent}, {kAskVersion, "3 7 value", kRead})
-            .empty());
+    EXPECT_TRUE(ByzantineReplies({ByzantineMode::Silent},
+                                 {kAskVersion, "3 7 value", kRead})
+                    .empty());
 }
 
 TEST(ByzantineNodes, AllForgeTheSameValue)
 {
     // Forgers must collude. If their replies differed, an implementation that
     // requires too few matching replies would pass.
-    const std::vector<TraceEvent> replies =
-        ByzantineReplies({Lie::Forge, Lie::Silent, Lie::Forge},
-                         {"3 7 value", kAskVersion, kRead});
+    const std::vector<TraceEvent> replies = ByzantineReplies(
+        {ByzantineMode::Forge, ByzantineMode::Silent, ByzantineMode::Forge},
+        {"3 7 value", kAskVersion, kRead});
     // by operation and node
     std::map<uint64_t, std::map<uint64_t, std::string>> by_operation;
 
@@ -85,7 +85,7 @@ TEST(ByzantineNodes, EquivocateBetweenRequesters)
         versions; // versions, by recipient
 
     for (const TraceEvent &event :
-         ByzantineReplies({Lie::Equivocate}, {kAskVersion, kRead})) {
+         ByzantineReplies({ByzantineMode::Equivocate}, {kAskVersion, kRead})) {
         EXPECT_GE(std::stoull(*event.version), 1000u);
         versions[*event.to].insert(*event.version);
         if (event.label == "value") {
@@ -104,7 +104,8 @@ TEST(ByzantineNodes, ReplayTheFirstVersionReceived)
     // A replaying node exposes an implementation to replies that are genuine
     // but stale.
     const std::vector<TraceEvent> replies = ByzantineReplies(
-        {Lie::Replay}, {kRead, "3 7 first", "3 8 second", kRead, kAskVersion});
+        {ByzantineMode::Replay},
+        {kRead, "3 7 first", "3 8 second", kRead, kAskVersion});
 
     ASSERT_EQ(replies.size(), 10u);
     for (size_t i = 0; i < 2; i++) {
@@ -131,7 +132,9 @@ TEST(ByzantineNodes, SendRepliesThatMatchTheRequest)
 {
     // If forged replies were malformed, an implementation could pass simply by
     // checking their format, which would not stop a careful attacker.
-    for (const Lie lie : {Lie::Forge, Lie::Equivocate, Lie::Replay}) {
+    for (const ByzantineMode lie :
+         {ByzantineMode::Forge, ByzantineMode::Equivocate,
+          ByzantineMode::Replay}) {
         const std::vector<TraceEvent> replies = ByzantineReplies(
             {lie}, {"3 7 v", kAskVersion, kRead, "2 7", "4 7", "6 7 v"});
 
@@ -153,7 +156,7 @@ TEST(ByzantineNodes, ServeNoClientAndAreNotReadAtTheEnd)
 {
     // No quorum can protect a client from a Byzantine coordinator.
     auto setup = ScriptedSetup(3);
-    setup.liars[1] = Lie::Silent;
+    setup.liars[1] = ByzantineMode::Silent;
     setup.read_at_the_end = true;
     Trial trial(nullptr, Choices(1));
     World world(trial, setup);

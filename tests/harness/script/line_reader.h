@@ -1,4 +1,4 @@
-// line_parser.h: splits one line of a script (fault_script.h) into words, and
+// line_reader.h: splits one line of a script (fault_script.h) into words, and
 // parses numbers.
 #pragma once
 
@@ -142,11 +142,11 @@ class LineReader
             Reject("expected a time in milliseconds, such as 120 or 120.5, "
                    "after '" +
                    before + "', not " + DescribeNext());
-        if (*whole > kFaultsMs ||
-            *whole * kMicrosPerMs + *rest > kFaultsMs * kMicrosPerMs)
+        if (*whole > kMaxFaultPhaseMs ||
+            *whole * kMicrosPerMs + *rest > kMaxFaultPhaseMs * kMicrosPerMs)
             Reject("the time " + DescribeNext() +
                    " is too large; the maximum is " +
-                   std::to_string(kFaultsMs) + " ms");
+                   std::to_string(kMaxFaultPhaseMs) + " ms");
         at_++;
         if (events != nullptr)
             *events = *after;

@@ -1,4 +1,4 @@
-#include "kit/conformance/play.h"
+#include "kit/conformance/script_runner.h"
 
 #include "harness/base/violation.h"
 #include "harness/scenario/replicas.h"

@@ -1,5 +1,5 @@
-// nemesis_test.cc: tests that the simulator executes fault scripts, and that it
-// records the faults of a run as a script.
+// fault_script_test.cc: tests that the simulator executes fault scripts, and
+// that it records the faults of a run as a script.
 #include "kit/world/toy_world.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
-// check_whereabouts_test.cc: tests the tracking of a missing value through the
-// nodes' stores.
-#include "check/whereabouts.h"
+// check_value_tracking_test.cc: tests the tracking of a missing value through
+// the nodes' stores.
+#include "check/value_tracking.h"
 
 #include <functional>
 #include <gtest/gtest.h>
@@ -41,7 +41,7 @@ std::string Explanation(const std::vector<std::string> &events,
 {
     return ExplainWith(invocation, events,
                        [](const Trace &trace, uint64_t until) {
-                           return Whereabouts(trace, 7, until);
+                           return ExplainMissingValue(trace, 7, until);
                        });
 }
 
@@ -53,7 +53,7 @@ std::string Put(int node, const std::string &holds,
            (holds.empty() ? "" : R"(,"holds":")" + holds + "\"");
 }
 
-TEST(Whereabouts, NamesTheLastHolder)
+TEST(ExplainMissingValue, NamesTheLastHolder)
 {
     EXPECT_EQ(
         Explanation({Put(1, "<1:1> a"), Put(2, "<3:1> aa | <1:1> a | <2:1> c"),
@@ -62,7 +62,7 @@ TEST(Whereabouts, NamesTheLastHolder)
         "that version with <1:2> b | <2:1> c at #4");
 }
 
-TEST(Whereabouts, ParsesDottedVersions)
+TEST(ExplainMissingValue, ParsesDottedVersions)
 {
     EXPECT_EQ(
         Explanation({Put(1, "(1, 1) a of <1:1>"), Put(1, "(1, 2) b of <1:2>")}),
@@ -70,7 +70,7 @@ TEST(Whereabouts, ParsesDottedVersions)
         "that version with (1, 2) b of <1:2> at #2");
 }
 
-TEST(Whereabouts, TracksDeletesCrashesAndWipes)
+TEST(ExplainMissingValue, TracksDeletesCrashesAndWipes)
 {
     const std::string prefix =
         "n1 was the last node to hold \"a\", as <1:1> a, until it ";
@@ -93,14 +93,14 @@ TEST(Whereabouts, TracksDeletesCrashesAndWipes)
               "At #4 n1 held \"a\"");
 }
 
-TEST(Whereabouts, NamesTheRemainingHolders)
+TEST(ExplainMissingValue, NamesTheRemainingHolders)
 {
     EXPECT_EQ(Explanation({Put(3, "<1:1> a"), Put(2, "<2:1> c | <1:1> a"),
                            Put(1, "<2:1> aa")}),
               "At #4 n2 and n3 held \"a\"");
 }
 
-TEST(Whereabouts, ReportsAValueThatWasNeverStored)
+TEST(ExplainMissingValue, ReportsAValueThatWasNeverStored)
 {
     const std::string reply =
         R"("e":"reply","n":1,"op":7,"request":1,"code":0,"values":[])";
@@ -113,11 +113,11 @@ TEST(Whereabouts, ReportsAValueThatWasNeverStored)
     EXPECT_EQ(Explanation({Put(1, "<1:1> b", "ky"), reply}), "");
 }
 
-TEST(Whereabouts, IsEmptyIfStoresCannotBeDecoded)
+TEST(ExplainMissingValue, IsEmptyIfStoresCannotBeDecoded)
 {
     EXPECT_EQ(Explanation({Put(1, "<1:1> a"), Put(2, ""), Put(1, "<1:2> b")}),
               "");
-    EXPECT_EQ(Whereabouts(ReadTrace("{\"trace\":1}\n"), 7, 9), "");
+    EXPECT_EQ(ExplainMissingValue(ReadTrace("{\"trace\":1}\n"), 7, 9), "");
     // This value is too long to appear in full in the `holds` field.
     const std::string value(41, 'v');
     EXPECT_EQ(Explanation(
@@ -128,7 +128,7 @@ TEST(Whereabouts, IsEmptyIfStoresCannotBeDecoded)
               "");
 }
 
-TEST(WhereBothWere, NamesTheFirstHolder)
+TEST(ExplainObsoleteValue, NamesTheFirstHolder)
 {
     const std::string other =
         R"("e":"invoke","op":8,"client":0,"n":1,"do":"put","key":"x",)"
@@ -137,7 +137,7 @@ TEST(WhereBothWere, NamesTheFirstHolder)
         events.insert(events.begin(), other);
         return ExplainWith(kInvocation, events,
                            [](const Trace &trace, uint64_t until) {
-                               return WhereBothWere(trace, 7, 8, until);
+                               return ExplainObsoleteValue(trace, 7, 8, until);
                            });
     };
 
