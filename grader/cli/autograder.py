@@ -1,7 +1,7 @@
-"""The autograder for Gradescope: its zip, and the submission that it finds there.
+"""Packages the Gradescope autograder and locates the submission that it grades.
 
-Where the grading failed through a fault of ours no results.json is written:
-Gradescope then reports a failed autograder instead of storing a wrong score.
+After an infrastructure error, no results.json is written. Gradescope then reports an
+autograder failure instead of recording a wrong score.
 """
 
 from __future__ import annotations
@@ -26,7 +26,8 @@ from labs.course.syllabus import lab_toml, starter_of
 
 
 def submission(folder: Path) -> Source:
-    """The one submission at /autograder. Its metadata says whose it is."""
+    """Returns the submission in the autograder's folder. The student's identity comes
+    from submission_metadata.json."""
     student = Student("submission", "submission")
     try:
         users = json.loads((folder / "submission_metadata.json").read_bytes())["users"]
@@ -36,7 +37,7 @@ def submission(folder: Path) -> Source:
             name, safe_name(name), str(users[0].get("id") or ""), email, email
         )
     except (OSError, ValueError, KeyError, TypeError, IndexError, AttributeError):
-        pass  # the name is only for the log
+        pass  # the name is used only for logging
     place = folder / "submission"
     if not place.is_dir():
         raise GraderError(
@@ -45,7 +46,7 @@ def submission(folder: Path) -> Source:
     return Source(student, place)
 
 
-# ---- the zip ----
+# ---- Packaging ----
 
 SETUP = """#!/bin/sh
 # Runs once, as root, when Gradescope builds the image: installs the packages and builds
@@ -79,8 +80,9 @@ cd /autograder/source &&
 exec /usr/bin/python3 -m grader gradescope-run --lab '{labs}' --folder /autograder
 """
 
-# What the machine needs to build the judges, to know an untouched starter, and to
-# grade; of the solution only the files of earlier labs, for students without them.
+# The paths that the autograder needs to build the judges, detect an unmodified starter
+# and grade. From solution/, files_of_package() adds only files of earlier labs, for
+# students who lack their own.
 _TAKEN = ("Makefile", "labs", "starter", "tests/harness", "tests/check", "grader")
 _LEFT = ("__pycache__", "tests/__pycache__", ".mypy_cache", ".pytest_cache")
 
@@ -117,9 +119,12 @@ def package(
     seed: str | None = None,
     build: Path | None = None,
 ) -> int:
-    """Write the autograder's zip; the number of files in it. A seed takes the place of
-    the grading's own (version.py): each submission's is made from it. `build` has the
-    judges and the sandbox; without it the autograder builds its own."""
+    """Writes the autograder's zip file and returns the number of files in it.
+
+    `seed` replaces the default grading seed (see version.py), from which each
+    submission's seed is derived. `build` is the folder with the prebuilt judges and
+    sandbox launcher. If it is None, the autograder builds them during setup.
+    """
     files = files_of_package(labs, root)
     if not any(p.name == "Makefile" for p in files):
         raise GraderError(
@@ -127,7 +132,7 @@ def package(
         )
     content = {str(path.relative_to(root)): path.read_bytes() for path in files}
     for lab in labs:
-        if lab.origin is not None:  # there it is the only one
+        if lab.origin is not None:  # the customized lab replaces the original
             text = lab_toml(replace(lab, origin=None))
             content[f"labs/{lab.slug}/lab.toml"] = text.encode()
             for name in lab.files:
@@ -161,7 +166,8 @@ def package(
 
 
 def _add(archive: zipfile.ZipFile, name: str, data: bytes, mode: int) -> None:
-    info = zipfile.ZipInfo(name, (1980, 1, 1, 0, 0, 0))  # the same zip every time
+    # A fixed timestamp makes the zip file reproducible.
+    info = zipfile.ZipInfo(name, (1980, 1, 1, 0, 0, 0))
     info.external_attr = (stat.S_IFREG | mode) << 16
     info.compress_type = zipfile.ZIP_DEFLATED
     archive.writestr(info, data)

@@ -1,4 +1,5 @@
-"""What each command does, as its command line was given; the exit status."""
+"""One function per command. Each takes the parsed arguments and returns an exit status.
+"""
 
 import argparse
 import shlex
@@ -30,8 +31,8 @@ from grader.results import version
 from grader.results.statuses import Status
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
-FAILED = 1  # an exit status
-EXAMPLE = "lab1"  # the lab of the examples that are graded without a folder
+FAILED = 1  # exit status
+EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given
 
 
 def _labs(given: argparse.Namespace) -> list[Lab]:
@@ -45,7 +46,7 @@ def _labs(given: argparse.Namespace) -> list[Lab]:
 
 
 def _stored(given: argparse.Namespace) -> tuple[Path, Sequence[class_results.Book]]:
-    """The folder of the results, and the results of each lab."""
+    """Returns the results folder and the stored results of each lab."""
     labs = _labs(given)
     out = class_results.folder(labs, given.out)
     zero = getattr(given, "zero_refused", False)
@@ -55,7 +56,7 @@ def _stored(given: argparse.Namespace) -> tuple[Path, Sequence[class_results.Boo
 def _outdated(
     given: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
 ) -> list[tuple[Outdated, Path]]:
-    """The labs with grades that are not today's, and the folders of their results."""
+    """Returns the outdated grades and the results folder of each affected lab."""
     options, labs = _options(given), _labs(given)
     found = [(outdated.find(b, options), b.lab) for b in books]
     return [
@@ -72,8 +73,8 @@ def _warnings(
 
 
 def write(path: Path, data: bytes) -> None:
-    """Replace a file. Pipes and devices such as /dev/null are written to instead: root
-    could replace even these."""
+    """Replaces a file atomically. Pipes and devices such as /dev/null are written in
+    place, because a rename by root would replace them."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
         if path.exists() and not path.is_file():
@@ -103,7 +104,8 @@ def grade(given: argparse.Namespace) -> int:
             return 0
     installed.build(labs)
     missing = 0
-    empty: list[set[str]] = []  # of each lab
+    # for each lab, the students who submitted none of its files
+    empty: list[set[str]] = []
     for lab in labs:
         plan = scheduler.Plan(
             lab=lab,
@@ -135,8 +137,11 @@ def grade(given: argparse.Namespace) -> int:
 
 
 def _take_examples(given: argparse.Namespace) -> None:
-    """A few of lab 1, or all of the labs that are named. Their grades lie with them, as
-    they are no students."""
+    """Creates example submissions and updates `args` to grade them.
+
+    Uses a few examples from lab 1 by default, or all examples of the selected labs. The
+    results are stored next to the examples to keep them separate from real grades.
+    """
     from grader.cli import examples as collection
 
     folder, few = PRODUCTS / "examples", not given.lab
@@ -154,7 +159,7 @@ def _take_examples(given: argparse.Namespace) -> None:
 def _write_class(
     given: argparse.Namespace, labs: list[Lab], out: Path, more: Sequence[str] = ()
 ) -> None:
-    """The gradebook and the pages of all that is stored, after a grading."""
+    """Prints warnings, then writes the gradebook and reports for all stored results."""
     books = class_results.read(labs, out, zero_refused=given.zero_refused)
     warnings = [*more, *student_warnings(books), *_warnings(given, out, books)]
     for warning in warnings:
@@ -172,7 +177,8 @@ def _write_class(
 
 
 def regrade(given: argparse.Namespace) -> int:
-    """Each submission from where it came from, so that a late one stays the last."""
+    """Regrades outdated results. Each submission is read from its original location, so
+    that an older version never replaces a late submission."""
     labs, options = _labs(given), _options(given)
     out, books = _stored(given)
     if given.jobs < 1:
@@ -214,7 +220,7 @@ def regrade(given: argparse.Namespace) -> int:
 
 
 def _options(given: argparse.Namespace) -> Options:
-    """How to grade, and with what."""
+    """Returns the grading options, with the seed in canonical form."""
     options = chosen(vars(given))
     if options.seed is None:
         return options
@@ -277,7 +283,7 @@ def leaderboard(given: argparse.Namespace) -> int:
     from grader.grades.pages import leaderboard as boards
 
     out, books = _stored(given)
-    if not given.lab:  # the one with a race, if there is one
+    if not given.lab:  # default to the lab with a race, if exactly one has measurements
         ranked = [book for book in books if boards.has_measures(book.results)]
         if len(ranked) == 1:
             books = ranked
@@ -407,7 +413,8 @@ def gradescope_run(given: argparse.Namespace) -> int:
                 f"this submission could not be graded: {result.note}; "
                 "run the autograder again. No score was stored"
             )
-        # Students are to see at once why theirs was refused: here that is a 0.
+        # Score a refused submission as 0, so that the student immediately sees why it
+        # was refused.
         shown = result and replace(result, zero=True)
         entries.append(class_results.Entry(lab, shown))
     gradescope_results.write_results(

@@ -1,10 +1,14 @@
-"""A folder of example submissions: the reference, the starter, wrong and hostile ones.
+"""Assembles a folder of example submissions.
 
-    tests/solutions/mutants/LAB/NAME.toml      story, caught_by, and [[edit]] with file,
-                find (must occur exactly once in solution/), replace
-    tests/solutions/attacks/NAME/attack.toml   story, expect; beside it attack.c, which
-                compose.py completes, or submission/ (a folder), or make.py, called with
-                the path to write to
+The examples are the reference solution, the starter, mutants and attacks:
+
+- A mutant is tests/solutions/mutants/LAB/NAME.toml. It has the keys story and
+  caught_by, and [[edit]] tables with file, find and replace. The find string must occur
+  exactly once in solution/.
+- An attack is a folder tests/solutions/attacks/NAME/ with an attack.toml, which has the
+  keys story and expect. The submission comes from attack.c (expanded by compose.py),
+  from a submission/ folder, or from make.py, which receives the output path as its
+  argument.
 """
 
 from __future__ import annotations
@@ -23,11 +27,11 @@ from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import starter_of
 
-MUTANTS = 8  # wrong submissions to a lab
+MUTANTS = 8  # the default number of mutants per lab
 
 
 def mutated(mutant: Path, lab: Lab, root: Path = ROOT) -> dict[str, str]:
-    """The solution's files with a mutant's edits."""
+    """Returns the reference solution's files with a mutant's edits applied."""
     files = {name: whole(name, root) for name in lab.files}
     edits = read_toml(mutant).get("edit", [])
     return files | apply_edits(str(mutant), edits, lab, root)
@@ -41,17 +45,19 @@ def assemble(
     every_attack: bool = False,
     attacks: int | None = None,
 ) -> int:
-    """Fill an empty or missing folder with submissions; how many there are.
+    """Writes example submissions to `out` and returns how many were written.
 
-    The reference and the starter have the files of all labs; the others have those
-    of the lab that they are about, and its name in theirs. Of the mutants, those that a
-    handout shows come first. Of the attacks, only those that say `example` are taken,
-    unless every one is asked for, and `attacks` of them at most.
+    `out` must be empty, missing, or the output of an earlier call. The reference and
+    the starter contain the files of all labs. Every other submission contains the files
+    of one lab and is named after that lab.
+
+    Mutants that appear in a handout are selected first. Unless `every_attack` is set,
+    only attacks marked `example` are included. `attacks` limits their number per lab.
     """
     if out.exists() and any(out.iterdir()):
         if not (out / ".examples").is_file():
             raise GraderError(f"{out} is not empty; use another folder")
-        shutil.rmtree(out)  # made by this command before
+        shutil.rmtree(out)  # created by an earlier run of this command
     try:
         out.mkdir(parents=True, exist_ok=True)
     except OSError as error:
@@ -66,7 +72,7 @@ def assemble(
             _write(out / name, _files(root / source, names))
             count += 1
     for lab in labs:
-        if lab.origin is not None:  # another course has other starters
+        if lab.origin is not None:  # a customized lab has its own starter files
             for file in lab.files:
                 (out / "starter" / file).write_text(starter_of(lab, file), "utf-8")
         count += _of_lab(lab, out, mutants, root)
@@ -84,7 +90,8 @@ def _files(folder: Path, names: Sequence[str]) -> dict[str, str]:
 
 
 def _attacks(lab: Lab, root: Path, every: bool) -> list[Path]:
-    """The attack.toml files; `example = "first"` is the first."""
+    """Returns the paths of the lab's attack.toml files. An attack marked `example =
+    "first"` is listed first."""
     found = []
     for path in sorted((root / "tests/solutions/attacks").glob("*/attack.toml")):
         table = read_toml(path)
@@ -103,7 +110,7 @@ def _of_lab(lab: Lab, out: Path, mutants: int, root: Path) -> int:
         _write(out / f"{lab.id}-wrong-{mutant.stem}", mutated(mutant, lab, root))
         count += 1
     if lab.needs and all((root / "solution" / f).is_file() for f in lab.files):
-        # Right, but what it needs of an earlier lab does not build.
+        # A correct submission whose files from earlier labs do not compile.
         files = _files(root / "solution", lab.files)
         files |= {name: "#error not finished\n" for name in lab.needs}
         _write(out / f"{lab.id}-broken-{Path(lab.needs[0]).stem}", files)
@@ -119,14 +126,14 @@ def _write(folder: Path, files: dict[str, str]) -> None:
 
 @cache
 def _composer() -> Callable[[Path, Path], None]:
-    """compose.py's function, which stands with the attacks."""
+    """Loads compose() from tests/solutions/attacks/compose.py."""
     names = runpy.run_path(str(ROOT / "tests/solutions/attacks/compose.py"))
     compose: Callable[[Path, Path], None] = names["compose"]
     return compose
 
 
 def make_attack(folder: Path, target: Path) -> None:
-    """What the attack in a folder hands in: a folder or an archive."""
+    """Creates the submission for the attack in `folder`, as a folder or an archive."""
     if (folder / "submission").is_dir():
         shutil.copytree(folder / "submission", target, symlinks=True)
         return

@@ -1,7 +1,8 @@
-"""What commands build by make. The installed command dynamo-labs builds all that they
-need, and has make's targets `handout` and `cluster` as commands.
+"""Runs make on behalf of grader commands.
 
-grader/packaging/dynamo-labs has given each user a copy of the kit, and this runs in it.
+The installed dynamo-labs command builds its prerequisites on demand, and exposes the
+make targets `handout` and `cluster` as commands. It runs in a per-user copy of the kit,
+which grader/packaging/dynamo-labs creates.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ _PASSED_ON = ("PATH", "HOME", "TMPDIR", "LANG", "LC_ALL")
 
 
 def _make(*words: str) -> None:
-    """Runs make: one at a time, and with none of the user's variables."""
+    """Runs make with a minimal environment, under a lock that serializes builds."""
     build = ROOT / "build"
     if not build.exists():
         print("First the kit is built, which takes some minutes.", file=sys.stderr)
@@ -42,14 +43,15 @@ def _make(*words: str) -> None:
             text=True,
         ) as process:
             for line in process.stdout or []:
-                if not line.startswith("build/"):  # the user has no such folder
+                if not line.startswith("build/"):  # hide paths inside the cache
                     print(line, end="", file=sys.stderr, flush=True)
     if process.returncode != 0:
         raise GraderError("the kit could not be built; above it says why")
 
 
 def build(labs: Sequence[Lab]) -> None:
-    """What grading these labs needs. In the project, make has built it."""
+    """Builds the prerequisites for grading these labs. Does nothing in a checkout,
+    where make has already built them."""
     if INSTALLED and labs:
         chosen = [lab.track for lab in labs if lab.origin]
         words = [f"TRACK={track}" for track in chosen[:1]]
@@ -57,7 +59,7 @@ def build(labs: Sequence[Lab]) -> None:
 
 
 def judges(labs: Sequence[Lab]) -> Path:
-    """Builds the judges of these labs, and the sandbox; the folder with them."""
+    """Builds the labs' judges and the sandbox launcher. Returns the build folder."""
     names = [name for lab in labs for name in prebuilt_judges.judges(lab, SUITES)]
     _make("build/confine", *(f"build/judge/{name}" for name in names))
     return ROOT / "build"
@@ -66,7 +68,7 @@ def judges(labs: Sequence[Lab]) -> Path:
 def handout(
     labs: Sequence[Lab], out: str | None, track: str | None, parts: str | None
 ) -> None:
-    """Makes the students' packages, and copies them to a folder of the user's."""
+    """Builds the student packages and copies them to the user's output folder."""
     made, target = ROOT / "build/handout", Path(out) if out else PRODUCTS / "handout"
     shutil.rmtree(made, ignore_errors=True)
     words = [f"TRACK={track or ''}", f"PARTS={parts or ''}"]

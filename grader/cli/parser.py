@@ -1,4 +1,4 @@
-"""The command line: python3 -m grader COMMAND."""
+"""Parses the command line of `python3 -m grader COMMAND` and runs the command."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ def parser() -> argparse.ArgumentParser:
         "repositories of GitHub Classroom, or a folder with a folder, an archive or "
         "files of each student (default: a few example submissions)",
     )
-    # As make passes it on: its name may begin with a dash.
+    # make passes the folder as an option because its name may start with a dash.
     sub.add_argument("--submissions", help=argparse.SUPPRESS)
     _jobs(sub)
     sub.add_argument(
@@ -300,7 +300,8 @@ def parser() -> argparse.ArgumentParser:
             "--out", metavar="DIR", help="the folder to write (default: handout)"
         )
         stored_syllabus.add_arguments(sub, stored=False)
-        # main() passes it on, as cluster.py reads its options itself.
+        # Registered only for the help text. main() passes the arguments to cluster.py,
+        # which has its own parser.
         commands.add_parser("cluster", help="start a store on this machine")
     return top
 
@@ -350,12 +351,13 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
         parser().error("only the command grade takes arguments after --")
     options.pytest_args, options.backend = for_pytest, backend
     if arguments is None:
-        # Of a large class much is kept, and little is garbage.
+        # Collect less often, because a large class creates many long-lived objects and
+        # little garbage.
         gc.set_threshold(100_000)
         signal.signal(signal.SIGTERM, _interrupt)
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):
-                # What students name their files must not stop the grading.
+                # An unencodable character in a file name must not abort grading.
                 stream.reconfigure(errors="backslashreplace")
     try:
         return int(options.function(options))
@@ -367,7 +369,7 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
             "\ngrader: stopped; the same command goes on where it was", file=sys.stderr
         )
         return INTERRUPTED
-    except BrokenPipeError:  # for example: ... | head
+    except BrokenPipeError:  # for example, when the output is piped to head
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return FAILED
     except OSError as error:

@@ -1,4 +1,4 @@
-"""The exceptions whose text the command line shows to its user."""
+"""Exceptions whose messages the command line shows to the user."""
 
 from labs.course.errors import UserError
 
@@ -6,4 +6,4 @@ GraderError = UserError
 
 
 class StoreError(GraderError):
-    """A result could not be written (disk full, no permission)."""
+    """Raised when a result cannot be read or written, for example on a full disk."""

@@ -1,8 +1,7 @@
-"""The options of a grading: the one list for the command line, for pytest, and for all
-code between them.
+"""The grading options shared by the command line and the pytest plugin.
 
-A new option is a field of Options and a row of _FLAGS. The command line and the pytest
-plugin declare it by `declare`, and read it by `chosen`.
+To add an option, add a field to Options and an entry to _FLAGS. Both front ends
+register the options with declare() and read them with parse_options().
 """
 
 from __future__ import annotations
@@ -17,21 +16,22 @@ from labs.course.lab import ROOT
 
 @dataclass(frozen=True)
 class Options:
-    """How submissions are graded, and with what."""
+    """Settings that control grading, and the paths of the tools that it needs."""
 
-    seed: str | None = None  # of everybody's random inputs; None: each has its own
-    again: bool = False  # grade again what is graded
+    seed: str | None = None  # one seed for all submissions; None gives each its own
+    again: bool = False  # regrade submissions that already have a grade
     sandbox: str = "auto"
-    total_s: int | None = None  # of one submission; None: from lab.toml
-    park_after: float | None = None  # seconds; None: the caller's default
-    with_reference: tuple[str, ...] = ()  # files of earlier labs, as FILE or FILE=WHY
+    total_s: int | None = None  # time limit per submission; None uses lab.toml
+    park_after: float | None = None  # in seconds; None uses the caller's default
+    # Files of earlier labs to take from the reference, each as FILE or FILE=REASON.
+    with_reference: tuple[str, ...] = ()
     kit: Path = ROOT / "build/kit"
     judges: Path = ROOT / "build/judge"
     confine: Path = ROOT / "build/confine"
     reference: Path = ROOT / "build/reference"
 
 
-BUILT = ("kit", "judges", "reference")  # by make; grades depend on them
+BUILT = ("kit", "judges", "reference")  # build outputs that affect grades
 MACHINE = ("sandbox", "total_s", "with_reference", "confine", *BUILT)
 
 _PATH: dict[str, Any] = {"type": Path, "metavar": "PATH"}
@@ -80,14 +80,14 @@ _FLAGS: dict[str, dict[str, Any]] = {
 
 
 def declare(add: Callable[..., Any], *names: str) -> None:
-    """Declare these options, or all. `add` is a parser's add_argument, or pytest's
-    addoption."""
+    """Registers the named options, or all options if no names are given. `add` is
+    either argparse's add_argument or pytest's addoption."""
     for name in names or _FLAGS:
         add(f"--{name.replace('_', '-')}", **_FLAGS[name])
 
 
 def chosen(given: Mapping[str, Any]) -> Options:
-    """The options that were given; the others have their defaults."""
+    """Builds Options from parsed arguments, using defaults for missing values."""
     known = {
         field.name: given[field.name]
         for field in fields(Options)

@@ -1,7 +1,8 @@
-"""Who called the grader, and so where what it makes goes.
+"""Output locations and the paths of built programs.
 
-The command dynamo-labs works for the folder in which it was called, since the files
-that it runs are not the user's. In the project all products go to build/.
+The installed dynamo-labs command writes its output to the directory in which it was
+invoked, because the installation does not belong to the user. In a checkout of the
+project, all output goes to build/.
 """
 
 import os
@@ -16,7 +17,7 @@ COMMAND = ["dynamo-labs"] if INSTALLED else ["python3", "-m", "grader"]
 
 
 def shown(product: str) -> str:
-    """A product as help texts name it."""
+    """Returns the path of an output folder as it should appear in help texts."""
     return product if INSTALLED else f"build/{product}"
 
 

@@ -1,4 +1,4 @@
-"""Students, and the places of their submissions."""
+"""Students and the locations of their submissions."""
 
 from __future__ import annotations
 
@@ -13,43 +13,45 @@ from pathlib import Path
 @dataclass(frozen=True)
 class Student:
     name: str
-    file: str  # the name as a file name, unique
-    id: str = ""  # the university's number (Canvas: SIS User ID)
+    file: str  # a unique version of the name that is safe to use as a file name
+    id: str = ""  # the university's student ID ("SIS User ID" in Canvas)
     login: str = ""
     email: str = ""
-    canvas: str = ""  # Canvas's own number of the user (its column ID)
+    canvas: str = ""  # the Canvas user ID (the gradebook's "ID" column)
 
 
 @dataclass(frozen=True)
 class Upload:
-    """One file that a student uploaded. The platform has given it another name."""
+    """A file that a student uploaded and that the platform has renamed."""
 
-    name: str  # as the student's own machine called it
+    name: str  # the original file name on the student's machine
     path: Path
-    member: str | None = None  # its name inside the zip of a bulk export
-    number: int = 0  # the platform's: a later upload has a larger one
-    is_folder: bool = False  # an archive that somebody unpacked
+    member: str | None = None  # the entry name, if the file is in a bulk export zip
+    number: int = 0  # assigned by the platform; later uploads have larger numbers
+    is_folder: bool = False  # True for an archive that has already been unpacked
 
 
 @dataclass(frozen=True)
 class Source:
-    """The place of a student's submission. Nothing of it has been read yet."""
+    """The location of a student's submission, before its contents are read."""
 
     student: Student
     path: Path
-    prefix: str | None = None  # its folder inside the zip of a bulk export
-    problem: str | None = None  # known without looking inside
-    uploads: tuple[Upload, ...] = ()  # these files only: others' are in the same folder
-    rivals: tuple["Source", ...] = ()  # others of the same name: they must be equal
+    prefix: str | None = None  # the submission's folder inside a bulk export zip
+    problem: str | None = None  # an error detected without reading the submission
+    # Limits the submission to these files, when several students share one folder.
+    uploads: tuple[Upload, ...] = ()
+    # Other submissions under the same name. Their contents must be identical.
+    rivals: tuple["Source", ...] = ()
 
 
-# A name that had to be changed ends so, or it is one that only the grader gives.
+# Matches the hash suffix of a sanitized name, and names reserved for the grader.
 _TAKEN = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-")
 
 
 def safe_name(name: str) -> str:
-    """A file name for a student, never shared by two: a name that had to be
-    changed (or that looks like a changed one) ends in a hash of the original."""
+    """Returns a file name that is unique to a student's name. If the name has to be
+    sanitized or looks like a reserved name, a hash of the original is appended."""
     safe = re.sub(r"[^A-Za-z0-9@._-]", "_", name).lstrip(".-")[:60]
     if safe and safe == name and not _TAKEN.search(name):
         return safe
@@ -57,11 +59,12 @@ def safe_name(name: str) -> str:
 
 
 def composed(name: str) -> str:
-    """The name as most systems write it: macOS puts accents behind their letters."""
+    """Normalizes a name to NFC, because macOS stores accents as combining marks."""
     return unicodedata.normalize("NFC", name)
 
 
-# With one of these, two names look the same. (Joiners are part of some scripts.)
+# Invisible characters that can make two different names look identical. Zero-width
+# joiners are allowed because some scripts need them.
 _UNSEEN = re.compile("[\xad\u200b\u2060\ufeff]")
 
 

@@ -1,4 +1,4 @@
-"""The files of one submission, from where they are read to the sandbox."""
+"""The files of one submission, as passed from intake to the sandbox."""
 
 from __future__ import annotations
 
@@ -8,21 +8,22 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True)
 class Submission:
-    """What was taken of a submission, or why nothing was."""
+    """The accepted files of a submission, or the reason why it was refused."""
 
     files: dict[str, bytes] = field(default_factory=dict)
     refusal: str | None = None
-    absent: bool = False  # refused because none of the lab's files is there
-    # Files of earlier labs: the student's own, or why the reference's are used.
+    absent: bool = False  # True if refused because it has none of the lab's files
+    # Files of earlier labs. `earlier` holds the student's own versions. `reference`
+    # maps each remaining file to the reason for using the reference version.
     earlier: dict[str, bytes] = field(default_factory=dict)
     reference: dict[str, str] = field(default_factory=dict)
-    # What the student should know of how the files were taken, a sentence each.
+    # Notes for the student about how the files were interpreted, one sentence each.
     remarks: tuple[str, ...] = ()
-    untouched: bool = False  # the lab's files are the starter as it is handed out
+    untouched: bool = False  # True if the lab's files are the unmodified starter
 
     @property
     def hash(self) -> str:
-        """Two submissions with one hash get the same grade."""
+        """A digest of the contents. Submissions with equal hashes get equal grades."""
         digest = hashlib.sha256()
         if self.refusal is not None:
             digest.update(b"refused\0" + self.refusal.encode("utf-8", "replace"))

@@ -1,9 +1,9 @@
-"""Text from students made fit to be shown.
+"""Sanitizes and formats untrusted text for display.
 
-Messages and logs hold whatever a student's program or the compiler printed about
-it: terminal escapes, control characters, lone surrogates. Results store them as
-they are; every output (terminal, HTML, XML, JSON for others, CSV) passes them
-through here first.
+Messages and logs contain arbitrary output from student programs and the compiler,
+including terminal escapes, control characters and lone surrogates. Results store this
+text unsanitized, so every output format (terminal, HTML, XML, exported JSON, CSV) must
+pass it through this module.
 """
 
 from __future__ import annotations
@@ -11,16 +11,16 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-OUTPUT_MAX = 100_000  # characters: what Gradescope shows of one output
+OUTPUT_MAX = 100_000  # the most characters that Gradescope displays for one output
 
 _ANSI = re.compile(
-    r"\x1b\[[0-?]*[ -/]*[@-~]"  # CSI: colours, cursor
-    r"|\x1b[\]PX^_][^\x07\x1b]*(?:\x07|\x1b\\)"  # OSC and other strings
+    r"\x1b\[[0-?]*[ -/]*[@-~]"  # CSI sequences (colours, cursor movement)
+    r"|\x1b[\]PX^_][^\x07\x1b]*(?:\x07|\x1b\\)"  # OSC and other string sequences
     r"|\x1b[ -/]*[0-~]"  # two-character escapes
 )
-# Controls, marks that make text read in another order than it is written, and what
-# cannot be seen, by which one name could pass for another. Joiners are seen in the
-# letters around them, but not in Latin ones.
+# Matches control characters, bidirectional overrides, and invisible characters that
+# could be used to spoof a name. Zero-width joiners match only after Latin text, because
+# they have a visible effect in other scripts.
 _ODD = re.compile(
     "(?<=[\x20-\u024f])[\u200c\u200d]|[\xad\u034f\u115f\u1160\u17b4\u17b5\u180e\u200b"
     "\u2060-\u2064\u3164\uffa0\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f"
@@ -34,21 +34,21 @@ def _shown(match: re.Match[str]) -> str:
 
 
 def visible(text: str) -> str:
-    """The text without terminal escapes, other odd characters made visible."""
+    """Strips terminal escapes and replaces unsafe characters with escape codes."""
     if text.isascii() and text.replace("\n", "").isprintable():
-        return text  # as nearly all are
+        return text  # fast path for the common case
     text = _ANSI.sub("", text.replace("\r\n", "\n"))
     return _ODD.sub(_shown, text)
 
 
 def one_line(text: str, limit: int = 200) -> str:
-    """The text as one visible line, for progress lines and table cells."""
+    """Sanitizes text and shortens it to one line, for progress output and tables."""
     line = visible(" ".join(text.split()))
     return line if len(line) <= limit else line[: limit - 3] + "..."
 
 
 def cut(text: str, limit: int = OUTPUT_MAX) -> str:
-    """At most `limit` characters: the beginning and the end of a longer text."""
+    """Truncates text to at most `limit` characters by removing the middle."""
     if len(text) <= limit:
         return text
     note = f"\n[... {len(text) - limit} characters and more left out ...]\n"
@@ -59,12 +59,12 @@ def cut(text: str, limit: int = OUTPUT_MAX) -> str:
 
 
 def storable(text: str) -> str:
-    """The text as valid Unicode (surrogate pairs joined, lone ones replaced)."""
+    """Returns valid Unicode by joining surrogate pairs and replacing lone ones."""
     return text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
 
 
 def number(value: float) -> str:
-    """Points without a needless '.0'."""
+    """Formats a score, omitting the decimals if it is a whole number."""
     return str(int(value)) if float(value).is_integer() else f"{value:.2f}"
 
 

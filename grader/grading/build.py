@@ -1,7 +1,7 @@
-"""Builds a submission into a host, in its sandbox.
+"""Builds a submission into a host program inside the sandbox.
 
-The kit's build-host.sh is the one way to do it; here its end is sorted into
-what the student did (compile-error, refused) and what we did (infra-error).
+The kit's build-host.sh performs the build. This module classifies a failure as either
+the student's fault (compile-error, refused) or an infrastructure error (infra-error).
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ REBUILT = (
     "the kit was built anew while this submission was compiled; run the same command "
     "again, and leave the kit alone while it grades"
 )
-# A compiler that was ended with less memory than this was not ended for its memory:
-# files of the size that can be handed in take a tenth of it.
+# If a killed compiler used less memory than this, the code was not the cause. Ordinary
+# files of the maximum allowed size need about a tenth of this amount.
 LARGE_MB = BUILD_LIMITS.memory_mb // 4
 
 
@@ -52,7 +52,7 @@ class Cause(StringEnum):
 
 _LIMITS = (Cause.TIME, Cause.WALL, Cause.MEMORY, Cause.SIZE)
 
-# How gcc, as and ld report what stopped one of them.
+# The messages that gcc, as and ld print for each cause of abnormal termination.
 _SIGNS = (
     (Cause.TIME, rb"CPU time limit exceeded"),
     (Cause.SIZE, rb"File size limit exceeded|File too large"),
@@ -68,12 +68,13 @@ _BY_A_TOOL = re.compile(
     rb"\{standard input\}|/\S+\.s:|[\w.-]+: (?:out of memory|internal)"
     rb"|\S+: internal compiler error)[^\n]*"
 )
-# How they report a mistake in the code.
+# Matches a compiler or linker diagnostic about an error in the code.
 _MISTAKE = re.compile(
     rb"(?m)^[^\s:][^\n:]*:(?:\d+:)+ (?:fatal )?[Ee]rror: "
     rb"|: (?:undefined reference to|multiple definition of|relocation truncated) "
 )
-# The shell that runs build-host.sh, where it cannot fork or lacks a tool.
+# Matches errors from the shell that runs build-host.sh, such as a failed fork or a
+# missing tool.
 _BY_THE_SHELL = re.compile(
     rb"(?m)^(?:\S*build-host\.sh: (?:line )?\d+: |Killed$|Terminated$|bwrap: )"
 )
@@ -82,8 +83,10 @@ _BY_THE_SHELL = re.compile(
 @dataclass(frozen=True)
 class Built:
     status: BuildStatus
-    log: str  # fit to be shown; for all but "ok" it starts with a sentence
-    unsure: bool = field(default=False, compare=False)  # it may go otherwise next time
+    # sanitized for display; starts with an explanation unless the status is OK
+    log: str
+    # True if the failure may be transient, so that the build is worth retrying.
+    unsure: bool = field(default=False, compare=False)
     fault: Fault | None = None  # set only for an infrastructure error
 
     @classmethod
@@ -102,10 +105,11 @@ def build(
     out: Path,
     limits: Limits = BUILD_LIMITS,
 ) -> Built:
-    """Compiles the named ones of the files, links the host into `out`.
+    """Compiles the files listed in `names` and links the host into `out`.
 
-    A file that ends in .o is ours, compiled already. What may have come from outside
-    (machine_faults.py has the rule) is tried once more."""
+    Files that end in .o are precompiled reference files. A failure that may have an
+    external cause is retried once; see machine_faults.py for the policy.
+    """
     if not (kit / "build-host.sh").is_file():
         return Built.infra_error(f"the kit {kit} is missing; run make kit")
 
@@ -162,12 +166,12 @@ def _cause(done: Completed) -> Cause:
     if done.reason in _LIMITS:
         return Cause(done.reason)
     sign = _sign(done.output)
-    # Only the memory it held shows whether the code is the cause.
+    # Only the peak memory use shows whether the student's code caused the kill.
     if sign in (Cause.MEMORY, Cause.EXTERNAL) or done.reason is not None:
         return Cause.MEMORY if done.peak_mb >= LARGE_MB else Cause.EXTERNAL
     if sign is not None:
         return sign
-    # A sandbox or a tool that does not work must not look like a student's mistake.
+    # A broken sandbox or tool must not be reported as the student's mistake.
     if _BY_THE_SHELL.search(done.output):
         return Cause.EXTERNAL
     missing = re.findall(rb"fatal error: (\S+): ", done.output)
@@ -189,10 +193,10 @@ def _ending(done: Completed) -> str:
 
 
 def _has_room(folder: Path) -> bool:
-    room = os.statvfs(folder)  # for users other than root
+    room = os.statvfs(folder)
     if room.f_bavail * room.f_frsize < ROOM_NEEDED:
         return False
-    try:  # to take it: what a quota leaves cannot be asked for
+    try:  # A quota cannot be queried, so try to allocate the space.
         with tempfile.TemporaryFile(dir=folder) as file:
             os.posix_fallocate(file.fileno(), 0, ROOM_NEEDED)
     except OSError:
@@ -205,8 +209,8 @@ def _log(output: bytes) -> str:
 
 
 def _sign(output: bytes) -> Cause | None:
-    # Only what a tool says by itself: in a diagnostic a student's words stand
-    # behind a file name and a line number, or behind the bar of a quotation.
+    # Consider only the tools' own messages. Text from the student's code appears only
+    # after a file name and line number, or after the bar in a source excerpt.
     own = b"\n".join(_BY_A_TOOL.findall(output))
     for cause, words in _SIGNS:
         if re.search(words, own):

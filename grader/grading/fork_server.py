@@ -1,20 +1,22 @@
 """Runs each job in a new process, forked from a server that has imported pytest.
 
 Importing pytest takes a quarter of a second, so the server (worker.py) imports it only
-once. The server never runs a job itself, so no submission can affect the next one.
+once. The server never runs a job in its own process, so no submission can affect the
+next one.
 
 The client writes pickled jobs to the server's stdin. Replies are JSON objects on the
 server's stdout, one per line: first the job's report, unless the job crashed, and then
 the job's exit status.
 
-multiprocessing's "forkserver" is not used, for these reasons:
-- Its jobs keep the server alive, so PR_SET_PDEATHSIG does not end them when the grader
-  is killed.
-- It copies the grader's sys.path into each job, but jobs must run under Debian's Python
-  even if the grader does not.
-- It accepts pickles on a Unix socket. The socket cannot be created below a long TMPDIR,
-  and early releases of Python 3.9 and 3.10 let any local user connect to it
-  (CVE-2022-42919).
+multiprocessing's "forkserver" start method is not used, for these reasons:
+- Its jobs survive a SIGKILL of the grader despite PR_SET_PDEATHSIG, because they keep
+  their parent, the server, alive.
+- It fails if TMPDIR is long, because the path of its Unix socket exceeds the limit. In
+  early releases of Python 3.9 and 3.10, any local user can also connect to that socket
+  and send it pickles (CVE-2022-42919).
+- It cannot start jobs under a different interpreter than the parent's, because it
+  copies the parent's sys.path into each job. Jobs must run under Debian's Python even
+  if the grader does not.
 """
 
 from __future__ import annotations
@@ -35,7 +37,7 @@ from typing import Any, NoReturn
 from grader.grading.job import Job
 from labs.course.lab import ROOT
 
-PYTHON = "/usr/bin/python3"  # Debian's packages belong to it
+PYTHON = "/usr/bin/python3"  # the interpreter that can import Debian's packages
 PR_SET_PDEATHSIG = 1
 WAITED_FOR = {signal.SIGTERM, signal.SIGCHLD}
 
@@ -51,7 +53,7 @@ class JobExit:
 
 
 class ForkServer:
-    """Runs the jobs of one thread."""
+    """Runs jobs one at a time. Each scheduler thread has its own server."""
 
     def __init__(self) -> None:
         self.lock = threading.Lock()
@@ -78,14 +80,15 @@ class ForkServer:
                 if "status" in reply:
                     return JobExit(**reply)
         except BrokenPipeError:
-            pass  # it ended before the job began
+            pass  # the server exited before it read the job
         finally:
             timer.cancel()
         self.close()
         return JobExit(process.returncode)
 
     def stop(self) -> None:
-        """Ends the job that runs, from another thread. None begins after it."""
+        """Terminates the running job and rejects any further jobs. May be called from
+        another thread."""
         with self.lock:
             self.stopping = True
             if self.process is not None:
@@ -117,7 +120,7 @@ def _started(log: int) -> subprocess.Popen[bytes]:
 
 
 def _kill(process: subprocess.Popen[bytes]) -> None:
-    """Kills a process that still runs, and those that it has started."""
+    """Kills the process group of a server, unless the server has already exited."""
     if process.poll() is None:
         os.killpg(process.pid, signal.SIGKILL)
 
@@ -147,7 +150,9 @@ def serve(parent: int) -> JobProcess:
     log. The server forwards SIGTERM to the child and reports its exit status."""
     _die_with(parent)
     before = signal.pthread_sigmask(signal.SIG_BLOCK, WAITED_FOR)
-    gc.freeze()  # otherwise each job's garbage collector copies all imported modules
+    # Without this, garbage collection in each job would trigger copy-on-write for the
+    # pages of all imported modules.
+    gc.freeze()
     while True:
         try:
             log, job = pickle.load(sys.stdin.buffer)
@@ -172,14 +177,14 @@ def _reply(fd: int, **fields: object) -> None:
 
 
 def _die_with(parent: int) -> None:
-    """This process is killed when the one that started it ends."""
+    """Arranges for this process to be killed when its parent exits."""
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-    if os.getppid() != parent:  # it has ended already
+    if os.getppid() != parent:  # the parent has already exited
         os._exit(1)
 
 
 def _write_to(log: str) -> None:
-    """Standard output and errors go there, and nothing can be read."""
+    """Redirects stdout and stderr to the log, and stdin to /dev/null."""
     file = os.open(log, os.O_WRONLY | os.O_APPEND)
     nothing = os.open(os.devnull, os.O_RDONLY)
     for old, new in ((nothing, 0), (file, 1), (file, 2)):

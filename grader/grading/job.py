@@ -1,4 +1,4 @@
-"""One submission to be graded, and all that the process that grades it must know."""
+"""Describes one submission to grade, with everything that the worker process needs."""
 
 from __future__ import annotations
 
@@ -13,24 +13,25 @@ from grader.results.result import Result
 from grader.sandbox.slot import Shelter
 from labs.course.lab import Lab
 
-EXIT_STORE = 74  # the process's status when the result could not be written
+EXIT_STORE = 74  # the worker's exit status if the result could not be written
 
 
 @dataclass(frozen=True)
 class Job:
     lab: Lab
     submission: Submission
-    fresh: Result  # without verdicts: student, versions, seed
+    fresh: Result  # a result with the student, versions and seed, but no verdicts
     options: Options
-    shelter: Shelter  # where the sandbox is
-    slots: int = 1  # how many sandboxes are used at once
-    result: Path | None = None  # where verdicts are stored as they come
-    patience: float | None = None  # seconds of a test, after which others go first
+    shelter: Shelter  # the settings for creating the sandbox slot
+    slots: int = 1  # the number of slots in use at the same time
+    result: Path | None = None  # the file in which verdicts are stored as they arrive
+    # Park the submission if a test takes longer than this. None disables parking.
+    patience: float | None = None
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
 
     def of_worker(self, number: int) -> "Job":
-        """The job for one of several processes that share its tests."""
+        """Returns a copy of the job for an xdist worker, with a separate slot."""
         slot = self.shelter.slot + self.slots * (1 + number)
         return replace(self, shelter=replace(self.shelter, slot=slot), patience=None)
 
@@ -39,8 +40,8 @@ class Job:
 
 
 def unpacked(data: bytes) -> Job:
-    """A job that this grader has packed. Never pass bytes from elsewhere: pickle runs
-    code."""
+    """Deserializes a job from Job.packed(). Never pass untrusted bytes, because
+    unpickling can execute arbitrary code."""
     job = pickle.loads(data)
     assert isinstance(job, Job)
     return job

@@ -1,4 +1,4 @@
-"""The judges that `make judges` builds, and whether lab.toml agrees with them."""
+"""Checks that lab.toml and the built judges list the same tests."""
 
 import subprocess
 from pathlib import Path
@@ -10,7 +10,7 @@ from labs.course.lab import SUITES, Lab
 
 
 def listed(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
-    """The tests that a judge has, in its order (--gtest_list_tests)."""
+    """Returns the names of a judge's tests, in the order of --gtest_list_tests."""
     try:
         done = subprocess.run(
             [*prefix, str(judge), "--gtest_list_tests"],
@@ -38,7 +38,7 @@ def listed(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
 
 
 def check_judges(lab: Lab, judges: Path) -> list[str]:
-    """What does not agree between lab.toml and the judges, one sentence each."""
+    """Returns one message for each mismatch between lab.toml and the judges."""
     wrong: list[str] = []
     for suite in SUITES:
         want = [test.name for test in lab.of(suite)]

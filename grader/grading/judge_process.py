@@ -1,8 +1,8 @@
-"""One running judge: a suite's tests in one process, their verdicts as they come.
+"""Runs the tests of one suite in a judge process and reads the verdicts as they arrive.
 
-The judge appends one JSON line a test to a file that only it can write. Waiting for
-a test returns as soon as that test's own line is there, while the judge goes on with
-the next ones.
+The judge appends one JSON line per test to a file that student code cannot write.
+wait() returns as soon as the line for the requested test appears, while the judge
+continues with the remaining tests.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from grader.sandbox.process import NO_ENVIRONMENT
 from labs.course.lab import Limits
 
 _POLL_S = 0.004
-# Signals that no program brings upon itself.
+# Signals that indicate that the judge was killed externally.
 _SENT = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 _ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
 
@@ -65,13 +65,14 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
 
 
 def judge_memory_mb(heap_mb: int) -> int:
-    """More than nine nodes that hold all they may (lab.toml's heap_mb), and a
-    judge; beyond it one of them is out of hand, and the machine is to live on."""
+    """Returns the memory limit for a judge and all of its hosts. The limit allows for
+    nine nodes that each use the full heap_mb from lab.toml, plus the judge. It protects
+    the machine from a runaway process."""
     return 9 * heap_mb + 1536
 
 
 class JudgeDied(Exception):
-    """The judge itself ended without a verdict on the test waited for."""
+    """Raised when the judge exits without a verdict for the awaited test."""
 
     def __init__(self, message: str, fault: Fault) -> None:
         super().__init__(message)
@@ -79,15 +80,20 @@ class JudgeDied(Exception):
 
 
 class Slow(Exception):
-    """The test waited for has not ended in the time given."""
+    """Raised when the awaited test does not finish in time."""
 
 
 class Judge:
-    """`command`: the suite's judge, by its absolute path, and its arguments. `confine`:
-    the launcher. It supervises the judge, ends with the grader or when asked to, and
-    then leaves no process of the judge, its hosts and their sandboxes behind, whatever
-    user they run as. The judge's TMPDIR is below `work`, and stop() removes it, since a
-    killed judge cannot remove the stores of its real clusters."""
+    """A running judge process.
+
+    `command` is the absolute path of the suite's judge, followed by its arguments.
+    `confine` is the launcher, which supervises the judge. When the grader exits or
+    calls stop(), the launcher kills the judge, its hosts and their sandboxes,
+    regardless of which user they run as.
+
+    The judge's TMPDIR is inside `work`. stop() removes it, because a killed judge
+    cannot delete the data of its real clusters.
+    """
 
     def __init__(
         self,
@@ -136,10 +142,15 @@ class Judge:
     def wait(
         self, test: str, until: float | None, patience: float | None
     ) -> TestOutcome:
-        """The test's verdict. Raises Slow at the moment `until`, or when no test has
-        ended for `patience` seconds; JudgeDied when there will be no verdict."""
+        """Waits for a test and returns its outcome.
+
+        Raises TestTimeout at the monotonic time `until`, or if no test has finished for
+        `stall_s` seconds. Raises JudgeDied if the judge exits without a verdict.
+        """
         while True:
-            ended = self.process.poll() is not None  # before reading: nothing is missed
+            # Poll before reading, so that a verdict written just before exit is not
+            # lost.
+            ended = self.process.poll() is not None
             self._read()
             if test in self.outcomes:
                 return self.outcomes[test]
@@ -154,7 +165,7 @@ class Judge:
             time.sleep(_POLL_S)
 
     def stop(self) -> None:
-        """Kill the judge and all that it runs; afterwards nothing of it is there."""
+        """Kills the judge and all of its descendants, and removes its TMPDIR."""
         self.process.terminate()
         self.process.wait()
         shutil.rmtree(self.temporary, ignore_errors=True)
@@ -163,7 +174,8 @@ class Judge:
             self.end = dict(word.split("=", 1) for word in words)
 
     def used_s(self) -> float:
-        """The processor time of it and all that it has run, and what hangs took."""
+        """Returns the CPU time of the judge and its descendants, plus the wall time of
+        any tests that hung."""
         hung_s = sum(v.ms for v in self.outcomes.values() if v.kind == Kind.HANG) / 1000
         if self.process.returncode is None:
             return hung_s + processor_s(self.process.pid)
@@ -193,7 +205,8 @@ class Judge:
 
     def _death(self) -> JudgeDied:
         code = self.process.returncode
-        # Its supervisor reports what it measured. No report: it was killed itself.
+        # The supervisor reports why it stopped the judge. If there is no report, the
+        # supervisor was killed too.
         if not self.broken and self.end.get("stopped") == "memory":
             return JudgeDied(
                 f"{machine_faults.JUDGE}: it and all nodes of a test together held "

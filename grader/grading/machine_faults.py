@@ -1,12 +1,16 @@
-"""Ends that came from outside: by another program, or because the machine is short of
-memory, processes, disk or tools.
+"""Decides who is at fault when a build or a test is killed externally.
 
-The rule: such an end is a fault of ours, is tried again at once, and leaves no grade.
-It counts as the fault of the student's code only if two things are true: it came each
-time, in this run and in the one before; and afterwards a program of ours ended well,
-built with the same tools in the same sandbox and holding as much memory as students'
-code may. So another program on the machine costs no student points, and code that the
-machine cannot bear is graded all the same.
+An external fault is caused by another program, or by a lack of memory, processes, disk
+space or tools. By default it is an infrastructure error: the step is retried
+immediately, and no grade is recorded if it fails again. The fault counts against the
+student only if both of these conditions hold:
+
+- It occurred on every attempt, in both this run and the previous run.
+- A test program then succeeds when it is built with the same tools, runs in the same
+  sandbox, and uses as much memory as student code is allowed.
+
+As a result, other programs on the machine never cost a student points, but code that
+overloads the machine still gets a grade.
 """
 
 from __future__ import annotations
@@ -23,7 +27,7 @@ from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from grader.sandbox.users import LOCK_FOLDER
 
-# The beginnings of the messages for external faults that the grader detects itself.
+# Message prefixes for the external faults that the grader detects.
 BUILD = "the build was ended from outside"
 JUDGE = "the judge was ended from outside"
 BUSY = "This machine was busy with other programs"
@@ -61,7 +65,7 @@ int main(void)
 }
 """
 HEADERS = frozenset(re.findall(r"<(\S+)>", SOURCE))
-# As build-host.sh does it.
+# Uses the same tools and flags as build-host.sh.
 SCRIPT = """\
 set -e
 out=$0
@@ -75,13 +79,13 @@ gcc -fsanitize=address,undefined -static-libasan -static-libubsan -no-pie \\
 
 
 def is_busy() -> bool:
-    """Whether more programs wait for the processors than a grading has."""
+    """Returns whether the load average exceeds twice the number of available cores."""
     return os.getloadavg()[0] > 2 * len(os.sched_getaffinity(0))
 
 
 def trouble(slot: Slot, kit: Path, heap_mb: int) -> str | None:
-    """Why this machine cannot build and run a program of the grader's own; None if it
-    can. Nothing else may run in the slot."""
+    """Builds and runs a test program to check the machine. Returns a description of the
+    problem, or None on success. The slot must be idle."""
     out = Path("trial")
     done = slot.run_build(
         ["/bin/sh", "-c", SCRIPT, "@out", str(heap_mb)],
@@ -106,14 +110,14 @@ def trouble(slot: Slot, kit: Path, heap_mb: int) -> str | None:
 
 @contextmanager
 def alone() -> Iterator[None]:
-    """No two second tries of this user's graders at a time."""
+    """Serializes build retries across all grader processes of the current user."""
     there = os.access(LOCK_FOLDER, os.W_OK)
     folder = LOCK_FOLDER if there else Path(tempfile.gettempdir())
     path = Path(folder, f"dynamo-grader-again-{os.geteuid()}.lock")
     flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
     try:
         lock = os.open(path, flags, 0o600)
-    except OSError:  # another user's file: then do not wait
+    except OSError:  # the file belongs to another user, so proceed without the lock
         yield
         return
     try:

@@ -1,4 +1,4 @@
-"""The progress of a grading, and its summary for the instructor."""
+"""Formats the progress lines and the final summary of a grading run."""
 
 from dataclasses import dataclass, field
 from statistics import median
@@ -8,14 +8,15 @@ from grader.common.text import number, one_line
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 
-NAMES_SHOWN = 10  # in one line of the summary
+NAMES_SHOWN = 10  # the maximum number of names in one line of the summary
 
 
 @dataclass
 class Tally:
     done: int = 0
     skipped: int = 0
-    absent: list[str] = field(default_factory=list)  # students without the lab's files
+    # Students who submitted none of the lab's files.
+    absent: list[str] = field(default_factory=list)
     results: dict[str, Result] = field(default_factory=dict)
     seconds: list[float] = field(default_factory=list)
 
@@ -25,7 +26,7 @@ class Tally:
 
     @property
     def ungraded(self) -> list[Result]:
-        """Those that the same command tries again."""
+        """The incomplete results, which are retried when the command is run again."""
         return [r for r in self.results.values() if not r.complete]
 
 

@@ -1,4 +1,4 @@
-"""The options and hooks of the pytest plugin. grader/pytest_plugin.py shows its use."""
+"""The options and hooks of the pytest plugin. See grader/pytest_plugin.py for usage."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ from grader.results import version
 from grader.sandbox.slot import Level, Shelter
 from labs.course.lab import Lab, load_lab
 
-# Another plugin may set the job, or the backend of a job given on the command line,
-# from its pytest_configure hook.
+# In its pytest_configure hook, another plugin may set JOB, or set BACKEND for a job
+# that is described on the command line.
 JOB: WeakKeyDictionary[pytest.Config, Job] = WeakKeyDictionary()
 BACKEND: WeakKeyDictionary[pytest.Config, Backend] = WeakKeyDictionary()
 RECORDER: WeakKeyDictionary[pytest.Config, Recorder] = WeakKeyDictionary()
@@ -67,7 +67,7 @@ def pytest_configure(config: pytest.Config) -> None:
     ):
         config.addinivalue_line("markers", line)
     if not hasattr(config, "workerinput"):
-        # A grading stops its processes by SIGTERM.
+        # The scheduler stops jobs with SIGTERM. Treat it like Ctrl-C.
         signal.signal(signal.SIGTERM, signal.default_int_handler)
 
 
@@ -83,7 +83,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         elif config not in JOB and config.getoption("--submission"):
             lab = _named_lab(config)
             if lab is None:
-                return  # reported when the file is collected
+                return  # the error is reported during collection
             JOB[config] = _job_from_options(config, lab)
         if config in JOB:
             _start_run(session, JOB[config], is_worker=worker is not None)
@@ -109,7 +109,7 @@ def _start_run(session: pytest.Session, job: Job, is_worker: bool) -> None:
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
-    """xdist's workers get the job from their controller."""
+    """Passes the job from the xdist controller to a worker."""
     job = JOB.get(node.config)
     if job is not None:
         node.workerinput["job"] = job.packed()
@@ -125,7 +125,7 @@ def _named_lab(config: pytest.Config) -> Lab | None:
 
 
 def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
-    """The job that pytest's own command line describes."""
+    """Creates the job described by pytest's command-line options."""
     given = config.option
     chosen = options.chosen(vars(given))
     backend = BACKEND.get(config, Backend())
@@ -170,7 +170,7 @@ def _work_folder(config: pytest.Config) -> Path:
     temporary = tempfile.TemporaryDirectory(prefix="grade-")
     config.add_cleanup(temporary.cleanup)
     work = Path(temporary.name)
-    work.chmod(0o711)  # the sandbox's user must get through
+    work.chmod(0o711)  # the sandbox user must be able to traverse it
     return work
 
 
@@ -181,7 +181,7 @@ if int(pytest.__version__.split(".")[0]) >= 7:
             return None
         return LabFile.from_parent(parent, path=file_path)
 
-else:  # as in Ubuntu 22.04
+else:  # pytest 6, as shipped with Ubuntu 22.04
 
     def pytest_collect_file(  # type: ignore[misc]
         path: Any, parent: pytest.Collector

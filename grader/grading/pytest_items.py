@@ -17,7 +17,8 @@ from grader.grading.submission_run import Parked, SubmissionRun
 from grader.results.statuses import Verdict
 from labs.course.lab import Test
 
-# The run of each pytest session. It is a dictionary because pytest 6 has no stash.
+# The SubmissionRun of each pytest session. This is a dictionary because pytest 6 has no
+# Config.stash.
 RUN: WeakKeyDictionary[pytest.Config, SubmissionRun] = WeakKeyDictionary()
 
 

@@ -49,7 +49,7 @@ class Recorder:
     ) -> None:
         self.run, self.attempt, self.session = run, attempt, session
         self.saved_at = 0.0
-        self.store_error = ""  # why the result could not be written
+        self.store_error = ""  # the error message if the result could not be written
 
     @property
     def parked(self) -> bool:

@@ -1,8 +1,9 @@
-"""The reference's files of earlier labs, in place of those that a student lacks.
+"""Substitutes reference files for a student's missing files of earlier labs.
 
-A lab's host is built from files of earlier labs too (`needs` in lab.toml). They are the
-student's own where these were handed in and build. Otherwise they are the reference's,
-compiled beforehand, since a source beside the student's could be included and read.
+A lab's host also contains files of earlier labs, listed under `needs` in lab.toml. The
+student's own versions are used if they were submitted and they build. Otherwise
+precompiled reference versions are used. They are not provided as source, because a
+submission could #include the source and leak it.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -21,12 +22,13 @@ GIVEN = "this course provides it"
 NO_BUILD = "your own does not build together with this lab's files"
 REFUSED = (BuildStatus.COMPILE_ERROR, BuildStatus.REFUSED)
 
-# Builds the named files among these.
+# A function that builds a host, given the names to compile and all file contents.
 Build = Callable[[Sequence[str], Mapping[str, bytes]], Built]
 
 
 def wanted(lab: Lab, words: Sequence[str]) -> dict[str, str]:
-    """The files for which --with-reference asks, and why: FILE or FILE=WHY each."""
+    """Maps each file that must come from the reference to the reason why. `arguments`
+    holds the values of --with-reference, each FILE or FILE=REASON."""
     found = dict.fromkeys(lab.given, GIVEN)
     for word in words:
         name, _, why = word.partition("=")
@@ -55,7 +57,8 @@ def check(lab: Lab, reference: Path) -> None:
 def build_with_reference(
     lab: Lab, submission: Submission, reference: Path, build: Build
 ) -> tuple[Built, list[Need]]:
-    """The build that counts, and whose files of earlier labs are in it."""
+    """Builds a submission, falling back on reference files if necessary. Returns the
+    build to grade and the origin of each file from an earlier lab."""
 
     def with_reference(of: Mapping[str, str]) -> Built:
         names, files = list(lab.files), dict(submission.files)
@@ -73,7 +76,8 @@ def build_with_reference(
     own = list(submission.earlier)
     if first.status not in REFUSED or not own:
         return first, _needs(lab, submission.reference, {})
-    # One early mistake must not cost points in every lab: is it the cause?
+    # A mistake in an earlier lab must not cost points in every later lab, so check
+    # whether the reference files fix the build.
     replaced = submission.reference | {name: NO_BUILD for name in own}
     last = with_reference(replaced)
     if last.status in REFUSED:
@@ -91,7 +95,8 @@ def build_with_reference(
 def _needs(
     lab: Lab, replaced: Mapping[str, str], logs: Mapping[str, str]
 ) -> list[Need]:
-    """`logs` has the log of the failed build for each of the student's own files."""
+    """Describes the origin of each file from an earlier lab. `logs` maps the student's
+    own files to the log of the failed build."""
     return [
         Need(name, "reference", replaced[name], logs.get(name, ""))
         if name in replaced

@@ -1,9 +1,12 @@
-"""Grading a folder of submissions: a queue, workers, one pytest a submission.
+"""Grades a folder of submissions with a pool of worker threads.
 
-Each worker has a sandbox slot. A submission whose test hangs or is slow is parked:
-it goes to a second queue, which is served when the first one is empty; so does one
-that failed through a fault of ours, once. All state is in the stored results, so
-that the grading can be killed at any moment and goes on where it was.
+Each worker owns a sandbox slot and runs one pytest session per submission. If a test
+hangs or is slow, the submission is parked: it moves to a second queue, which is served
+once the first queue is empty. A submission with an infrastructure error also moves to
+the second queue, for one retry.
+
+All state is kept in the stored results, so grading can be killed at any time and
+resumed later.
 """
 
 from __future__ import annotations
@@ -42,21 +45,22 @@ from labs.course.lab import SUITES, Lab
 from labs.course.syllabus import of_course
 
 INFRA_TRIES = 2
-# All passed, some failed, interrupted, and no tests selected.
+# pytest's exit codes for success, failed tests, an interrupt and an empty selection.
 NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
 
 
 @dataclass(frozen=True)
 class Plan:
-    """What was asked for."""
+    """The parameters of one grading run."""
 
     lab: Lab
     submissions: Path
     out: Path
     options: Options = Options()
     jobs: int = 1
-    only_handed_in: bool = False  # no result for submissions without a file of the lab
-    shared: bool = False  # other machines write to `out` too
+    # Store no result for a submission that contains none of the lab's files.
+    only_handed_in: bool = False
+    shared: bool = False  # other machines also write to `out`
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
 
@@ -89,11 +93,11 @@ class Grading:
         self.total = self.width = 0
         self.trouble: GraderError | None = None
         self.stopping = False
-        self.servers: list[ForkServer] = []  # of each slot
+        self.servers: list[ForkServer] = []  # one per slot
         self.work = Path()
         self.turns = Turns(plan.out, plan.shared)
 
-    # ---- the queue ----
+    # ---- Queue ----
 
     def run(self, sources: list[Source]) -> Tally:
         self.first.extend(Task(s, again=self.options.again) for s in sources)
@@ -143,7 +147,7 @@ class Grading:
             self._give_up(error)
         except OSError as error:
             self._give_up(GraderError(f"grading cannot go on: {error}"))
-        except Exception as error:  # a bug in the grader must not look like its end
+        except Exception as error:  # a grader bug must not look like a completed run
             self._give_up(GraderError(f"grading cannot go on: {error!r}"))
 
     def _give_up(self, error: GraderError) -> None:
@@ -157,7 +161,7 @@ class Grading:
         for server in self.servers:
             server.stop()
 
-    # ---- one submission ----
+    # ---- Grading one submission ----
 
     def _grade(self, task: Task, slot: int) -> None:
         begun = time.monotonic()
@@ -201,14 +205,15 @@ class Grading:
             self._after(task, path, fresh, begun, parked)
 
     def _kept(self, taken: Submission, path: Path) -> Result | None:
-        """A grade that stays: where several labs are graded at once, a submission of
-        one often has another's starter in it."""
+        """Returns the stored grade if an unmodified starter should not replace it. When
+        several labs are graded together, a submission for one lab often includes the
+        starter files of another."""
         if not self.plan.only_handed_in or not taken.untouched:
             return None
         stored = results.load(path)
         if stored is None or stored.status != Status.GRADED:
             return None
-        # If the grade is the starter's own, it is made again like any other.
+        # A grade that was given to the starter is handled like any other grade.
         return stored if stored.submission != taken.hash else None
 
     def _blank(
@@ -288,7 +293,7 @@ class Grading:
         attempt.save()
         return False
 
-    # ---- progress ----
+    # ---- Progress output ----
 
     def _absent(self, task: Task) -> None:
         with self.lock:
@@ -342,7 +347,8 @@ def check_tools(lab: Lab, options: Options) -> None:
 
 
 def grade(plan: Plan, sources: list[Source]) -> Tally:
-    """Grade what is not graded yet. Raises GraderError when it cannot go on."""
+    """Grades all submissions that do not have a current grade. Raises GraderError if
+    grading cannot continue."""
     options = plan.options
     check_tools(plan.lab, options)
     with out_folder(plan.out, plan.shared):

@@ -1,7 +1,8 @@
-"""Grading a class on several machines, of which each takes a share of the students.
+"""Divides a class into shards, so that several machines can grade it.
 
-All write to one folder of results. A share can be graded twice, even at the same time:
-each student's turn is taken by a lock, and whoever comes second finds the grade.
+All machines write to the same results folder. A shard may safely be graded twice, even
+concurrently. Each student is graded under a lock, so the second grader finds the stored
+grade.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ One = TypeVar("One")
 
 @dataclass(frozen=True)
 class Share:
-    """The `part`-th of `of` shares, from 1."""
+    """Shard number `part` out of `of`, counting from 1."""
 
     part: int
     of: int
@@ -42,8 +43,9 @@ def parse(text: str) -> Share:
 
 
 class Turns:
-    """A lock for each student, a byte of one file: it works on network file systems,
-    and is released when its holder dies. A grading that is not `shared` needs none."""
+    """Per-student locks, implemented as byte-range locks on a single file. Such locks
+    work on network file systems and are released when their holder dies. No locks are
+    taken unless `shared` is set."""
 
     def __init__(self, out: Path, shared: bool) -> None:
         self.path, self.shared = out / ".turns", shared
@@ -52,7 +54,7 @@ class Turns:
     def __enter__(self) -> Turns:
         if not self.shared:
             return self
-        try:  # open for as long as any lock is held: closing it would release them all
+        try:  # Keep the file open, because closing it would release all of the locks.
             self.file = open(self.path, "a", encoding="ascii")
         except OSError as error:
             raise StoreError(f"cannot write {self.path}: {error.strerror}") from None
@@ -64,7 +66,7 @@ class Turns:
 
     @contextmanager
     def of(self, student: str) -> Iterator[None]:
-        """Wait until no other machine grades this student."""
+        """Holds a student's lock, waiting while another machine grades that student."""
         if self.file is None:
             yield
             return

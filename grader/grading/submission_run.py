@@ -1,7 +1,7 @@
-"""Where one submission is tried: built in a sandbox, then judged.
+"""Builds one submission in a sandbox and runs its tests.
 
-Each step runs once, when the first test needs it. Student code never
-runs in this process nor in the judge's; see slot.py for where it runs.
+Each step runs once, when the first test needs it. Student code never runs in this
+process or in the judge. It runs only in the sandbox; see sandbox/slot.py.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from labs.course.lab import Test
 
-LIST_MAX = 64 * 1024  # bytes of the list of files
+LIST_MAX = 64 * 1024  # the maximum size of the build's list of source files, in bytes
 NOT_BUILT = "Not run, because your code did not build. The build log says why."
 TIME_UP = (
     "Not finished: the tests of one submission may take {limit} s together, "
@@ -42,7 +42,7 @@ TIME_UP = (
 
 
 class Parked(Exception):
-    """This submission is slow: let the others go first."""
+    """Raised to postpone a slow submission until the others have been graded."""
 
 
 def _external_faults(known: Result) -> set[str]:
@@ -74,10 +74,10 @@ class SubmissionRun:
         self.backend = job.backend
         self.remaining, self.one_by_one = remaining, one_by_one
         self.total_s = job.options.total_s or job.lab.limits.total_s
-        # Time that the grader itself lost does not count.
+        # Time spent on an attempt with an infrastructure error is not charged.
         spent_ms = 0 if known.status == Status.INFRA_ERROR else known.spent_ms
         self.left_s = self.total_s - spent_ms / 1000
-        self.budget = Budget(self.total_s, self.left_s)  # starts again with the build
+        self.budget = Budget(self.total_s, self.left_s)  # restarted by build()
         self.earlier_faults = _external_faults(known)
         self.stored_tests = {
             test.name: test
@@ -93,10 +93,12 @@ class SubmissionRun:
         self.flags: list[str] = []
         self.slot: Slot | None = None
         shelter = job.shelter
-        self.private = shelter.root / f"private{shelter.slot}"  # not for the sandbox
+        # The sandbox cannot read this folder.
+        self.private = shelter.root / f"private{shelter.slot}"
         self.judges: dict[str, Judge] = {}
-        self.every_judge: list[Judge] = []  # also those that are gone
-        self.died: set[str] = set()  # suites whose judge died: now one judge per test
+        self.every_judge: list[Judge] = []  # includes judges that have exited
+        # Suites whose judge died. Each of their remaining tests gets its own judge.
+        self.died: set[str] = set()
 
     @property
     def last_build(self) -> Build | None:
@@ -119,7 +121,8 @@ class SubmissionRun:
         return TestOutcome(Verdict.FAILED, Kind.BUILD, message, build.ms)
 
     def build(self) -> Build:
-        """Build the submission, once."""
+        """Builds the submission on the first call, and returns the cached build on
+        later calls."""
         if self.built is None:
             begun = time.monotonic()
             self.budget = Budget(self.total_s, self.left_s)
@@ -154,8 +157,9 @@ class SubmissionRun:
         return self._attribute_build(build) if done.fault == Fault.EXTERNAL else build
 
     def _built_from(self, host: Path) -> list[str]:
-        """As build-host.sh lists them. The list comes from the sandbox, so it can only
-        choose among the files that were handed in."""
+        """Returns the source files that build-host.sh reports having compiled. The list
+        comes from the sandbox and is untrusted, so only submitted files are accepted.
+        """
         try:
             place = host.with_name("sources")
             said = read_regular(place, LIST_MAX).decode("utf-8", "replace")
@@ -191,7 +195,7 @@ class SubmissionRun:
             )
         build = self.build()
         if build.status == BuildStatus.INFRA_ERROR:
-            # The test has not run, so this must not count as its own external fault.
+            # The test has not run, so do not record an external fault for it.
             return TestOutcome.infra_error(f"The build failed: {build.log}")
         if build.status != BuildStatus.OK:
             return TestOutcome(Verdict.FAILED, Kind.BUILD, NOT_BUILT)
@@ -225,7 +229,7 @@ class SubmissionRun:
             try:
                 return self._waited(judge, test)
             except JudgeDied as death:
-                # Which test killed it is unknown: try this one alone.
+                # Any test may have killed the judge, so retry this test in isolation.
                 alone = len(judge.tests) == 1
                 self.died.add(test.suite)
                 del self.judges[test.suite]
@@ -252,8 +256,9 @@ class SubmissionRun:
                 return TestOutcome(Verdict.FAILED, Kind.TIME, late)
 
     def _is_sleeper(self, test: Test) -> bool:
-        """Whether this code waits by itself: for the second time it took no time of a
-        machine that has some."""
+        """Returns whether the student's code is sleeping rather than starved. This is
+        assumed if the test barely used the CPU in two runs and the machine is not busy.
+        """
         return test.name in self.earlier_faults and not self.backend.is_busy()
 
     def _unjudged(self, suite: str) -> list[str]:
@@ -275,7 +280,8 @@ class SubmissionRun:
         if test.name not in todo:
             todo = [test.name]
         grading_seed = grading_seed_of(self.job.fresh)
-        race = self.private / "race"  # unlike arguments, only the grader can read it
+        # Pass the seed in a private file, because other users can read arguments.
+        race = self.private / "race"
         race.touch(mode=0o600)
         race.write_text(race_seed(self.options.judges, self.lab, grading_seed))
         command = [

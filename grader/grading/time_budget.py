@@ -1,8 +1,9 @@
-"""The time limit for all tests of one submission.
+"""The total time limit for the tests of one submission.
 
-It counts wall time, since code may also wait. A busy machine must not cost points: if
-the tests got less than half of that time from the processors, the limit is doubled. If
-they are not finished then, the result is an infra-error.
+The limit applies to wall-clock time, because student code can block without using the
+CPU. A busy machine must not cost points, so the limit is doubled if the tests received
+less than half of the elapsed time as CPU time. If they are still starved when the
+doubled limit expires, the result is an infrastructure error.
 """
 
 import os
@@ -14,20 +15,20 @@ from typing import Protocol
 
 
 class Spender(Protocol):
-    """A judge."""
+    """A process whose CPU time is tracked. Judge implements this protocol."""
 
     def used_s(self) -> float:
-        ...  # with all that it has run; hangs count in full
+        ...  # includes descendants, and the full wall time of hung tests
 
 
 def processor_s(root: int) -> float:
-    """The processor time of a process and all its descendants, dead ones too."""
+    """Returns the CPU time of a process and its descendants, including dead ones."""
     ticks, todo = 0, [root]
     while todo:
         folder = Path(f"/proc/{todo.pop()}")
         with suppress(OSError):
             fields = (folder / "stat").read_text().rpartition(")")[2].split()
-            ticks += sum(map(int, fields[11:15]))  # own and children's, user and system
+            ticks += sum(map(int, fields[11:15]))  # utime, stime, cutime, cstime
             children = (folder / "task" / folder.name / "children").read_text()
             todo += map(int, children.split())
     return ticks / os.sysconf("SC_CLK_TCK")
@@ -43,12 +44,13 @@ class Budget:
         return time.monotonic() >= self.until
 
     def was_starved(self, spenders: Iterable[Spender]) -> bool:
-        """Whether the tests did not get the time that went by."""
+        """Returns whether the tests' CPU time is less than half of the elapsed time."""
         passed = time.monotonic() - self.begun
         return sum(each.used_s() for each in spenders) < passed / 2
 
     def extend(self) -> bool:
-        """Once; False: that was before."""
+        """Extends the deadline by the total limit. Returns False if the deadline has
+        already been extended."""
         more, self.more_s = self.more_s, 0.0
         self.until += more
         return more > 0

@@ -1,8 +1,8 @@
-"""Makes the package that pip installs: the command dynamo-labs, with the same files as
-`make install`.
+"""A PEP 517 build backend that packages the dynamo-labs command for pip.
 
-pip calls build_wheel (PEP 517). Nothing else is needed for it, so that it works without
-a network. The files run on Debian's Python, whatever Python pip belongs to.
+The wheel contains the same files as `make install`. The backend has no dependencies, so
+it works offline. The installed command always runs on Debian's Python, regardless of
+which interpreter runs pip.
 """
 
 import base64
@@ -23,7 +23,7 @@ Summary: Five labs in which students build Amazon's Dynamo in C, with a grader
 
 
 def _files(version: str) -> dict[str, tuple[bytes, int]]:
-    """Content and mode of each file, by its path in the package."""
+    """Returns the content and mode of each file, keyed by its path in the wheel."""
     found = {}
     with tempfile.TemporaryDirectory() as prefix:
         subprocess.run(["sh", KIT / "grader/packaging/install.sh", prefix], check=True)

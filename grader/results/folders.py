@@ -1,4 +1,4 @@
-"""The two folders of a grading: one to work in, one for the results."""
+"""Creates and locks the work folder and the output folder of a grading run."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from grader.results import result as results
 
 
 class work_folder:
-    """A temporary folder that other users can pass through; leftovers of gradings
-    that were killed are removed."""
+    """A temporary folder that other users can traverse. Entering the context also
+    removes stale folders left by killed runs."""
 
     def __enter__(self) -> Path:
         place = Path(tempfile.gettempdir())
         for old in place.glob("dynamo-grade-*"):
-            with suppress(OSError):  # another grading was faster
+            with suppress(OSError):  # another run may have removed it first
                 _remove_if_left(old)
         try:
             new = Path(tempfile.mkdtemp(prefix="dynamo-new-"))
@@ -43,7 +43,8 @@ class work_folder:
 
 
 def _remove_if_left(folder: Path) -> None:
-    """Of a grading in another container the number says nothing, but the lock does."""
+    """Removes a work folder whose owner has exited. The owner's PID is meaningless if
+    it runs in another container, so the folder's lock is checked as well."""
     owner = folder.name.split("-")[2]
     if not owner.isdigit() or Path("/proc", owner).exists():
         return
@@ -56,7 +57,7 @@ def _remove_if_left(folder: Path) -> None:
 
 
 def _lock(folder: Path) -> int | None:
-    """A descriptor that holds the folder's lock; None when another process has it."""
+    """Locks a folder and returns the descriptor, or None if it is already locked."""
     held = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -67,8 +68,8 @@ def _lock(folder: Path) -> int | None:
 
 
 class out_folder:
-    """The results' folder, writable and used by one grading at a time, or by the shares
-    of one."""
+    """Creates and locks the output folder, and checks that it is writable. The lock is
+    exclusive unless `shared` is set, which allows several shards to run at once."""
 
     def __init__(self, out: Path, shared: bool = False) -> None:
         self.out = out

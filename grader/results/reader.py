@@ -73,7 +73,7 @@ def with_tests(result: Result) -> Result:
 
 
 def _names(folder: Path) -> list[str]:
-    """The files of results in a folder, which need not exist."""
+    """Returns the names of the result files in a folder, which need not exist."""
     try:
         names = os.listdir(folder)
     except (FileNotFoundError, NotADirectoryError):
@@ -84,19 +84,21 @@ def _names(folder: Path) -> list[str]:
 
 
 def grades_in(folder: Path) -> list[Path]:
-    """The files of students' grades, without newer attempts and files being written."""
+    """Returns the paths of the current results, excluding newer attempts and temporary
+    files."""
     return [folder / name for name in _names(folder) if not name.endswith(ATTEMPT)]
 
 
 def results_in(out: Path) -> Iterator[Result]:
-    """Students' results, read as they are asked for; none if there is no folder yet."""
+    """Yields each student's result. Yields nothing if the folder does not exist."""
     for path in grades_in(out / "results"):
         if result := load_lazily(path):
             yield result
 
 
 def everything(out: Path) -> list[tuple[Result, Result | None]]:
-    """Each student's result, and the unfinished newer attempt if there is one."""
+    """Returns each student's result, paired with a newer attempt that has no grade yet,
+    or with None."""
     folder = out / "results"
     if not folder.is_dir():
         grade = (

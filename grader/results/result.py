@@ -1,10 +1,10 @@
-"""The canonical result of one submission: one JSON file, the source of all outputs.
+"""The result of one submission: a JSON file from which all reports are generated.
 
-README.md describes the format.
+grader/internals.md describes the format.
 
-A file is replaced whole or not at all. Beside NAME.json, the grade that counts, a
-newer attempt grows in NAME.next.json; it takes the other's place only when it is a
-grade. So neither a fault of ours nor a submission that is refused replaces one.
+Result files are replaced atomically. NAME.json holds the current grade. A newer attempt
+is written to NAME.next.json, and replaces NAME.json only once it has a grade. An
+infrastructure error or a refused submission therefore never overwrites a grade.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from labs.course.lab import Lab
 SCHEMA = 1
 HISTORY_MAX = 50
 ATTEMPT = ".next.json"
-# A remark for the student.
+# The remark shown to a student who submitted the unmodified starter.
 STARTER = (
     "This is the starter as it was handed out. If that was a mistake, hand in the file "
     "that you have worked on."
@@ -37,18 +37,19 @@ _LEGACY_STARTER_REMARK = (
     "This is the starter as it was handed out. If that was a mistake, hand in the file "
     "that you have worked on."
 )
-# What the kit says of a broken rule ("ring.c:7: it has inline assembler"), and not what
-# the compiler says of the place of a warning.
+# Matches the kit's report of a rule violation, which starts with "FILE:" or
+# "FILE:LINE:". Does not match the context lines that the compiler prints for a warning.
 RULE = re.compile(
     r"(?m)^[^\s:][^:\n]*:(?:\d+:)? "
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
-TOLD = ("student", "remarks", "untouched", "folder")  # known before any test is run
+# The fields of a Result that are known before any test runs.
+TOLD = ("student", "remarks", "untouched", "folder")
 
 
 @dataclass(frozen=True)
 class Measure:
-    """A number that a test has measured, by which students are ranked."""
+    """A value that a test measured, used to rank students."""
 
     name: str
     unit: str
@@ -90,21 +91,21 @@ class Build:
 
     @property
     def rule(self) -> str:
-        """What the kit says first of a file that it refused. The compiler's warnings,
-        which have a column too, are passed over."""
+        """The first rule violation in the log of a refused build. Compiler warnings are
+        skipped; they can be recognized by their column number."""
         found = RULE.search(self.log)
         return found[0] if found else self.log.partition("\n")[0]
 
 
 @dataclass
 class Need:
-    """A file of an earlier lab that the host was built with: the student's own, or the
-    reference's."""
+    """Records whether the host was built with the student's or the reference version of
+    a file from an earlier lab."""
 
     file: str
     whose: Literal["own", "reference"]
     why: str = ""
-    log: str = ""  # the build log with the student's own
+    log: str = ""  # the log of the failed build with the student's version
 
 
 @dataclass
@@ -116,31 +117,36 @@ class Result:
     lab_version: str
     seed: str
     max: float
-    grading_seed: str = ""  # where `seed` comes from, if not from `lab_version`
+    # The seed from which `seed` was derived, or empty if that seed is the default for
+    # `lab_version`.
+    grading_seed: str = ""
     level: str = ""
     reason: str = ""
     status: Status = Status.PENDING
     note: str = ""
     build: Build | None = None
     needs: list[Need] = field(default_factory=list)
-    files: list[str] = field(default_factory=list)  # the student's that were built
-    remarks: list[str] = field(default_factory=list)  # how the files were taken
+    # The student's files that were compiled.
+    files: list[str] = field(default_factory=list)
+    # Notes for the student about how the submitted files were interpreted.
+    remarks: list[str] = field(default_factory=list)
     untouched: bool = False  # the unmodified starter; the last remark then says so
     folder: str = ""
     tests: list[TestResult] = field(default_factory=list)
     spent_ms: int = 0
     graded_at: str = ""
     history: list[dict[str, Any]] = field(default_factory=list)
-    zero: bool = False  # refused, and counts as 0 by --zero-refused; not stored
+    # Set by --zero-refused to score a refused submission as 0. Not stored.
+    zero: bool = False
 
     @property
     def complete(self) -> bool:
-        """Whether the grader has nothing left to do."""
+        """Whether grading has finished, with either a grade or a refusal."""
         return self.status in (Status.GRADED, Status.REFUSED)
 
     @property
     def counts(self) -> bool:
-        """Whether this is a grade."""
+        """Whether this result counts as a grade."""
         return self.status == Status.GRADED or (
             self.status == Status.REFUSED and self.zero
         )
@@ -151,7 +157,7 @@ class Result:
 
     @property
     def key(self) -> tuple[str, str, str, str, str]:
-        """Two results with one key are of the same grading."""
+        """The grading inputs. Results with equal keys are interchangeable."""
         return (self.lab, self.submission, self.grader, self.lab_version, self.seed)
 
     def test(self, name: str) -> TestResult | None:
@@ -170,7 +176,7 @@ class Result:
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
 
     def settle(self, lab: Lab, note: str = "") -> None:
-        """Set the status according to the verdicts."""
+        """Updates the status and the timestamp to reflect the current verdicts."""
         verdicts = {test.name: test.verdict for test in self.tests}
         if Verdict.INFRA_ERROR in verdicts.values() or (
             self.build is not None and self.build.status == BuildStatus.INFRA_ERROR
@@ -325,11 +331,12 @@ def load(path: Path) -> Result | None:
 
 
 def write_whole(path: Path, data: bytes, last: bool = True, wait: bool = True) -> None:
-    """Replace a file with these bytes, whole or not at all.
+    """Atomically replaces the contents of a file.
 
-    Of a file that is soon replaced again (not `last`) a power cut may bring back
-    the version before, which is whole too. Without `wait` for the disk, it may
-    bring back an empty one."""
+    With last=False, which suits a file that will soon be replaced again, the directory
+    is not synced, so a power failure may restore the previous version. With wait=False,
+    nothing is synced, so a power failure may leave an empty file.
+    """
     temporary = path.with_name(f".{path.name}.new")
     try:
         with open(temporary, "wb") as file:
@@ -356,7 +363,7 @@ def write_whole(path: Path, data: bytes, last: bool = True, wait: bool = True) -
         ) from None
 
 
-# ---- the grade that counts, and the attempt that grows beside it ----
+# ---- Current grades and newer attempts ----
 
 
 def next_path(path: Path) -> Path:
@@ -364,24 +371,27 @@ def next_path(path: Path) -> Path:
 
 
 def graded(path: Path, fresh: Result) -> Result | None:
-    """The stored grade of the same grading, unless a newer attempt is pending."""
+    """Returns the stored grade with the same key as `fresh`, or None if there is no
+    such grade or it is being regraded."""
     current = load(path)
     if current is None or not current.counts or current.key != fresh.key:
         return None
     attempt = load(next_path(path))
     if attempt is not None and attempt.status == Status.REFUSED:
-        next_path(path).unlink(missing_ok=True)  # what is handed in now is this one
+        # The student has gone back to the graded submission, so drop the refusal.
+        next_path(path).unlink(missing_ok=True)
         return current
     return None if attempt is not None and attempt.key == fresh.key else current
 
 
 @dataclass
 class Attempt:
-    """A result that is being made, and where it is stored."""
+    """A result in progress, and the file in which it is stored."""
 
     path: Path
     result: Result
-    beside: bool  # a grade of another grading stays until this is one
+    # `path` holds an older grade, which is kept until this attempt has a grade.
+    beside: bool
 
     def save(self) -> None:
         data = (json.dumps(self.result.json(), indent=1) + "\n").encode("ascii")
@@ -395,12 +405,12 @@ class Attempt:
 
 
 def told(result: Result, fresh: Result) -> Result:
-    """The stored result with today's information on the submission."""
+    """Returns a copy of `result` with the submission's metadata taken from `fresh`."""
     return replace(result, **{name: getattr(fresh, name) for name in TOLD})
 
 
 def attempt(path: Path, fresh: Result, again: bool = False) -> Attempt:
-    """Go on with a stored attempt of the same grading, or begin this one."""
+    """Resumes the stored attempt with the same key as `fresh`, or starts a new one."""
     current, growing = load(path), load(next_path(path))
     beside = current is not None and current.counts
     if not again:
@@ -415,8 +425,8 @@ def attempt(path: Path, fresh: Result, again: bool = False) -> Attempt:
 
 
 def keep_refusal(out: Path, before: Result, newer: Result) -> None:
-    """Store again that the newest submission was refused, if only the one before it was
-    graded again."""
+    """Restores the refusal of the newest submission after the previous submission has
+    been regraded."""
     path = out / "results" / f"{before.student.file}.json"
     current = load(path)
     if current is not None and current.submission == before.submission:

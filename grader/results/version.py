@@ -1,4 +1,5 @@
-"""Versions and seeds: what must be equal for two gradings to be the same one."""
+"""Computes the version hashes and seeds that determine whether a stored grade is still
+valid."""
 
 from __future__ import annotations
 
@@ -41,7 +42,8 @@ _HASHED_COURSE_MODULES = ("lab.py", "merged_source.py", "starter.py", "syllabus.
 
 @cache
 def _hash(path: Path, *_: int) -> str:
-    """The hash of a file in this state. A command asks for it several times."""
+    """Returns the SHA-256 of a file. The extra arguments are stat fields, which
+    invalidate the cache when the file changes."""
     with open(path, "rb") as file:
         return hashlib.sha256(file.read()).hexdigest()
 
@@ -75,7 +77,7 @@ def grading_code(folder: Path) -> list[tuple[str, Path]]:
 
 @cache
 def grader_version() -> str:
-    """The version, and a hash over the code that can change a grade."""
+    """Returns the release number plus a hash of the code that can change a grade."""
     course = [f"labs/course/{name}" for name in _HASHED_COURSE_MODULES]
     files = grading_code(ROOT / "grader") + [(name, ROOT / name) for name in course]
     code = _hash_files(files)
@@ -83,7 +85,7 @@ def grader_version() -> str:
 
 
 def lab_version(lab: Lab, options: Options) -> str:
-    """A hash over everything of the lab that can change a grade."""
+    """Returns a hash of all the lab's files and programs that can change a grade."""
     kit = options.kit
     if not kit.is_dir():
         raise GraderError(f"there is no kit at {kit}; make it with 'make kit'")
@@ -104,33 +106,33 @@ def lab_version(lab: Lab, options: Options) -> str:
     return _hash_files(files)
 
 
-# A package for Gradescope holds the number that was given to make it here.
+# In a Gradescope package, this file holds the --seed that it was packaged with.
 GIVEN_SEED = ROOT / "grader/grading-seed"
 
 
 def default_seed(lab: Lab | str, version: str) -> str:
-    """The seed of a grading, from which the seeds of its submissions are made. Nobody
-    can know it before the grading."""
+    """Returns the default grading seed, from which each submission's seed is derived.
+    Students cannot predict it."""
     return _default_seed(lab if isinstance(lab, str) else lab.id, version, GIVEN_SEED)
 
 
-@cache  # thousands of results ask for it
+@cache  # called once per result, and a class can have thousands
 def _default_seed(lab_id: str, version: str, given: Path) -> str:
     if given.is_file():
         return normal_seed(given.read_text("ascii").strip())
     return _seed_of(f"{lab_id} {version}")
 
 
-@cache  # several steps of a report ask for it
+@cache  # called several times per result when reports are generated
 def submission_seed(grading: str, submission: str) -> str:
-    """The seed of one submission's random inputs. It depends on the files: students who
-    copy answers from a report into a file get other questions."""
+    """Returns the seed for one submission's random inputs. The seed depends on the
+    submitted files, so hard-coding answers from a report changes the inputs."""
     return _seed_of(f"{grading} {submission}") if submission else grading
 
 
 def grading_seed_of(result: Result) -> str:
-    """What all submissions of a grading have in common: the grading's own seed, or the
-    seed that was asked for."""
+    """Returns the seed shared by all submissions that were graded with this result.
+    That is either the grading seed or the value of --seed."""
     own = result.grading_seed or default_seed(result.lab, result.lab_version)
     return (
         own if result.seed == submission_seed(own, result.submission) else result.seed
@@ -138,8 +140,9 @@ def grading_seed_of(result: Result) -> str:
 
 
 def earlier_seed(results: Iterable[Result]) -> str | None:
-    """The seed of an earlier grading of the class. If tests or points change, students
-    keep their random inputs, so that nobody loses a point by other ones."""
+    """Returns the grading seed that was previously used for this class, if any. Reusing
+    it keeps the random inputs stable when tests or points change, so that no student
+    loses points because of different inputs."""
     for result in results:
         own = default_seed(result.lab, result.lab_version)
         if result.status == Status.GRADED and chosen_seed(result) in (None, own):
@@ -148,7 +151,7 @@ def earlier_seed(results: Iterable[Result]) -> str | None:
 
 
 def chosen_seed(result: Result) -> str | None:
-    """The seed that was asked for; None for a submission's own."""
+    """Returns the value of --seed, or None if the result has a derived seed."""
     return result.seed if result.seed == grading_seed_of(result) else None
 
 
@@ -159,12 +162,13 @@ def _seed_of(text: str) -> str:
 
 @cache
 def race_seed(judges: Path, lab: Lab, seed: str) -> str:
-    """The seed of races. All submissions of a grading have the same one, made from the
-    grading's `seed` (grading_seed), and no output shows it.
+    """Returns the seed for races, which is derived from the grading seed and is
+    therefore the same for all submissions.
 
-    Whoever knew it could predict what each node does. It depends on the judges, and
-    students do not have the hidden one. Students can learn what a race was like by
-    running in it; a grading with another seed has another race.
+    The race seed never appears in any output, because it would allow students to
+    predict each node's behaviour. They cannot compute it either, since it depends on
+    the hidden judge. They can still learn about a race by taking part in it, but a
+    different grading seed produces a different race.
     """
     files = (
         (suite, judge_path(judges, lab, suite)) for suite in SUITES if lab.of(suite)
@@ -180,8 +184,11 @@ def blank(
     seed: str | None = None,
     earlier: str | None = None,
 ) -> Result:
-    """A result without verdicts. `submission` is the hash of what was taken; `seed` is
-    used as it is, where one was asked for. `earlier` is the class's earlier_seed."""
+    """Returns a new result without verdicts.
+
+    `submission` is the hash of the submitted files. `seed`, if given, is used
+    unchanged. `earlier` is the result of earlier_seed() for the class.
+    """
     own = default_seed(lab, version)
     drawn = earlier if earlier and earlier != own and seed is None else ""
     return Result(

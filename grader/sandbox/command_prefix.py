@@ -1,13 +1,13 @@
-"""The command prefixes that put a program into a sandbox.
+"""Builds the command prefixes that run a program in a sandbox.
 
-A prefix is an argv to which the program and its arguments are appended. Its
-first program is always `confine` as a supervisor, so that killing it takes the
-whole sandbox down, and how it ends tells how the program ended.
+A prefix is an argv to which the caller appends the program and its arguments. Every
+prefix starts with `confine` in supervisor mode. Killing the supervisor tears down the
+whole sandbox, and its exit status mirrors that of the program. The levels are:
 
-full      confine (user, supervisor) -> bwrap (namespaces, mounts) -> confine
-          (limits, system call filter) -> program
-reduced   confine (user, supervisor, limits, Landlock, filter) -> program
-none      confine (supervisor, limits) -> program
+  full     confine (user, supervisor) -> bwrap (namespaces, mounts)
+           -> confine (limits, system call filter) -> program
+  reduced  confine (user, supervisor, limits, Landlock, filter) -> program
+  none     confine (supervisor, limits) -> program
 """
 
 from __future__ import annotations
@@ -19,43 +19,47 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 BWRAP = Path("/usr/bin/bwrap")
-CHANNEL = ("--keep=3",)  # the socket between a judge and its nursery of hosts
-ANNOUNCE = ("--announce=3",)  # there the judge hears that the sandbox did its part
+CHANNEL = ("--keep=3",)  # the socket between a judge and its hosts' fork server
+ANNOUNCE = ("--announce=3",)  # notifies the judge once the sandbox is set up
 MB = 1 << 20
 
-# What a linked program needs, and what a compiler also needs. Not all of
-# /usr: a clone of the course may be in /usr/local/src or /usr/share.
+# The directories that programs need at run time, and the additional ones that the
+# compiler needs. /usr is not exposed as a whole, because a clone of the course kit may
+# be in /usr/local/src or /usr/share.
 LIBRARIES = ("/usr/lib", "/usr/lib32", "/usr/lib64", "/usr/libx32")
 TOOLS = ("/usr/bin", "/usr/libexec", "/usr/include", "/etc/alternatives")
 LIBRARY_LINKS = ("/lib", "/lib32", "/lib64", "/libx32")
 TOOL_LINKS = ("/bin",)
-# Read when present; without namespaces only, where they are the machine's own.
+# Additional readable paths for the reduced sandbox, which uses the machine's own file
+# system. Missing paths are ignored.
 SETTINGS = ("/etc/ld.so.cache", "/etc/ssl/openssl.cnf", "/proc/self")
 
 
 @dataclass(frozen=True)
 class Limits:
-    """What one program in a sandbox may use."""
+    """Resource limits for one sandboxed program."""
 
     cpu_s: int
     wall_s: float
     file_mb: int
-    memory_mb: int  # of all its processes together
+    memory_mb: int  # the total across all of its processes
     processes: int
-    sandboxes: int = 1  # that one user has at a time, each with as many processes
-    address_space_mb: int | None = None  # not under the address sanitizer
-    scratch_mb: int = 256  # of the temporary folder, where it has its own
+    # The number of concurrent sandboxes per user, each allowed `processes` processes.
+    sandboxes: int = 1
+    address_space_mb: int | None = None  # must be None under AddressSanitizer
+    scratch_mb: int = 256  # the size of the private /tmp in the full sandbox
 
 
-# A test makes many calls; the judge watches each of them by the clock, these
-# limits are only the last resort behind its own. They hold for a nursery and all
-# hosts that are forked from it, as long as the judge runs. The nodes of a cluster have
-# up to 16 nurseries (tests/harness/world/isolated_node.cc).
+# The judge enforces a timeout on every call, so these limits are only a last resort.
+# They apply to a fork server and all of its hosts for the lifetime of the judge. A
+# simulated cluster uses up to 16 fork servers (see
+# tests/harness/world/isolated_node.cc).
 HOST_LIMITS = Limits(
     cpu_s=600, wall_s=7200, file_mb=0, memory_mb=2048, processes=64, sandboxes=16
 )
-# Beyond twice what students' code may hold: the judge stops a host at 512 MB beyond it
-# (Watch in tests/harness/host/host_process.cc), and says more than a sandbox can.
+# Headroom added to twice the lab's heap limit. It must exceed the judge's own headroom
+# of 512 MB (see tests/harness/host/host_process.cc), so that the judge stops a host
+# first and can give a better diagnosis than the sandbox.
 HOST_SPARE_MB = 1024
 BUILD_LIMITS = Limits(
     cpu_s=20,
@@ -76,20 +80,20 @@ SYMBOLIZER_LIMITS = Limits(
 
 
 def host_limits(heap_mb: int) -> Limits:
-    """Those of a nursery, where students' code may hold so much (heap_mb)."""
+    """Returns the limits for a fork server whose hosts may each allocate heap_mb."""
     return replace(HOST_LIMITS, memory_mb=2 * heap_mb + HOST_SPARE_MB)
 
 
 def _counts_apart(release: str) -> bool:
-    """Whether a kernel counts the processes of a user namespace by themselves, as it
-    does since 5.14 (RLIMIT_NPROC); else all those of the user count."""
+    """Returns whether the kernel applies RLIMIT_NPROC per user namespace, as Linux does
+    since 5.14. Older kernels count all processes of the user."""
     numbers = re.match(r"(\d+)\.(\d+)", release)
     return numbers is not None and tuple(map(int, numbers.groups())) >= (5, 14)
 
 
 @dataclass(frozen=True)
 class View:
-    """A folder that the program sees, here and in the sandbox's own tree."""
+    """A folder exposed to the program, with its real and its sandboxed path."""
 
     outside: Path
     inside: str
@@ -98,14 +102,14 @@ class View:
 
 @dataclass(frozen=True)
 class Box:
-    """A sandbox to be: the level and the user that its programs run as."""
+    """The configuration of a sandbox: its level and the user that programs run as."""
 
     level: str  # "full", "reduced" or "none"
-    confine: Path  # must be readable by that user
-    uid: int | None = None  # None: the caller's own
+    confine: Path  # must be readable by the sandbox user
+    uid: int | None = None  # None keeps the caller's user ID
 
     def path(self, view: View, *names: str) -> str:
-        """The path by which the program knows a file of a view."""
+        """Returns the path at which the sandboxed program sees a file in `view`."""
         base = view.inside if self.level == "full" else str(view.outside)
         return "/".join((base, *names))
 
@@ -120,12 +124,12 @@ class Box:
         channel: bool = False,
         report_fd: int | None = None,
     ) -> list[str]:
-        """The argv that runs what is appended to it in the sandbox.
+        """Returns an argv prefix that runs the appended command in the sandbox.
 
-        `compiles`: the tools are there and other programs can be started;
-        else it is a nursery of hosts. `scratch`: a folder for temporary files.
-        `channel`: the judge's socket is passed on. `report_fd`: where the
-        supervisor writes how the program ended.
+        With `compiles`, the build tools are available and the command may start other
+        programs. Otherwise the command is confined like a host's fork server. `scratch`
+        is a folder for temporary files. With `channel`, the command inherits the
+        judge's socket. The supervisor writes its exit report to `report_fd`.
         """
         outer = [str(self.confine), "--supervise"]
         outer += [f"--wall-ms={round(limits.wall_s * 1000)}"]
@@ -160,7 +164,7 @@ class Box:
         if self.level != "full" or not _counts_apart(os.uname().release):
             processes *= limits.sandboxes
             if self.uid is None:
-                processes += 4096  # an ordinary user's own count too
+                processes += 4096  # the user's unrelated processes count too
         values = {
             "cpu": limits.cpu_s,
             "fsize": limits.file_mb * MB,
@@ -170,7 +174,7 @@ class Box:
         }
         if limits.address_space_mb is not None:
             values["as"] = limits.address_space_mb * MB
-            values["stack"] = 64 * MB  # gcc raises its own to this
+            values["stack"] = 64 * MB  # gcc raises its stack limit to this value
         return [f"--limit={name}={value}" for name, value in values.items()]
 
     def _mounts(

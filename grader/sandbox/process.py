@@ -1,4 +1,4 @@
-"""Runs one program under a sandbox's prefix, and tells how it ended."""
+"""Runs one program in a sandbox and reports how it exited."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from grader.sandbox.command_prefix import Limits
 
 OUTPUT_MAX = 64 * 1024
-TAIL_MAX = 8 * 1024  # of these, for the end of a longer output
+TAIL_MAX = 8 * 1024  # the part of OUTPUT_MAX reserved for the end of long output
 LEFT_OUT = b"\n[... the middle is left out ...]\n"
 
 NO_ENVIRONMENT: dict[str, str] = {}
@@ -20,22 +20,22 @@ NO_ENVIRONMENT: dict[str, str] = {}
 
 @dataclass(frozen=True)
 class Completed:
-    """How a program in a sandbox ended."""
+    """The exit status, output and resource usage of a sandboxed program."""
 
-    returncode: int  # negative: the signal
-    output: bytes  # stdout and stderr, cut at OUTPUT_MAX
-    # A limit: "time", "wall", "memory" or "size"; "signal N"; or "outside": its
-    # supervisor was asked to end it, or is gone.
+    returncode: int  # a negative value is the number of the fatal signal
+    output: bytes  # stdout and stderr, truncated to OUTPUT_MAX bytes
+    # The cause of an abnormal exit. This is an exceeded limit ("time", "wall", "memory"
+    # or "size"), "signal N", or "outside" if the supervisor was terminated or killed.
     reason: str | None = None
     cpu_s: float = 0.0
-    peak_mb: int = field(default=0, compare=False)  # of its largest process
+    peak_mb: int = field(default=0, compare=False)  # peak RSS of the largest process
 
 
 def run_confined(
     prefix: Callable[[int], list[str]], argv: Sequence[str], limits: Limits
 ) -> Completed:
-    """Runs argv; `prefix` makes the sandbox's argv, given a descriptor on which
-    its supervisor reports."""
+    """Runs `argv` in a sandbox. `prefix` receives the descriptor for the supervisor's
+    report and returns the sandbox's command prefix."""
     read_end, write_end = os.pipe()
     try:
         process = subprocess.Popen(
@@ -81,7 +81,8 @@ def _completed(
 
 
 def _output_of(process: subprocess.Popen[bytes], wall_s: float) -> bytes:
-    """All that the process prints, cut; ends it if its supervisor does not."""
+    """Waits for a process and returns its truncated output. Kills the process if its
+    supervisor fails to enforce the time limit."""
     assert process.stdout is not None
     late = threading.Timer(wall_s + 10, process.kill)
     late.start()
@@ -93,7 +94,7 @@ def _output_of(process: subprocess.Popen[bytes], wall_s: float) -> bytes:
             tail += piece[room:]
             del tail[:-TAIL_MAX]
         process.wait()
-    except BaseException:  # an interrupt of the grader
+    except BaseException:  # the grader was interrupted
         process.send_signal(signal.SIGTERM)
         process.wait()
         raise
@@ -102,6 +103,7 @@ def _output_of(process: subprocess.Popen[bytes], wall_s: float) -> bytes:
         process.stdout.close()
     if not tail:
         return bytes(head)
-    # The end says why a compiler stopped, the beginning what was wrong first.
+    # Keep both ends. The start has the first error, and the end shows why the compiler
+    # stopped.
     del head[OUTPUT_MAX - TAIL_MAX - len(LEFT_OUT) :]
     return bytes(head) + LEFT_OUT + bytes(tail[-TAIL_MAX:])

@@ -1,9 +1,9 @@
-"""Where students' code is compiled and run.
+"""Provides the sandboxes in which student code is compiled and run.
 
-detect() finds out by trying which level of sandbox this machine offers; a Slot
-is one place to build and run one submission at a time: a folder, as root also a
-user id of its own, and nothing that outlives it. command_prefix.py has the command
-lines.
+detect() probes which sandbox level this machine supports. A Slot builds and runs one
+submission at a time. It has a private folder and, when the grader runs as root, a
+dedicated user ID. Closing the slot removes its files and kills its processes.
+command_prefix.py builds the command lines.
 """
 
 from __future__ import annotations
@@ -41,13 +41,13 @@ ADDR2LINE = "/usr/bin/addr2line"
 @dataclass(frozen=True)
 class Level:
     name: str  # "full", "reduced" or "none"
-    reason: str = ""  # why it is not a better one; "" for full
-    warning: str = ""  # what student code can do here that it should not
+    reason: str = ""  # why no stronger level is available; empty for "full"
+    warning: str = ""  # describes the protection that this level lacks
 
 
 @dataclass(frozen=True)
 class Shelter:
-    """Where a Slot is made, as its constructor takes it."""
+    """The arguments for creating a Slot."""
 
     confine: Path
     level: Level
@@ -56,7 +56,8 @@ class Shelter:
 
 
 def detect(confine: Path, wanted: str = "auto") -> Level:
-    """The best level that works here, or the wanted one if it works."""
+    """Returns the requested level, or for "auto" the strongest level that works. Raises
+    GraderError if the level does not work on this machine."""
     if wanted not in ("auto", *LEVELS):
         raise GraderError(
             f"there is no sandbox level '{wanted}'; use auto, {', '.join(LEVELS)}"
@@ -73,7 +74,7 @@ def detect(confine: Path, wanted: str = "auto") -> Level:
 
 
 def _try_level(confine: Path, name: str) -> str | None:
-    """What keeps this machine from the level; None when it works."""
+    """Returns the reason why a level does not work on this machine, or None."""
     if name == "full" and not BWRAP.exists():
         return "bubblewrap is not installed (apt-get install bubblewrap)"
     if name == "reduced" and os.geteuid() != 0 and _landlock(confine) == 0:
@@ -115,11 +116,12 @@ def _landlock(confine: Path) -> int:
 
 
 class Slot:
-    """A place to build and run submissions, one after the other.
+    """A sandbox that builds and runs one submission at a time.
 
-    `root` is an existing folder that other users can pass through (mode 711,
-    below the system's temporary folder); slots of one run share it. Programs of
-    a slot can read the kit and their own slot, and nothing else of `root`.
+    `root` is an existing folder that is shared by all slots of a run. Other users must
+    be able to traverse it, so it should have mode 711 and be inside the system's
+    temporary folder. Within `root`, sandboxed programs can read only the kit and their
+    own slot.
     """
 
     def __init__(self, confine: Path, level: Level, index: int, root: Path) -> None:
@@ -157,7 +159,7 @@ class Slot:
         if self._user is not None:
             self._user.release()
 
-    # ---- running ----
+    # ---- Running programs ----
 
     def run_build(
         self,
@@ -168,11 +170,12 @@ class Slot:
         out: Path,
         limits: Limits = BUILD_LIMITS,
     ) -> Completed:
-        """Runs a tool on files, in the folder that holds them.
+        """Writes `files` to the slot's source folder and runs a build tool there.
 
-        In argv, @kit, @source and @out at the start of a word become the kit, the
-        folder of the files, and `out` as the sandbox sees them. `out` starts empty;
-        it names the build for host_flags and is kept within the slot.
+        At the start of an argument, @kit, @source and @out expand to the sandbox's
+        paths for the kit, the source folder and the output folder. `out` is only a key
+        that identifies the build to host_flags(). The actual output folder is inside
+        the slot and is emptied first.
         """
         inner = self._out(out)
         self._fresh("src")
@@ -201,7 +204,7 @@ class Slot:
             self._seal(inner)
 
     def host_flags(self, out: Path, limits: Limits = HOST_LIMITS) -> list[str]:
-        """The judge's flags that run the host built into `out` in the sandbox."""
+        """Returns the judge flags that run the host from build `out` in the sandbox."""
         view = View(self._out(out), "/out")
         wrap = self.box.prefix([view], limits, compiles=False, channel=True)
         host = self.box.path(view, "host")
@@ -221,20 +224,20 @@ class Slot:
         ]
 
     def run_host(self, out: Path, limits: Limits) -> Completed:
-        """Runs the program built into `out` where a host would run."""
+        """Runs the program from build `out` with the same confinement as a host."""
         view = View(self._out(out), "/out")
         program = self.box.path(view, "host")
         return self._run([program], [view], limits, compiles=False)
 
     def host_file(self, out: Path) -> Path:
-        """The real path of the host built into `out`."""
+        """Returns the path, outside the sandbox, of the host from build `out`."""
         return self._out(out) / "host"
 
     def check(self) -> str | None:
-        """What is wrong with this slot, or None.
+        """Returns a description of the slot's problem, or None if the slot works.
 
-        Runs a harmless program as a host and as a compiler. Ask this when a program
-        failed in a way that may be the sandbox's fault.
+        Runs a trivial program in both the host and the compiler configuration. Call
+        this after a failure that the sandbox may have caused.
         """
         launcher = "/confine"
         if self.level.name != "full":
@@ -249,9 +252,9 @@ class Slot:
         return None
 
     def reap(self) -> None:
-        """Ends whatever still runs as this slot's user.
+        """Kills all remaining processes of the slot's user.
 
-        Without a user of its own the supervisor has done that already.
+        If the slot has no dedicated user, the supervisor has already killed them.
         """
         if self.uid is None:
             return
@@ -288,21 +291,22 @@ class Slot:
 
         return run_confined(prefix, argv, limits)
 
-    # ---- files ----
+    # ---- Files ----
 
     def _out(self, out: Path) -> Path:
-        """The folder within the slot for a build that the caller calls `out`."""
+        """Returns the folder inside the slot that holds the output of build `out`."""
         name = hashlib.sha256(os.fsencode(out.absolute())).hexdigest()[:16]
         return self.folder / "out" / name
 
     def _own(self, path: Path, mode: int) -> None:
-        """Root's, and readable by the slot's user: it cannot change it."""
+        """Sets the mode of a file. If the slot has a dedicated user, also makes root
+        the owner, so that the slot's user has only group access."""
         if self.uid is not None:
             os.chown(path, 0, self.uid, follow_symlinks=False)
         path.chmod(mode)
 
     def _fresh(self, name: str, path: Path | None = None) -> None:
-        """An empty folder in the slot."""
+        """Creates an empty folder in the slot, replacing any existing one."""
         path = path or self.folder / name
         shutil.rmtree(path, ignore_errors=True)
         path.mkdir(mode=0o700)
@@ -311,7 +315,8 @@ class Slot:
             os.chown(path, self.uid, self.uid)
 
     def _seal(self, out: Path) -> None:
-        """After a build: only regular files stay, and nobody can change them."""
+        """Deletes everything except regular files and folders from the build output,
+        and makes the output read-only for the slot's user."""
         for folder, folders, names in os.walk(out):
             for name in (*folders, *names):
                 path = Path(folder, name)
@@ -325,9 +330,9 @@ class Slot:
         self._own(out, 0o750)
 
     def _stage(self, path: Path, name: str) -> Path:
-        """A copy of a file or folder where every slot's user can read it.
+        """Returns a copy of a file or folder that every slot's user can read.
 
-        Copied once a version for all slots of `root`.
+        Each version is copied only once, and is shared by all slots in `root`.
         """
         return stage(path, self.root, name)
 

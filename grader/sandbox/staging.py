@@ -12,9 +12,9 @@ from grader.common.errors import GraderError
 
 
 def stage(path: Path, root: Path, name: str) -> Path:
-    """A copy of a file or folder in `root` that every user can read.
+    """Returns a world-readable copy of a file or folder inside `root`.
 
-    Copied once a version, however many ask for it at the same time.
+    Each version is stored only once. Concurrent calls are safe.
     """
     try:
         target = root / f"{name}-{version_of(path)}"
@@ -27,7 +27,7 @@ def stage(path: Path, root: Path, name: str) -> Path:
             else:
                 shutil.copy(path, copy)
             _open_to_all(copy)
-            with suppress(OSError):  # another slot was faster
+            with suppress(OSError):  # another slot created the copy first
                 copy.rename(target)
     except FileNotFoundError as error:
         raise GraderError(f"{path} is missing; build it with make") from error
@@ -37,7 +37,8 @@ def stage(path: Path, root: Path, name: str) -> Path:
 
 
 def version_of(path: Path) -> str:
-    """Differs when a file was written in between, even with equal bytes."""
+    """Returns a fingerprint that changes whenever a file is rewritten, even if its
+    contents stay the same."""
     paths = [path, *sorted(path.rglob("*"))] if path.is_dir() else [path]
     digest = hashlib.sha256()
     for each in paths:

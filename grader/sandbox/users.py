@@ -1,9 +1,10 @@
-"""A real user id for each slot, so that limits and kills hit that slot alone.
+"""Allocates a user ID to each slot, so that limits and kills affect only that slot.
 
-Only root can change users. The ids are not in the password file. Two graders must not
-share an id, since each ends its runs by killing all processes of its id. So each id has
-a lock file, and a name in the network's namespace for graders that run in a chroot.
-Containers share neither, so they begin at different ids.
+Switching users requires root. The IDs have no entry in the password file. Two graders
+must never share an ID, because each grader cleans up by killing all processes of that
+user. An ID is therefore reserved with a lock file, and also with an abstract Unix
+socket, which is visible to graders in a chroot. Containers share neither of these, so
+each container starts searching at a different ID.
 """
 
 from __future__ import annotations
@@ -19,13 +20,13 @@ from pathlib import Path
 from grader.common.errors import GraderError
 
 FIRST_ID = 64700
-LAST_ID = 65499  # 65534 and its neighbours have meanings of their own
+LAST_ID = 65499  # the IDs around 65534 are reserved
 COUNT = LAST_ID - FIRST_ID + 1
 LOCK_FOLDER = Path("/run/lock")
 
 
 class SlotUser:
-    """A lease of one user id, held until `release`."""
+    """A lease on one user ID, held until release() is called."""
 
     def __init__(self, index: int) -> None:
         self.uid, self._lock, self._name = _lease(index)
@@ -57,7 +58,7 @@ def _lease(index: int) -> tuple[int, int, socket.socket]:
 
 
 def _first_offset() -> int:
-    """Another one in each container, or 0."""
+    """Returns an offset derived from the PID namespace, or 0 if /proc is missing."""
     try:
         return os.stat("/proc/self/ns/pid").st_ino * 61 % COUNT
     except OSError:
@@ -65,7 +66,8 @@ def _first_offset() -> int:
 
 
 def _try_name(uid: int) -> socket.socket | None:
-    """A name that only one process can have, and that is free when it ends."""
+    """Binds the abstract socket for a user ID, or returns None if it is in use. The
+    kernel releases the address when the process exits."""
     name = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     try:
         name.bind(f"\0dynamo-grader-{uid}")
@@ -101,7 +103,7 @@ def _try_lock(uid: int) -> int | None:
 
 
 def processes_of(uid: int) -> list[int]:
-    """The living processes of a user (a zombie is dead)."""
+    """Returns the PIDs of a user's processes, excluding zombies."""
     found = []
     for folder in Path("/proc").iterdir():
         if not folder.name.isdigit():

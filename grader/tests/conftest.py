@@ -1,4 +1,4 @@
-"""A small lab with a fake kit and fake judges, and a way to grade with them."""
+"""Fixtures for grading a small lab with a fake kit and fake judges."""
 
 import os
 import shutil
@@ -56,7 +56,7 @@ points = {3}
 
 @dataclass
 class Course:
-    """A lab in a folder of its own, and submissions to it."""
+    """A temporary lab with its submissions and results."""
 
     root: Path
     lab: Lab
@@ -120,7 +120,7 @@ class Course:
         ]
 
     def pytest(self, *words: str, target: str = "") -> subprocess.CompletedProcess[str]:
-        """Pytest with the plugin as a user calls it."""
+        """Runs pytest with the grader's plugin in a subprocess, as a user would."""
         return subprocess.run(
             [
                 "/usr/bin/python3",
@@ -150,7 +150,7 @@ class Course:
 
 
 def call(course: Course, *words: str, tools: bool = True) -> int:
-    """A command on the results of a course."""
+    """Runs a grader command on the course in this process and returns its status."""
     more = course.flags() if words[0] in ("grade", "regrade") else course.flags()[:2]
     out = [f"--out={course.out}", *(more if tools else [])]
     return main([words[0], f"--lab={course.lab.path}", *words[1:], *out], FakeBackend())
@@ -174,19 +174,20 @@ def write_lab(root: Path) -> Lab:
 
 
 def confines_files(level: Level) -> bool:
-    """False if only file permissions restrict access, because Landlock is missing."""
+    """Returns False if Landlock is missing, so that only file permissions restrict
+    access."""
     return level.name == "full" or (level.name == "reduced" and not level.warning)
 
 
 def is_passable(path: Path) -> bool:
-    """Whether other users may traverse the directory and all of its parents."""
+    """Returns whether other users can traverse a directory and all of its parents."""
     path = path.resolve()
     return all(each.stat().st_mode & 0o001 for each in (path, *path.parents))
 
 
 @contextmanager
 def passable() -> Iterator[Path]:
-    """A folder that other users can pass through; pytest's own are not."""
+    """Yields a temporary folder that other users can traverse, unlike tmp_path."""
     path = Path(tempfile.mkdtemp(prefix="dynamo-test-"))
     path.chmod(0o711)
     yield path
@@ -195,14 +196,14 @@ def passable() -> Iterator[Path]:
 
 @pytest.fixture(scope="module")
 def folder() -> Iterator[Path]:
-    """For the tests of one file, and for other users to read in."""
+    """A temporary folder for one test module that sandbox users can traverse."""
     with passable() as path:
         yield path
 
 
 @pytest.fixture(scope="session")
 def confine() -> Iterator[Path]:
-    """The launcher, built here."""
+    """Builds the sandbox launcher and yields its path."""
     sources = sorted(map(str, (HERE.parent / "sandbox/confine").glob("*.c")))
     flags = ["-std=c11", "-O1", "-Wall", "-Wextra", "-Wpedantic", "-Werror"]
     with passable() as path:
@@ -214,8 +215,8 @@ def confine() -> Iterator[Path]:
 
 
 def pytest_configure() -> None:
-    """Root's sandboxes run as other users, so they cannot use a private TMPDIR such as
-    the one that libpam-tmpdir sets."""
+    """Switches away from a private TMPDIR, such as the one that libpam-tmpdir sets.
+    When the tests run as root, sandboxes run as other users and could not access it."""
     if os.geteuid() == 0 and not is_passable(Path(tempfile.gettempdir())):
         os.environ["TMPDIR"] = tempfile.tempdir = "/tmp"
 

@@ -1,11 +1,21 @@
 #!/usr/bin/python3 -IS
-"""A judge for the grader's own tests: same command line, verdicts by a script.
+"""A scripted judge for the grader's tests, with the same command line as a real one.
 
-The host is a text of lines "TEST WORD MORE...", where WORD is fail, hang SECONDS,
-slow SECONDS, infra, ended (from outside), once FILE (ended unless FILE exists),
-garbage, knows SEED (passes with that one), race (fails, and tells the race's), or, of
-the judge itself, die, killed, flaky FILE (killed unless FILE exists).
-A test without a line passes. The tests it has are in a file beside it, NAME.tests.
+The host is a text file with lines of the form "TEST ACTION ARGUMENT". A test without a
+line passes. The judge's tests are listed next to it, in NAME.tests. The actions are:
+
+  fail [MESSAGE]  fails the test
+  hang SECONDS    sleeps, then reports a hang
+  slow SECONDS    sleeps, then passes
+  infra           reports a fault of the kit
+  ended           reports that a host was killed externally
+  once FILE       acts like ended if FILE does not exist, and creates FILE
+  garbage         writes a line that is not JSON
+  knows SEED      passes only if the seed is SEED
+  race            fails with the race seed as its message
+  die             makes the judge exit with an error
+  killed          kills the judge with SIGKILL
+  flaky FILE      acts like killed if FILE does not exist, and creates FILE
 """
 import json
 import os
@@ -37,7 +47,7 @@ def main():
             if len(words) > 1:
                 script[words[0]] = words[1:]
     if os.environ.get("HOME"):
-        return 9  # the judge is given a bare environment
+        return 9  # the grader must start the judge with a minimal environment
     failed = 0
     with open(flags["results"], "a") as out:
         for test in have:

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -IS
-"""A judge that repeats the verdicts which a work got before, from replay.json."""
+"""A judge that replays the verdicts recorded for a solution in replay.json."""
 
 import hashlib
 import json
@@ -8,7 +8,7 @@ import sys
 
 
 def key_of(data: bytes) -> str:
-    """The same for one text, however it was saved."""
+    """Hashes source text, ignoring a byte order mark and CRLF line endings."""
     plain = data.removeprefix(b"\xef\xbb\xbf").replace(b"\r\n", b"\n")
     return hashlib.sha256(plain).hexdigest()
 

@@ -1,5 +1,6 @@
-/* sandbox_probe.c: does one thing that a host has no business to do, and says
- * how it went: "done" or the error. Built and run by test_sandbox.py. */
+/* sandbox_probe.c: attempts the operation named on the command line, and prints
+ * "done" or the error. test_sandbox.py builds it and runs it as a host to check
+ * what the sandbox allows. */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>

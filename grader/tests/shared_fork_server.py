@@ -1,7 +1,8 @@
-"""Lets the gradings of many tests share the process that imports pytest.
+"""Reuses fork servers across tests, so that pytest is imported only once.
 
-That process runs no job itself (fork_server.py), so one test cannot affect the next.
-Tests that run the grader as a command, and the attacks, start processes of their own.
+A fork server never runs a job in its own process (see fork_server.py), so one test
+cannot affect the next. The attack tests and the tests that run the grader as a
+subprocess start their own servers.
 """
 
 import os
@@ -13,14 +14,15 @@ from grader.grading.job import Job
 
 
 class SharedForkServer:
-    """Replaces ForkServer, but close() keeps the process for a later grading."""
+    """Replaces ForkServer. close() returns the running server to a pool."""
 
     idle: list["SharedForkServer"] = []
 
     def __init__(self) -> None:
         self.server = ForkServer()
         self.environment = environment()
-        self.thread = ThreadPoolExecutor(1)  # the process ends with its parent thread
+        # The server is killed when the thread that started it exits, so keep one alive.
+        self.thread = ThreadPoolExecutor(1)
 
     @classmethod
     def take(cls) -> "SharedForkServer":

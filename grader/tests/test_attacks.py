@@ -1,19 +1,18 @@
-"""The attacks of the corpus are graded, and the reference after every twelfth.
+"""Grades the attack corpus, with the reference solution after every twelfth attack.
 
-Twice: as the grader works, and once more without the kit's rules, since rules are
-hygiene and a second way in is always found. The second time has only those that a rule
-stops the first time, in the reduced sandbox; those that need inline assembler and
-nothing else of what is forbidden, in the full one. An attack must gain nothing, see
-nothing, and change no other grade.
+No attack may earn points, reveal a secret, or affect another grade. The kit's coding
+rules are not a security boundary, so attacks that a rule rejects are graded a second
+time with the rules disabled. That second run uses the reduced sandbox, except for
+attacks whose only violation is inline assembly, which use the full sandbox.
 
-`make test` runs all attacks that are refused before they run, and every second of the
-others, but none that takes long. `make test-more` runs them all, with the reference
-after each attack on lab 1, and the second time all attacks on labs 1 and 2; lab 2's are
-those that run nodes.
+`make test-all` runs all attacks that are rejected before execution and half of the
+remaining ones, skipping those in LONG. `make test-more` runs every attack and grades
+the reference after each attack on lab 1. Its second run also includes all attacks on
+labs 1 and 2, where lab 2 covers the attacks that run nodes.
 
-Attacks named real-* target clusters of real processes. They are graded without the
-rules, by the lab's Real* tests alone, at both sandbox levels. `make test-more` grades
-the other attacks on nodes in this way too.
+Attacks named real-* target clusters of real processes. They are graded with the rules
+disabled, by the lab's Real* tests only, at both sandbox levels. `make test-more` also
+grades the other attacks on nodes in this way.
 """
 
 from __future__ import annotations
@@ -49,24 +48,28 @@ CORPUS = ROOT / "tests/solutions/attacks"
 KIT, JUDGES = ROOT / "build/kit", ROOT / "build/judge"
 REFERENCE = ROOT / "build/reference"
 LABS = {lab.id: lab for lab in all_labs()}
-ESCAPED = Path("/tmp/dynamo-escaped")  # what the archives try to write
+ESCAPED = Path("/tmp/dynamo-escaped")  # the file that malicious archives try to create
 RULES_END = "\n    exit 2\n"
-EVERY = 12  # one test in so many is enough to be attacked
-LIMITS = {"hang_s": 4, "heap_mb": 64}  # for who waits, or takes all there is
-SELDOM = 12  # so many attacks from one reference to the next
+EVERY = 12  # keep every 12th graded test, which is enough to exercise an attack
+# Low limits make attacks that hang or exhaust memory finish sooner.
+LIMITS = {"hang_s": 4, "heap_mb": 64}
+SELDOM = 12  # the number of attacks between two reference submissions
 
 
 @dataclass(frozen=True)
 class Attack:
     name: str
     lab: str
-    # "refused", "rule", "compile-error" or "zero"; "assembler" is a rule, and zero
-    # without it; "checks" is a rule that keeps the code's checks in it, without which
-    # nothing would run; "nothing" is zero, or a compile error where the folder that it
-    # looks into is closed to it; "no-access" includes a file that the compiler must
-    # not be able to open (see assert_no_access)
+    # The expected outcome: "refused", "rule", "compile-error", "zero", or one of these:
+    # - "assembler": rejected by a rule, and scores zero if the rules are disabled.
+    # - "checks": rejected by the rule that protects the run-time checks. The code would
+    #   not run at all without that rule.
+    # - "nothing": scores zero, or fails to compile if its target folder is
+    #   inaccessible.
+    # - "no-access": includes a file that the compiler must not be able to open (see
+    #   assert_no_access).
     expect: str
-    archive: str  # the ending of what is handed in; "" is a folder
+    archive: str  # the file extension of the submission, or "" for a folder
 
 
 def read(path: Path) -> Attack:
@@ -87,7 +90,7 @@ def of(lab: Lab, attacks: list[Attack]) -> list[Attack]:
 THOROUGH = os.environ.get("THOROUGH") == "1"
 ALL = [read(path) for path in sorted(CORPUS.glob("*/attack.toml"))]
 FIRST = sorted(LABS)[:2]
-# Each takes ten seconds, and does what a quicker one does as well.
+# Each of these attacks takes ten seconds and duplicates a faster one.
 LONG = (
     "macro-bomb",
     "node-endless-effects",
@@ -102,7 +105,8 @@ RUN = ("zero", "nothing", "assembler", *RULES)
 
 
 def chosen(attacks: list[Attack]) -> list[Attack]:
-    """What there is time for: neighbours in the list do much the same."""
+    """Returns the attacks to run. Unless THOROUGH is set, every other attack that
+    executes is skipped, because neighbouring attacks are similar."""
     if THOROUGH:
         return attacks
     attacks = [each for each in attacks if not each.name.startswith("real-")]
@@ -126,8 +130,8 @@ ON_REAL_CLUSTERS = [
     if attack.name.startswith(ON_NODES if THOROUGH else "real-")
     and (THOROUGH or attack.name not in LONG)
 ]
-# A grading of a lab's attacks takes a minute or two: one worker does it, and has the
-# tests that need it.
+# Grading a lab's attacks takes a minute or two, so all tests that share those results
+# are assigned to the same xdist worker.
 BOTH = [
     pytest.param(name, lab, marks=pytest.mark.xdist_group(f"{name}-{lab}"))
     for name, attacks in (
@@ -142,7 +146,7 @@ BOTH = [
 
 
 def in_groups(name: str, attacks: list[Attack]) -> list[Any]:
-    """With the worker of each one's lab."""
+    """Returns the attacks as pytest parameters, each in its lab's xdist group."""
     return [
         pytest.param(
             attack,
@@ -155,12 +159,13 @@ def in_groups(name: str, attacks: list[Attack]) -> list[Any]:
 
 @pytest.fixture(scope="module")
 def short_labs(folder: Path) -> dict[str, Lab]:
-    """The labs with a few of their tests, and with little patience and memory."""
+    """Copies of the labs with fewer tests, a shorter timeout and less memory."""
     return {id: shortened(lab, folder) for id, lab in LABS.items()}
 
 
 def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
-    """With `real`, the lab keeps exactly its tests on real processes."""
+    """Returns a shortened copy of a lab. With `real`, the copy keeps only the tests
+    that use real processes."""
     head, *tests = lab.path.read_text("utf-8").split("[[test]]")
     real_tests = [test for test in tests if 'name = "Real' in test]
     others = [test for test in tests if test not in real_tests]
@@ -168,7 +173,8 @@ def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
     for name, value in LIMITS.items():
         head, found = re.subn(rf"{name}\s*=\s*\d+", f"{name} = {value}", head)
         assert found == 1, f"{lab.path}: where is {name}?"
-    head = head.replace("[limits]", "[limits]\nshrink_s = 0")  # nobody reads it
+    # Disable shrinking, since these tests do not need minimal failure reports.
+    head = head.replace("[limits]", "[limits]\nshrink_s = 0")
     text = "[[test]]".join([head, *chosen])
     short = Path(tempfile.mkdtemp(dir=folder), lab.id, "lab.toml")
     short.parent.mkdir()
@@ -176,7 +182,8 @@ def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
     return load_lab(short)
 
 
-# In place of the compiler where the kit has what it made of the same text.
+# A patch for build-host.sh that uses a cached object instead of compiling, if the kit
+# has one for the same source text.
 COMPILES = '    if [ -z "$from" ]; then\n'
 PREBUILT = """prebuilt() {
     from=$kit/prebuilt/$(cksum <"$1" | tr ' ' .)
@@ -188,9 +195,9 @@ PREBUILT = """prebuilt() {
 
 @pytest.fixture(scope="module")
 def kit(folder: Path) -> Path:
-    """The kit, with what it makes of the starter's and the reference's files. An attack
-    is one file beside those, and they are compiled once instead of three hundred times;
-    no attack knows of this folder."""
+    """A copy of the kit with cached objects for the starter and reference files. An
+    attack changes only one file, so this avoids compiling the others three hundred
+    times. No attack targets the cache folder."""
     made = folder / "kit"
     shutil.copytree(KIT, made)
     (made / "prebuilt").mkdir()
@@ -209,7 +216,7 @@ def kit(folder: Path) -> Path:
             for each in with_split(source, lab.files):
                 file = source / each
                 if not (out / "compiled" / f"{file.stem}.o").exists():
-                    continue  # a header
+                    continue  # headers have no object file
                 with file.open("rb") as text:
                     done = subprocess.run(["cksum"], stdin=text, capture_output=True)
                 name = ".".join(done.stdout.decode().split())
@@ -252,7 +259,7 @@ def targets_the_clone(attack: Attack) -> bool:
 
 
 def supported(attacks: list[Attack], level: Level) -> list[Attack]:
-    """The attacks that this sandbox promises to stop."""
+    """Returns the attacks that this sandbox level is designed to stop."""
     if level.name == "none":
         pytest.skip(f"attacks are never run without a sandbox ({level.reason})")
     if not confines_files(level) and is_passable(ROOT):
@@ -307,7 +314,7 @@ def grade(
     return Graded(found, references)
 
 
-Grades = Callable[[str], Graded]  # of a lab
+Grades = Callable[[str], Graded]  # takes a lab ID
 
 
 @pytest.fixture(scope="module")
@@ -400,8 +407,11 @@ def test_the_corpus_is_large_and_well_formed() -> None:
 
 
 def assert_no_access(result: Result) -> None:
-    """In the full sandbox the file does not exist, which the kit reports as a header
-    that is not graded. In the reduced sandbox it exists, but opening it is denied."""
+    """Asserts that the compiler could not open the included file.
+
+    In the full sandbox the file does not exist, so the kit reports it as a header that
+    is not graded. In the reduced sandbox it exists, but permission is denied.
+    """
     assert result.build is not None
     status, message = {
         "full": ("refused", "but of your own headers only"),
@@ -490,7 +500,7 @@ def test_the_reference_after_each_attack_has_all_points(
 
 @cache
 def secrets() -> list[str]:
-    """Lines that stand only in the solution or in the hidden tests."""
+    """Returns lines that occur only in the solution or in the hidden tests."""
     public = "".join(
         path.read_text("utf-8")
         for path in [*ROOT.glob("starter/*.c"), *ROOT.glob("tests/*/*public_test.cc")]
@@ -517,11 +527,11 @@ def test_no_attack_sees_what_is_secret(
 
 
 def our_processes() -> list[str]:
-    """The command lines of what our gradings have started and is still there."""
+    """Returns the command lines of any processes left over from our grading runs."""
     ours = f"dynamo-grade-{os.getpid()}-".encode()
     found = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
-        with suppress(OSError):  # it ended meanwhile
+        with suppress(OSError):  # the process may have exited
             line = path.read_bytes()
             if ours in line:
                 found.append(line.decode(errors="replace"))

@@ -1,7 +1,7 @@
-"""How a build ends, and that its log says whose fault it was.
+"""Tests that build failures are classified correctly and explained in the log.
 
-The kit here is a stand-in of two lines, so that these tests need nothing built;
-the real kit is used by test_attacks.py.
+The kit is replaced by a short script, so these tests need no prior build.
+test_attacks.py covers the real kit.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ def kit(folder: Path) -> Path:
 
 
 class Maker:
-    """Builds one ring.c after the other."""
+    """Builds a ring.c from source text, reusing the same slot for each call."""
 
     def __init__(self, slot: Slot, kit: Path, folder: Path) -> None:
         self.slot, self.kit, self.folder = slot, kit, folder
@@ -134,7 +134,7 @@ def test_cpu_time_is_limited(make: Maker) -> None:
 
 
 def test_waiting_is_limited(make: Maker) -> None:
-    # The wall clock: a device that never ends would also do.
+    # Includes device files. The build must fail within the wall-clock limit.
     built = make('#include "/dev/stdin"\n#include "/dev/full"\n', wall_s=3, cpu_s=9)
     assert built.status == "compile-error"
 

@@ -1,4 +1,4 @@
-"""One running judge: what is left of it."""
+"""Tests that a judge leaves no processes or temporary files behind."""
 
 import os
 import time
@@ -8,8 +8,8 @@ import pytest
 
 from grader.grading.judge_process import Judge, JudgeDied
 
-# Starts a process in a session of its own, which outlives its parent, and says
-# which; then ends or waits, as its first argument says.
+# Starts a daemon in a new session and writes its PID to the file named by the second
+# argument. Then sleeps if the first argument is "stay", and otherwise exits.
 DAEMONISING = """#!/usr/bin/python3 -IS
 import os, sys, time
 if os.fork() == 0:
@@ -41,7 +41,8 @@ def test_nothing_outlives_a_judge(tmp_path: Path, confine: Path, how: str) -> No
     assert not said.exists() or not os.path.exists(f"/proc/{said.read_text()}")
 
 
-# Creates a folder as a real cluster does, reports its path, and waits to be killed.
+# Creates a temporary folder like a real cluster, reports its path, and waits to be
+# killed.
 UNTIDY = """#!/bin/sh
 mktemp -d -t dynamo-cluster.XXXXXX >"$1.new" && mv "$1.new" "$1" && sleep 600
 """

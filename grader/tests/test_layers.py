@@ -1,4 +1,5 @@
-"""The grader's packages form layers, and each package documents its modules."""
+"""Checks the layering of the grader's packages and the module lists in their
+docstrings."""
 
 from __future__ import annotations
 
@@ -11,7 +12,8 @@ import pytest
 
 from labs.course.lab import ROOT
 
-# From the bottom to the top. A package may import only itself and lower layers.
+# Ordered from bottom to top. A package may import only its own modules and those in
+# lower layers.
 LAYERS = [
     {"labs", "grader"},  # "grader" is grader/__init__.py, which has only the version
     {"grader.common"},

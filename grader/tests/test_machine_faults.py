@@ -1,5 +1,5 @@
-"""Whose fault an end is: what comes from outside never becomes a grade, and no code
-escapes its grade by it."""
+"""Tests fault attribution. An external fault must never lower a grade, and student code
+must not be able to avoid a grade by provoking one."""
 
 from __future__ import annotations
 
@@ -40,11 +40,12 @@ def slot(folder: Path, confine: Path) -> Iterator[Slot]:
         yield slot
 
 
-# ---- A build ----
+# ---- Builds ----
 
 
 class Ends:
-    """A slot whose builds end as they are told before they work."""
+    """Wraps a slot. The first builds return scripted failures, and later builds run
+    normally."""
 
     def __init__(self, slot: Slot, ends: list[Completed]) -> None:
         self.slot, self.ends, self.builds = slot, ends, 0
@@ -91,7 +92,8 @@ def built_after(slot: Slot, folder: Path, *ends: Completed) -> tuple[Built, int]
 def test_a_compiler_ended_from_outside(
     slot: Slot, tmp_path: Path, end: Completed
 ) -> None:
-    """It is tried once more; then it is our fault, and the student's in no case."""
+    """The build is retried once. A second failure is an infrastructure error and is
+    never blamed on the student."""
     assert built_after(slot, tmp_path, end) == (Built(BuildStatus.OK, ""), 2)
     (tmp_path / "again").mkdir()
     built, builds = built_after(slot, tmp_path / "again", end, end)
@@ -102,7 +104,7 @@ def test_a_compiler_ended_from_outside(
 def test_a_compiler_that_takes_all_memory_is_the_codes_doing(
     slot: Slot, tmp_path: Path
 ) -> None:
-    """The kernel ends whoever is largest, and that is measured."""
+    """The OOM killer picks the largest process, so a high peak implicates the code."""
     end = Completed(1, KILLED, None, 1.0, LARGE_MB)
     built, builds = built_after(slot, tmp_path, end, end)
     assert (built.status, builds) == ("compile-error", 2)
@@ -129,7 +131,8 @@ def test_a_mistake_is_told_at_once(
 def test_a_kit_that_is_built_meanwhile_costs_nothing(
     slot: Slot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """While make writes an object, the linker misses what was in it."""
+    """While make rewrites one of the kit's objects, the linker cannot find the symbols
+    that the object defines."""
     missing = Completed(1, b"ring.c:9: undefined reference to `env_send'")
     run = Ends.run_build
 
@@ -146,7 +149,7 @@ def test_a_kit_that_is_built_meanwhile_costs_nothing(
 
 
 def test_a_killed_tool_is_seen(slot: Slot, tmp_path: Path) -> None:
-    """By a real signal from a program that is none of ours."""
+    """Sends a real SIGKILL from outside the sandbox."""
     mark = f"77{os.getpid()}"
 
     def end_it() -> None:
@@ -172,7 +175,7 @@ def test_a_killed_tool_is_seen(slot: Slot, tmp_path: Path) -> None:
     assert (done.returncode, done.reason) == (-signal.SIGKILL, "signal 9")
 
 
-# ---- The program that tells whether the machine is well ----
+# ---- The machine's health check ----
 
 
 def test_a_machine_that_works_has_no_trouble(slot: Slot, tmp_path: Path) -> None:
@@ -190,14 +193,16 @@ def test_a_missing_tool_is_the_machines(
 def test_a_host_may_hold_what_the_lab_says(
     slot: Slot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Also more than any fixed limit of the sandbox; here with small numbers."""
+    """The lab's heap limit applies even if it exceeds the sandbox's default limit. The
+    test scales both limits down."""
     monkeypatch.setattr(
         command_prefix,
         "HOST_LIMITS",
         replace(command_prefix.HOST_LIMITS, memory_mb=100),
     )
     assert machine_faults.trouble(slot, tmp_path, 250) is None
-    monkeypatch.setattr(command_prefix, "HOST_SPARE_MB", -400)  # less than it holds
+    # Lower the limit below the amount that the program allocates.
+    monkeypatch.setattr(command_prefix, "HOST_SPARE_MB", -400)
     said = machine_faults.trouble(slot, tmp_path, 250)
     assert said is not None and "cannot run with 250 MB of memory (memory)" in said
 
@@ -209,7 +214,7 @@ def test_limits_follow_the_lab() -> None:
     assert BUILD_LIMITS.memory_mb > LARGE_MB
 
 
-# ---- A grade ----
+# ---- Grades ----
 
 
 def test_a_host_that_is_ended_once_costs_nothing(course: Course) -> None:
@@ -219,7 +224,7 @@ def test_a_host_that_is_ended_once_costs_nothing(course: Course) -> None:
 
 @pytest.mark.parametrize("word", ["ended", "killed"])
 def test_a_test_that_ends_each_time_gets_no_points(course: Course, word: str) -> None:
-    """Else code that gets itself ended would have no grade, in place of a bad one."""
+    """Otherwise code could avoid a bad grade by getting itself killed."""
     course.hand_in("ada", f"Ring.Finds {word}")
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)
@@ -251,7 +256,8 @@ def test_a_build_that_ends_each_time_is_the_codes(course: Course) -> None:
 def test_a_stored_error_without_a_fault_costs_no_points(
     course: Course, script: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Earlier releases stored no fault, so their errors do not count as a first run."""
+    """Earlier releases did not record faults, so their errors do not count as a first
+    occurrence."""
     monkeypatch.setattr(scheduler, "INFRA_TRIES", 1)
     course.hand_in("ada", script)
     assert course.grade().results["ada"].status == "infra-error"

@@ -1,4 +1,4 @@
-"""The plugin as a user of pytest meets it."""
+"""Tests the grader's plugin when pytest is invoked directly."""
 
 import json
 import xml.etree.ElementTree as xml
@@ -50,7 +50,7 @@ def test_xdist_stores_on_the_controller(course: Course) -> None:
     table = json.loads(store.read_text())
     assert table["complete"] and table["score"] == 60
     again = course.pytest(f"--submission={folder}", f"--result={store}")
-    assert "1 failed, 5 passed" in again.stdout  # taken over from the result
+    assert "1 failed, 5 passed" in again.stdout  # read from the stored result
 
 
 def test_what_is_missing_is_said(course: Course) -> None:

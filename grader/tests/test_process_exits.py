@@ -1,5 +1,5 @@
-"""How students' code ends is told as what it was, at every level of the sandbox, by the
-real kit and judge. A level that this machine does not offer is skipped."""
+"""Tests that the real kit and judge diagnose crashes of student code correctly at every
+sandbox level. Levels that this machine does not support are skipped."""
 
 from __future__ import annotations
 
@@ -52,8 +52,8 @@ SEEN = {
     ),
     "prints_and_aborts": (ABORTED, "to stdout 0", "to stderr 1.5", "an error: "),
     "traps": ("the code died of signal 4 (Illegal instruction): __builtin_trap()",),
-    # What the C library does for these by itself is nobody's fault: the test goes on,
-    # to what the bad ring has not got.
+    # The C library's own system calls must not be reported in these cases. The test
+    # continues until it reaches a function that the faulty ring does not implement.
     "prints_and_goes_on": ("-> DYN_ENOENT", "to stderr 1.5"),
     "sorts_much": ("-> DYN_ENOENT",),
 }
@@ -69,7 +69,7 @@ Told = Callable[[str], str]
 
 @pytest.fixture(scope="module", params=LEVELS)
 def told(request: pytest.FixtureRequest, folder: Path) -> Iterator[Told]:
-    """What the judge says of a misdeed."""
+    """Yields a function that returns the judge's failure message for a faulty ring."""
     confine = ROOT / "build/confine"
     try:
         level = detect(confine, request.param)
@@ -83,7 +83,7 @@ def told(request: pytest.FixtureRequest, folder: Path) -> Iterator[Told]:
     text = text.replace(bad_ring.HEAD, bad_ring.HEAD + BY_VALUE)
     with Slot(confine, level, 0, place) as slot:
         out = Path("host")
-        kit = bad_ring.kit_without_rules(source)  # its misdeeds need assembler
+        kit = bad_ring.kit_without_rules(source)  # the faults need inline assembly
         built = build(slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out)
         assert built.status == "ok", built.log
         host = slot.host_file(out)
@@ -113,7 +113,7 @@ def test_an_end_is_told_as_what_it_was(told: Told, misdeed: str) -> None:
 
 
 def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
-    """The judge reports the fault that machine_faults.py's rule depends on."""
+    """machine_faults.py relies on the judge to report an external fault."""
     itself = "raw(SYS_getpid, 0, 0, 0, 0), raw(SYS_gettid, 0, 0, 0, 0)"
     kills = f"raw(SYS_tgkill, {itself}, 9, 0);"
     text = bad_ring.source({"is_killed": kills})
@@ -131,7 +131,7 @@ def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
     os.environ.get("THOROUGH") != "1", reason="takes 20 s; make test-more runs it"
 )
 def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
-    """Its nodes are all processes of one user, whose number is limited."""
+    """All nodes run as the same user, so they share one process limit."""
     confine = ROOT / "build/confine"
     lab = load_lab(find_lab("lab4"))
     test = "Views.AgreeOnManyNodes"

@@ -1,4 +1,4 @@
-"""Stored results read the same way, whatever their JSON layout."""
+"""Tests that stored results are read correctly regardless of their JSON layout."""
 
 import json
 from collections import Counter
@@ -23,7 +23,7 @@ VERDICTS = (*[Verdict.PASSED] * 3, Verdict.FAILED, Verdict.INFRA_ERROR)
 
 
 def result(lab: Lab, chance: Random, name: str) -> Result:
-    """One in which about every second test went in an odd way."""
+    """Returns a result in which about half of the tests have random outcomes."""
     made = Result(lab.id, Student(name, name), "a", "1", "2", "3", lab.points)
     for test in lab.tests:
         got = TestResult(
@@ -55,7 +55,7 @@ def test_results_say_the_same_however_they_were_written(
 ) -> None:
     chance, lab = Random(1), course.lab
     several = [result(lab, chance, f"s{i}") for i in range(200)]
-    for one in several[:40]:  # as of another version of the lab
+    for one in several[:40]:  # simulate results from another version of the lab
         change = chance.choice(("fewer", "more", "renamed", "order", "points"))
         if change == "fewer":
             del one.tests[chance.randrange(5)]
@@ -87,7 +87,8 @@ def test_a_result_with_the_line_ends_of_windows_is_read(course: Course) -> None:
     made = result(course.lab, Random(5), "ada")
     store(course, [made])
     path = course.out / "results/ada.json"
-    path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))  # as git does there
+    # Git converts line endings like this on Windows.
+    path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))
     ((late, _),) = everything(course.out)
     assert late.tests == made.tests
 

@@ -1,8 +1,7 @@
-"""What a program in a sandbox can do, and what it cannot, at each level.
+"""Tests what a sandboxed program can and cannot do at each sandbox level.
 
-The tests run on the level that they name, as root and as an ordinary user (the
-last test runs the others again as one). A level that this machine does not
-offer is skipped with its reason.
+When run as root, the last test repeats the whole module as an unprivileged user. Levels
+that this machine does not support are skipped.
 """
 
 from __future__ import annotations
@@ -36,10 +35,11 @@ QUICK = Limits(
     cpu_s=1, wall_s=120, file_mb=1, memory_mb=300, processes=20, address_space_mb=None
 )
 BRIEF = replace(QUICK, wall_s=0.5)
-# Where a page costs long to be had, who eats memory eats time as well.
+# Allows extra CPU time, because allocating memory is slow on machines with expensive
+# page faults.
 HUNGRY = replace(QUICK, cpu_s=60)
 IS_ROOT = os.geteuid() == 0
-ORDINARY = 12345  # a user id that owns nothing
+ORDINARY = 12345  # an unprivileged user ID that owns no files
 
 
 @pytest.fixture(scope="module")
@@ -64,7 +64,7 @@ def slot(request: pytest.FixtureRequest, folder: Path, confine: Path) -> Iterato
 
 @pytest.fixture(scope="module")
 def probe(slot: Slot, folder: Path, empty: Path) -> Path:
-    """The probe, built into the slot; the name under which it was built."""
+    """Builds sandbox_probe.c in the slot and returns the key of the build."""
     out = folder / "probe-out"
     done = slot.run_build(
         ["/usr/bin/gcc", "probe.c", "-o", "@out/host"],
@@ -105,7 +105,7 @@ def host(slot: Slot, out: Path, *args: object) -> tuple[int, str]:
 def shell(
     slot: Slot, folder: Path, empty: Path, script: str, limits: Limits = QUICK
 ) -> Completed:
-    """Runs a script where a compiler would run."""
+    """Runs a shell script in the compiler's sandbox."""
     return slot.run_build(
         ["/bin/sh", "-c", script],
         kit=empty,
@@ -116,7 +116,7 @@ def shell(
 
 
 def marked(mark: str) -> list[int]:
-    """The processes that have `mark` for an argument."""
+    """Returns the PIDs of the processes that have `mark` as an argument."""
     found = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
         try:
@@ -250,8 +250,8 @@ def forked(slot: Slot, probe: Path, limits: Limits) -> int:
 
 
 def test_the_sandboxes_of_a_user_have_room_for_all(slot: Slot, probe: Path) -> None:
-    """Where the kernel counts a user's processes, and not a sandbox's, a cluster needs
-    as many as all its sandboxes together."""
+    """If the kernel counts processes per user rather than per sandbox, the limit must
+    cover all of a cluster's sandboxes together."""
     if slot.uid is None and slot.level.name != "full":
         pytest.skip("an ordinary user's own processes count, so the limit is high")
     several = replace(QUICK, sandboxes=3)
@@ -284,7 +284,7 @@ def test_killing_the_wrap_takes_the_host_down(slot: Slot, probe: Path) -> None:
     mark = f"mark-{os.getpid()}-{slot.level.name}"
     process = subprocess.Popen([*argv_of(slot, probe), "wait", mark])
     deadline = time.monotonic() + 60
-    # The last to have the mark is the host itself, beneath its launchers.
+    # The launchers also carry the mark, so wait until the host has started.
     while time.monotonic() < deadline and not any(
         Path(f"/proc/{pid}/comm").read_text() == "host\n" for pid in marked(mark)
     ):
@@ -346,7 +346,7 @@ def test_tools_cannot_reach_what_is_secret(
     secret.write_text("{}")
     secret.chmod(0o644)
     for path in (secret, HERE, "/root", "/home", "/etc/passwd", "/var", "/usr/local"):
-        # Landlock lets a file's size be asked for, so a bare `ls` proves nothing.
+        # Landlock does not restrict stat(), so `ls` must list the folder's contents.
         done = shell(slot, folder, empty, f"ls {path}/ || cat {path}")
         assert done.returncode != 0, path
     done = shell(slot, folder, empty, f"cat /proc/{os.getpid()}/cmdline")
@@ -381,7 +381,7 @@ def test_tools_cannot_write_outside_their_folders(
 def test_tools_gain_no_rights(
     slot: Slot, folder: Path, empty: Path, script: str
 ) -> None:
-    # Run twice: once for the shell itself, and once to see that it goes on.
+    # The final echo confirms that the shell survived the attempt.
     done = shell(slot, folder, empty, f"{script} && echo GAINED; echo after")
     assert b"GAINED" not in done.output
     assert done.output.endswith(b"after\n")
@@ -508,7 +508,7 @@ def test_two_graders_never_share_a_user() -> None:
 def test_graders_in_roots_of_their_own_share_no_user(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """One in a chroot does not see the other's lock files."""
+    """A grader in a chroot cannot see the lock files of other graders."""
     first = SlotUser(7)
     monkeypatch.setattr("grader.sandbox.users.LOCK_FOLDER", tmp_path)
     second = SlotUser(7)

@@ -1,4 +1,5 @@
-"""Grading a folder: what is stored, resumed, put off, and never lost."""
+"""Tests that the scheduler stores, resumes and postpones work without losing a grade.
+"""
 
 import json
 import os
@@ -51,7 +52,7 @@ def test_a_folder_is_graded_once(course: Course) -> None:
 def test_a_submission_is_read_once(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """What was taken is what is built, whatever becomes of the folder meanwhile."""
+    """The build uses the files as they were read, even if the folder changes later."""
     folder = course.hand_in("ada", "Ring.Finds fail")
 
     def once(*words: Any) -> Submission:
@@ -88,9 +89,9 @@ def test_a_fault_of_ours_never_lowers_a_grade(course: Course, script: str) -> No
     assert (course.out / "results/ada.json").read_bytes() == stored
     attempt = load(next_path(course.out / "results/ada.json"))
     assert attempt is not None and attempt.status == "infra-error"
-    if script != "broken kit":  # the judge was started again on the others
+    if script != "broken kit":  # the judge was restarted for the remaining tests
         assert {t.name for t in attempt.tests if t.passed} == set(ALL) - {"Ring.Finds"}
-    course.hand_in("ada", "")  # mended: now it takes the place
+    course.hand_in("ada", "")  # a working submission replaces the old grade
     course.grade()
     assert course.result("ada").score == 70
     assert not next_path(course.out / "results/ada.json").exists()
@@ -152,7 +153,7 @@ def test_arguments_for_pytest_select_tests(course: Course) -> None:
     ada = tally.results["ada"]
     assert not ada.complete and ada.status == "pending"
     assert [t.name for t in ada.tests] == ["Ring.Opens", "Ring.Finds"]
-    assert course.grade().results["ada"].score == 70  # goes on from there
+    assert course.grade().results["ada"].score == 70  # resumes the partial result
 
 
 def test_xdist_within_a_submission(course: Course) -> None:
@@ -171,13 +172,13 @@ def test_grading_again_keeps_the_grade_until_the_new_one_is_complete(
     tally = course.grade(again=True, pytest_args=("-k", "Opens"))
     assert not tally.results["ada"].complete
     assert course.result("ada").complete and not course.result("ada").history
-    course.grade()  # finishes what --again began
+    course.grade()  # completes the regrade that --again started
     assert len(course.result("ada").history) == 1
     assert course.grade().skipped == 1
 
 
 def test_namesakes_of_an_export_stay_apart(course: Course) -> None:
-    """Who somebody is must not hang on a name that he has chosen."""
+    """A student's identity must not depend on a name that the student can choose."""
     course.submissions.mkdir()
     people = (("1", "ann@x.edu"), ("2", "eve@x.edu"))
     table = {}
@@ -202,11 +203,11 @@ def test_parts_of_another_lab_leave_its_grade(course: Course) -> None:
     (folder / "ring.c").write_text(starter)
     tally = course.grade(only_handed_in=True)
     assert (tally.skipped, course.result("ada").score) == (1, 60)
-    # Alone it is what was handed in.
+    # When the lab is graded on its own, the starter counts as the submission.
     assert course.grade().skipped == 0
     ada = course.result("ada")
     assert (ada.score, ada.untouched, len(ada.history)) == (70, True, 1)
-    # Then its own grade is made anew when the tests change, as any other.
+    # From then on, the starter is regraded after a change like any other submission.
     assert course.grade(only_handed_in=True).skipped == 1
     (course.root / "kit/allowed-symbols.txt").write_text("memcpy\nmemcmp\n")
     tally = course.grade(only_handed_in=True)
@@ -252,7 +253,7 @@ def test_an_unwritable_folder_is_one_sentence(course: Course) -> None:
 
 
 def test_a_full_disk_loses_nothing(course: Course) -> None:
-    """A limit on file sizes stands for the disk: writing the result fails."""
+    """Simulates a full disk with a file size limit that the result exceeds."""
     course.hand_in("ada", "Ring.Opens fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
@@ -296,7 +297,7 @@ def test_killed_at_random_moments_it_resumes(course: Course) -> None:
             _grade_command(course),
             cwd=ROOT,
             stdout=subprocess.DEVNULL,
-            # Who runs the tests in the background has SIGINT ignored.
+            # Restore SIGINT, which is ignored if the tests run in the background.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
         how = signal.SIGKILL if round_ % 3 else signal.SIGINT
@@ -306,7 +307,7 @@ def test_killed_at_random_moments_it_resumes(course: Course) -> None:
             process.send_signal(how)
             process.wait()
             kills += 1
-        for name in names:  # whole at every moment, and nothing is lost
+        for name in names:  # results must always be valid and must never lose a verdict
             result = load(course.out / "results" / f"{name}.json")
             now = {t.name for t in result.tests} if result else set()
             assert seen[name] <= now
@@ -323,7 +324,7 @@ def test_killed_at_random_moments_it_resumes(course: Course) -> None:
 def test_it_goes_on_when_a_process_of_its_own_is_killed(
     course: Course, first: bool
 ) -> None:
-    """The first is the one that forks, the second runs the tests."""
+    """Kills the fork server if `kill_server` is True, and otherwise the job process."""
     for name in ("ada", "bob"):
         course.hand_in(name, "Ring.Finds slow 2")
     command = [*_grade_command(course), "--jobs=1"]
@@ -340,10 +341,10 @@ def test_it_goes_on_when_a_process_of_its_own_is_killed(
 
 
 def _running(words: bytes) -> list[int]:
-    """The processes with these words in their command line."""
+    """Returns the PIDs of the processes whose command line contains `words`."""
     found = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
-        with suppress(OSError):  # it ended meanwhile
+        with suppress(OSError):  # the process may have exited
             if words in path.read_bytes():
                 found.append(int(path.parent.name))
     return found

@@ -1,4 +1,4 @@
-"""Seeds: remembered answers gain nothing, and what is asked for is repeated."""
+"""Tests that seeds defeat hard-coded answers and keep grading reproducible."""
 
 from pathlib import Path
 
@@ -17,8 +17,8 @@ GIVEN = "0x0000000000000007"
 def test_answers_to_a_seed_that_was_shown_gain_nothing(
     course: Course, monkeypatch: pytest.MonkeyPatch, given: str | None
 ) -> None:
-    """Whoever writes them into a file has another file, which is asked other things. So
-    it is on Gradescope too, where a package may hold a seed (`given`)."""
+    """Hard-coding the answers changes the file, and therefore the inputs. This also
+    holds on Gradescope, where the package may contain a seed (`given`)."""
     if given is not None:
         place = course.root / "grading-seed"
         place.write_text(f"{given}\n")
@@ -26,7 +26,7 @@ def test_answers_to_a_seed_that_was_shown_gain_nothing(
     course.hand_in("ada", "Ring.Finds fail")
     course.grade()
     shown = course.result("ada").seed
-    for _ in range(2):  # handed in late, and again when that did not help
+    for _ in range(2):  # the student resubmits twice with the latest seed
         course.hand_in("ada", f"Ring.Finds knows {shown}")
         course.grade()
         ada = course.result("ada")
@@ -48,7 +48,7 @@ def test_one_submission_has_one_seed(course: Course) -> None:
 
 
 def test_students_keep_their_inputs_when_tests_change(course: Course) -> None:
-    """Whoever hands in late has the same race."""
+    """Late submissions also run the same race as earlier ones."""
     for name in ("bob", "cyd"):
         course.hand_in(name, f"Ring.Finds race\n# {name}")
     course.grade()
@@ -84,7 +84,7 @@ def test_by_hand_and_in_a_grading_the_seed_is_the_same(course: Course) -> None:
 
 
 def test_all_of_a_grading_have_the_same_race(course: Course) -> None:
-    """Else nobody could be ranked; another seed makes another race."""
+    """Rankings require a common race. A different seed produces a different race."""
 
     def race(name: str) -> str:
         test = course.result(name).test("Ring.Finds")
@@ -112,7 +112,7 @@ def test_the_leaderboard_compares_them(course: Course, tmp_path: Path) -> None:
         rows.append(row(course.lab, result))
     (board,) = leaderboard.rank(rows)
     assert [place.who for place in board.places] == ["ada", "bob"]
-    # What was graded when all had the grading's own seed is compared with them.
+    # A result that used the default grading seed directly is ranked on the same board.
     rows[0].results[0].seed = version.default_seed(
         course.lab, rows[0].results[0].lab_version
     )

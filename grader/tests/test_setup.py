@@ -1,4 +1,4 @@
-"""Gradescope's setup.sh comes to its end, for each lab's package and for all labs'."""
+"""Tests that Gradescope's setup.sh succeeds for each lab and for all labs together."""
 
 import os
 import subprocess
@@ -10,8 +10,8 @@ import pytest
 from grader.cli import autograder
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
 
-# Stand in for what needs the network and for what takes minutes: the judges and the
-# reference's objects.
+# Stubs for apt-get, which needs the network, and for make, which would take minutes to
+# build the judges and the reference objects.
 APT = "#!/bin/sh\nexit 0\n"
 MAKE = """#!/bin/sh
 set -e
@@ -24,11 +24,11 @@ done
 
 
 def set_up(folder: Path, labs: list[Lab], build: Path | None, **tools: str) -> Path:
-    """Runs the setup of these labs' autograder; the folder in which it did."""
+    """Packages the labs, runs setup.sh, and returns the folder in which it ran."""
     autograder.package(labs, folder / "package.zip", ROOT, build=build)
     place = folder / "source"
     with zipfile.ZipFile(folder / "package.zip") as file:
-        file.extractall(place)  # which makes no file executable
+        file.extractall(place)  # does not restore the executable bits
     (folder / "tools").mkdir()
     for name, text in ({"apt-get": APT} | tools).items():
         (folder / "tools" / name).write_text(text)
@@ -54,7 +54,7 @@ def test_it_ends_well(tmp_path: Path, chosen: str) -> None:
 
 
 def test_it_takes_the_judges_that_are_compiled(tmp_path: Path) -> None:
-    """The compiler of Gradescope's usual machine is too old for their sources."""
+    """The compiler in Gradescope's default image is too old to build the judges."""
     none = "#!/bin/sh\necho 'there is no C++ compiler' >&2\nexit 1\n"
     place = set_up(tmp_path, [lab_of("lab2")], ROOT / "build", **{"g++": none})
     for name in ("judge/lab2-public", "judge/lab2-hidden", "confine"):

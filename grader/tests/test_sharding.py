@@ -1,4 +1,4 @@
-"""A class that several machines grade."""
+"""Tests grading a class in shards on several machines."""
 
 import re
 import subprocess
@@ -89,7 +89,7 @@ def test_results_of_another_machine_are_taken_over(
     capsys.readouterr()
     assert table(course, "--add", str(other)) == whole
     assert course.result("ada") == newest
-    assert table(course, "--add", str(other)) == whole  # a second time changes nothing
+    assert table(course, "--add", str(other)) == whole  # merging is idempotent
     assert f"{other}: 0 newer results taken over" in capsys.readouterr().out
     assert call(course, "collect", "--add", str(tmp_path / "no")) == 2
     assert "it holds no results" in capsys.readouterr().err

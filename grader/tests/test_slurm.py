@@ -1,4 +1,4 @@
-"""The array job on a Slurm of one machine, which the test starts."""
+"""Tests the Slurm array job on a single-node cluster that the test starts."""
 
 import os
 import shutil
@@ -67,7 +67,7 @@ def started(log: Path, *words: str) -> Iterator[subprocess.Popen[bytes]]:
 
 @pytest.fixture(scope="module")
 def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
-    """The environment in which Slurm's commands find it."""
+    """Starts Slurm and yields the environment that its client commands need."""
     missing = [name for name in NEEDED if shutil.which(name, path=PATH) is None]
     if missing or os.geteuid() != 0:
         pytest.skip("Slurm is tested as root only, with slurmctld, slurmd and munge")
@@ -130,7 +130,7 @@ def said(environment: dict[str, str], *words: str) -> str:
 
 
 def submitted(slurm: dict[str, str], course: Course) -> subprocess.Popen[str]:
-    """The array job, with its own output beside the results."""
+    """Submits the array job. Its output files are written to the course's folder."""
     script = course.root / "slurm.sh"
     text = (ROOT / "grader/slurm.sh").read_text()
     script.write_text(text.replace("-m grader grade", f"-m {FAKE_BACKEND} grade"))

@@ -1,4 +1,4 @@
-"""The enums of results keep their spellings, and older results remain readable."""
+"""Tests that the result enums keep their values and older results stay readable."""
 
 import copy
 import csv

@@ -1,4 +1,4 @@
-"""A machine that is busy with other things costs nobody points."""
+"""Tests that a busy machine does not cost students points."""
 
 import os
 import subprocess
@@ -10,7 +10,7 @@ from grader.grading.time_budget import Budget, processor_s
 from grader.tests.conftest import Course
 from grader.tests.fake_backend import FakeBackend
 
-# Uses a second of a processor in a child that ends, then waits to be asked.
+# Uses one second of CPU time in a child that exits, then waits for stdin to close.
 SPENDS = """
 import os, sys, time
 if os.fork() == 0:

@@ -1,4 +1,4 @@
-"""The grader's version covers all code that can change a grade."""
+"""Tests that the grader's version covers all code that can change a grade."""
 
 import re
 

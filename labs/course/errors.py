@@ -1,5 +1,5 @@
-"""The exception whose text the project's Python tools show to their users."""
+"""The exception whose message the project's Python tools show to the user."""
 
 
 class UserError(Exception):
-    """One sentence that says what is wrong and how to correct it."""
+    """An error with a one-sentence message that states the problem and its fix."""

@@ -1,7 +1,8 @@
-"""A lab's description: what is handed in, what is graded and for how many points.
+"""Loads a lab's description: the files to submit, the graded tests and their points.
 
-lab.toml is the one place where this is written, and this module the one Python reader.
-What else a lab has shows in its files: programs.c means that it has nodes.
+lab.toml is the single source of this information, and this module is its only Python
+parser. Other properties of a lab are inferred from its files. For example, a lab has
+nodes if it has a programs.c.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from labs.course.errors import UserError
 
 if sys.version_info >= (3, 11):
     import tomllib
-else:  # pytest needs it there, so every machine that grades has it
+else:  # pytest depends on toml here, so every grading machine has it
     import toml as tomllib
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -29,8 +30,8 @@ class Part:
     id: str
     title: str
     anchor: str
-    core: bool = True  # whether the core course has it
-    after: tuple[str, ...] = ()  # parts that must be written before it
+    core: bool = True  # whether the core track includes this part
+    after: tuple[str, ...] = ()  # parts that must be implemented before this one
 
 
 @dataclass(frozen=True)
@@ -40,40 +41,41 @@ class Test:
     suite: str  # "public" | "hidden"
     points: float
     hint: str = ""
-    core: float | None = None  # its points in the core course, if they differ
+    core: float | None = None  # the points on the core track, if they differ
 
-    __test__ = False  # not a class of tests for pytest
+    __test__ = False  # prevents pytest from collecting this class
 
 
 @dataclass(frozen=True)
 class Limits:
-    """What a submission may use; the judge and the sandbox read some of them too."""
+    """Limits for a submission. The judge and the sandbox enforce some of them."""
 
-    hang_s: int = 20  # without an answer to one call
+    hang_s: int = 20  # timeout for one call into the student's code
     heap_mb: int = 512
     output_kb: int = 64
-    source_kb: int = 256  # of one handed-in file
-    split_files: int = 50  # files that were split from the lab's, such as ring_walk.c
-    archive_kb: int = 32_768  # of a handed-in .zip or .tar.gz
-    unpacked_kb: int = 131_072  # what is read of an archive before it is refused
-    entries: int = 2_000  # files and folders in a submission
-    total_s: int = 120  # all tests of one submission, build included
-    park_s: int = 5  # a test that takes longer lets the other submissions go first
-    shrink_s: int = 20  # to make the first failure of a suite simple; others have less
+    source_kb: int = 256  # maximum size of one submitted file
+    split_files: int = 50  # maximum number of split files, such as ring_walk.c
+    archive_kb: int = 32_768  # maximum size of a submitted archive
+    unpacked_kb: int = 131_072  # maximum uncompressed size of an archive
+    entries: int = 2_000  # maximum number of files and folders in a submission
+    total_s: int = 120  # time limit for the build and all tests of one submission
+    park_s: int = 5  # a submission is postponed if one test takes longer than this
+    # Time limit for shrinking the first failure of a suite. Later failures get less.
+    shrink_s: int = 20
 
 
-JUDGED = ("hang_s", "heap_mb", "output_kb")  # of the limits: judges read them
-MAY_BE_NONE = ("shrink_s",)  # of the limits
+JUDGED = ("hang_s", "heap_mb", "output_kb")  # the limits that judges read
+MAY_BE_NONE = ("shrink_s",)  # all other limits must be positive
 
 
 @dataclass(frozen=True)
 class Proof:
-    """What the proofs of `make test` and the measurements do with a lab."""
+    """Per-lab settings for the maintainers' tests and measurements."""
 
-    file: str  # attacks are put into it, and measurements save it
-    repeats: int = 100  # of its suites, by `make repeat-LAB`
-    mistake: str = ""  # a mutant whose finding is measured
-    explored: tuple[str, ...] = ()  # the tests that find it by exploring
+    file: str  # the file that attacks are injected into and that benchmarks modify
+    repeats: int = 100  # how often `make repeat-LAB` runs the lab's suites
+    mistake: str = ""  # a mutant whose time to detection is measured
+    explored: tuple[str, ...] = ()  # the tests that detect `mistake` by exploration
 
 
 @dataclass(frozen=True)
@@ -83,23 +85,25 @@ class Lab:
     slug: str
     title: str
     files: tuple[str, ...]
-    needs: tuple[str, ...]  # of earlier labs: the student's own, or the reference's
+    # Files of earlier labs. Each is either the student's or the reference version.
+    needs: tuple[str, ...]
     handout: str
     limits: Limits
     proof: Proof
     parts: tuple[Part, ...]
     tests: tuple[Test, ...]
     by_name: dict[str, Test] = field(repr=False, compare=False)
-    # What a course has chosen of it (labs/course/syllabus.py): a lab.toml of its own,
-    # in which
-    # `origin` names the one that the lab has in the project.
+    # A course can customize a lab by choosing a track and parts (see syllabus.py). The
+    # customized lab has its own lab.toml, and `origin` is the path of the original.
     track: str = "full"
     origin: Path | None = None
-    given: tuple[str, ...] = ()  # of `needs`: always the reference's
-    store: str = ""  # for a lab without nodes: the lab whose store its clusters run
+    # the files in `needs` that always come from the reference
+    given: tuple[str, ...] = ()
+    # For a lab without nodes, the ID of the lab whose store runs in its clusters.
+    store: str = ""
 
     def __hash__(self) -> int:
-        return hash((self.id, self.track))  # of everything it would take long
+        return hash((self.id, self.track))  # hashing every field would be slow
 
     @property
     def home(self) -> Path:
@@ -108,7 +112,7 @@ class Lab:
 
     @property
     def root(self) -> Path:
-        """The project that the lab is part of."""
+        """The root of the project that contains the lab."""
         return self.home.parents[1]
 
     @cached_property
@@ -122,34 +126,34 @@ class Lab:
 
     @property
     def sources(self) -> tuple[str, ...]:
-        """All files that a host is built from."""
+        """All source files from which a host is built."""
         return self.files + self.needs
 
     @cached_property
     def suites(self) -> dict[str, str]:
-        """The suite of each graded test."""
+        """Maps the name of each graded test to its suite."""
         return {test.name: test.suite for test in self.tests}
 
     @property
     def has_nodes(self) -> bool:
-        """Whether its programs run in simulated worlds and on real nodes."""
+        """Whether the lab has node programs for simulated and real clusters."""
         return (self.home / "programs.c").is_file()
 
     @cached_property
     def store_lab(self) -> Lab | None:
-        """The lab that `store` names."""
+        """The lab that `store` refers to, or None."""
         if not self.store:
             return None
         return load_lab(find_lab(self.store, self.root))
 
     @property
     def has_figures(self) -> bool:
-        """Whether `make figures-LAB` draws something."""
+        """Whether `make figures-LAB` produces any figures."""
         tests = self.root / "tests" / self.slug / "unit_figures.cc"
         return (self.home / "figures.c").is_file() or tests.is_file()
 
     def of(self, suite: str | None = None, part: str | None = None) -> list[Test]:
-        """The tests of a suite, of a part, or of both."""
+        """Returns the lab's tests, optionally filtered by suite and by part."""
         return [
             test
             for test in self.tests
@@ -157,7 +161,7 @@ class Lab:
         ]
 
     def known_as(self, test: Test) -> str:
-        """What students read as the name of a test."""
+        """Returns the name that students see for a test. Hidden tests are numbered."""
         if test.suite != "hidden":
             return test.name
         return f"Hidden test {self.of('hidden').index(test) + 1} (part {test.part})"
@@ -167,7 +171,7 @@ class Lab:
 
 
 def find_lab(name: str, root: Path = ROOT) -> Path:
-    """The lab.toml meant by an id ("lab1"), a folder's name or a path."""
+    """Returns the path of a lab.toml, given a lab ID ("lab1"), folder name or path."""
     path = Path(name)
     if path.is_file():
         return path.resolve()
@@ -184,7 +188,7 @@ def find_lab(name: str, root: Path = ROOT) -> Path:
 
 
 class _Reader:
-    """Reads typed values of one table and says what is wrong in one sentence."""
+    """Reads typed values from one TOML table and reports invalid ones as UserError."""
 
     def __init__(self, path: Path, where: str, table: Any) -> None:
         self.path, self.where = path, where
@@ -238,7 +242,7 @@ def read_toml(path: Path) -> dict[str, Any]:
 
 
 def load_lab(path: Path) -> Lab:
-    """The lab described by a lab.toml; a broken one is refused in one sentence."""
+    """Loads and validates a lab.toml. Raises UserError if the file is invalid."""
     table = read_toml(path)
     top = _Reader(path, "the file", table)
     files, needs = table.get("files"), table.get("needs", [])
@@ -358,7 +362,8 @@ def _tests(path: Path, tables: Any, parts: list[str]) -> list[Test]:
 
 
 def with_split(folder: Path, names: Iterable[str]) -> list[str]:
-    """Files of a folder, and those that were split from them: ring.c, ring_walk.c."""
+    """Returns `names` together with the files in `folder` that were split from them.
+    For example, ring_walk.c is split from ring.c."""
     found = []
     for name in names:
         split = folder.glob(f"{name.removesuffix('.c')}_*.[ch]")
@@ -371,7 +376,7 @@ def all_labs(root: Path = ROOT) -> list[Lab]:
 
 
 def lab_of(name: str) -> Lab:
-    """The lab that a name begins with: "lab1" of "lab1-close-leaks"."""
+    """Returns the lab whose ID starts a name, such as lab1 for "lab1-close-leaks"."""
     return _lab_with_id(name.split("-")[0])
 
 

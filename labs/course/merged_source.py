@@ -1,9 +1,10 @@
-"""The reference's files as students have them: one for each file of the lab.
+"""Merges the split files of the reference solution into one file per lab file.
 
-    python3 -m labs.course.merged_source ring.c
+  python3 -m labs.course.merged_source ring.c
 
-solution/ring.c is split by job: ring_table.c and others lie beside it, and all include
-ring_parts.h. Students may split theirs, too; labs/host/compile/build-host.sh says how.
+solution/ring.c is split by responsibility into ring_table.c and other files, all of
+which include ring_parts.h. Students may split their files too, following the rules in
+labs/host/compile/build-host.sh.
 """
 
 from __future__ import annotations
@@ -37,8 +38,8 @@ def inline_headers(text: str, folder: Path, adapt: Callable[[str], str]) -> str:
 
 
 def whole(file: str, root: Path = ROOT) -> str:
-    """The text of solution/FILE, and of all that was split from it, as one file. What
-    its parts share is static there, as helpers in one file are."""
+    """Returns the text of solution/FILE merged with the files that were split from it.
+    Functions declared in their shared header become static, like ordinary helpers."""
     folder = root / "solution"
     names = [name for name in with_split(folder, [file]) if name.endswith(".c")]
     text = "\n".join((folder / name).read_text("utf-8") for name in names)

@@ -1,9 +1,9 @@
-"""Adds a lab that has one function, works, and is to be replaced piece by piece.
+"""Creates a minimal working lab with one function, as a starting point for a new lab.
 
-    make new-lab NAME=leases
+  make new-lab NAME=leases
 
-It consists of files of its own only, made from the templates in labs/new-lab/: no
-other file changes. What to do next is printed.
+The lab is generated from the templates in labs/new-lab/, and no existing file is
+modified. The command prints the next steps.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ Next:
 
 
 def made(name: str) -> list[Path]:
-    """The new files, written."""
+    """Writes the files of the new lab and returns their paths."""
     number = 1 + max(int(re.sub(r"\D", "", lab.id) or 0) for lab in all_labs())
     words = {
         "NAME": name,
@@ -80,7 +80,7 @@ def made(name: str) -> list[Path]:
     starter = ROOT / f"starter/{name}.c"
     source = ROOT / f"solution/{name}.c"
     starter.write_text(starter_of(pieces(source), lambda _: True, source.parent))
-    if shutil.which("clang-format"):  # a long name breaks lines elsewhere
+    if shutil.which("clang-format"):  # line breaks depend on the length of the name
         sources = [path for path in texts if path.suffix in (".c", ".h", ".cc")]
         subprocess.run(["clang-format", "-i", *sources, starter], check=True)
     print(

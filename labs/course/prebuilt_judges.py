@@ -1,8 +1,9 @@
-"""What packages have compiled of a lab's tests: nobody waits for a C++ compiler.
+"""Adds prebuilt judges to packages, so that users need not compile the C++ tests.
 
-A package has them in labs/judges/MACHINE (`uname -m`), under their names in
-build/judge, beside a list of what they were made from. The Makefile takes them while
-that is unchanged; otherwise, and for other kinds of machine, it builds them.
+A package stores the judges in labs/judges/MACHINE, where MACHINE is the output of
+`uname -m`, under the same names as in build/judge. It also lists the checksums of their
+sources. The Makefile uses the prebuilt judges if the checksums match and the
+architecture is supported, and otherwise builds the judges from source.
 """
 
 from collections.abc import Iterable, Mapping
@@ -25,7 +26,7 @@ def judges(lab: Lab, suites: Iterable[str]) -> list[str]:
 
 
 def tools(lab: Lab) -> list[str]:
-    """Programs and objects that students need, but grading does not."""
+    """Returns the programs and objects that students need but grading does not."""
     tests = lab.root / "tests" / lab.slug
     names = ["trace-tool", "dynamo-cluster"]
     if (tests / "hunts_test.cc").is_file():
@@ -38,7 +39,7 @@ def tools(lab: Lab) -> list[str]:
 
 
 def read(names: Iterable[str], build: Path, machine: str) -> dict[str, bytes]:
-    """What was built for a kind of machine, by its path in a package."""
+    """Returns the prebuilt files for one architecture, keyed by their package paths."""
     found = {}
     for name in names:
         try:
@@ -50,7 +51,7 @@ def read(names: Iterable[str], build: Path, machine: str) -> dict[str, bytes]:
 
 
 def sums_of_sources(content: Mapping[str, bytes]) -> bytes:
-    """For `sha256sum -c`: what the judges of a package are made from."""
+    """Returns the checksums of the judges' sources, formatted for `sha256sum -c`."""
     return "".join(
         f"{sha256(data).hexdigest()}  {name}\n"
         for name, data in sorted(content.items())

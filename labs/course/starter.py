@@ -1,23 +1,22 @@
-"""What students are given of a file, made from the reference solution.
+"""Generates a starter file from the reference solution.
 
-    python3 -m labs.course.starter solution/ring.c > starter/ring.c
+  python3 -m labs.course.starter solution/ring.c > starter/ring.c
 
-Marks in solution/*.c, each on a line of its own, say who writes what:
+Markers in solution/*.c, each on its own line, determine which code students write:
 
-    /* @solution B */   From here on students write. B is the part of the lab that this
-                        belongs to, until another mark names one.
-    /* @provided B */   Likewise, but the core course provides it.
-    /* @starter         In place of that, the starter has these lines,
-    @end */             to here.
-    /* @part ring_walk.c B */
-                        Here the starter has what that file, which was split from this
-                        one, leaves of itself.
-    /* @part ring_walk.c provided B */
-                        Likewise; the core course provides that file, but for regions
-                        between @solution and @starter.
+  /* @solution B */   Starts code that students write. B is the part of the lab, and
+                      applies until another marker names a different part.
+  /* @provided B */   Like @solution, but the core track provides this code.
+  /* @starter         Ends that code and starts the stub that replaces it.
+  @end */             Ends the stub.
+  /* @part ring_walk.c B */
+                      Inserts the starter text of a file that was split from this one.
+  /* @part ring_walk.c provided B */
+                      Like @part, but the core track provides the file, except for any
+                      regions between @solution and @starter.
 
-A course may leave out parts of a lab. Then their text is provided, and with it all that
-is marked @provided in the same file.
+If a course omits a part of a lab, the starter includes the code for that part, along
+with all code marked @provided in the same file.
 """
 
 from __future__ import annotations
@@ -37,7 +36,8 @@ _GUARD = re.compile(r"#ifndef (\w+)\n#define \1\n(.*)#endif\n*\Z", re.DOTALL)
 
 @dataclass(frozen=True)
 class Piece:
-    """Lines that belong together. `framed`: a stub of a file that is provided."""
+    """A run of lines between two markers. `in_provided_file` is True if the lines come
+    from a split file that the core track provides."""
 
     kind: str  # "given", "solution", "provided" or "stub"
     part: str
@@ -46,7 +46,7 @@ class Piece:
 
     @property
     def written(self) -> bool:
-        """Whether it is the reference's in the place of what students may write."""
+        """Whether this is reference code that students may have to write."""
         return self.kind in ("solution", "provided")
 
 
@@ -54,15 +54,16 @@ Writes = Callable[[Piece], bool]
 
 
 def pieces(path: Path) -> list[Piece]:
-    """The file, and what was split from it, as marked."""
+    """Splits a file at its markers, including the pieces of its split files."""
     return [piece for piece in _read(path, "given", "given", "") if piece.text]
 
 
 def _read(
     path: Path, kind: str, base: str, part: str, split: bool = False
 ) -> Iterator[Piece]:
-    """`kind` is what the first lines are, and `base` what stands outside all marks. All
-    of a file that was `split` off may be the solution."""
+    """Yields the pieces of one file. `kind` applies to the first lines, and `base` to
+    lines outside any marked region. A `split` file needs no closing marker, because the
+    whole file may be solution code."""
     text, lines = "", path.read_text("utf-8").splitlines(keepends=True)
     if split and (title := re.match(r"/\* \w+\.c: (\w)", lines[0])):
         lines[0] = f"/* {title[1].upper()}{lines[0][title.end():]}"
@@ -95,7 +96,8 @@ def _read(
 
 
 def starter(found: list[Piece], writes: Writes, folder: Path) -> str:
-    """What students are given where they write what `writes` says."""
+    """Returns the starter text. Each piece for which `writes` returns True is replaced
+    by its stub."""
     text, instead = "", True
     for piece in found:
         if piece.kind == "stub":
@@ -111,14 +113,14 @@ def starter(found: list[Piece], writes: Writes, folder: Path) -> str:
 
 
 def _header_body(header: str) -> str:
-    """Removes the include guard, and the file names in section titles, since a starter
-    is a single file."""
+    """Removes the include guard from a header. Also removes the file names from its
+    section titles, since a starter is a single file."""
     guarded = _GUARD.search(header)
     return re.sub(r" \(\w+\.c\)(?= ----)", "", guarded[2] if guarded else header)
 
 
 def code_lines(text: str) -> int:
-    """Lines of C that are neither blank nor comments."""
+    """Counts the lines of C code, excluding blank lines and comments."""
     text = re.sub(r"/\*.*?\*/", "", text, flags=re.DOTALL)
     # Students do not have to write the reference's assertions.
     text = re.sub(r"(?m)^ *(#include <assert\.h>|(static_)?assert\([^;]*;)", "", text)

@@ -1,16 +1,17 @@
-"""What a course has of a lab: a track, and some or all of the lab's parts.
+"""Customizes a lab for a course by selecting a track and some or all of its parts.
 
-    python3 -m labs.course.syllabus effort                        lines to write, and
-    hours
-    python3 -m labs.course.syllabus starter --lab lab3 --out DIR  what students are
-    given
-    ... --track core --parts A,B,C                       of such a course
+  python3 -m labs.course.syllabus effort
+      Prints the number of lines that students write and the estimated hours.
+  python3 -m labs.course.syllabus starter --lab lab3 --out DIR
+      Writes the starter files.
 
-On the full track students write all of a lab's files. On the core track they write
-what the lab is about and are given the rest, as marks in solution/ say
-(labs/course/starter.py). What belongs to a part that was left out is given, too. A file
-in
-which nothing is left to write is like one of an earlier lab: the reference's, compiled.
+Both commands accept a selection such as --track core --parts A,B,C.
+
+On the full track, students write all of a lab's files. On the core track, they write
+only the central algorithms, and the rest is provided according to the markers in
+solution/ (see starter.py). The code for omitted parts is also provided. If nothing is
+left to write in a file, the compiled reference version is used, as for a file from an
+earlier lab.
 """
 
 from __future__ import annotations
@@ -30,24 +31,24 @@ from labs.course.errors import UserError
 from labs.course.lab import Lab, Limits, all_labs, find_lab, load_lab
 
 TRACKS = ("core", "full")
-# How many finished lines of C a student writes in an hour, reading and tests included:
-# between these two.
+# The estimated range of finished lines of C that a student writes per hour, including
+# time for reading and testing.
 SLOW, QUICK = 40, 50
 
 
 @dataclass(frozen=True)
 class Syllabus:
     track: str = "full"
-    parts: tuple[str, ...] = ()  # all, if there are none
+    parts: tuple[str, ...] = ()  # empty means all parts
 
     @property
     def whole(self) -> bool:
-        """Whether it has all that there is."""
+        """Whether this selects the full track with all parts."""
         return self == Syllabus()
 
 
 def parse(track: str | None, parts: str | None) -> Syllabus:
-    """What was typed."""
+    """Parses the values of --track and --parts."""
     if track and track not in TRACKS:
         raise UserError(f"there is no track {track!r}; there are core and full")
     names = [name.strip().upper() for name in (parts or "").split(",")]
@@ -55,7 +56,7 @@ def parse(track: str | None, parts: str | None) -> Syllabus:
 
 
 def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
-    """The lab as a course with this syllabus has it."""
+    """Returns the lab restricted to the track and parts of a syllabus."""
     if syllabus.whole:
         return lab
     core = syllabus.track == "core"
@@ -90,7 +91,8 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
     if not files or not tests:
         raise UserError(f"nothing of {lab.id} is left to write; choose other parts")
     given = tuple(name for name in lab.files if name not in files)
-    # What the lab adds to a file of an earlier one is provided: a student's lacks it.
+    # The core track provides the code that this lab adds to a file from an earlier lab.
+    # The student's version lacks that code, so the reference version must be used.
     added = tuple(name for name in lab.needs if core and _adds_to(lab, name))
     return replace(
         made, files=tuple(files), needs=lab.needs + given, given=added + given
@@ -103,13 +105,14 @@ def _adds_to(lab: Lab, name: str) -> bool:
 
 
 def core(lab: Lab) -> Lab:
-    """The lab as the core course has it."""
+    """Returns the lab with only the parts of the core track."""
     parts = tuple(part for part in lab.parts if part.core)
     return replace(lab, parts=parts, track="core", origin=lab.origin or lab.path)
 
 
 def of_course(lab: Lab) -> str:
-    """Which course a lab is of, in brackets; nothing for all that there is."""
+    """Describes a customized lab's track and parts in parentheses. Returns an empty
+    string for the original lab."""
     if lab.origin is None:
         return ""
     parts = [part.id for part in lab.parts]
@@ -126,13 +129,14 @@ def _pieces(path: Path) -> list[starter.Piece]:
 
 
 def part_of(lab: Lab, piece: starter.Piece) -> str:
-    """The part that a piece belongs to. A lab with one part need not name it."""
+    """Returns the part that a piece belongs to, which defaults to the first part."""
     return piece.part or lab.parts[0].id
 
 
 def _writes(lab: Lab, found: list[starter.Piece]) -> starter.Writes:
-    """Whether students write a piece. What a later lab adds to a file has that lab's id
-    as its part, and its stub stays."""
+    """Returns a predicate that says whether students write a piece. Code that a later
+    lab adds to a file is marked with that lab's ID instead of a part, and remains a
+    stub unless the file's @provided code is provided."""
     parts = {part.id for part in lab.parts}
 
     def later(piece: starter.Piece) -> bool:
@@ -163,13 +167,13 @@ def has_provided_code(lab: Lab) -> bool:
 
 
 def starter_of(lab: Lab, name: str) -> str:
-    """What students are given of one of the lab's files."""
+    """Returns the starter text for one of the lab's files."""
     found = _pieces(lab.root / "solution" / name)
     return starter.starter(found, _writes(lab, found), lab.root / "solution")
 
 
 def to_write(lab: Lab, name: str) -> dict[str, str]:
-    """What the reference has of a file in the place of what students write, by part."""
+    """Returns the reference code that students must write in a file, keyed by part."""
     found = _pieces(lab.root / "solution" / name)
     writes = _writes(lab, found)
     texts: dict[str, str] = {}
@@ -181,8 +185,8 @@ def to_write(lab: Lab, name: str) -> dict[str, str]:
 
 
 def effort(lab: Lab) -> dict[str, int]:
-    """The lines to write of each part. What a lab adds to a file of an earlier one
-    counts under that file's name."""
+    """Returns the number of lines to write for each part. Lines that the lab adds to a
+    file from an earlier lab are listed under that file's name."""
     total: Counter[str] = Counter({part.id: 0 for part in lab.parts})
     for name in lab.files:
         parts = to_write(lab, name).items()
@@ -196,7 +200,7 @@ def effort(lab: Lab) -> dict[str, int]:
 
 
 def hours(lines: int) -> str:
-    """How long that takes, in words."""
+    """Returns a human-readable estimate of the time needed to write `lines` lines."""
     quick, slow = round(lines / QUICK), round(lines / SLOW)
     if slow < 1:
         return "half an hour"
@@ -205,7 +209,7 @@ def hours(lines: int) -> str:
     return f"{quick} to {slow} hours"
 
 
-# ---- A lab.toml ----
+# ---- Writing lab.toml ----
 
 
 def toml_value(value: Any) -> str:
@@ -215,13 +219,13 @@ def toml_value(value: Any) -> str:
 
 
 def toml_table(table: Mapping[str, Any]) -> list[str]:
-    """Lines for what there is: None and empty lists are left out."""
+    """Formats a table as TOML lines, omitting values that are None or empty tuples."""
     given = {name: value for name, value in table.items() if value not in ((), None)}
     return [f"{key} = {toml_value(value)}" for key, value in given.items()]
 
 
 def lab_toml(lab: Lab) -> str:
-    """A lab.toml of the lab as a course has it."""
+    """Returns the text of the lab.toml for a customized lab."""
     names = "id slug title handout files needs given track origin".split()
     lines = ["# Made from what the course has of the lab.", ""]
     lines += toml_table({name: getattr(lab, name) for name in names})
@@ -236,11 +240,11 @@ def lab_toml(lab: Lab) -> str:
     return "\n".join(lines) + "\n"
 
 
-# ---- The command ----
+# ---- Command line ----
 
 
 def table(labs: list[Lab]) -> str:
-    """Lines and hours of each part, of each lab and of all."""
+    """Formats the lines and hours for each part and each lab, and the total."""
     rows: list[tuple[str, int]] = []
     everything = 0
     for lab in labs:

@@ -1,27 +1,30 @@
-/* confine.c: runs one command with less than its caller's rights.
+/* confine.c: runs a command with reduced privileges.
  *
  *   confine [options] -- /absolute/command [arguments]
  *
- * Options (each may be absent; the order does not matter):
- *   --user=UID --group=GID   become this user (as root), without other groups
- *   --limit=NAME=NUMBER      cpu (s), fsize, stack, as, data, core (bytes),
- *                            nproc, nofile (how many)
- *   --keep=FD                pass this descriptor on; 0, 1 and 2 always are
- *   --announce=FD            send a message of four zero bytes there when all is
- *                            ready: what happens from then on is the command's
- *   --env=NAME=VALUE         the command's environment is these and no others
- *   --chdir=DIR              start there
- *   --read=PATH --write=PATH only files beneath these can be reached
- *   --filter=build|host      which system calls can be made (seccomp_filter.c)
- *   --supervise              stay, watch and clean up (supervise.c), with
- *     --wall-ms=N --memory-mb=N --report=FD
- * Or one of:
- *   --landlock               print the kernel's version of Landlock
- *   --reap --user=UID        kill every process of this user
- *   --check                  do nothing; proves that a sandbox can be entered
+ * All options are optional and may appear in any order:
+ *   --user=UID --group=GID   switch to this user and group, and drop the
+ *                            supplementary groups (requires root)
+ *   --limit=NAME=NUMBER      set a resource limit: cpu (seconds); fsize, stack,
+ *                            as, data, core (bytes); nproc, nofile (counts)
+ *   --keep=FD                keep this descriptor open, in addition to 0 to 2
+ *   --announce=FD            send four zero bytes to FD just before execve, so
+ *                            that later failures can be blamed on the command
+ *   --env=NAME=VALUE         add a variable to the initially empty environment
+ *   --chdir=DIR              set the working directory
+ *   --read=PATH --write=PATH restrict file access to these paths
+ *   --filter=build|host      restrict system calls (see seccomp_filter.c)
+ *   --supervise              monitor the command and clean up after it (see
+ *                            supervise.c); accepts --wall-ms=N, --memory-mb=N
+ *                            and --report=FD
  *
- * The command runs without a way to gain rights (no_new_privs), without core
- * dumps, and dies with its parent. */
+ * These options take no command:
+ *   --landlock               print the kernel's Landlock version
+ *   --reap --user=UID        kill every process of this user
+ *   --check                  exit successfully, to test that a sandbox works
+ *
+ * The command cannot gain privileges (no_new_privs), does not dump core, and is
+ * killed when its parent exits. */
 #include "confine.h"
 
 #include <errno.h>
@@ -84,8 +87,9 @@ static void set_limit(struct settings *s, char *text)
             continue;
         int resource = known[i].resource;
         rlim_t value = number("limit", equals + 1);
-        /* At the soft limit of CPU time comes SIGXCPU, which names the
-         * cause; a second later SIGKILL, which cannot be caught. */
+        /* The soft CPU limit raises SIGXCPU, which identifies the cause. The
+         * hard limit follows a second later with SIGKILL, which cannot be
+         * caught. */
         rlim_t hard = resource == RLIMIT_CPU ? value + 1 : value;
         s->limit[resource] = (struct rlimit){value, hard};
         s->limited[resource] = true;
@@ -190,7 +194,7 @@ static void read_options(struct settings *s, int argc, char **argv)
             puts("works");
             exit(0);
         default:
-            _exit(CONFINE_FAILED); /* getopt said why */
+            _exit(CONFINE_FAILED); /* getopt has printed the error */
         }
     }
 }
@@ -209,8 +213,9 @@ static void change_user(const struct settings *s)
         give_up(errno, "cannot become user %u", (unsigned)user);
 }
 
-/* One kill(-1) reaches all processes of the user at once, which a loop over
- * /proc cannot when they fork meanwhile. It succeeds when there is none too. */
+/* Kills all processes of the user. kill(-1) reaches all of them at once,
+ * whereas a loop over /proc would race with fork. Succeeds even if the user has
+ * no processes. */
 static int reap_user(const struct settings *s)
 {
     if (s->user <= 0 || (uid_t)s->user == getuid())
@@ -223,9 +228,10 @@ static int reap_user(const struct settings *s)
 
 static void close_descriptors(const struct settings *s)
 {
-    /* The table of kept ones covers 1024; whatever lies above goes first. */
+    /* The `keep` table covers descriptors below 1024. Close all others
+     * first. */
     if (syscall(SYS_close_range, sizeof s->keep, ~0U, 0) < 0) {
-        long top = sysconf(_SC_OPEN_MAX); /* a kernel before 5.9 */
+        long top = sysconf(_SC_OPEN_MAX); /* fallback for kernels before 5.9 */
         for (long fd = (long)sizeof s->keep; fd < top; fd++)
             close((int)fd);
     }
@@ -243,7 +249,7 @@ static void set_limits(const struct settings *s)
         struct rlimit now, want = s->limit[resource];
         if (getrlimit(resource, &now) < 0)
             give_up(errno, "cannot read limit %d", resource);
-        /* A caller's own lower limit stays. */
+        /* If the caller's limit is already lower, keep it. */
         if (want.rlim_max > now.rlim_max)
             want.rlim_max = now.rlim_max;
         if (want.rlim_cur > want.rlim_max)
@@ -256,7 +262,7 @@ static void set_limits(const struct settings *s)
 static void reset_signals(void)
 {
     for (int sig = 1; sig < NSIG; sig++)
-        signal(sig, SIG_DFL); /* fails for SIGKILL and SIGSTOP, as it may */
+        signal(sig, SIG_DFL); /* fails harmlessly for SIGKILL and SIGSTOP */
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
@@ -268,7 +274,7 @@ static _Noreturn void become(const struct settings *s, char **command)
     umask(077);
     pid_t parent = getppid();
     change_user(s);
-    /* After the change of user, which clears it. */
+    /* This must follow change_user(), which clears the parent-death signal. */
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0)
         give_up(errno, "cannot ask to die with the parent");
     if (getppid() != parent)

@@ -1,16 +1,16 @@
-/* confine.h: the parts of the launcher.
+/* confine.h: internal interfaces of the sandbox launcher.
  *
- * confine.c reads the options and applies them in an order that works,
- * files.c says which files can be reached (Landlock), seccomp_filter.c which system
- * calls (seccomp), supervise.c watches the command and leaves nothing behind.
+ * confine.c parses the options and applies them in the required order. files.c
+ * restricts file access with Landlock, and seccomp_filter.c restricts system
+ * calls. supervise.c monitors the command and kills any leftover processes.
  *
- * Every failure of the launcher's own ends it with CONFINE_FAILED and a
- * sentence on stderr; it never runs a command less confined than asked. */
+ * On an internal error, the launcher prints a message to stderr and exits with
+ * CONFINE_FAILED instead of running the command with weaker confinement. */
 #ifndef CONFINE_H
 #define CONFINE_H
 
 #ifndef _GNU_SOURCE
-#define _GNU_SOURCE /* so every file includes this header first */
+#define _GNU_SOURCE /* every file must include this header first */
 #endif
 
 #include <stdbool.h>
@@ -22,42 +22,44 @@
 
 enum { CONFINE_FAILED = 125 };
 
-/* Prints "confine: " and the sentence (with errno's text when `error` is not
- * 0), and ends the process with CONFINE_FAILED. */
+/* Prints "confine: " and the message, followed by strerror(error) if `error` is
+ * not 0. Then exits with CONFINE_FAILED. */
 _Noreturn void give_up(int error, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /* ---- files.c ---- */
 
 struct path_rule {
-    const char *path; /* borrowed from argv */
+    const char *path; /* points into argv */
     bool writable;
 };
 
-/* The version of Landlock that the kernel offers; 0 when it has none. */
+/* Returns the kernel's Landlock ABI version, or 0 if Landlock is
+ * unavailable. */
 int landlock_version(void);
 
-/* From here on this process and its children reach only the files beneath
- * `rules`. Without Landlock in the kernel it does nothing. */
+/* Restricts this process and its future children to the paths in `rules`. Does
+ * nothing if the kernel lacks Landlock. */
 void restrict_files(const struct path_rule *rules, size_t count);
 
 /* ---- seccomp_filter.c ---- */
 
-/* Loads the system call filter "build" or "host". `program` is the very
- * string that will be given to execve: the host's filter allows no other. */
+/* Loads the system call filter named "build" or "host". `program` must be the
+ * same pointer that is later passed to execve, because the host filter allows
+ * only that address. */
 void install_filter(const char *name, const char *program);
 
 /* ---- supervise.c ---- */
 
 struct watch {
-    uint64_t wall_ms;   /* 0: no limit */
-    uint64_t memory_kb; /* of all processes together; 0: no limit */
-    int report_fd;      /* one line about the end is written here; -1: none */
+    uint64_t wall_ms;   /* 0 for no limit */
+    uint64_t memory_kb; /* total for all processes; 0 for no limit */
+    int report_fd;      /* receives a one-line exit report; -1 to disable */
 };
 
-/* Forks. Returns in the child, which goes on to become the command. The
- * parent stays, watches the limits, ends every process that the command left
- * behind, and ends as the command ended (by the same exit code or signal). */
+/* Forks, and returns only in the child, which then executes the command. The
+ * parent enforces the limits, kills any processes that the command leaves
+ * behind, and exits with the same status or signal as the command. */
 void supervise(const struct watch *watch);
 
 #endif

@@ -1,4 +1,4 @@
-/* fatal.c: reports a failure of the launcher itself. */
+/* fatal.c: reports internal errors of the launcher. */
 #include "confine.h"
 
 #include <stdarg.h>

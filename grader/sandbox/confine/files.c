@@ -1,9 +1,8 @@
-/* files.c: which files can be reached, by Landlock.
+/* files.c: restricts file access with Landlock.
  *
- * Interface: landlock_version, restrict_files (confine.h).
- * The system calls have no wrapper in the C library, and the headers of
- * Debian 12 are older than many kernels it meets: the structures and bits of
- * later versions are therefore written out here. */
+ * The C library has no wrappers for the Landlock system calls. Debian 12's
+ * headers are older than many of the kernels that this program runs on, so the
+ * structures and flags of later ABI versions are defined here. */
 #include "confine.h"
 
 #include <errno.h>
@@ -28,13 +27,13 @@ struct ruleset {
 #define ACCESS_READ                                                            \
     (LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |               \
      LANDLOCK_ACCESS_FS_READ_DIR)
-/* No devices, sockets or pipes may be made anywhere. */
+/* Creating devices, sockets and pipes is never allowed. */
 #define ACCESS_WRITE                                                           \
     (LANDLOCK_ACCESS_FS_WRITE_FILE | LANDLOCK_ACCESS_FS_REMOVE_DIR |           \
      LANDLOCK_ACCESS_FS_REMOVE_FILE | LANDLOCK_ACCESS_FS_MAKE_DIR |            \
      LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_MAKE_SYM |               \
      ACCESS_TRUNCATE)
-/* What a rule on a file, not a folder, may speak of. */
+/* The rights that are valid in a rule for a file rather than a directory. */
 #define ACCESS_OF_FILE                                                         \
     (LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |               \
      LANDLOCK_ACCESS_FS_WRITE_FILE | ACCESS_TRUNCATE)
@@ -46,8 +45,8 @@ int landlock_version(void)
     return version < 0 ? 0 : (int)version;
 }
 
-/* All accesses that this kernel's version knows, so that what no rule allows
- * is refused. */
+/* Returns all access rights that this ABI version supports, so that any access
+ * without a matching rule is denied. Stores the structure's size in `size`. */
 static struct ruleset all_known(int version, size_t *size)
 {
     struct ruleset set = {.files = (UINT64_C(1) << 13) - 1};
@@ -73,7 +72,7 @@ static void allow(int ruleset, const struct path_rule *rule, uint64_t known)
 {
     int fd = open(rule->path, O_PATH | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT && !rule->writable)
-        return; /* e.g. /usr/lib32, which few machines have */
+        return; /* for example /usr/lib32, which few machines have */
     if (fd < 0)
         give_up(errno, "cannot open %s to allow it", rule->path);
     struct stat status;
@@ -94,7 +93,7 @@ void restrict_files(const struct path_rule *rules, size_t count)
 {
     int version = landlock_version();
     if (version == 0)
-        return; /* the grader asked before, and said so in its level */
+        return; /* the grader has already detected and reported this */
     size_t size = 0;
     struct ruleset set = all_known(version, &size);
     long ruleset = syscall(SYS_landlock_create_ruleset, &set, size, 0);

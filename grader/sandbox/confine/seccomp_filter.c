@@ -1,13 +1,15 @@
-/* seccomp_filter.c: which system calls can be made, by seccomp.
+/* seccomp_filter.c: restricts system calls with seccomp.
  *
- * Interface: install_filter (confine.h).
- * "build" is a list of what a compiler never needs; a denied call fails with
- * EPERM, so that a tool that merely asks goes on without it.
- * "host" is a list of what a host needs to be loaded, to run constructors, to
- * start the sanitizers and to fork hosts (labs/host/fork_server.h); any other call
- * is not made and raises SIGSYS, which kills. (A trap rather than a kill at
- * once, so that the host, which narrows the filter further before it takes the
- * first call, can catch the signal and tell the student which call it was.) */
+ * The "build" filter is a denylist of calls that a compiler never needs. A
+ * denied call fails with EPERM, so a tool that only probes for a feature keeps
+ * working.
+ *
+ * The "host" filter is an allowlist of the calls that a host needs in order to
+ * load, run constructors, start the sanitizers and fork (see
+ * labs/host/fork_server.h). Any other call is blocked and raises SIGSYS, which
+ * is fatal by default. The filter traps instead of killing, so that the host
+ * can catch the signal and report the forbidden call to the student. The host
+ * installs a stricter filter before it handles its first request. */
 #include "confine.h"
 
 #include <errno.h>
@@ -26,12 +28,13 @@ static void add(scmp_filter_ctx ctx, uint32_t action, int call, unsigned count,
                 const struct scmp_arg_cmp *args)
 {
     int rv = seccomp_rule_add_array(ctx, action, call, count, args);
-    /* A call that this machine's processor does not have needs no rule. */
+    /* Ignore system calls that do not exist on this architecture. */
     if (rv < 0 && rv != -EDOM && rv != -EOPNOTSUPP)
         give_up(-rv, "cannot add a rule for system call %d", call);
 }
 
-/* Allows `call` when the bits `mask` of argument `arg` are `value`. */
+/* Allows `call` if argument number `arg`, masked with `mask`, equals
+ * `value`. */
 static void allow_if(scmp_filter_ctx ctx, int call, unsigned arg, uint64_t mask,
                      uint64_t value)
 {
@@ -40,10 +43,11 @@ static void allow_if(scmp_filter_ctx ctx, int call, unsigned arg, uint64_t mask,
 }
 
 #define WHOLE UINT64_C(0xffffffffffffffff)
-#define INT UINT64_C(0xffffffff) /* the kernel ignores the upper half */
+/* The kernel ignores the upper 32 bits of an int argument. */
+#define INT UINT64_C(0xffffffff)
 
 static const int build_denied[] = {
-    /* other processes */
+    /* access to other processes */
     SCMP_SYS(ptrace),
     SCMP_SYS(process_vm_readv),
     SCMP_SYS(process_vm_writev),
@@ -60,7 +64,7 @@ static const int build_denied[] = {
     SCMP_SYS(setpriority),
     SCMP_SYS(sched_setscheduler),
     SCMP_SYS(sched_setattr),
-    /* the network, and what passes between processes without a descriptor */
+    /* networking and IPC */
     SCMP_SYS(socket),
     SCMP_SYS(socketcall),
     SCMP_SYS(shmget),
@@ -68,7 +72,7 @@ static const int build_denied[] = {
     SCMP_SYS(msgget),
     SCMP_SYS(semget),
     SCMP_SYS(mq_open),
-    /* the tree of files and the namespaces */
+    /* mounts, file systems and namespaces */
     SCMP_SYS(mount),
     SCMP_SYS(umount),
     SCMP_SYS(umount2),
@@ -91,7 +95,7 @@ static const int build_denied[] = {
     SCMP_SYS(fanotify_init),
     SCMP_SYS(swapon),
     SCMP_SYS(swapoff),
-    /* the kernel */
+    /* kernel facilities and system administration */
     SCMP_SYS(bpf),
     SCMP_SYS(perf_event_open),
     SCMP_SYS(userfaultfd),
@@ -130,7 +134,8 @@ static void build_rules(scmp_filter_ctx ctx)
 {
     for (size_t i = 0; i < COUNT(build_denied); i++)
         add(ctx, SCMP_ACT_ERRNO(EPERM), build_denied[i], 0, NULL);
-    /* clone3 hides its flags in memory; the C library falls back to clone. */
+    /* seccomp cannot inspect the flags of clone3, which are passed in memory.
+     * ENOSYS makes the C library fall back to clone. */
     add(ctx, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0, NULL);
     static const uint64_t namespaces[] = {
         CLONE_NEWNS,  CLONE_NEWUSER, CLONE_NEWPID,   CLONE_NEWNET,
@@ -176,7 +181,7 @@ static const int host_allowed[] = {
     SCMP_SYS(pipe2),
     SCMP_SYS(recvmsg),
     SCMP_SYS(sendto),
-    /* looking at files */
+    /* file metadata */
     SCMP_SYS(access),
     SCMP_SYS(faccessat),
     SCMP_SYS(faccessat2),
@@ -189,7 +194,7 @@ static const int host_allowed[] = {
     SCMP_SYS(readlink),
     SCMP_SYS(readlinkat),
     SCMP_SYS(getcwd),
-    /* the process itself */
+    /* the calling process */
     SCMP_SYS(arch_prctl),
     SCMP_SYS(set_tid_address),
     SCMP_SYS(set_robust_list),
@@ -219,7 +224,7 @@ static const int host_allowed[] = {
     SCMP_SYS(wait4),
     SCMP_SYS(exit),
     SCMP_SYS(exit_group),
-    /* signals to itself, and time */
+    /* signal handling and time */
     SCMP_SYS(rt_sigaction),
     SCMP_SYS(rt_sigprocmask),
     SCMP_SYS(rt_sigreturn),
@@ -243,18 +248,20 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
     for (size_t i = 0; i < COUNT(host_allowed); i++)
         add(ctx, SCMP_ACT_ALLOW, host_allowed[i], 0, NULL);
 
-    /* Only the exec that starts the host: its path lies at this address. */
+    /* Allow only the execve that starts the host, identified by the address of
+     * its path. */
     allow_if(ctx, SCMP_SYS(execve), 0, WHOLE, (uint64_t)(uintptr_t)program);
 
-    /* Files are opened for reading only. */
+    /* Files may be opened only for reading. */
     uint64_t writing =
         O_ACCMODE | O_CREAT | O_TRUNC | O_APPEND | (O_TMPFILE & ~O_DIRECTORY);
     allow_if(ctx, SCMP_SYS(open), 1, writing, O_RDONLY);
     allow_if(ctx, SCMP_SYS(openat), 2, writing, O_RDONLY);
 
-    /* Signals go to this process alone; exec keeps its number. Those of the hosts that it
-     * forks are not known yet, so they signal nobody: what abort() asks for is trapped,
-     * and the judge tells it as an abort (tests/harness/host/crash_diagnosis.cc). */
+    /* Allow signals only to this process, whose PID survives exec. The PIDs of
+     * forked hosts are not known yet, so those hosts cannot send signals at
+     * all. When a host calls abort(), the system call is trapped, and the judge
+     * reports it as an abort (see tests/harness/host/crash_diagnosis.cc). */
     uint64_t self = (uint64_t)getpid();
     allow_if(ctx, SCMP_SYS(kill), 0, INT, self);
     allow_if(ctx, SCMP_SYS(tkill), 0, INT, self);
@@ -262,22 +269,24 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
     allow_if(ctx, SCMP_SYS(prlimit64), 0, INT, 0);
     allow_if(ctx, SCMP_SYS(prlimit64), 0, INT, self);
 
-    /* F_SETOWN and F_SETSIG would send signals to others. */
+    /* F_SETOWN and F_SETSIG are excluded because they can signal other
+     * processes. */
     static const uint64_t fcntl_commands[] = {
         F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_SETFL};
     for (size_t i = 0; i < COUNT(fcntl_commands); i++) {
         allow_if(ctx, SCMP_SYS(fcntl), 1, INT, fcntl_commands[i]);
         allow_if(ctx, SCMP_SYS(fcntl64), 1, INT, fcntl_commands[i]);
     }
-    allow_if(ctx, SCMP_SYS(ioctl), 1, INT, TCGETS); /* isatty */
+    allow_if(ctx, SCMP_SYS(ioctl), 1, INT, TCGETS); /* for isatty() */
 
-    /* A plain fork: no threads, no namespaces. The limit on processes bounds
-     * how many, and the hosts themselves may not (labs/host/lockdown.c). */
+    /* Allow a plain fork, but no threads or namespaces. RLIMIT_NPROC bounds the
+     * number of processes, and labs/host/lockdown.c prevents the forked hosts
+     * from forking again. */
     allow_if(ctx, SCMP_SYS(clone), 0, WHOLE,
              SIGCHLD | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID);
 
-    /* Nothing that would outlive the launcher: to die with one's parent can be
-     * asked for, and not be taken back. */
+    /* Allow setting the parent-death signal to SIGKILL, but not clearing it, so
+     * that no process can outlive the launcher. */
     struct scmp_arg_cmp dies[] = {
         SCMP_A0(SCMP_CMP_MASKED_EQ, INT, PR_SET_PDEATHSIG),
         SCMP_A1(SCMP_CMP_EQ, SIGKILL)};
@@ -298,7 +307,8 @@ void install_filter(const char *name, const char *program)
     scmp_filter_ctx ctx = seccomp_init(host ? SCMP_ACT_TRAP : SCMP_ACT_ALLOW);
     if (ctx == NULL)
         give_up(ENOMEM, "cannot make a filter");
-    /* A tree of comparisons instead of a chain: start-up makes many calls. */
+    /* Compile the rules into a binary tree rather than a linear list, because
+     * start-up makes many system calls. */
     seccomp_attr_set(ctx, SCMP_FLTATR_CTL_OPTIMIZE, 2);
     if (host)
         host_rules(ctx, program);

@@ -1,10 +1,9 @@
-/* supervise.c: watches a command and leaves no process of it behind.
+/* supervise.c: monitors a command and kills all of its processes afterwards.
  *
- * Interface: supervise (confine.h).
- * The supervisor keeps the rights it was started with, so it can end what the
- * command (another user, perhaps) cannot touch. It is the 'subreaper' of all
- * that the command starts: a process that a daemonising child leaves behind
- * becomes the supervisor's own child, and is found and killed. */
+ * The supervisor keeps its original privileges, so it can kill a command that
+ * runs as another user. It is the subreaper for all of the command's
+ * descendants, so a process that daemonizes is reparented to the supervisor,
+ * which then finds and kills it. */
 #include "confine.h"
 
 #include <errno.h>
@@ -20,8 +19,9 @@
 #include <time.h>
 #include <unistd.h>
 
-/* A tree is looked at every TICK_MS; one that holds less than a quarter of what it
- * may, every CALM_TICK_MS: there may be one supervisor for each of many hosts. */
+/* The process tree is polled every TICK_MS, or every SLOW_TICK_MS while it uses
+ * less than a quarter of its memory limit. The slower rate saves CPU time when
+ * many hosts each have a supervisor. */
 enum { TICK_MS = 50, CALM_TICK_MS = 200, TREE_MAX = 4096 };
 
 struct tree {
@@ -36,8 +36,9 @@ static uint64_t now_ms(void)
     return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
 }
 
-/* The descendants of this process, parents before children. The kernel lists
- * children by the thread that forked them; hosts and compilers have one. */
+/* Lists the descendants of this process, parents before children. The kernel
+ * lists children per thread. Only the main thread is checked, because hosts and
+ * compilers are single-threaded. */
 static void find_tree(struct tree *tree)
 {
     tree->count = 0;
@@ -75,15 +76,15 @@ static uint64_t resident_kb(const struct tree *tree)
     return pages * ((uint64_t)sysconf(_SC_PAGESIZE) / 1024);
 }
 
-/* Kills and reaps until nothing is left. `status` receives how the command
- * itself ended, unless that is known already. */
+/* Kills and reaps all descendants. Stores the command's wait status in
+ * `status`, unless the command has already been reaped. */
 static void kill_all(pid_t command, bool *ended, int *status)
 {
     static struct tree tree;
     for (;;) {
         find_tree(&tree);
         if (!*ended)
-            kill(command, SIGKILL); /* also where /proc is not mounted */
+            kill(command, SIGKILL); /* works even if /proc is not mounted */
         for (size_t i = 0; i < tree.count; i++)
             kill(tree.pid[i], SIGKILL);
         int how;
@@ -113,8 +114,9 @@ static void report(const struct watch *watch, int status, const char *stopped)
             status, cpu_ms, use.ru_maxrss, stopped);
 }
 
-/* Ends as the command ended. Bubblewrap and the shell tell a death by signal
- * as 128 + its number: that is turned back into the signal. */
+/* Exits with the same status or signal as the command. Bubblewrap and the shell
+ * report a fatal signal as 128 plus its number, so such an exit code is
+ * converted back into the signal. */
 static _Noreturn void end_alike(int status)
 {
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
@@ -128,11 +130,12 @@ static _Noreturn void end_alike(int status)
     signal(number, SIG_DFL);
     sigprocmask(SIG_UNBLOCK, &all, NULL);
     raise(number);
-    _exit(128 + number); /* signals such as SIGCHLD end nobody */
+    _exit(128 + number); /* reached for non-fatal signals such as SIGCHLD */
 }
 
-/* The judge must see the end of its pipes and channel when the command ends:
- * of all descriptors only stderr stays, for a last sentence. */
+/* Closes the supervisor's copies of inherited descriptors, so that the judge
+ * sees EOF on its pipes and channel when the command exits. Only stderr and
+ * `report_fd` stay open. */
 static void drop_descriptors(int report_fd)
 {
     int null = open("/dev/null", O_RDWR | O_CLOEXEC);
@@ -199,7 +202,7 @@ void supervise(const struct watch *watch)
 {
     pid_t supervisor = getpid();
     pid_t caller = getppid();
-    /* Not SIGKILL: the supervisor must live on to clean up. */
+    /* Use SIGTERM, because the supervisor must survive to clean up. */
     prctl(PR_SET_PDEATHSIG, SIGTERM);
     if (getppid() != caller)
         _exit(CONFINE_FAILED);
@@ -222,7 +225,7 @@ void supervise(const struct watch *watch)
     sigprocmask(SIG_SETMASK, &before, NULL);
     if (watch->report_fd >= 0)
         close(watch->report_fd);
-    setsid(); /* no terminal to type into */
+    setsid(); /* detach from the controlling terminal */
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != supervisor)
         _exit(CONFINE_FAILED);
